@@ -1,6 +1,6 @@
 //! Files of parts, imported through the command line into three nodes: small ones, and bills of materials of others, the
-//! InvenTree demo data set and the parts of the open-source rover. Those are not part of this repository: where they are
-//! missing, their test says so and passes.
+//! InvenTree demo data set and the parts of the open-source rover. Those are not part of this repository: their test
+//! runs when it is asked for.
 
 use std::path::{Path, PathBuf};
 
@@ -8,14 +8,9 @@ use serde_json::Value;
 
 use crate::cluster::{Dev, free_ports};
 
-/// The folder of the files, where it is.
-pub fn data() -> Option<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../shared/data/bom");
-    if folder.exists() {
-        return Some(folder);
-    }
-    eprintln!("SKIPPED: {} is not there; no bill of materials of others was imported", folder.display());
-    None
+/// The folder with the files of others.
+pub fn data() -> PathBuf {
+    std::env::var_os("COUNTERFOIL_BOM_DATA").expect("COUNTERFOIL_BOM_DATA names the folder: see docs/TESTING.md").into()
 }
 
 /// The parts that are bought for a product, how many units of them in thousandths, and what they cost in cents.
@@ -33,8 +28,9 @@ fn needs(dev: &Dev, product: &str, quantity: &str) -> (usize, u64, u64) {
 }
 
 #[test]
+#[ignore = "needs the files of others"]
 fn bills_of_materials_of_others_are_imported_once_and_add_up() {
-    let Some(data) = data() else { return };
+    let data = data();
     let file = |name: &str| data.join(name).to_str().expect("a plain path").to_owned();
     let folder = tempfile::tempdir().expect("a folder");
     let mut dev = Dev::start(folder.path(), free_ports());

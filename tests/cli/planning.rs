@@ -143,8 +143,9 @@ const MASTER: &str = "113";
 const DUE: [u64; 2] = [20_850, 20_878];
 
 #[test]
+#[ignore = "needs the files of others"]
 fn a_plan_over_bills_of_others_requires_what_a_slow_explosion_says() {
-    let Some(folder) = data() else { return };
+    let folder = data();
     let files = Files::read(&folder);
     let file = |name: &str| folder.join(name).to_str().expect("a plain path").to_owned();
     let scratch = tempfile::tempdir().expect("a folder");
