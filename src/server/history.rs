@@ -12,10 +12,11 @@ use tokio_util::sync::CancellationToken;
 use super::errors::Refusal;
 use counterfoil_core::Record;
 use counterfoil_core::event::{EventBody, Posting};
-use counterfoil_core::types::Sequence;
+use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_machine as machine;
 use counterfoil_replication::FaultCell;
 use counterfoil_store::StoreError;
+use counterfoil_store::candles::RecentCandles;
 use counterfoil_store::engine::Readers;
 use counterfoil_store::index::{IndexReader, POSTINGS_APART};
 
@@ -104,6 +105,21 @@ impl Reading {
     #[must_use]
     pub fn index(&self) -> &IndexReader {
         &self.readers.index
+    }
+
+    /// What the last trades came to.
+    #[must_use]
+    pub fn candles(&self) -> &RecentCandles {
+        &self.readers.candles
+    }
+
+    /// The last event before a time, of those up to `last`; zero when there was none.
+    ///
+    /// # Errors
+    /// When the journal cannot be read.
+    pub fn last_before(&self, time: Timestamp, last: Sequence) -> Result<Sequence, ReadFault> {
+        let Some(latest) = time.0.checked_sub(1) else { return Ok(Sequence(0)) };
+        Ok(self.readers.journal.sequence_at_time(Timestamp(latest))?.unwrap_or_default().min(last))
     }
 
     /// Records in order, from the one that holds the event `from`: at most `records_max`, and as many as

@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
+use super::candles::RecentCandles;
 use super::checkpoint::Checkpoint;
 use super::digests::{Digests, Looks, Schedule};
 use super::history::StoredHistory;
@@ -65,6 +66,8 @@ pub struct Readers {
     pub journal: JournalReader,
     /// Where in the journal to look.
     pub index: IndexReader,
+    /// What the last trades came to.
+    pub candles: RecentCandles,
 }
 
 /// Results handed out that are kept to be used again.
@@ -95,6 +98,7 @@ pub struct Engine {
     membership: Option<(Position, Bytes)>,
     journal: Journal,
     index: IndexWriter,
+    candles: RecentCandles,
     snapshots: Snapshots,
     digests: Digests,
     schedule: Schedule,
@@ -149,6 +153,7 @@ impl Engine {
         };
         let fresh = persister.state.store.is_none();
         let mut engine = Self {
+            candles: RecentCandles::new(ledger.sequence()),
             ledger,
             tracker,
             position: checkpoint.position,
@@ -249,6 +254,7 @@ impl Engine {
             self.journal.append_all(effects.records());
             let full = self.index.past().note(effects);
             full.into_iter().for_each(|full| self.persister.push(Job::Table(full)));
+            self.candles.note(effects);
             effects.clear();
             self.bound_backlog()?;
         }
@@ -261,6 +267,7 @@ impl Engine {
         if let Some(full) = past.note(effects) {
             self.persister.push(Job::Table(full));
         }
+        self.candles.note(effects);
         Ok(proposal.time)
     }
 
@@ -454,7 +461,7 @@ impl Engine {
     /// What history is read from.
     #[must_use]
     pub fn readers(&self) -> Readers {
-        Readers { journal: self.journal.reader(), index: self.index.reader() }
+        Readers { journal: self.journal.reader(), index: self.index.reader(), candles: self.candles.clone() }
     }
 
     /// The snapshot files.
@@ -517,6 +524,7 @@ impl Engine {
         self.journal.flusher().sync(need)?;
         // With its name the snapshot is newer than the stored state: from now on a start takes it.
         let (checkpoint, ledger, tracker) = received.adopt(&self.snapshots)?;
+        self.candles.begin_anew(need);
         self.ledger = ledger;
         self.tracker = tracker;
         self.position = checkpoint.position;

@@ -6,6 +6,7 @@
 //! layer blocks, and knows nothing of tokio. It may call the core; replication and the service call it.
 
 pub mod backup;
+pub mod candles;
 pub mod checkpoint;
 mod chunked;
 pub mod digests;

@@ -1,18 +1,20 @@
 //! What a market's trades came to, interval by interval.
 //!
-//! Candles are made of the trades in the journal, a market's day at a time and by the minute; longer intervals are made of
-//! minutes. What was made is kept, so that a day that is asked for again costs its new trades alone.
+//! Candles are made a market's day at a time and by the minute; longer intervals are made of minutes. The store has the
+//! newest minutes ready, and older ones are made of the journal's trades. What was made is kept, so that a day that is asked
+//! for again costs its new minutes alone.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::history::{EventReader, ReadFault, Reading};
 use crate::limits::{CANDLES_KEPT_MAX, LIST_EVENTS_MAX};
-use crate::query::{Cursor, PageQuery, last_before};
-use counterfoil_core::event::{EventBody, Trade};
-use counterfoil_core::types::{MarketId, Price, Sequence, Timestamp};
+use crate::query::{Cursor, PageQuery};
+use counterfoil_core::event::EventBody;
+use counterfoil_core::types::{MarketId, Sequence, Timestamp};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
+use counterfoil_store::candles::{Behind, Candle};
 use counterfoil_store::index::{Direction, HistoryKey};
 
 const NANOSECONDS: u64 = 1_000_000_000;
@@ -45,75 +47,38 @@ impl Interval {
     }
 }
 
-/// What the trades of an interval came to. Times are in seconds.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Candle {
-    /// When the interval begins.
-    begin: u64,
-    open: Price,
-    high: Price,
-    low: Price,
-    close: Price,
-    quantity: u64,
-    notional: u64,
-    trades: u64,
-    /// The last trade that is in it.
-    pub last: Sequence,
+/// When a candle begins, in seconds.
+const fn begin(candle: &Candle) -> u64 {
+    candle.time.0 / NANOSECONDS
 }
 
-impl Candle {
-    fn of(begin: u64, sequence: Sequence, trade: &Trade) -> Self {
-        let Trade { price, quantity, notional, .. } = *trade;
-        let (open, high, low, close) = (price, price, price, price);
-        let notional = notional.0.unsigned_abs();
-        Self { begin, open, high, low, close, quantity: quantity.0, notional, trades: 1, last: sequence }
-    }
-
-    /// Takes in what came behind it in the same interval.
-    fn extend(&mut self, later: &Self) {
-        self.high = self.high.max(later.high);
-        self.low = self.low.min(later.low);
-        self.close = later.close;
-        self.quantity = self.quantity.saturating_add(later.quantity);
-        self.notional = self.notional.saturating_add(later.notional);
-        self.trades += later.trades;
-        self.last = later.last;
-    }
-
-    /// When the interval begins.
-    pub const fn time(&self) -> Timestamp {
-        Timestamp(self.begin * NANOSECONDS)
-    }
-
-    /// The candle as clients see it.
-    pub fn to_wire(self) -> pb::Candle {
-        pb::Candle {
-            time: self.time().0,
-            open: self.open.0,
-            high: self.high.0,
-            low: self.low.0,
-            close: self.close.0,
-            quantity: self.quantity,
-            notional: self.notional,
-            trades: self.trades,
-            last_trade_id: self.last.0,
-        }
+/// The candle as clients see it.
+pub fn to_wire(candle: &Candle) -> pb::Candle {
+    pb::Candle {
+        time: candle.time.0,
+        open: candle.open.0,
+        high: candle.high.0,
+        low: candle.low.0,
+        close: candle.close.0,
+        quantity: candle.quantity,
+        notional: candle.notional,
+        trades: candle.trades,
+        last_trade_id: candle.last.0,
     }
 }
 
 /// Puts a candle behind others, or into the last one when both begin together.
 fn append(candles: &mut Vec<Candle>, next: Candle) {
-    match candles.last_mut() {
-        Some(last) if last.begin == next.begin => last.extend(&next),
-        _ => candles.push(next),
+    if !candles.last_mut().is_some_and(|last| last.absorb(&next)) {
+        candles.push(next);
     }
 }
 
 /// The same trades by longer intervals.
-fn merged(minutes: &[Candle], interval: Interval) -> Vec<Candle> {
+fn merged<'a>(minutes: impl Iterator<Item = &'a Candle>, interval: Interval) -> Vec<Candle> {
     let mut candles = Vec::new();
     for minute in minutes {
-        append(&mut candles, Candle { begin: minute.begin - minute.begin % interval.0, ..*minute });
+        append(&mut candles, Candle { time: interval.begin_of(minute.time), ..*minute });
     }
     candles
 }
@@ -124,6 +89,14 @@ struct Day {
     minutes: Vec<Candle>,
     /// All events up to this one have been looked at. When the day has ended, there is no more to look at.
     through: Sequence,
+}
+
+impl Day {
+    /// Takes in complete candles, which reach up to the event `through`.
+    fn extend(&mut self, candles: Vec<Candle>, through: Sequence) {
+        candles.into_iter().for_each(|candle| append(&mut self.minutes, candle));
+        self.through = through;
+    }
 }
 
 const ENDED: Sequence = Sequence(u64::MAX);
@@ -166,8 +139,18 @@ impl Kept {
 }
 
 /// The candles of all markets. Cheap to clone.
-#[derive(Debug, Clone, Default)]
-pub struct Candles(Arc<Mutex<Kept>>);
+#[derive(Debug, Clone)]
+pub struct Candles {
+    kept: Arc<Mutex<Kept>>,
+    /// Events of the journal that one question reads of a day.
+    events_max: usize,
+}
+
+impl Default for Candles {
+    fn default() -> Self {
+        Self { kept: Arc::default(), events_max: LIST_EVENTS_MAX }
+    }
+}
 
 /// Which candles are asked for.
 #[derive(Debug, Clone, Copy)]
@@ -196,33 +179,32 @@ impl Asked {
 impl Candles {
     fn kept(&self) -> std::sync::MutexGuard<'_, Kept> {
         // Whoever panicked while it held the days left them whole: each is replaced at once.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.kept.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// A page of candles. It can be short, and still have a next one. The keys of its cursors are seconds: where the next page
     /// begins, or before which it ends.
     pub fn page(&self, reading: &Reading, asked: Asked, page: &PageQuery) -> Result<(Vec<Candle>, String), ReadFault> {
-        let mut left = Asked { ..asked };
+        let mut left = asked;
         if let Some(after) = page.after {
             let bound = if page.descending { &mut left.until } else { &mut left.from };
             *bound = after.key.max(asked.from).min(asked.until);
         }
         let mut candles = Vec::new();
         while let Some(date) = next_date(reading, &left, page.descending)? {
-            let (day, is_whole) = self.day(reading, &asked, date)?;
-            let mut found = merged(&day.minutes, asked.interval);
-            if !is_whole {
-                // The last one is not complete, and of those behind it nothing is known.
-                let cut = found.pop().map_or(date * DAY, |candle| candle.begin);
+            let (mut found, is_whole) = self.day(reading, &asked, date)?;
+            // Of a day that was read in part the last candle is not complete, and of those behind it nothing is known.
+            let cut = (!is_whole).then(|| found.pop().map_or(date * DAY, |candle| begin(&candle)));
+            found.retain(|candle| (left.from..left.until).contains(&begin(candle)));
+            if let Some(cut) = cut.filter(|cut| *cut < left.until) {
                 if page.descending {
                     return Ok((candles, page.token(Cursor::at(left.until))));
                 }
-                candles.extend(found.into_iter().filter(|candle| candle.begin >= left.from));
+                candles.append(&mut found);
+                let end = candles.get(page.size).map_or(cut.max(left.from), begin);
                 candles.truncate(page.size);
-                let end = candles.last().map_or(cut, |candle: &Candle| candle.begin + asked.interval.0);
                 return Ok((candles, page.token(Cursor::at(end))));
             }
-            found.retain(|candle| (left.from..left.until).contains(&candle.begin));
             if page.descending {
                 found.reverse();
                 left.until = date * DAY;
@@ -231,7 +213,7 @@ impl Candles {
             }
             candles.append(&mut found);
             if candles.len() > page.size {
-                let end = if page.descending { candles[page.size - 1].begin } else { candles[page.size].begin };
+                let end = begin(&candles[if page.descending { page.size - 1 } else { page.size }]);
                 candles.truncate(page.size);
                 return Ok((candles, page.token(Cursor::at(end))));
             }
@@ -239,21 +221,71 @@ impl Candles {
         Ok((candles, String::new()))
     }
 
-    /// A day's minutes as far as one question may read, and whether that is all of them.
-    fn day(&self, reading: &Reading, asked: &Asked, date: u64) -> Result<(Arc<Day>, bool), ReadFault> {
+    /// A day's candles as far as one question may read, and whether that is all of them.
+    fn day(&self, reading: &Reading, asked: &Asked, date: u64) -> Result<(Vec<Candle>, bool), ReadFault> {
         let key = (asked.market, date);
         let known = self.kept().get(key);
         let mut day = match known {
-            Some(day) if day.through >= asked.last => return Ok((day, true)),
             Some(day) => day,
             None => {
-                let through = last_before(reading, Timestamp(date * DAY * NANOSECONDS), asked.last)?;
+                let through = reading.last_before(Timestamp(date * DAY * NANOSECONDS), asked.last)?;
                 Arc::new(Day { minutes: Vec::new(), through })
             }
         };
-        let is_whole = read_on(reading, asked, date, Arc::make_mut(&mut day))?;
-        self.kept().put(key, &day);
-        Ok((day, is_whole))
+        let end = Timestamp(((date + 1) * DAY).saturating_mul(NANOSECONDS));
+        let (mut growing, mut is_whole) = (None, true);
+        while is_whole && day.through != ENDED {
+            match reading.candles().behind(asked.market, day.through, end) {
+                Behind::InJournal(last) => is_whole = self.read_on(reading, key, last, Arc::make_mut(&mut day))?,
+                Behind::Ended(complete) => Arc::make_mut(&mut day).extend(complete, ENDED),
+                Behind::Newest(mut complete) => {
+                    growing = complete.pop();
+                    if let Some(&Candle { last, .. }) = complete.last() {
+                        Arc::make_mut(&mut day).extend(complete, last);
+                    }
+                    break;
+                }
+            }
+        }
+        if !day.minutes.is_empty() {
+            self.kept().put(key, &day);
+        }
+        Ok((merged(day.minutes.iter().chain(&growing), asked.interval), is_whole))
+    }
+
+    /// Takes in the journal's trades that a day does not have yet, up to the event `last`. Answers whether these were all.
+    fn read_on(
+        &self,
+        reading: &Reading,
+        (market, date): DayKey,
+        last: Sequence,
+        day: &mut Day,
+    ) -> Result<bool, ReadFault> {
+        let mut events = EventReader::new(reading);
+        let key = HistoryKey::TradesIn(market);
+        loop {
+            let mut trades = reading.index().scan(key, day.through.plus(1), Direction::Forward, STEP_TRADES)?;
+            trades.retain(|trade| *trade <= last);
+            let is_last = trades.len() < STEP_TRADES;
+            for sequence in trades {
+                let (record, body, _) = events.event(sequence)?;
+                if record.stamp.time.0 / NANOSECONDS / DAY > date {
+                    day.through = ENDED;
+                    return Ok(true);
+                }
+                if let EventBody::Trade(trade) = body {
+                    append(&mut day.minutes, Candle::of(record.stamp.time, sequence, trade));
+                }
+                day.through = sequence;
+                if events.events_read() >= self.events_max {
+                    return Ok(false);
+                }
+            }
+            if is_last {
+                day.through = last;
+                return Ok(true);
+            }
+        }
     }
 }
 
@@ -263,7 +295,7 @@ fn next_date(reading: &Reading, asked: &Asked, descending: bool) -> Result<Optio
         return Ok(None);
     }
     let before = |seconds: u64| match seconds.checked_mul(NANOSECONDS) {
-        Some(time) => last_before(reading, Timestamp(time), asked.last),
+        Some(time) => reading.last_before(Timestamp(time), asked.last),
         None => Ok(asked.last),
     };
     let (from, direction) = match descending {
@@ -277,46 +309,14 @@ fn next_date(reading: &Reading, asked: &Asked, descending: bool) -> Result<Optio
     Ok(is_within.then_some(seconds / DAY))
 }
 
-/// Takes the trades in that a day does not have yet. Answers whether these were all.
-fn read_on(reading: &Reading, asked: &Asked, date: u64, day: &mut Day) -> Result<bool, ReadFault> {
-    let mut events = EventReader::new(reading);
-    let key = HistoryKey::TradesIn(asked.market);
-    loop {
-        let trades = reading.index().scan(key, day.through.plus(1), Direction::Forward, STEP_TRADES)?;
-        let is_last = trades.len() < STEP_TRADES;
-        for sequence in trades {
-            if sequence > asked.last {
-                day.through = asked.last;
-                return Ok(true);
-            }
-            let (record, body, _) = events.event(sequence)?;
-            let seconds = record.stamp.time.0 / NANOSECONDS;
-            if seconds / DAY > date {
-                day.through = ENDED;
-                return Ok(true);
-            }
-            if let EventBody::Trade(trade) = body {
-                append(&mut day.minutes, Candle::of(seconds - seconds % MINUTE, sequence, trade));
-            }
-            day.through = sequence;
-            if events.events_read() >= LIST_EVENTS_MAX {
-                return Ok(false);
-            }
-        }
-        if is_last {
-            day.through = asked.last.max(day.through);
-            return Ok(true);
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::history::History;
     use counterfoil_core::codec::Encode as _;
     use counterfoil_core::command::{Body, Command, NewOrder, Proposal};
-    use counterfoil_core::types::{AccountId, CommandId, LogIndex, Quantity, Side, Term};
+    use counterfoil_core::event::Trade;
+    use counterfoil_core::types::{AccountId, CommandId, LogIndex, Price, Quantity, Side, Term};
     use counterfoil_replication::FaultCell;
     use counterfoil_store::Position;
     use counterfoil_store::engine::{Engine, EngineOptions, Payload};
@@ -381,15 +381,18 @@ mod tests {
         }
     }
 
-    /// All pages, one behind the other.
+    /// All pages, one behind the other. The second is of another node, which has read nothing yet.
     fn all(candles: &Candles, reading: &Reading, asked: Asked, size: u32, descending: bool) -> Vec<pb::Candle> {
-        let (mut all, mut token) = (Vec::new(), String::new());
+        let (mut all, mut token, mut pages) = (Vec::new(), String::new(), 0);
+        let other = Candles { kept: Arc::default(), ..*candles };
         loop {
+            pages += 1;
+            let candles = if pages == 2 { &other } else { candles };
             let page = pb::Page { size, token, descending };
             let page = PageQuery::of(Some(&page), "candles", &[]).expect("a page");
             let (found, next) = candles.page(reading, asked, &page).expect("read");
             assert!(found.len() <= size as usize);
-            all.extend(found.into_iter().map(Candle::to_wire));
+            all.extend(found.iter().map(to_wire));
             if next.is_empty() {
                 return all;
             }
@@ -399,10 +402,20 @@ mod tests {
 
     #[tokio::test]
     async fn candles_are_what_the_trades_come_to() {
+        // Of the journal alone, of both, and of the store's recent ones alone.
+        for recent in [0, 1, 4, 25, 1_000] {
+            compare_with_the_trades(recent, LIST_EVENTS_MAX).await;
+            compare_with_the_trades(recent, 10).await;
+        }
+    }
+
+    async fn compare_with_the_trades(recent: usize, events_max: usize) {
         let folder = tempfile::tempdir().expect("a folder");
         let mut trading = Trading::new(folder.path());
+        trading.engine.readers().candles.keep(recent);
         let history = History::new(trading.engine.readers(), 1, FaultCell::default());
-        let (candles, mut random, mut seconds) = (Candles::default(), Random(7), 20_000 * DAY + 7 * MINUTE);
+        let candles = Candles { events_max, ..Candles::default() };
+        let (mut random, mut seconds) = (Random(7), 20_000 * DAY + 7 * MINUTE);
         for round in 0..40 {
             for _ in 0..10 {
                 // Some trades come at once, and now and then there is none for days.
@@ -420,14 +433,14 @@ mod tests {
             if descending {
                 expected.reverse();
             }
-            assert_eq!(found, Ok(expected), "round {round}: {asked:?}");
+            assert_eq!(found, Ok(expected), "{recent} recent, {events_max} events, round {round}: {asked:?}");
         }
     }
 
     #[test]
     fn days_that_nobody_asks_for_go_and_the_furthest_stays() {
         let day = |count: usize, through| {
-            let candle = Candle { begin: 0, ..Candle::of(0, Sequence(1), &trade()) };
+            let candle = Candle::of(Timestamp(0), Sequence(1), &trade());
             Arc::new(Day { minutes: vec![candle; count], through: Sequence(through) })
         };
         let mut kept = Kept::default();

@@ -5,13 +5,13 @@
 use futures::stream::try_unfold;
 use tokio::sync::watch;
 
-use super::candles::{Asked, Candle, Interval};
+use super::candles::{Asked, Interval, to_wire};
 use super::{MarketData, level, no_market};
 use crate::admitted::Admitted;
 use crate::errors::Refusal;
 use crate::history::{EventReader, ReadFault, Reading};
 use crate::limits::NEWS_INTERVAL;
-use crate::query::{PageQuery, last_before};
+use crate::query::PageQuery;
 use crate::reads::Seen;
 use crate::stream::{AnswerStream, Resume};
 use counterfoil_core::Ledger;
@@ -21,6 +21,7 @@ use counterfoil_machine::Instant;
 use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::Published;
+use counterfoil_store::candles::Candle;
 use counterfoil_store::index::{Direction, HistoryKey};
 
 /// What only the live state tells of a market, and the ledger's time.
@@ -53,7 +54,7 @@ fn live(ledger: &Ledger, market: MarketId) -> Option<(pb::MarketStatistics, Time
 
 /// The price of the last trade before a time; zero when there was none.
 fn close_before(reading: &Reading, market: MarketId, time: Timestamp, last: Sequence) -> Result<u64, ReadFault> {
-    let before = last_before(reading, time, last)?;
+    let before = reading.last_before(time, last)?;
     let trades = reading.index().scan(HistoryKey::TradesIn(market), before, Direction::Backward, 1)?;
     let Some(&trade) = trades.first() else { return Ok(0) };
     match EventReader::new(reading).event(trade)? {
@@ -98,15 +99,17 @@ impl MarketData {
         let (today, last) = (Interval::DAY.begin_of(now), seen.sequence);
         let previous_close = self.history.read(move |reading| close_before(reading, market, today, last)).await?;
         let asked = Asked::new(market, Interval::DAY, (today, None), last);
-        // A day of many trades takes several steps when it is asked for first.
+        // Many trades from before the node began take several steps when they are asked for first.
         let day = loop {
             let (day, is_whole) = self.candles_from(asked).await?;
             if is_whole {
                 break day;
             }
         };
-        let day = day.first().map(|day| day.to_wire());
-        let value = pb::MarketStatistics { day, previous_close, ..statistics };
+        // The day may have trades that came since the look, and the last price is that of its last.
+        let last_price = day.first().filter(|day| day.last > last).map_or(statistics.last_price, |day| day.close.0);
+        let day = day.first().map(to_wire);
+        let value = pb::MarketStatistics { day, previous_close, last_price, ..statistics };
         Ok(Seen { value, sequence: seen.sequence, position: seen.position })
     }
 
@@ -166,7 +169,7 @@ impl MarketData {
         let asked = Asked::new(market, interval, (Timestamp(asked.from_time), until), seen.sequence);
         let candles = self.candles.clone();
         let (candles, next_page_token) = self.history.read(move |reading| candles.page(reading, asked, &page)).await?;
-        let candles = candles.into_iter().map(Candle::to_wire).collect();
+        let candles = candles.iter().map(to_wire).collect();
         Ok(pb::ListCandlesResponse { candles, next_page_token, position: Some(seen.position) })
     }
 
@@ -199,10 +202,10 @@ impl MarketData {
                     news.looked = None;
                 }
                 let Some(newest) = candles.last().copied() else { continue };
-                (from, told) = (newest.time(), Some(newest));
+                (from, told) = (newest.time, Some(newest));
                 let through = if is_whole { last } else { newest.last };
                 resume.set(through.plus(1));
-                let candles = candles.into_iter().map(Candle::to_wire).collect();
+                let candles = candles.iter().map(to_wire).collect();
                 let answer = pb::StreamCandlesResponse { candles, through_sequence: through.0 };
                 return Ok(Some((answer, (data, news, from, told, resume))));
             }

@@ -1,7 +1,6 @@
 //! Balances, now and past.
 
 use super::Queries;
-use super::moment::last_before;
 use super::paging::PageQuery;
 use super::reference::no_account;
 use super::trail::Trail;
@@ -46,7 +45,7 @@ impl Queries {
         let read = move |reading: &Reading| {
             let at = match asked.at_time {
                 0 => at,
-                time => last_before(reading, Timestamp(time), seen.sequence)?,
+                time => reading.last_before(Timestamp(time), seen.sequence)?,
             };
             let past = if at == Sequence(0) { Vec::new() } else { balances_at(reading, &balances, at)? };
             Ok((past, at))

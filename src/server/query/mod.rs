@@ -7,7 +7,6 @@ mod audit;
 mod balances;
 mod ending;
 mod fold;
-mod moment;
 mod orders;
 mod paging;
 mod postings;
@@ -19,7 +18,6 @@ mod transfers;
 
 pub use audit::audit_trail;
 pub use ending::ending;
-pub use moment::last_before;
 pub use paging::{Cursor, PageQuery};
 
 use std::sync::Arc;

@@ -7,7 +7,6 @@
 use std::collections::BTreeSet;
 
 use super::Queries;
-use super::moment::last_before;
 use super::paging::{Cursor, PageQuery};
 use super::reference::no_account;
 use super::trail::Trail;
@@ -66,7 +65,7 @@ impl Queries {
         let balances = seen.value.ok_or_else(|| no_account(account))?;
         let last = seen.sequence;
         let read = move |reading: &Reading| {
-            let before = |time| last_before(reading, Timestamp(time), last);
+            let before = |time| reading.last_before(Timestamp(time), last);
             let first = if from_time == 0 { Sequence(1) } else { before(from_time)?.plus(1) };
             let end = if until_time == 0 { last } else { before(until_time)? };
             let shown = postings(reading, (account, asset), &balances, &page, (first, end))?;

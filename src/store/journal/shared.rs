@@ -200,6 +200,10 @@ impl BlockCache {
     }
 
     pub(super) fn put(&mut self, block: Arc<Block>, is_part: bool) {
+        // It would drive all others out, and then itself.
+        if block.raw().len() > self.bytes_max {
+            return;
+        }
         self.clock += 1;
         let (key, used) = ((block.first(), is_part), self.clock);
         self.bytes += block.raw().len();

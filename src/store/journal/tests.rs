@@ -197,6 +197,21 @@ fn pages_times_and_digests() {
 }
 
 #[test]
+fn of_records_of_one_time_in_several_blocks_the_last_is_found() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let mut records = records(6000);
+    for (record, place) in records.iter_mut().zip(0..) {
+        record.stamp.time = Timestamp((1 + place / 2000) * SECOND);
+    }
+    filled(dir.path(), &records[..5000]);
+    let mut journal = open(dir.path(), last_of(&records[..5000])).expect("opens");
+    append(&mut journal, &records[5000..]);
+    let at = |seconds| journal.reader().sequence_at_time(Timestamp(seconds * SECOND)).expect("read");
+    let ends = [0, 2000, 4000, 6000, 6000].map(|count| records[..count].last().map(|last| last.view().last_sequence()));
+    assert_eq!([0, 1, 2, 3, 4].map(at), ends);
+}
+
+#[test]
 fn every_node_writes_the_same_bytes_whenever_it_syncs_or_restarts() {
     let records = records(4000);
     let calm = tempfile::tempdir().expect("a folder");

@@ -1,7 +1,9 @@
 //! A snapshot's way to a node that is behind.
 
 use super::*;
+use crate::candles::Behind;
 use crate::snapshot::{Inbox, Incoming, ReceivedSnapshot};
+use counterfoil_core::types::{MarketId, Sequence, Timestamp};
 
 const WORKLOAD: Workload = Workload(23);
 
@@ -56,6 +58,9 @@ fn a_node_that_is_behind_installs_a_snapshot_and_goes_on() {
     behind.engine.install(received).expect("installed");
     assert_eq!(behind.engine.applied().position.map(|position| position.index.0), Some(1_500));
     assert!(behind.engine.applied().membership.is_some());
+    let trades = |node: &Running| node.engine.readers().candles.behind(MarketId(1), Sequence(0), Timestamp(u64::MAX));
+    assert!(matches!(trades(&ahead), Behind::Newest(all) if !all.is_empty()));
+    assert_eq!(trades(&behind), Behind::InJournal(behind.engine.applied().sequence), "it has not seen them all");
     behind.apply_to(WORKLOAD, 2_000).expect("applied");
     assert_eq!(behind.facts(), expected);
     assert!(behind.engine.snapshots().latest().is_some(), "it can serve the next one");

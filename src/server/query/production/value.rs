@@ -8,7 +8,6 @@ use crate::errors::Refusal;
 use crate::history::{EventReader, ReadFault, Reading};
 use crate::limits::{LIST_EVENTS_MAX, VALUE_DAYS_MAX};
 use crate::query::Queries;
-use crate::query::moment::last_before;
 use crate::query::paging::PageQuery;
 use crate::query::trail::Trail;
 use counterfoil_core::Ledger;
@@ -71,7 +70,7 @@ impl Queries {
         let (kept, mut next_page_token) = seen.value?;
         let last = seen.sequence;
         let read = move |reading: &Reading| {
-            let before = |time| last_before(reading, Timestamp(time), last);
+            let before = |time| reading.last_before(Timestamp(time), last);
             let first = if from_time == 0 { Sequence(1) } else { before(from_time)?.plus(1) };
             let end = if until_time == 0 { last } else { before(until_time)? };
             let mut events = EventReader::new(reading);
