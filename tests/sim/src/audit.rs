@@ -8,7 +8,7 @@ use counterfoil_client::{Client, ClientError, api};
 use counterfoil_core::types::{LogIndex, Sequence};
 
 use crate::operator::Membership;
-use crate::workload::{accounts, client};
+use crate::workload::{MARKET, accounts, client};
 
 /// What the nodes say in the end.
 #[derive(Debug, Default)]
@@ -58,6 +58,10 @@ async fn look(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>, Cli
     let end = before[0].sequence.0;
     for (client, node) in clients.iter().zip(1..) {
         let records = records(client, end).await?;
+        let (in_candles, in_records) = (traded_by_candles(client).await?, traded(&records));
+        if in_candles != in_records {
+            audit.wrong.push(format!("node {node} has candles of {in_candles} shares, and trades of {in_records}"));
+        }
         if audit.records.is_empty() {
             audit.records = records;
         } else if let Some((one, other)) = audit.records.iter().zip(&records).find(|(one, other)| one != other) {
@@ -108,6 +112,20 @@ async fn voters(client: &Client) -> Result<Vec<u64>, ClientError> {
         status.members.iter().filter(|member| member.voter).map(|member| member.node_id).collect();
     voters.sort_unstable();
     Ok(voters)
+}
+
+/// What a node's candles come to. It made some while it applied the log again, and makes the others of its journal.
+async fn traded_by_candles(client: &Client) -> Result<u64, ClientError> {
+    let request = api::ListCandlesRequest { market_id: MARKET, interval_seconds: 3_600, ..Default::default() };
+    Ok(client.list_candles(request).await?.candles.iter().map(|candle| candle.quantity).sum())
+}
+
+fn traded(records: &[api::Record]) -> u64 {
+    let quantity = |event: &api::Event| match &event.body {
+        Some(api::event::Body::Trade(trade)) => trade.quantity,
+        _ => 0,
+    };
+    records.iter().flat_map(|record| &record.events).map(quantity).sum()
 }
 
 async fn records(client: &Client, end: u64) -> Result<Vec<api::Record>, ClientError> {

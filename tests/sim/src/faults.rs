@@ -38,7 +38,7 @@ pub enum Kind {
     ClockJump,
     /// The leader is asked to hand its leadership over.
     Transfer,
-    /// The leader is not answered for about as long as its lease lasts, while all disks are slow.
+    /// The leader is not answered for a little longer than its lease lasts, while all disks are slow.
     Lapse,
     /// A node is added, removed, or takes the place of another one.
     Membership,

@@ -3,7 +3,6 @@
 use counterfoil_store::testing::Random;
 
 use crate::faults::{Kind, Planned};
-use crate::host::Host;
 use crate::network_faults::Wrong;
 use crate::operator::MemberChange;
 use crate::world::{Later, Loss, World};
@@ -20,12 +19,15 @@ const LOST_MS_MAX: u64 = 3_000;
 const BEHIND_MS_MIN: u64 = 10_000;
 /// It misses up to so much more.
 const BEHIND_MS_MORE: u64 = 15_000;
-/// A leader's lease lasts about this long, in milliseconds.
-const LAPSE_MS_MIN: u64 = 270;
+/// A leader's lease lasts this long, in milliseconds.
+const LEASE_MS: u64 = 300;
 /// A lapse lasts up to so much longer, in milliseconds.
-const LAPSE_MS_MORE: u64 = 250;
+const LAPSE_MS_MORE: u64 = 220;
 /// How long half a sync takes meanwhile at most, in microseconds.
 const LAPSE_SYNC_US: [u64; 3] = [30_000, 100_000, 250_000];
+/// The longest pause within the sessions of a lapse, in milliseconds. With the short one, commands wait behind those that
+/// are refused; with the long one, the window has room for one more when the lease is back.
+const LAPSE_PAUSE_MS: [u64; 2] = [40, 250];
 /// Error numbers of the system.
 const EIO: i32 = 5;
 const ENOSPC: i32 = 28;
@@ -119,25 +121,33 @@ impl World<'_> {
 
     /// Whoever leads is asked to let another lead.
     fn transfer(&mut self) -> bool {
-        let leads = |host: &&Host| host.replica().is_some_and(|replica| replica.leadership().borrow().serving);
-        let Some(host) = self.hosts.iter().find(leads) else { return false };
-        host.ask_to_transfer();
+        let Some(leader) = self.serving() else { return false };
+        self.hosts[leader].ask_to_transfer();
         true
     }
 
-    /// Whoever leads hears of no other node for about as long as its lease lasts, while all disks are slow:
+    /// A host whose node takes commands now.
+    fn serving(&self) -> Option<usize> {
+        self.hosts.iter().position(|host| host.replica().is_some_and(|replica| replica.leadership().borrow().serving))
+    }
+
+    /// Whoever leads hears of no other node for a little longer than its lease lasts, while all disks are slow:
     /// it refuses what it is given for a moment, with entries before and behind that are not settled yet.
+    ///
+    /// Clients keep a lull until the lease has ended. Left to their habits they fill the leader's window earlier, and
+    /// nothing is proposed while it would be refused.
     fn lapse(&mut self, dice: &mut Random) -> bool {
-        let Some((_, leader)) = self.leader else { return false };
-        let Some(leader) = self.hosts.iter().position(|host| host.id == leader) else { return false };
+        let Some(leader) = self.serving() else { return false };
         let others = (0..self.hosts.len()).filter(|at| *at != leader);
         let begun = self.links.begin(&mut self.sim, others.map(|at| Wrong::Held(leader, at)).collect());
-        let until = self.now_ms() + LAPSE_MS_MIN + dice.below(LAPSE_MS_MORE);
+        let lease_end = self.now_ms() + LEASE_MS;
+        self.notes.lull.begin(lease_end, LAPSE_PAUSE_MS[dice.below(LAPSE_PAUSE_MS.len() as u64) as usize]);
+        let until = lease_end + dice.below(LAPSE_MS_MORE);
         self.later.push((until, Later::EndLinks(begun)));
         let sync_us = LAPSE_SYNC_US[dice.below(LAPSE_SYNC_US.len() as u64) as usize];
         for at in 0..self.hosts.len() {
             self.hosts[at].disk.set_sync_us(sync_us);
-            self.later.push((until + LAPSE_MS_MIN, Later::FastDisk(at)));
+            self.later.push((until + LEASE_MS, Later::FastDisk(at)));
         }
         true
     }

@@ -10,6 +10,7 @@ mod faults;
 mod host;
 mod inflict;
 mod lockstep;
+mod lull;
 mod network;
 mod network_faults;
 mod operator;

@@ -1,6 +1,7 @@
 //! Many seeds: one process each, a few at a time; first the check that a seed always does the same.
 
 use std::process::{Child, Command, ExitCode, Stdio};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -18,6 +19,8 @@ const TWICE_SECONDS: u64 = 15;
 const PATIENCE_PER_SECOND_MS: u64 = 3_000;
 /// What a process may take besides, in milliseconds.
 const PATIENCE_MS: u64 = 60_000;
+/// What the table tells of a finding.
+const WHY_CHARS: usize = 160;
 /// Between two looks at the processes.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
@@ -278,42 +281,48 @@ fn seeds(arguments: &Arguments, planted: Option<&str>) -> ExitCode {
     if ok == all && all > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// How many seeds each planted mistake takes to be found.
+/// Which seed finds each planted mistake.
 fn table(arguments: &Arguments) -> ExitCode {
     let mistakes = mistakes();
     if mistakes.is_empty() {
         println!("this build has no planted mistakes: `cargo sim-planted`");
         return ExitCode::FAILURE;
     }
-    println!("| mistake | seeds | how it was found |\n| --- | --- | --- |");
-    let mut all_found = true;
-    for name in mistakes {
-        let mut tried = 0;
-        let mut found: Option<Done> = None;
-        let seeds = arguments.first..arguments.first + arguments.seeds;
-        // One at a time, so that the number is the number of seeds and not of processes.
-        run_all(
-            seeds,
-            1,
-            |seed, core| start(seed, core, arguments.seconds, Some(name), false),
-            |done| {
-                tried += 1;
-                if done.verdict() == "failed" || done.verdict() == "died" {
-                    found = Some(done);
+    println!("| mistake | seed | how it was found |\n| --- | --- | --- |");
+    // Mistakes side by side, and the seeds of each in their order: so the one that is named is the first.
+    let (next, all_found) = (AtomicUsize::new(0), AtomicBool::new(true));
+    let search = |core| {
+        while let Some(name) = mistakes.get(next.fetch_add(1, Ordering::Relaxed)) {
+            let found = first_to_find(arguments, name, core);
+            all_found.fetch_and(found.is_some(), Ordering::Relaxed);
+            match found {
+                Some(done) => {
+                    let why: String = done.why().replace('|', "/").chars().take(WHY_CHARS).collect();
+                    println!("| {name} | {} | {why} |", done.seed);
                 }
-                found.is_some()
-            },
-        );
-        match found {
-            Some(done) => println!(
-                "| {name} | {tried} | {} |",
-                done.why().replace('|', "/").chars().take(160).collect::<String>()
-            ),
-            None => {
-                all_found = false;
-                println!("| {name} | not in {tried} | |");
+                None => println!("| {name} | none of {} | |", arguments.seeds),
             }
         }
-    }
-    if all_found { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    };
+    std::thread::scope(|scope| {
+        for core in 0..jobs(arguments) {
+            scope.spawn(move || search(core));
+        }
+    });
+    if all_found.into_inner() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+/// The first seed that finds a mistake.
+fn first_to_find(arguments: &Arguments, name: &str, core: usize) -> Option<Done> {
+    let mut found = None;
+    run_all(
+        arguments.first..arguments.first + arguments.seeds,
+        1,
+        |seed, _| start(seed, core, arguments.seconds, Some(name), false),
+        |done| {
+            found = Some(done).filter(|done| matches!(done.verdict(), "failed" | "died"));
+            found.is_some()
+        },
+    );
+    found
 }

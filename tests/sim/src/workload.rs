@@ -18,6 +18,7 @@ use api::command::Body;
 
 use crate::host::{CLIENT_PORT, name};
 use crate::lockstep;
+use crate::lull::Lull;
 use crate::network::dial;
 use crate::operator::Membership;
 
@@ -32,7 +33,7 @@ const ASSETS: [(u32, &str); 2] = [(1, "USD"), (2, "AAPL")];
 /// What each trader is given of each asset. Little, so that they run out now and then.
 const WEALTH: u64 = 20_000;
 /// The market.
-const MARKET: u32 = 1;
+pub const MARKET: u32 = 1;
 /// Levels of the book that are asked for.
 const DEPTH: u32 = 20;
 
@@ -50,6 +51,8 @@ pub struct Notes {
     pub is_newest: AtomicBool,
     /// Nothing new is begun.
     stopped: AtomicBool,
+    /// What a fault asks of them.
+    pub lull: Lull,
     /// Clients that have ended.
     ended: AtomicU64,
     wrong: Mutex<Vec<String>>,
@@ -240,10 +243,12 @@ impl Trader {
         while !self.notes.is_stopped() {
             let pause = self.random.below(self.habits.pause_ms + 1);
             tokio::time::sleep(Duration::from_millis(pause)).await;
-            if self.chance(self.habits.reads) {
+            if let Some(pause_ms) = self.notes.lull.session_pause_ms() {
+                self.session(pause_ms).await?;
+            } else if self.chance(self.habits.reads) {
                 self.read().await?;
             } else if self.chance(self.habits.sessions) {
-                self.session().await?;
+                self.session(self.habits.session_pause_ms).await?;
             } else {
                 let command = self.next_command();
                 self.execute(&command).await?;
@@ -411,7 +416,7 @@ impl Trader {
     }
 
     /// Sends many commands without waiting for answers. They must be carried out in their order.
-    async fn session(&mut self) -> turmoil::Result {
+    async fn session(&mut self, pause_ms: u64) -> turmoil::Result {
         let options = SessionOptions {
             in_flight: SESSION_COMMANDS,
             stall: Duration::from_millis(800),
@@ -421,7 +426,7 @@ impl Trader {
         let mut plan = Vec::new();
         for _ in 0..SESSION_COMMANDS {
             let body = self.transfer();
-            plan.push((self.random.below(self.habits.session_pause_ms), self.command(body)));
+            plan.push((self.random.below(pause_ms), self.command(body)));
         }
         let ids = plan.iter().map(|(_, command)| command.id.to_vec()).collect();
         self.notes.sessions.lock().unwrap_or_else(PoisonError::into_inner).push(ids);
@@ -483,7 +488,7 @@ async fn send_all(
     operations: &Mutex<Vec<OperationId>>,
 ) -> Result<(), ClientError> {
     for (pause_ms, command) in plan {
-        tokio::time::sleep(Duration::from_millis(pause_ms)).await;
+        notes.lull.pause(pause_ms).await;
         let at = notes.now();
         let operation = notes.history().sent(&command, at);
         operations.lock().unwrap_or_else(PoisonError::into_inner).push(operation);

@@ -126,6 +126,7 @@ pub struct World<'a> {
     pub hosts: Vec<Host>,
     pub states: Vec<HostState>,
     pub membership: Arc<Membership>,
+    pub notes: Arc<Notes>,
     /// The first so many nodes form the cluster.
     founders: u64,
     clients: u64,
@@ -239,6 +240,7 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
         states: (1..=all).map(state).collect(),
         hosts,
         membership,
+        notes: Arc::clone(&notes),
         founders: nodes,
         clients: clients + u64::from(tuning.guarded),
         links: Links::new(names),
@@ -255,7 +257,7 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
         audited: false,
         found: Arc::default(),
     };
-    world.run(options, planned, &mix, &notes)
+    world.run(options, planned, &mix)
 }
 
 /// A folder in memory, or wherever temporary files go.
@@ -264,7 +266,8 @@ fn folder() -> std::io::Result<tempfile::TempDir> {
 }
 
 impl World<'_> {
-    fn run(mut self, options: Options, planned: Vec<Planned>, mix: &[Kind], notes: &Notes) -> Outcome {
+    fn run(mut self, options: Options, planned: Vec<Planned>, mix: &[Kind]) -> Outcome {
+        let notes = Arc::clone(&self.notes);
         let end_ms = options.seconds * 1_000;
         let mut demands = Demands { acknowledged: options.seconds, reads: options.seconds / 4, ..Demands::default() };
         for fault in &planned {
@@ -273,12 +276,12 @@ impl World<'_> {
         let unseats = |kind: &&Kind| matches!(kind, Kind::Kill | Kind::Isolate | Kind::PowerCut);
         demands.leader_changes = u64::from(mix.iter().any(|kind| unseats(&kind)) && options.seconds >= 60);
         let mut planned = planned.into_iter().peekable();
-        let ok = self.chaos(end_ms, &mut planned, notes);
+        let ok = self.chaos(end_ms, &mut planned);
         if ok {
             self.heal();
             notes.stop();
             self.membership.close();
-            self.settle(end_ms, notes);
+            self.settle(end_ms);
         }
         let audit = self.found.lock().unwrap_or_else(PoisonError::into_inner).take();
         if audit.is_none() && self.wrong.is_empty() {
@@ -312,17 +315,12 @@ impl World<'_> {
     }
 
     /// Faults come while clients work. Returns whether the simulation itself went well.
-    fn chaos(
-        &mut self,
-        end_ms: u64,
-        planned: &mut std::iter::Peekable<impl Iterator<Item = Planned>>,
-        notes: &Notes,
-    ) -> bool {
+    fn chaos(&mut self, end_ms: u64, planned: &mut std::iter::Peekable<impl Iterator<Item = Planned>>) -> bool {
         // A cluster that is slow to form gets its faults later, and as many.
         let mut late_ms = 0;
         while self.now_ms() < end_ms + late_ms && self.now_ms() < end_ms + SETTLE_MS_MAX {
             let now = self.now_ms();
-            if !notes.is_ready() {
+            if !self.notes.is_ready() {
                 late_ms = now.saturating_sub(FAULTS_FROM_MS);
             } else if let Some(fault) = planned.next_if(|fault| fault.at_ms + late_ms <= now)
                 && !self.inflict(&fault)
@@ -344,14 +342,14 @@ impl World<'_> {
     }
 
     /// All is well again; waits until the clients and the operator are done, and then for the auditor.
-    fn settle(&mut self, end_ms: u64, notes: &Notes) {
+    fn settle(&mut self, end_ms: u64) {
         // The chaos may have ended late.
         let latest = self.now_ms().max(end_ms) + SETTLE_MS_MAX;
         while self.now_ms() < latest && self.wrong.is_empty() {
             // What is answered after the nodes were asked could not be found there.
             let is_raised = self.raised.as_ref().is_none_or(|raised| raised.load(Ordering::Relaxed));
             let operated = self.membership.has_ended() || !self.has_operator();
-            let done = notes.ended() == self.clients && operated && is_raised;
+            let done = self.notes.ended() == self.clients && operated && is_raised;
             if done && !std::mem::replace(&mut self.restarted, true) {
                 self.restart_all();
             } else if done && !std::mem::replace(&mut self.audited, true) {
