@@ -275,7 +275,10 @@ impl ApplyThread {
                 Ok(())
             }
             Job::Install(received, done) => {
+                let told = received.checkpoint().membership.clone();
                 let result = self.engine.install(*received).map_err(Fault::Store);
+                // Raft goes on from the membership that it was told; another one here would show after a restart alone.
+                debug_assert!(result.is_err() || self.engine.applied().membership == told, "the snapshot's membership");
                 let result = result.and_then(|()| Roll::of(&self.engine)).map(|roll| *self.shared.roll() = roll);
                 if result.is_ok() {
                     self.shared.principals.follow(&mut self.engine);

@@ -287,6 +287,16 @@ pub fn newest_membership(disk: &Disk, folder: &Path) -> Result<Option<bytes::Byt
     Ok(None)
 }
 
+/// Reads every snapshot of a folder to its end.
+///
+/// # Errors
+/// The first that is not whole; a fault of the disk.
+#[cfg(any(test, feature = "testing"))]
+pub fn check_all(disk: &Disk, folder: &Path) -> Result<(), StoreError> {
+    let found = if disk.exists(folder)? { list(disk, folder)? } else { Vec::new() };
+    found.iter().try_for_each(|(_, path)| file::check(disk, path).map(drop))
+}
+
 /// A snapshot file that was written, and neither synced nor read back yet.
 #[derive(Debug)]
 pub(super) struct Unverified {

@@ -9,9 +9,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use counterfoil_store::Disk;
 use counterfoil_store::file::{Access, FileSystem, RawFile};
 use counterfoil_store::testing::{Random, SimDisk, Split};
+use counterfoil_store::{Disk, StoreError, snapshot};
 
 use crate::lockstep;
 
@@ -127,6 +127,14 @@ impl HostDisk {
             }
             _ => Ok("kept"),
         }
+    }
+
+    /// Whether every snapshot that has its name is whole. No node runs on this disk.
+    ///
+    /// # Errors
+    /// The first that is not.
+    pub fn check_snapshots(&self) -> Result<(), StoreError> {
+        snapshot::check_all(&self.split.simulated, &self.split.state.with_file_name("snapshots"))
     }
 
     /// Everything is gone: another disk is in its place. No node runs on it.

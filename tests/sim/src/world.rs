@@ -507,6 +507,10 @@ impl World<'_> {
             Ok(state) => tracing::info!(node = self.hosts[at].id, state, "power cut"),
             Err(error) => self.wrong.push(format!("the simulation's own disk: {error}")),
         }
+        // The others would repair the node, and hide it until several are hit at once.
+        if let Err(error) = self.hosts[at].disk.check_snapshots() {
+            self.wrong.push(format!("a power cut took a part of a snapshot: {error}"));
+        }
     }
 }
 
