@@ -1,4 +1,4 @@
-# The cluster of docker-compose.yml by certificate, and with rights: docs/SECURITY.md says how to make ./certificates.
+# The cluster of docker-compose.yml by certificate, and with rights: docs/operations/security.md says how to make ./certificates.
 #
 #   docker compose -f docker-compose.yml -f docker-compose.secure.yml up --build
 #

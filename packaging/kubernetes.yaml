@@ -1,4 +1,4 @@
-# Three nodes of Counterfoil. See docs/KUBERNETES.md.
+# Three nodes of Counterfoil. See docs/operations/kubernetes.md.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -3,7 +3,7 @@
 use clap::Parser as _;
 
 // What one thread makes, another lets go of: a message, a proposal, a block of the journal. glibc's allocator gives
-// memory back to the kernel and asks for it again in the middle of that; docs/PERFORMANCE.md has both beside each other.
+// memory back to the kernel and asks for it again in the middle of that; docs/reference/performance.md has both beside each other.
 #[cfg(feature = "jemalloc")]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;

@@ -1,16 +1,11 @@
 //! Every fault on real processes, judged by the checker: the smoke of what `counterfoil chaos` does for
-//! as long as one likes (docs/CHAOS.md), and a disk that fails under a node.
-
-#[path = "support/cluster.rs"]
-mod cluster;
-#[path = "support/traffic.rs"]
-mod traffic;
+//! as long as one likes (docs/operations/chaos.md), and a disk that fails under a node.
 
 use std::process::{Command, Stdio};
 
-use cluster::{Cluster, channel};
+use crate::support::cluster::{Cluster, channel};
+use crate::support::traffic::{Writers, expect_kept, set_up};
 use serde_json::Value;
-use traffic::{Writers, expect_kept, set_up};
 
 fn counterfoil(arguments: &[&str]) -> (Option<i32>, String, String) {
     let output = Command::new(env!("CARGO_BIN_EXE_counterfoil"))
@@ -71,7 +66,7 @@ fn a_drill_that_is_told_to_end_leaves_no_node_behind() {
     let mut drill = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
     drill.args(["chaos", "--scenario", "pause", "--seconds", "60", "--dir", path]);
     let mut drill = drill.stdin(Stdio::null()).stderr(Stdio::null()).spawn().expect("the binary runs");
-    let deadline = std::time::Instant::now() + cluster::PATIENCE;
+    let deadline = std::time::Instant::now() + crate::support::cluster::TIMEOUT;
     while nodes_in(path) < 3 {
         assert!(std::time::Instant::now() < deadline, "it starts no nodes");
         std::thread::sleep(std::time::Duration::from_millis(20));

@@ -1,18 +1,10 @@
 //! Who belongs to the cluster: nodes that come, go, move and come back wrongly, while clients write.
 
-// Outside of test functions clippy does not see that this is a test.
-#![allow(clippy::unwrap_used)]
-
-#[path = "support/cluster.rs"]
-mod cluster;
-#[path = "support/traffic.rs"]
-mod traffic;
-
 use std::path::Path;
 use std::process::Command;
 
-use cluster::Cluster;
-use traffic::{SMALL, Writers, cluster_of, expect_balance, expect_kept};
+use crate::support::cluster::Cluster;
+use crate::support::traffic::{SMALL, Writers, cluster_of, expect_balance, expect_kept};
 
 fn copy_folder(from: &Path, to: &Path) {
     let done = Command::new("cp").arg("-a").arg(from).arg(to).status().expect("cp runs");
@@ -300,7 +292,7 @@ async fn a_leader_whose_disk_stalls_hands_over_and_a_node_whose_disk_hangs_ends(
     writers.more(200).await;
     let slow = cluster.leader().await;
     let disk = SlowDisk::of(cluster.members[slow].process_id(), Duration::from_secs(1));
-    let deadline = std::time::Instant::now() + cluster::PATIENCE;
+    let deadline = std::time::Instant::now() + crate::support::cluster::TIMEOUT;
     let leads = |cluster: &Cluster| {
         let log = std::fs::read_to_string(cluster.log_file(slow)).expect("a log");
         log.contains("the disk is slow; leadership is handed over")

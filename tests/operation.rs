@@ -1,19 +1,14 @@
 //! What an operator sees of a cluster of real processes: whether a node can serve, who is missing, and which ledger it is.
 
-#[path = "support/cluster.rs"]
-mod cluster;
-#[path = "support/traffic.rs"]
-mod traffic;
-
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use cluster::{Cluster, PATIENCE, channel};
+use crate::support::cluster::{Cluster, TIMEOUT, channel};
+use crate::support::traffic::{SMALL, cluster_of};
 use counterfoil::client::{Client, ClientError, ClientOptions, api};
 use tonic_health::ServingStatus;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
-use traffic::{SMALL, cluster_of};
 
 impl Cluster {
     /// Whether `ctl cluster status` ends well when this node is asked, and what it prints.
@@ -45,7 +40,7 @@ impl Cluster {
     }
 
     async fn expect_health(&self, place: usize, expected: ServingStatus) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while self.health(place, "").await != Some(expected as i32) {
             assert!(Instant::now() < deadline, "node {place} is never {expected:?}\n{}", self.logs());
             tokio::time::sleep(Duration::from_millis(50)).await;
@@ -54,7 +49,7 @@ impl Cluster {
 
     /// Waits until each node has heard of each other one.
     async fn all_met(&self) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         for place in 0..self.members.len() {
             let has_met = |status: api::GetStatusResponse| {
                 let mut others = status.members.iter().filter(|member| member.node_id != status.node_id);
@@ -69,7 +64,7 @@ impl Cluster {
 
     /// Waits until a node's log has these words.
     async fn expect_logged(&self, place: usize, words: &str) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while !std::fs::read_to_string(self.log_file(place)).unwrap_or_default().contains(words) {
             assert!(Instant::now() < deadline, "node {place} never says {words:?}\n{}", self.logs());
             tokio::time::sleep(Duration::from_millis(100)).await;
@@ -194,7 +189,7 @@ async fn a_client_stays_with_the_ledger_that_it_began_with() {
     for _ in 0..2 {
         apart.push(cluster_of(1, SMALL).await.0);
     }
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     let mut ids = Vec::new();
     for cluster in &apart {
         cluster.expect_logged(0, "cluster formed, of this node alone").await;

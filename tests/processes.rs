@@ -1,15 +1,12 @@
 //! The real binary under SIGKILL: what was acknowledged stands, on every node, once.
 
-#[path = "support/cluster.rs"]
-mod cluster;
-#[path = "support/traffic.rs"]
-mod traffic;
-
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use crate::support::traffic::{
+    SMALL, Writers, cluster_of, execute, expect_balance, expect_kept, records_through, transfer,
+};
 use counterfoil::client::{Client, ClientOptions, Session, SessionOptions, api};
-use traffic::{SMALL, Writers, cluster_of, execute, expect_balance, expect_kept, records_through, transfer};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn all_nodes_killed_at_once_under_load_keep_every_acknowledged_command() {
@@ -64,14 +61,14 @@ async fn expect_event(client: &Client, account_id: u64, term: u64, is_it: impl F
             && record.events.iter().filter_map(|event| event.body.as_ref()).any(&is_it)
     };
     let found = async { while !watch.next().await.expect("records").records.iter().any(is_there) {} };
-    tokio::time::timeout(cluster::PATIENCE, found).await.expect("it happens in time");
+    tokio::time::timeout(crate::support::cluster::TIMEOUT, found).await.expect("it happens in time");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn in_a_failover_who_is_gone_loses_the_orders_and_who_stays_keeps_them() {
+    use crate::support::traffic::{ASSET, HOLDER, ISSUER, command};
     use api::command::Body;
     use api::event::Body as Event;
-    use traffic::{ASSET, HOLDER, ISSUER, command};
     let (mut cluster, _channels) = cluster_of(3, "").await;
     let client = Client::new(&cluster.endpoints(), ClientOptions::default()).expect("a client");
     let [mut stays, mut goes] = [(); 2].map(|()| client.session(SessionOptions::default()));
@@ -167,10 +164,10 @@ async fn a_survivor_without_a_majority_names_no_leader() {
 }
 
 /// Waits until this node names a leader, or none.
-async fn expect_named(cluster: &cluster::Cluster, place: usize, named: bool) {
+async fn expect_named(cluster: &crate::support::cluster::Cluster, place: usize, named: bool) {
     let differs = |status: api::GetStatusResponse| (status.leader_id != 0) != named;
     let settled = async { while cluster.status(place).await.is_none_or(differs) {} };
-    tokio::time::timeout(cluster::PATIENCE, settled).await.expect("who leads is told in time");
+    tokio::time::timeout(crate::support::cluster::TIMEOUT, settled).await.expect("who leads is told in time");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -284,7 +281,7 @@ async fn clocks_that_jump_lose_nothing_and_no_record_is_earlier_than_the_last() 
         eprintln!("SKIPPED: libfaketime is not there; no process's clock jumped");
         return;
     };
-    let mut cluster = cluster::Cluster::start_in(3, SMALL, |folder| {
+    let mut cluster = crate::support::cluster::Cluster::start_in(3, SMALL, |folder| {
         set_clock(folder, "+0");
         let switch = || PathBuf::from("1");
         vec![
@@ -295,8 +292,9 @@ async fn clocks_that_jump_lose_nothing_and_no_record_is_earlier_than_the_last() 
         ]
     })
     .await;
-    let channels: Vec<_> = cluster.endpoints().iter().map(|endpoint| cluster::channel(endpoint)).collect();
-    traffic::set_up(&channels).await;
+    let channels: Vec<_> =
+        cluster.endpoints().iter().map(|endpoint| crate::support::cluster::channel(endpoint)).collect();
+    crate::support::traffic::set_up(&channels).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     for off_by in ["+7200", "-7200", "+30", "-86400"] {
         writers.more(200).await;

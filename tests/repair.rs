@@ -1,23 +1,18 @@
 //! Damaged files of one node, made good from the others while clients write: no operator, nothing lost, and no vote
 //! from a log that does not hold what it acknowledged.
 
-#[path = "support/cluster.rs"]
-mod cluster;
-#[path = "support/traffic.rs"]
-mod traffic;
-
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use cluster::{Cluster, PATIENCE};
-use counterfoil::proto::v1::event_service_client::EventServiceClient;
-use counterfoil::proto::v1::{Repair, WatchRequest};
-use tonic::Code;
-use traffic::{
+use crate::support::cluster::{Cluster, TIMEOUT};
+use crate::support::traffic::{
     SMALL, Writers, cluster_of, damage_first_block, execute, expect_balance, expect_kept, fill_journal,
     records_through, transfer,
 };
+use counterfoil::proto::v1::event_service_client::EventServiceClient;
+use counterfoil::proto::v1::{Repair, WatchRequest};
+use tonic::Code;
 
 /// How long it is watched that nobody is elected: many times the longest wait for an election.
 const NOBODY_FOR: Duration = Duration::from_secs(5);
@@ -77,7 +72,7 @@ impl Cluster {
 
     /// Waits until a node has been repaired so many times, and is not under repair.
     async fn repaired(&self, place: usize, count: u64) -> Repair {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let repair = self.status(place).await.and_then(|status| status.repair);
             if let Some(repair) = repair.filter(|repair| !repair.under_way && repair.count == count) {
@@ -95,7 +90,7 @@ impl Cluster {
 
 type Harm = (&'static str, &'static [&'static str], fn(&Path));
 
-/// The runbook "a damaged disk" of docs/OPERATING.md.
+/// The runbook "a damaged disk" of docs/operations/cluster.md.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_with_damaged_files_is_repaired_by_the_others_under_load() {
     let harms: [Harm; 6] = [
@@ -202,7 +197,7 @@ async fn a_node_under_repair_gives_no_vote_and_gets_none() {
         let repair = status.and_then(|status| status.repair);
         repair.is_some_and(|repair| repair.under_way && repair.goal_index == 0)
     };
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while !under_repair(cluster.status(damaged).await) {
         assert!(Instant::now() < deadline, "it is not under repair\n{}", cluster.logs());
         tokio::time::sleep(Duration::from_millis(20)).await;

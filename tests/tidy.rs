@@ -36,8 +36,11 @@ const IMPURE: &[&str] = &[
 ];
 
 /// Files of the core that may name something of [`IMPURE`], with the reason.
-const IMPURE_FILES: &[(&str, &str, &str)] =
-    &[("src/core/prefetch.rs", "unsafe", "it asks the memory for a place, which changes nothing that a program sees")];
+const IMPURE_FILES: &[(&str, &str, &str)] = &[(
+    "crates/core/src/prefetch.rs",
+    "unsafe",
+    "it asks the memory for a place, which changes nothing that a program sees",
+)];
 
 /// Files that may be longer than [`LINES_MAX`], with the reason.
 const LONG_FILES: &[(&str, &str)] = &[];
@@ -50,6 +53,16 @@ struct Source {
     text: String,
     /// Without comments and without the tests at the end of the file.
     code: String,
+}
+
+impl Source {
+    /// Whether the file is compiled into the product, unlike integration tests, benchmarks and their helpers.
+    fn is_product(&self) -> bool {
+        match self.path.split('/').collect::<Vec<_>>()[..] {
+            ["crates", name, directory, ..] => directory == "src" && name != "testkit",
+            _ => true,
+        }
+    }
 }
 
 fn root() -> &'static Path {
@@ -69,7 +82,7 @@ fn sources(folders: &[&str]) -> Vec<Source> {
 fn walk(folder: &Path, files: &mut Vec<PathBuf>) {
     for entry in std::fs::read_dir(folder).into_iter().flatten() {
         let path = entry.expect("a readable folder").path();
-        if path.is_dir() {
+        if path.is_dir() && !path.is_symlink() {
             walk(&path, files);
         } else if path.extension().is_some_and(|ending| ending == "rs") {
             files.push(path);
@@ -111,7 +124,7 @@ fn expect_none(rule: &str, problems: &[String]) {
 #[test]
 fn the_core_is_pure() {
     let mut problems = Vec::new();
-    for source in sources(&["src/core"]) {
+    for source in sources(&["crates/core/src"]) {
         let may = |word| IMPURE_FILES.iter().any(|&(path, what, _)| path == source.path && what == word);
         for &word in IMPURE.iter().filter(|word| !may(**word)) {
             for line in lines_with(&source.code, word) {
@@ -125,9 +138,16 @@ fn the_core_is_pure() {
 #[test]
 fn only_the_store_touches_files() {
     // Configuration, certificates and the command line read what their user names; the daemon's data is the store's alone.
-    let allowed = ["src/store/", "src/cli/", "src/node/config", "src/net/tls", "src/main.rs", "src/proto/build.rs"];
+    let allowed = [
+        "crates/store/src/",
+        "src/cli/",
+        "crates/node/src/config",
+        "crates/net/src/tls",
+        "src/main.rs",
+        "crates/proto/build.rs",
+    ];
     let mut problems = Vec::new();
-    for source in sources(&["src"]) {
+    for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {
         if allowed.iter().any(|place| source.path.starts_with(place)) {
             continue;
         }
@@ -145,15 +165,15 @@ fn what_can_be_simulated_goes_by_the_machine() {
     // The command line runs on the real machine alone; the store's tests run real threads, and so does sled always.
     let allowed = [
         "src/cli/",
-        "src/machine/",
+        "crates/machine/src/",
         "src/main.rs",
-        "src/store/tests/",
-        "src/store/log/tests.rs",
-        "src/store/sled_sync.rs",
+        "crates/store/src/tests/",
+        "crates/store/src/log/tests.rs",
+        "crates/store/src/sled_sync.rs",
     ];
     let words = ["SystemTime::now", "task::spawn_blocking", "thread::spawn", "thread::Builder", "Condvar"];
     let mut problems = Vec::new();
-    for source in sources(&["src"]) {
+    for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {
         if allowed.iter().any(|place| source.path.starts_with(place)) {
             continue;
         }
@@ -174,9 +194,9 @@ fn what_can_be_simulated_goes_by_the_machine() {
 #[test]
 fn every_queue_has_a_bound() {
     // The spare thread is given two tasks for each segment that the log moves on to, and one for each that it is done with.
-    let bounded_otherwise = ["src/store/log/writer.rs"];
+    let bounded_otherwise = ["crates/store/src/log/writer.rs"];
     let mut problems = Vec::new();
-    for source in sources(&["src"]) {
+    for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {
         if bounded_otherwise.contains(&source.path.as_str()) || source.path.ends_with("/tests.rs") {
             continue;
         }
@@ -193,7 +213,7 @@ fn every_queue_has_a_bound() {
 fn nothing_is_left_open() {
     let words = ["todo!", "unimplemented!", "dbg!", concat!("TO", "DO"), concat!("FIX", "ME"), concat!("XX", "X")];
     let mut problems = Vec::new();
-    for source in sources(&["src", "tests"]).iter().filter(|source| source.path != "tests/tidy.rs") {
+    for source in sources(&["src", "crates", "tests"]).iter().filter(|source| source.path != "tests/tidy.rs") {
         for word in words {
             for line in lines_with(&source.text, word) {
                 problems.push(format!("{}:{line} has {word}", source.path));
@@ -206,7 +226,7 @@ fn nothing_is_left_open() {
 #[test]
 fn a_file_is_one_room() {
     let mut problems = Vec::new();
-    for source in sources(&["src", "tests"]) {
+    for source in sources(&["src", "crates", "tests"]) {
         let lines = source.text.lines().count();
         if lines > LINES_MAX && !LONG_FILES.iter().any(|(path, _)| *path == source.path) {
             problems.push(format!("{} has {lines} lines", source.path));
@@ -218,7 +238,7 @@ fn a_file_is_one_room() {
 #[test]
 fn a_file_begins_with_what_it_is_for() {
     let mut problems = Vec::new();
-    for source in sources(&["src", "tests"]) {
+    for source in sources(&["src", "crates", "tests"]) {
         if !source.text.starts_with("//!") {
             problems.push(source.path);
         }

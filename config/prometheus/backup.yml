@@ -1,4 +1,4 @@
-# Alert rules for backups, for Prometheus: name this file under `rule_files`. See docs/BACKUP.md.
+# Alert rules for backups, for Prometheus: name this file under `rule_files`. See docs/operations/backup.md.
 # Each cluster is a job of its own, and is judged by itself.
 groups:
   - name: counterfoil-backup

@@ -1,4 +1,4 @@
-# Alert rules for certificates, for Prometheus: name this file under `rule_files`. See docs/OPERATING.md.
+# Alert rules for certificates, for Prometheus: name this file under `rule_files`. See docs/operations/cluster.md.
 groups:
   - name: counterfoil-certificates
     rules:

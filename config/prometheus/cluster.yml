@@ -1,4 +1,4 @@
-# Alert rules for the cluster, for Prometheus: name this file under `rule_files`. See docs/METRICS.md.
+# Alert rules for the cluster, for Prometheus: name this file under `rule_files`. See docs/operations/monitoring.md.
 # All nodes of one cluster are targets of one job. What pages somebody stops clients, or will soon.
 groups:
   - name: counterfoil-cluster
@@ -22,7 +22,7 @@ groups:
           severity: page
         annotations:
           summary: "Too few nodes of {{ $labels.job }} answer for a majority: {{ $value }}"
-          description: Start the others. Only if they are gone for ever, docs/OPERATING.md says how one goes on alone.
+          description: Start the others. Only if they are gone for ever, docs/operations/cluster.md says how one goes on alone.
       - alert: NodeWithoutLeader
         # The others have one, or NoLeader would say so.
         expr: |

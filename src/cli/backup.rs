@@ -15,9 +15,9 @@ use crate::machine;
 use crate::node::cluster_id_of;
 use crate::store::Disk;
 use crate::store::backup::check::{Scratch, check_parts, survey, trial};
+use crate::store::backup::encryption::SealKey;
 use crate::store::backup::objects::{Options, open_vault};
 use crate::store::backup::plan::Catalogue;
-use crate::store::backup::seal::SealKey;
 use crate::store::backup::vault::Vault;
 use crate::store::backup::{BackupError, Control, Manifest, mark_text, read_catalogue};
 

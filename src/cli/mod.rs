@@ -21,7 +21,6 @@ mod numbers;
 mod process;
 mod profiles;
 mod quantities;
-mod random;
 mod recover;
 pub mod replay;
 mod restore;

@@ -10,7 +10,7 @@ use super::certs::way_back_in;
 use crate::config::Config;
 use crate::node::{adopt_stored_id, cluster_id};
 use crate::replication::Node;
-use crate::replication::recover::Survivor;
+use crate::replication::membership::recover::Survivor;
 use crate::store::Disk;
 use crate::store::identity::ClusterId;
 

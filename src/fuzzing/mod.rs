@@ -1,5 +1,5 @@
 //! Every decoder of the product, by name: what fuzzers run for hours (`tests/fuzz`), and `cargo test` over
-//! thousands of mutations of sound bytes (`tests`). See docs/TESTING.md.
+//! thousands of mutations of sound bytes (`tests`). See docs/internals/testing.md.
 //!
 //! A body takes any bytes. It must not panic, nor take more memory than its [`Decoder::memory`] says. The
 //! bodies stand with the layers whose decoders they are; this is the list.

@@ -8,7 +8,7 @@ use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::{DECODERS, Decoder};
-use crate::store::testing::Random;
+use counterfoil_rng::Rng;
 
 /// Cases for each decoder; others with this variable.
 const CASES: &str = "COUNTERFOIL_FUZZ_CASES";
@@ -83,12 +83,12 @@ fn run(decoder: &Decoder, bytes: &[u8], what: &str) -> usize {
     peak
 }
 
-fn pick<'a>(seeds: &'a [Vec<u8>], random: &mut Random) -> &'a [u8] {
+fn pick<'a>(seeds: &'a [Vec<u8>], random: &mut Rng) -> &'a [u8] {
     &seeds[random.below(seeds.len() as u64) as usize]
 }
 
 /// One to four changes of bits, bytes, numbers and length; pieces of one seed get into another.
-fn mutate(seeds: &[Vec<u8>], random: &mut Random) -> Vec<u8> {
+fn mutate(seeds: &[Vec<u8>], random: &mut Rng) -> Vec<u8> {
     let mut bytes = pick(seeds, random).to_vec();
     for _ in 0..=random.below(4) {
         let at = random.below(bytes.len() as u64 + 1) as usize;
@@ -124,7 +124,7 @@ fn no_decoder_panics_or_takes_more_memory_than_its_input_is_worth() {
         let seeds = (decoder.seeds)();
         assert!(!seeds.is_empty(), "{} has something to begin with", decoder.name);
         let mut peak = seeds.iter().map(|seed| run(decoder, seed, "a seed")).max().unwrap_or_default();
-        let mut random = Random(0xdec0de);
+        let mut random = Rng::new(0xdec0de);
         for case in 0..cases {
             let bytes = match case % 8 {
                 0 => (0..random.below(RANDOM_BYTES_MAX)).map(|_| random.next() as u8).collect(),

@@ -20,7 +20,7 @@ use tokio_rustls::TlsConnector;
 use tonic::Code;
 use tonic::transport::Endpoint;
 
-use super::node::{ANN, BOB, PATIENCE, TestCluster, buy, sell, set_up};
+use super::node::{ANN, BOB, TIMEOUT, TestCluster, buy, sell, set_up};
 
 const HOST: &str = "127.0.0.1";
 
@@ -140,7 +140,7 @@ impl Known {
 
 /// What a node says to somebody who asks for its status.
 async fn ask(dial: &Dial, endpoint: &str) -> Result<(), Code> {
-    let endpoint = Endpoint::from_shared(format!("http://{endpoint}")).expect("an address").timeout(PATIENCE);
+    let endpoint = Endpoint::from_shared(format!("http://{endpoint}")).expect("an address").timeout(TIMEOUT);
     let mut client = ClusterServiceClient::new(dial(endpoint));
     client.get_status(pb::GetStatusRequest {}).await.map(drop).map_err(|status| status.code())
 }
@@ -198,7 +198,7 @@ async fn only_nodes_are_heard_by_nodes(known: &Known) {
     let raft_endpoint = cluster.only().status().await.members[0].raft_endpoint.clone();
     let node = known.nodes.issue(HOST, &known.folder.path().join("other"), &known.nodes);
     for (files, is_node) in [(node, true), (known.client(), false)] {
-        let endpoint = Endpoint::from_shared(format!("http://{raft_endpoint}")).expect("an address").timeout(PATIENCE);
+        let endpoint = Endpoint::from_shared(format!("http://{raft_endpoint}")).expect("an address").timeout(TIMEOUT);
         let mut client = RaftServiceClient::new(dial(files)(endpoint));
         let answer = client.get_state(raft::GetStateRequest::default()).await;
         // A node is heard, and told what its request lacks.
@@ -223,7 +223,7 @@ async fn renewed_certificates_are_used_without_a_restart() {
     };
     renewed.nodes.issue(HOST, &renewed.folder.path().join("node"), &renewed.nodes);
     let new = dial(renewed.client());
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while let Err(code) = ask(&new, &endpoint).await {
         assert!(Instant::now() < deadline, "{code:?}");
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;

@@ -6,7 +6,7 @@ use pb::command::Body;
 use tonic::Code;
 use tonic_types::StatusExt;
 
-use super::node::{ANN, BOB, PATIENCE, TestCluster, USD, buy, command, sell, set_up, transfer};
+use super::node::{ANN, BOB, TIMEOUT, TestCluster, USD, buy, command, sell, set_up, transfer};
 use super::sessions::TestSession;
 
 fn move_one() -> pb::Command {
@@ -99,7 +99,7 @@ async fn leadership_moves_and_the_nodes_agree() {
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
     };
-    let (_, _, digest) = tokio::time::timeout(PATIENCE, agreed).await.expect("one state");
+    let (_, _, digest) = tokio::time::timeout(TIMEOUT, agreed).await.expect("one state");
     assert_eq!(digest.len(), 32);
     cluster.stop().await;
 }
@@ -119,7 +119,7 @@ async fn a_session_through_a_follower_ends_when_the_leader_changes() {
     let asked = pb::TransferLeadershipRequest { node_id: target as u64 + 1 };
     client.transfer_leadership(asked).await.expect("moved");
     // Nothing is asked of the session: the leader that was would be quiet for ever.
-    let end = tokio::time::timeout(PATIENCE, session.answers.message()).await.expect("it ends");
+    let end = tokio::time::timeout(TIMEOUT, session.answers.message()).await.expect("it ends");
     let refused = end.expect_err("and says why");
     let details = refused.get_error_details();
     let reason = details.error_info().map(|info| info.reason.clone());
@@ -148,7 +148,7 @@ async fn a_session_of_a_term_that_is_over_is_closed() {
             }
         }
     };
-    tokio::time::timeout(PATIENCE, there_and_back).await.expect("moved");
+    tokio::time::timeout(TIMEOUT, there_and_back).await.expect("moved");
     let mut number = 1;
     let reason = async {
         loop {
@@ -161,7 +161,7 @@ async fn a_session_of_a_term_that_is_over_is_closed() {
             }
         }
     };
-    let reason = tokio::time::timeout(PATIENCE, reason).await.expect("told");
+    let reason = tokio::time::timeout(TIMEOUT, reason).await.expect("told");
     assert_eq!(reason, ("SESSION_CLOSED".to_owned(), Code::Aborted as i32));
     let mut again = TestSession::open(&cluster.nodes[leader]).await;
     again.send(1, vec![move_one()]).await;
@@ -218,7 +218,7 @@ async fn health_is_told_under_overload() {
             }
         }
     };
-    tokio::time::timeout(PATIENCE, full).await.expect("the one place is taken");
+    tokio::time::timeout(TIMEOUT, full).await.expect("the one place is taken");
     let check = HealthCheckRequest { service: String::new() };
     HealthClient::new(node.channel.clone()).check(check).await.expect("it is there");
     waiting.abort();

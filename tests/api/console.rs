@@ -14,7 +14,7 @@ use pb::right::Over;
 
 use super::certificates::Known;
 use super::http::ask::{Events, Web};
-use super::node::{ANN, MARKET, PATIENCE, cancel, command, fresh_id, sell, set_up};
+use super::node::{ANN, MARKET, TIMEOUT, cancel, command, fresh_id, sell, set_up};
 use super::rights::{grant, take_every_role};
 
 /// A page as a browser asks for it, which has this cookie.
@@ -72,7 +72,7 @@ async fn without_rights_it_reads_and_gives_no_commands() {
 
 /// Waits until something holds.
 async fn until(what: &str, holds: impl AsyncFn() -> bool) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while !holds().await {
         assert!(Instant::now() < deadline, "{what}");
         tokio::time::sleep(Duration::from_millis(50)).await;

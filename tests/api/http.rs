@@ -17,7 +17,7 @@ use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic_types::StatusExt as _;
 
-use super::node::{ANN, BOB, FUNDS, MARKET, PATIENCE, USD, command, sell, set_up, transfer};
+use super::node::{ANN, BOB, FUNDS, MARKET, TIMEOUT, USD, command, sell, set_up, transfer};
 use ask::{Events, Raw, Web};
 
 /// Every event.
@@ -114,7 +114,7 @@ async fn an_order_through_any_node_is_seen_in_the_book_and_the_balance() {
     let book = format!("/v1/MarketDataService/StreamBook?marketId={MARKET}");
     for node in 0..3 {
         // The node may be behind the one that set the market up.
-        let deadline = std::time::Instant::now() + PATIENCE;
+        let deadline = std::time::Instant::now() + TIMEOUT;
         while web.get(node, &format!("/v1/QueryService/GetMarket?marketId={MARKET}&consistency.linearizable")).await.0
             != StatusCode::OK
         {
@@ -197,7 +197,7 @@ async fn a_reader_that_reads_nothing_loses_its_place() {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, place).await.expect("the place is given back");
+    tokio::time::timeout(TIMEOUT, place).await.expect("the place is given back");
     cluster.stop().await;
 }
 

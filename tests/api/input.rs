@@ -67,14 +67,9 @@ async fn raw(node: &TestNode, method: &'static str, bytes: Bytes) -> Result<Byte
 async fn garbage_is_refused_and_the_node_goes_on() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
-    let mut state = 0x9e37_79b9_7f4a_7c15_u64;
+    let mut random = counterfoil_rng::Rng::new(1);
     for length in (0..300).step_by(7) {
-        let bytes: Vec<u8> = (0..length)
-            .map(|_| {
-                state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-                (state >> 56) as u8
-            })
-            .collect();
+        let bytes: Vec<u8> = (0..length).map(|_| random.next() as u8).collect();
         for method in [
             "/counterfoil.v1.CommandService/Execute",
             "/counterfoil.v1.CommandService/Submit",

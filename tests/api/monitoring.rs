@@ -16,7 +16,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 
 use super::http::ask::Web;
-use super::node::{ANN, BOB, PATIENCE, TestCluster, USD, buy, command, free_address, sell, set_up, transfer};
+use super::node::{ANN, BOB, TIMEOUT, TestCluster, USD, buy, command, free_address, sell, set_up, transfer};
 
 /// What a node answers to an HTTP request: the status, and the text.
 async fn ask(address: SocketAddr, method: &str, path: &str) -> (u16, String) {
@@ -31,7 +31,7 @@ async fn ask(address: SocketAddr, method: &str, path: &str) -> (u16, String) {
 
 /// Waits until a node says so of whether it can serve.
 async fn expect_ready(address: SocketAddr, expected: (u16, &str)) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         let (status, text) = ask(address, "GET", "/readyz").await;
         if (status, text.trim()) == expected {
@@ -146,7 +146,7 @@ async fn a_trace_follows_a_command_across_nodes() {
 
     let mut found: Vec<Value> = Vec::new();
     while found.len() < 3 {
-        let span = tokio::time::timeout(PATIENCE, spans.recv()).await.expect("in time").expect("a span");
+        let span = tokio::time::timeout(TIMEOUT, spans.recv()).await.expect("in time").expect("a span");
         if span["span"]["traceId"] == trace {
             found.push(span);
         }
@@ -175,7 +175,7 @@ async fn a_client_by_http_asks_for_a_trace_too() {
     let request = request.header("traceparent", format!("00-{trace}-{client}-01"));
     assert!(web.send(0, request.body(Full::default()).expect("a request")).await.0.is_success());
     loop {
-        let span = tokio::time::timeout(PATIENCE, spans.recv()).await.expect("in time").expect("a span");
+        let span = tokio::time::timeout(TIMEOUT, spans.recv()).await.expect("in time").expect("a span");
         if span["span"]["traceId"] == trace {
             assert_eq!(span["span"]["parentSpanId"], client);
             break;

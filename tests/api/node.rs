@@ -1,8 +1,5 @@
 //! Nodes in this process, and short ways to send them commands.
 
-#[path = "../support/ports.rs"]
-mod ports;
-
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -24,10 +21,10 @@ use tonic_health::ServingStatus;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 
-use ports::free_port;
+use crate::support::ports::free_port;
 
 /// How long anything here may take.
-pub const PATIENCE: Duration = Duration::from_secs(30);
+pub const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The currency, of scale 2.
 pub const USD: u32 = 1;
@@ -106,7 +103,7 @@ impl TestCluster {
 
     /// The place of the node that leads, once all agree on it.
     pub async fn leader(&self) -> usize {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let mut known = Vec::new();
             for node in self.nodes.iter().filter(|node| node.node.is_some()) {
@@ -157,7 +154,7 @@ impl TestNode {
     }
 
     pub async fn status(&self) -> pb::GetStatusResponse {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let mut client = ClusterServiceClient::new(self.channel.clone());
             match client.get_status(pb::GetStatusRequest {}).await {
@@ -173,7 +170,7 @@ impl TestNode {
 
     /// Waits until clients are served here: the leader of a new cluster has to hear from the others first.
     pub async fn serves(&self) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let asked = HealthCheckRequest { service: String::new() };
             let answer = HealthClient::new(self.channel.clone()).check(asked).await.expect("an answer").into_inner();
@@ -294,7 +291,7 @@ pub async fn set_up(node: &TestNode) {
         phase: pb::Phase::Continuous.into(),
     })));
     // On a busy machine an election may pass in the middle of it: what is sent again is carried out once.
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     let results = loop {
         match node.commands().submit(pb::SubmitRequest { commands: commands.clone() }).await {
             Ok(answer) => break answer.into_inner().results,

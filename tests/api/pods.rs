@@ -15,7 +15,7 @@ use counterfoil::store::Disk;
 use hyper_util::rt::TokioIo;
 use tokio::net::{TcpListener, TcpStream};
 
-use super::node::{PATIENCE, account, free_address};
+use super::node::{TIMEOUT, account, free_address};
 
 /// The file of the example's ConfigMap.
 fn node_toml() -> &'static str {
@@ -73,7 +73,7 @@ impl Pods {
         let names =
             [(member.client_endpoint, config.node.client_listen), (member.raft_endpoint, config.node.raft_listen)];
         self.names.lock().expect("names").extend(names);
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         let node = loop {
             match Node::start_on::<TcpListener>(config.clone(), Disk::real(), Links::open(self.dial())).await {
                 Ok(node) => break node,
@@ -102,20 +102,20 @@ impl Pods {
     }
 
     async fn expect_end(&mut self, ordinal: usize) {
-        tokio::time::timeout(PATIENCE, self.running[&ordinal].stopped()).await.expect("it ends").expect_err("why");
+        tokio::time::timeout(TIMEOUT, self.running[&ordinal].stopped()).await.expect("it ends").expect_err("why");
         self.stop(ordinal).await;
     }
 
     fn client(&self, node: &Node) -> Client {
         let address = node.client_endpoint();
         self.names.lock().expect("names").insert(address.to_string(), address);
-        let options = ClientOptions { deadline: PATIENCE, ..ClientOptions::default() };
+        let options = ClientOptions { deadline: TIMEOUT, ..ClientOptions::default() };
         Client::over(self.dial(), &[address.to_string()], options).expect("a client")
     }
 
     /// All are ready and know these members alone; each takes a command, and has all that was acknowledged.
     async fn expect_voters(&mut self, voters: [u64; 3]) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         for node in self.running.values() {
             let members = || node.replica().status().members.into_iter().map(|(id, member)| (id, member.voter));
             while node.replica().unready().is_some() || !members().eq(voters.map(|id| (id, true))) {
@@ -182,7 +182,7 @@ async fn two_empty_pods_of_three_get_no_vote_and_form_no_cluster() {
     pods.lose_volume(1).await;
     pods.start_as(0, 101).await;
     pods.start_as(1, 102).await;
-    tokio::time::sleep(counterfoil::replication::succession::DISCOVER_EVERY * 4).await;
+    tokio::time::sleep(counterfoil::replication::membership::succession::DISCOVER_EVERY * 4).await;
     let members = |ordinal| pods.running[&ordinal].replica().status().members.into_keys().collect::<Vec<_>>();
     assert_eq!([0, 1, 2].map(members), [vec![], vec![], vec![1, 2, 3]]);
     pods.stop_all().await;

@@ -1,5 +1,5 @@
 //! Who may do what, by certificate: every RPC and every kind of command, for every role over every kind of thing. What is
-//! found is the table of docs/SECURITY.md.
+//! found is the table of docs/operations/security.md.
 
 mod asked;
 mod limits;
@@ -291,8 +291,8 @@ async fn every_request_and_every_command_takes_what_the_table_says() {
     let open = client(node).list_purchases(pb::ListPurchasesRequest { plant_id: PLANT, ..Default::default() }).await;
     let open = open.expect("a list").into_inner().purchases.pop().expect("one was ordered meanwhile").purchase_id;
     let table = table(&matrix, &together(node, &known, &things(node, open, work_order).await).await);
-    if !include_str!("../../docs/SECURITY.md").contains(&table) {
-        panic!("docs/SECURITY.md has another table than this:\n{table}");
+    if !include_str!("../../docs/operations/security.md").contains(&table) {
+        panic!("docs/operations/security.md has another table than this:\n{table}");
     }
     cluster.stop().await;
 }

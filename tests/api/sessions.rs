@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Streaming;
 
-use super::node::{ANN, BOB, PATIENCE, TestCluster, TestNode, USD, buy, command, transfer};
+use super::node::{ANN, BOB, TIMEOUT, TestCluster, TestNode, USD, buy, command, transfer};
 
 /// An open session.
 pub struct TestSession {
@@ -119,7 +119,7 @@ async fn orders_end_with_the_session_that_calls_for_them() {
     drop(session);
     let begun = Instant::now();
     while open().await > 0 {
-        assert!(begun.elapsed() < PATIENCE, "nobody calls any more");
+        assert!(begun.elapsed() < TIMEOUT, "nobody calls any more");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     let refused = node.commands().execute(pb::ExecuteRequest { command: Some(call(true)) }).await;

@@ -8,7 +8,7 @@ use pb::command::Body;
 use tonic::Streaming;
 
 use super::node::{
-    AAPL, ANN, BOB, FEES, ISSUER, MARKET, PATIENCE, TestCluster, TestNode, USD, account, buy, cancel, command,
+    AAPL, ANN, BOB, FEES, ISSUER, MARKET, TIMEOUT, TestCluster, TestNode, USD, account, buy, cancel, command,
     order as order_at, sell, transfer,
 };
 
@@ -29,7 +29,7 @@ async fn until(stream: &mut Streaming<pb::WatchResponse>, last: u64) -> Vec<pb::
             }
         }
     };
-    tokio::time::timeout(PATIENCE, collect).await.expect("the events come");
+    tokio::time::timeout(TIMEOUT, collect).await.expect("the events come");
     records
 }
 
@@ -172,7 +172,7 @@ async fn the_book_can_be_rebuilt_from_its_stream() {
             levels.take(false, &change.asks);
         }
     };
-    tokio::time::timeout(PATIENCE, collect).await.expect("the stream leads to the book");
+    tokio::time::timeout(TIMEOUT, collect).await.expect("the stream leads to the book");
     cluster.stop().await;
 }
 
@@ -228,7 +228,7 @@ async fn the_book_by_order_can_be_rebuilt_from_its_stream() {
             change.orders.iter().for_each(|order| take(&mut queues, order));
         }
     };
-    tokio::time::timeout(PATIENCE, collect).await.expect("the changes come");
+    tokio::time::timeout(TIMEOUT, collect).await.expect("the changes come");
     assert_eq!(queues, now);
     cluster.stop().await;
 }
@@ -254,7 +254,7 @@ async fn trades_are_streamed_from_any_sequence() {
                 }
             }
         };
-        tokio::time::timeout(PATIENCE, collect).await.expect("the trades come");
+        tokio::time::timeout(TIMEOUT, collect).await.expect("the trades come");
         let expected: Vec<_> = known.iter().filter(|trade| trade.trade_id >= from_sequence).copied().collect();
         assert_eq!(trades, expected);
         assert!(!expected.is_empty());
@@ -288,7 +288,7 @@ async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
             tokio::time::sleep(std::time::Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, place).await.expect("the place is given back");
+    tokio::time::timeout(TIMEOUT, place).await.expect("the place is given back");
     let end = async {
         while let Some(answer) = unread.next().await {
             if answer.is_err() {
@@ -297,7 +297,7 @@ async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
         }
         false
     };
-    assert!(tokio::time::timeout(PATIENCE, end).await.expect("it ends"), "the stream is broken, and says so");
+    assert!(tokio::time::timeout(TIMEOUT, end).await.expect("it ends"), "the stream is broken, and says so");
     cluster.stop().await;
 }
 
@@ -317,7 +317,7 @@ async fn a_reader_that_waits_for_news_keeps_its_stream() {
     assert!(quiet.await.is_err(), "it goes on");
     trade(node, 3).await;
     let news = async { while stream.next().await.expect("goes on").expect("no error").trades.is_empty() {} };
-    tokio::time::timeout(PATIENCE, news).await.expect("the trades come");
+    tokio::time::timeout(TIMEOUT, news).await.expect("the trades come");
     cluster.stop().await;
 }
 

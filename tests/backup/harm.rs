@@ -4,9 +4,11 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use super::cluster::{Cluster, channel};
-use super::traffic::{SMALL, Writers, cluster_of, damage_first_block, execute, expect_balance, fill_journal, transfer};
 use super::{json, number, restore, run, settings};
+use crate::support::cluster::{Cluster, channel};
+use crate::support::traffic::{
+    SMALL, Writers, cluster_of, damage_first_block, execute, expect_balance, fill_journal, transfer,
+};
 
 /// The worker is killed again and again while it makes backups: none is listed that is not whole.
 #[tokio::test(flavor = "multi_thread")]
@@ -68,7 +70,7 @@ async fn a_backup_that_fails_is_told_by_every_node() {
     let endpoints = cluster.running_endpoints();
     let (good, _, error) = run(&["ctl", "--endpoint", &endpoints, "backup", "run", "full", "--wait", "600"]);
     assert!(!good && error.contains("cannot write parts/"), "{error}");
-    assert!(begun.elapsed() < super::PATIENCE, "{:?}", begun.elapsed());
+    assert!(begun.elapsed() < super::TIMEOUT, "{:?}", begun.elapsed());
     for endpoint in cluster.endpoints() {
         let status = json(&["ctl", "--endpoint", &endpoint, "backup", "status"]);
         assert!(status["last_problem"].as_str().unwrap().contains("cannot write parts/"), "{status}");
@@ -145,7 +147,7 @@ async fn a_node_that_is_killed_while_it_removes_backups_loses_no_good_one() {
         execute(&channels, transfer(2_000 + round)).await;
         let begun = cluster.ctl(&["backup", "run", "full"]);
         let manifest = folder.path().join("manifests").join(begun["backup_id"].as_str().unwrap());
-        let deadline = std::time::Instant::now() + super::PATIENCE;
+        let deadline = std::time::Instant::now() + super::TIMEOUT;
         while !manifest.exists() {
             assert!(std::time::Instant::now() < deadline, "no backup was made\n{}", cluster.logs());
             std::thread::sleep(Duration::from_micros(200));

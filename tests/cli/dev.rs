@@ -6,8 +6,8 @@ use std::time::Duration;
 use nix::sys::signal::{Signal, kill};
 use serde_json::Value;
 
-use crate::cluster::{Dev, free_ports};
-use crate::recording::Recording;
+use crate::cli::cluster::{Dev, free_ports};
+use crate::cli::recording::Recording;
 
 const BUY: [&str; 11] =
     ["order", "place", "--account", "1001", "--market", "AAPL/USD", "--side", "buy", "--quantity", "10", "--limit"];

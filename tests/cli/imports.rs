@@ -6,11 +6,13 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::cluster::{Dev, free_ports};
+use crate::cli::cluster::{Dev, free_ports};
 
 /// The folder with the files of others.
 pub fn data() -> PathBuf {
-    std::env::var_os("COUNTERFOIL_BOM_DATA").expect("COUNTERFOIL_BOM_DATA names the folder: see docs/TESTING.md").into()
+    std::env::var_os("COUNTERFOIL_BOM_DATA")
+        .expect("COUNTERFOIL_BOM_DATA names the folder: see docs/internals/testing.md")
+        .into()
 }
 
 /// The parts that are bought for a product, how many units of them in thousandths, and what they cost in cents.

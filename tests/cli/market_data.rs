@@ -6,7 +6,7 @@ use std::sync::mpsc;
 
 use nix::sys::signal::{Signal, kill};
 
-use crate::cluster::{Dev, PATIENCE, free_ports};
+use crate::cli::cluster::{Dev, TIMEOUT, free_ports};
 
 /// A command that prints until it is dropped.
 struct Watching {
@@ -26,7 +26,7 @@ impl Watching {
 
     /// Waits for a line that has this in it, and returns those before it.
     fn until(&self, text: &str) -> Vec<String> {
-        let next = || Some(self.lines.recv_timeout(PATIENCE).unwrap_or_else(|_| panic!("no line has {text:?}")));
+        let next = || Some(self.lines.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("no line has {text:?}")));
         std::iter::from_fn(next).take_while(|line| !line.contains(text)).collect()
     }
 }

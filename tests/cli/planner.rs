@@ -2,8 +2,8 @@
 
 use calamine::{Data, Reader as _, Xlsx};
 
-use crate::cluster::{Dev, free_ports};
-use crate::production::{does, number, refused};
+use crate::cli::cluster::{Dev, free_ports};
+use crate::cli::production::{does, number, refused};
 
 /// A Monday, four weeks before the carts are due.
 const PLAN: &str = "SPRING --on 2027-01-04";

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use crate::cluster::{Dev, free_ports};
-use crate::imports::data;
+use crate::cli::cluster::{Dev, free_ports};
+use crate::cli::imports::data;
 
 /// Quantities of the files, and of assets of whatever scale, in hundred-thousandths.
 const PLACES: u32 = 5;

@@ -22,8 +22,8 @@ use counterfoil::proto::convert;
 use nix::sys::signal::{Signal, kill};
 use serde_json::Value;
 
-use crate::cluster::{Dev, PATIENCE, free_ports};
-use crate::recording::Recording;
+use crate::cli::cluster::{Dev, TIMEOUT, free_ports};
+use crate::cli::recording::Recording;
 
 /// A cluster without a network: the core, and the conversions in front of it.
 #[derive(Default)]
@@ -212,7 +212,7 @@ fn a_day_with_random_orders_keeps_every_invariant_while_three_leaders_are_killed
             if let Some(leader @ 1..) = status["leader_id"].as_u64().filter(|_| is_due) {
                 break leader;
             }
-            assert!(begun.elapsed() < PATIENCE, "the replay does not go on");
+            assert!(begun.elapsed() < TIMEOUT, "the replay does not go on");
         };
         kill(dev.pid_of(leader), Signal::SIGKILL).expect("the leader runs");
         dev.wait_for(&format!("node {leader}: pid"));
@@ -233,7 +233,7 @@ fn a_day_with_random_orders_keeps_every_invariant_while_three_leaders_are_killed
     };
     let is_one = |seen: &[Value]| seen.iter().zip(1..).all(|(it, node)| it[0] == node && it[1] == seen[0][1]);
     while !is_one(&digests()) {
-        assert!(begun.elapsed() < 2 * PATIENCE, "the nodes differ: {:?}", digests());
+        assert!(begun.elapsed() < 2 * TIMEOUT, "the nodes differ: {:?}", digests());
     }
     dev.stop();
     for node in 1..=3 {

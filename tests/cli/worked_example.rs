@@ -1,4 +1,4 @@
-//! The worked example of docs/PRODUCTION.md, run as it stands there: every command of its console blocks
+//! The worked example of docs/guides/production.md, run as it stands there: every command of its console blocks
 //! in order, against three nodes, with the leader killed where the page does it. What the page shows is what
 //! the command line prints, but for random ids, times and places in the log.
 //!
@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use crate::cluster::{Dev, free_ports};
+use crate::cli::cluster::{Dev, free_ports};
 
 /// One command and what is printed below it.
 struct Step {
@@ -22,7 +22,7 @@ enum Part {
 }
 
 fn page() -> (std::path::PathBuf, Vec<Part>) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/PRODUCTION.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/guides/production.md");
     let text = std::fs::read_to_string(&path).expect("the page");
     let mut parts = Vec::new();
     let mut plain = String::new();

@@ -1,11 +1,5 @@
 //! A cluster of real processes for tests: the built binary, own ports, own folders, SIGKILL.
 
-// Every test file compiles this for itself and uses a part of it.
-#![allow(dead_code)]
-
-#[path = "ports.rs"]
-mod ports;
-
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -17,10 +11,10 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tonic::transport::{Channel, Endpoint};
 
-use ports::free_port;
+use super::ports::free_port;
 
 /// How long a cluster may take to do what it must.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+pub const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// How a node comes to its cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -241,7 +235,7 @@ impl Cluster {
 
     /// Waits until a node's process ends by itself, and returns its log.
     pub async fn wait_ended(&mut self, place: usize) -> String {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while self.members[place].process.as_mut().expect("the node ran").try_wait().expect("a child").is_none() {
             assert!(Instant::now() < deadline, "the node goes on");
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -267,7 +261,7 @@ impl Cluster {
 
     /// Waits until a node leads and says so itself; returns its place.
     pub async fn leader(&self) -> usize {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             for place in (0..self.members.len()).filter(|&place| self.members[place].process.is_some()) {
                 if let Some(status) = self.status(place).await
@@ -283,7 +277,7 @@ impl Cluster {
 
     /// Waits until every running node shows the same applied index, sequence and digest; returns it.
     pub async fn one_digest(&self) -> GetStatusResponse {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let mut seen = BTreeSet::new();
             let mut last = None;
@@ -304,7 +298,7 @@ impl Cluster {
 
     /// Waits until every running node follows one leader and has applied what it had committed.
     pub async fn one_leader_with_all(&self) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let leader = self.leader().await;
             let goal = self.status(leader).await.map_or(u64::MAX, |status| status.committed_index);

@@ -2,9 +2,6 @@
 //! with pages as short as an impatient test wants. It refuses what is not signed with its key's name, and on
 //! request answers some calls as an overloaded store does.
 
-// Every test file compiles this for itself and uses a part of it.
-#![allow(dead_code)]
-
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt::Write as _;

@@ -1,8 +1,5 @@
 //! Commands for tests of a running cluster, sent again until they are answered.
 
-// Every test file compiles this for itself and uses a part of it.
-#![allow(dead_code)]
-
 use std::fs::OpenOptions;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
@@ -21,7 +18,7 @@ use counterfoil::proto::v1::{
 use tonic::Code;
 use tonic::transport::Channel;
 
-use super::cluster::{Cluster, PATIENCE, channel};
+use super::cluster::{Cluster, TIMEOUT, channel};
 
 /// What a node has, at once: for a cluster whose nodes were seen to be equal.
 pub const STALE: Consistency = Consistency { level: Some(consistency::Level::Stale(true)) };
@@ -74,7 +71,7 @@ pub fn transfer(number: u128) -> Command {
 
 /// Sends one command, to one node after the other, until it is answered.
 pub async fn execute(channels: &[Channel], command: Command) -> CommandResult {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     for attempt in 0.. {
         let mut client = CommandServiceClient::new(channels[attempt % channels.len()].clone());
         let mut request = tonic::Request::new(ExecuteRequest { command: Some(command.clone()) });
@@ -172,7 +169,7 @@ impl Writers {
 
     /// Waits until this many more commands are acknowledged.
     pub async fn more(&self, count: u64) {
-        let (goal, deadline) = (self.acknowledged() + count, Instant::now() + PATIENCE);
+        let (goal, deadline) = (self.acknowledged() + count, Instant::now() + TIMEOUT);
         while self.acknowledged() < goal {
             assert!(Instant::now() < deadline, "{} of {goal} acknowledged", self.acknowledged());
             tokio::time::sleep(Duration::from_millis(5)).await;
@@ -213,7 +210,7 @@ pub async fn records_through(node: &Channel, sequence: u64) -> Vec<Record> {
     let mut records: Vec<Record> = Vec::new();
     let mut next = 1;
     while next <= sequence {
-        let message = tokio::time::timeout(PATIENCE, stream.message()).await.expect("the stream goes on");
+        let message = tokio::time::timeout(TIMEOUT, stream.message()).await.expect("the stream goes on");
         for record in message.expect("no error").expect("no end").records {
             for event in &record.events {
                 assert_eq!(event.sequence, next, "a gap in the events");

@@ -1,4 +1,4 @@
-"""The examples of docs/PYTHON.md run."""
+"""The examples of docs/guides/python.md run."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from dev_cluster import DevCluster
 import counterfoil
 from counterfoil import Client, messages
 
-PAGE = Path(__file__).resolve().parents[3] / "docs" / "PYTHON.md"
+PAGE = Path(__file__).resolve().parents[3] / "docs" / "guides" / "python.md"
 
 
 class BriefClient(Client):

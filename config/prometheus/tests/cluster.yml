@@ -48,14 +48,14 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
-              description: "Start the others. Only if they are gone for ever, docs/OPERATING.md says how one goes on alone."
+              description: "Start the others. Only if they are gone for ever, docs/operations/cluster.md says how one goes on alone."
               summary: "Too few nodes of counterfoil answer for a majority: 1"
       - eval_time: 7m
         alertname: NoMajority
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
-              description: "Start the others. Only if they are gone for ever, docs/OPERATING.md says how one goes on alone."
+              description: "Start the others. Only if they are gone for ever, docs/operations/cluster.md says how one goes on alone."
               summary: "Too few nodes of counterfoil answer for a majority: 0"
   - name: "All nodes stay away for hours: the alert stays."
     interval: 5m
@@ -68,7 +68,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
-              description: "Start the others. Only if they are gone for ever, docs/OPERATING.md says how one goes on alone."
+              description: "Start the others. Only if they are gone for ever, docs/operations/cluster.md says how one goes on alone."
               summary: "Too few nodes of counterfoil answer for a majority: 0"
   - name: "Five members become three, and one of them stops: two are a majority now."
     interval: 1m

@@ -1,6 +1,6 @@
 //! Which accounts a load uses: each as likely as any other, or a few of them much more than the rest.
 
-use crate::cli::random::Random;
+use counterfoil_rng::Rng;
 
 /// So many accounts, numbered from zero.
 #[derive(Debug)]
@@ -22,7 +22,7 @@ impl Accounts {
     }
 
     /// One of them.
-    pub fn one(&self, random: &mut Random) -> u64 {
+    pub fn one(&self, random: &mut Rng) -> u64 {
         match &self.skew {
             Some(skew) => skew.draw(random),
             None => random.below(self.count),
@@ -30,7 +30,7 @@ impl Accounts {
     }
 
     /// Two different ones.
-    pub fn two(&self, random: &mut Random) -> (u64, u64) {
+    pub fn two(&self, random: &mut Rng) -> (u64, u64) {
         let first = self.one(random);
         let second = self.one(random);
         if first == second { (first, (first + 1) % self.count) } else { (first, second) }
@@ -57,7 +57,7 @@ impl Zipf {
         Self { count: n, exponent, zeta, alpha: 1.0 / (1.0 - exponent), eta }
     }
 
-    fn draw(&self, random: &mut Random) -> u64 {
+    fn draw(&self, random: &mut Rng) -> u64 {
         // 53 bits are a number from zero to below one.
         let even = (random.next() >> 11) as f64 / (1_u64 << 53) as f64;
         let scaled = even * self.zeta;
@@ -78,7 +78,7 @@ mod tests {
 
     fn tally(exponent: f64) -> Vec<u32> {
         let accounts = Accounts::new(100, exponent);
-        let mut random = Random::new(7);
+        let mut random = Rng::new(7);
         let mut tally = vec![0; 100];
         for _ in 0..100_000 {
             tally[accounts.one(&mut random) as usize] += 1;
@@ -100,7 +100,7 @@ mod tests {
     #[test]
     fn two_accounts_are_two() {
         let accounts = Accounts::new(2, 0.5);
-        let mut random = Random::new(3);
+        let mut random = Rng::new(3);
         assert!((0..1_000).map(|_| accounts.two(&mut random)).all(|(one, other)| one != other && one.max(other) < 2));
     }
 }

@@ -2,8 +2,8 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use crate::cli::random::Random;
 use crate::core::types::CommandId;
+use counterfoil_rng::Rng;
 
 /// Bits behind the time.
 const RANDOM_BITS: u32 = 80;
@@ -22,10 +22,10 @@ impl Ids {
     }
 
     /// The next id: above the one before, whatever the clock does.
-    pub fn next(&mut self, random: &mut Random) -> CommandId {
+    pub fn next(&mut self, random: &mut Rng) -> CommandId {
         let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_millis());
         if now > self.last >> RANDOM_BITS {
-            self.last = now << RANDOM_BITS | random.id() >> (u128::BITS - RANDOM_BITS);
+            self.last = now << RANDOM_BITS | random.nonzero_u128() >> (u128::BITS - RANDOM_BITS);
         } else {
             // Within a millisecond they count on from where chance put the first.
             self.last += 1;
@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn ids_rise_and_two_sources_do_not_meet() {
-        let (mut random, mut other) = (Random::new(1), Random::new(2));
+        let (mut random, mut other) = (Rng::new(1), Rng::new(2));
         let (mut ids, mut others) = (Ids::fresh(), Ids::fresh());
         let mine: Vec<CommandId> = (0..10_000).map(|_| ids.next(&mut random)).collect();
         assert!(mine.is_sorted_by(|one, next| one < next));

@@ -8,10 +8,10 @@ use serde::Serialize;
 use tokio::sync::oneshot;
 
 use super::workload::MONEY_ASSET;
-use crate::cli::random::Random;
 use crate::cli::{CliError, block_on};
 use crate::client::{Client, api, derived_id, id_to_bytes};
 use api::command::Body;
+use counterfoil_rng::Rng;
 
 /// Items of the plant.
 const ITEMS: u64 = 5_000;
@@ -89,7 +89,7 @@ async fn define(client: &Client) -> Result<(), CliError> {
         location_ids: vec![SHELF],
     };
     let mut bodies = vec![account(SHELF, false), account(WORKS, true), Body::DefinePlant(plant)];
-    let mut random = Random::new(1);
+    let mut random = Rng::new(1);
     bodies.extend((0..ITEMS).map(|number| {
         Body::CreateAsset(api::CreateAsset {
             asset_id: id_of(number),
@@ -115,7 +115,7 @@ async fn plan(client: &Client, number: u32, lines: u32, total: u32) -> Result<()
     let name = |part: &str| format!("plan {number} of {total} {part}");
     let create = api::CreatePlan { plant_id: PLANT, name: format!("BENCH-{number}") };
     let plan_id = send(client, &[(name("create"), Body::CreatePlan(create))]).await?;
-    let mut random = Random::new(u64::from(number) + 2);
+    let mut random = Rng::new(u64::from(number) + 2);
     let mut computed_at = plan_id;
     for first in (0..lines).step_by(COMMAND_LINES as usize) {
         let of_command = first..lines.min(first + COMMAND_LINES);
@@ -148,7 +148,7 @@ fn id_of(number: u64) -> u32 {
     FIRST_ITEM + u32::try_from(number).unwrap_or_default()
 }
 
-fn item(number: u64, random: &mut Random) -> api::DefineItem {
+fn item(number: u64, random: &mut Rng) -> api::DefineItem {
     let is_made = number < PER_LEVEL * DEPTH;
     let source = if is_made { api::Source::Make } else { api::Source::Buy };
     let lead_days = 1 + random.below(20);
@@ -164,7 +164,7 @@ fn item(number: u64, random: &mut Random) -> api::DefineItem {
 }
 
 /// One component of the next level keeps the depth, the others come from anywhere below.
-fn bom(number: u64, random: &mut Random) -> api::DefineBom {
+fn bom(number: u64, random: &mut Rng) -> api::DefineBom {
     let next_level = (number / PER_LEVEL + 1) * PER_LEVEL;
     let mut lines = Vec::new();
     for place in 0..2 + random.below(4) {
@@ -190,7 +190,7 @@ fn bom(number: u64, random: &mut Random) -> api::DefineBom {
 }
 
 /// Of ten lines nine are for products, the others for spare parts.
-fn demand(line: u32, random: &mut Random) -> api::DemandLine {
+fn demand(line: u32, random: &mut Rng) -> api::DemandLine {
     let number = if random.below(10) < 9 { random.below(PER_LEVEL) } else { random.below(ITEMS) };
     let due = DUE.start + random.below(DUE.end - DUE.start);
     api::DemandLine {

@@ -10,10 +10,10 @@ use super::Workload;
 use super::accounts::Accounts;
 use super::ids::Ids;
 use crate::cli::fixture_plant::FixturePlant;
-use crate::cli::random::Random;
 use crate::cli::{CliError, fixture};
 use crate::client::{Client, api, id_to_bytes};
 use crate::core::types::CommandId;
+use counterfoil_rng::Rng;
 
 /// The money of every load.
 pub const MONEY_ASSET: u32 = 900_001;
@@ -98,7 +98,7 @@ impl Fixture {
             workload: self.workload,
             markets: u64::from(self.markets),
             accounts: Arc::clone(&self.accounts),
-            random: Random::fresh(),
+            random: || Rng::new(crate::client::random_id().0 as u64)(),
             ids: Ids::fresh(),
             asked: VecDeque::new(),
             open: Vec::new(),
@@ -132,7 +132,7 @@ pub struct Traffic {
     workload: Workload,
     markets: u64,
     accounts: Arc<Accounts>,
-    random: Random,
+    random: Rng,
     ids: Ids,
     /// The commands under way, in order: of each that may leave an open order, its account.
     asked: VecDeque<Option<u64>>,

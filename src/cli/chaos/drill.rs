@@ -11,8 +11,8 @@ use super::recorder::Recorder;
 use super::scenario::{Fault, Victim};
 use super::target::{Act, Network, Target};
 use crate::cli::CliError;
-use crate::cli::random::Random;
 use crate::client::{Client, api};
+use counterfoil_rng::Rng;
 
 /// How long a node that was killed stays down at most.
 const DOWN_MAX: Duration = Duration::from_secs(2);
@@ -47,7 +47,7 @@ pub struct Drill<'a> {
     pub client: &'a Client,
     pub recorder: &'a Recorder,
     pub live: &'a Live,
-    pub random: Random,
+    pub random: Rng,
     pub pace: Pace,
     pub began: Instant,
     pub inflicted: Vec<Inflicted>,
@@ -99,7 +99,7 @@ impl Drill<'_> {
     fn victims(&mut self, fault: Fault, leader: usize) -> Vec<usize> {
         let count = self.target.members().len();
         let others: Vec<usize> = (0..count).filter(|place| *place != leader).collect();
-        let one_of = |random: &mut Random, places: &[usize]| match places {
+        let one_of = |random: &mut Rng, places: &[usize]| match places {
             [] => leader,
             places => places[random.below(places.len() as u64) as usize],
         };

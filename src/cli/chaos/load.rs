@@ -15,10 +15,10 @@ use super::fixture::{self, BANK_ACCOUNTS, MARKET, MONEY, SHARE, TRADERS_MAX};
 use super::recorder::Recorder;
 use crate::checker::{ReadKind, ReadLevel};
 use crate::cli::CliError;
-use crate::cli::random::Random;
 use crate::client::{Client, ClientOptions, Session, SessionOptions, api, id_to_bytes};
 use crate::core::rules::LEVEL_FIRST;
 use crate::core::types::CommandId;
+use counterfoil_rng::Rng;
 
 /// How long a client tries one command.
 const DEADLINE: Duration = Duration::from_secs(60);
@@ -114,7 +114,7 @@ pub struct Load {
 struct Trader {
     client: Client,
     recorder: Recorder,
-    random: Random,
+    random: Rng,
     level: u32,
     stop: Arc<AtomicBool>,
 }
@@ -129,7 +129,7 @@ impl Load {
             Ok(Trader {
                 client: Client::new(endpoints, patience)?,
                 recorder: recorder.clone(),
-                random: Random::fresh(),
+                random: || Rng::new(crate::client::random_id().0 as u64)(),
                 level: options.level,
                 stop: Arc::clone(&stop),
             })
@@ -183,7 +183,7 @@ impl Trader {
     }
 
     fn command(&mut self, body: Body) -> api::Command {
-        api::Command { id: id_to_bytes(CommandId(self.random.id())), linked: false, body: Some(body) }
+        api::Command { id: id_to_bytes(CommandId(self.random.nonzero_u128())), linked: false, body: Some(body) }
     }
 
     fn transfer(&mut self) -> Body {
@@ -359,7 +359,7 @@ impl Trader {
 
     fn end_pending(&mut self, pending: &mut Vec<bytes::Bytes>) -> Body {
         let transfer_id = match pending.is_empty() {
-            true => id_to_bytes(CommandId(self.random.id())),
+            true => id_to_bytes(CommandId(self.random.nonzero_u128())),
             false => pending.swap_remove(self.random.below(pending.len() as u64) as usize),
         };
         match self.random.below(2) {

@@ -26,10 +26,10 @@ use std::time::{Duration, Instant};
 use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::process::Ending;
-use super::random::Random;
 use crate::checker::Demands;
 use crate::client::{Client, ClientOptions};
 use closing::Closing;
+use counterfoil_rng::Rng;
 use drill::{Drill, Pace, Until};
 use live::Live;
 use load::{Load, LoadOptions, Workload};
@@ -200,7 +200,7 @@ async fn drill(args: &Args, target: &mut Target, faults: &[Fault], live: &Live) 
         client: &client,
         recorder: &recorder,
         live,
-        random: args.seed.map_or_else(Random::fresh, Random::new),
+        random: args.seed.map_or_else(|| Rng::new(crate::client::random_id().0 as u64), Rng::new),
         pace: Pace { calm: Duration::from_millis(args.calm_ms), hold: Duration::from_millis(args.hold_ms) },
         began: Instant::now(),
         inflicted: Vec::new(),

@@ -13,7 +13,7 @@ use crate::client::{Client, ClientOptions, api};
 use crate::core::types::{LogIndex, Sequence};
 
 /// How long a node may take to answer.
-const PATIENCE: Duration = Duration::from_millis(500);
+const TIMEOUT: Duration = Duration::from_millis(500);
 /// Between two looks while something is waited for.
 const POLL: Duration = Duration::from_millis(20);
 /// Between two looks of the one who counts leaders.
@@ -38,7 +38,7 @@ type Status = api::GetStatusResponse;
 impl Nodes {
     /// Clients that ask each node for itself.
     pub fn new(members: &[Member]) -> Result<Self, CliError> {
-        let options = ClientOptions { deadline: PATIENCE, attempt: PATIENCE };
+        let options = ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT };
         let clients = members.iter().map(|member| Client::new(&[&member.endpoint], options));
         Ok(Self { clients: Arc::new(clients.collect::<Result<_, _>>()?), leaders: Arc::default() })
     }

@@ -8,11 +8,11 @@ use std::collections::VecDeque;
 use super::lobster::{Day, Row};
 use super::plan::Step;
 use super::stage::Stage;
-use crate::cli::random::Random;
 use crate::client::api;
 use crate::core::command::PriceBands;
 use crate::core::types::Side;
 use api::command::Body;
+use counterfoil_rng::Rng;
 
 /// One event of so many is followed by a command.
 const EVENTS_EACH: u64 = 10;
@@ -30,7 +30,7 @@ const TICKS_MAX: u64 = 4;
 pub struct RandomOrders<'a> {
     day: &'a Day,
     stage: &'a Stage,
-    random: Random,
+    random: Rng,
     /// What all recorded prices are multiples of.
     tick: u64,
     /// The orders that were not cancelled, with their accounts, oldest first. Many have ended by themselves.
@@ -62,7 +62,7 @@ impl<'a> RandomOrders<'a> {
     /// Those of a stage that has a seed.
     #[must_use]
     pub fn of(day: &'a Day, stage: &'a Stage) -> Option<Self> {
-        let random = Random::new(stage.seed?.into());
+        let random = Rng::new(stage.seed?.into());
         let quotes = day.rows.iter().filter_map(Quote::of);
         let tick = quotes.flat_map(|quote| [quote.bid, quote.ask]).fold(0, common_divisor).max(1);
         Some(Self { day, stage, random, tick, orders: VecDeque::new() })

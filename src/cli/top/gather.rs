@@ -14,7 +14,7 @@ use crate::client::{Client, ClientOptions, api};
 use crate::machine;
 
 /// How long a node may take to answer: one that is slower does not answer.
-const PATIENCE: Duration = Duration::from_millis(900);
+const TIMEOUT: Duration = Duration::from_millis(900);
 
 /// Markets that are asked for.
 const MARKETS_MAX: usize = 100;
@@ -102,7 +102,7 @@ impl Nodes {
     async fn ask(&mut self, endpoints: &[String]) -> Result<Answers, CliError> {
         for endpoint in endpoints {
             if !self.clients.contains_key(endpoint) {
-                let options = ClientOptions { deadline: PATIENCE, attempt: PATIENCE };
+                let options = ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT };
                 let client = self.connection.client_of(&[endpoint], options)?;
                 self.clients.insert(endpoint.clone(), client);
             }
@@ -130,7 +130,7 @@ struct Books {
 
 impl Books {
     fn new(connection: &Connection, endpoints: &[String], symbols: Vec<String>) -> Result<Self, CliError> {
-        let client = connection.client_of(endpoints, ClientOptions { deadline: PATIENCE, attempt: PATIENCE / 3 })?;
+        let client = connection.client_of(endpoints, ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT / 3 })?;
         let names = Names::new(client.clone());
         let endpoints = endpoints.iter().cloned().collect();
         Ok(Self { client, endpoints, names, symbols, markets: Default::default() })

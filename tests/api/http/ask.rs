@@ -20,8 +20,8 @@ use tokio_rustls::TlsConnector;
 use tonic::Status;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 
-use crate::certificates::Known;
-use crate::node::{PATIENCE, TestCluster, free_address};
+use crate::api::certificates::Known;
+use crate::api::node::{TIMEOUT, TestCluster, free_address};
 
 /// Where the nodes of a cluster serve HTTP, and what is shown to them.
 #[derive(Clone, Default)]
@@ -118,7 +118,7 @@ impl Web {
                 }
             }
         };
-        tokio::time::timeout(PATIENCE, answer).await.expect("an answer in time")
+        tokio::time::timeout(TIMEOUT, answer).await.expect("an answer in time")
     }
 }
 
@@ -187,7 +187,7 @@ impl Events {
                     return Some((id, data));
                 }
             }
-            let frame = tokio::time::timeout(PATIENCE, self.body.frame()).await.expect("something in time")?;
+            let frame = tokio::time::timeout(TIMEOUT, self.body.frame()).await.expect("something in time")?;
             let data = frame.expect("no break").into_data().expect("no trailers");
             self.text += std::str::from_utf8(&data).expect("text");
         }

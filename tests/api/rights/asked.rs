@@ -4,9 +4,9 @@ use counterfoil::proto::v1 as pb;
 use pb::command::Body;
 use pb::right::Over;
 
-use crate::node::{AAPL, ANN, BOB, MARKET, USD, by_order_id, id, order, transfer};
-use crate::planning::line;
-use crate::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, WORKS, YARD, market};
+use crate::api::node::{AAPL, ANN, BOB, MARKET, USD, by_order_id, id, order, transfer};
+use crate::api::planning::line;
+use crate::api::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, WORKS, YARD, market};
 
 /// What there is to ask for.
 pub struct Things {

@@ -9,8 +9,8 @@ use pb::right::Over;
 use tonic::{Code, Status};
 
 use super::{channel, grant, take_every_role};
-use crate::certificates::Known;
-use crate::node::{ANN, BOB, USD, command, set_up, transfer};
+use crate::api::certificates::Known;
+use crate::api::node::{ANN, BOB, USD, command, set_up, transfer};
 
 fn assert_beyond(limit: &str, refused: &Status) {
     assert!(refused.code() == Code::ResourceExhausted && refused.message().contains(limit), "{refused}");

@@ -8,9 +8,9 @@ use tonic::transport::Endpoint;
 use tonic::{Code, Request};
 
 use super::{channel, grant, next, set_role, take_every_role};
-use crate::certificates::{Known, dial};
-use crate::node::{ANN, BOB, MARKET, PATIENCE, buy, sell, set_up};
-use crate::production::{GLUE, PLANT, SHELF, SUPPLIER, act, stock};
+use crate::api::certificates::{Known, dial};
+use crate::api::node::{ANN, BOB, MARKET, TIMEOUT, buy, sell, set_up};
+use crate::api::production::{GLUE, PLANT, SHELF, SUPPLIER, act, stock};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_watchers_filter_does_not_tell_whose_orders_were_met() {
@@ -53,7 +53,7 @@ async fn a_watchers_filter_does_not_tell_whose_orders_were_met() {
     let bought = trade().await;
     let mut through = 0;
     while through < bought {
-        let answer = tokio::time::timeout(PATIENCE, stream.message()).await.expect("it says how far it has looked");
+        let answer = tokio::time::timeout(TIMEOUT, stream.message()).await.expect("it says how far it has looked");
         let answer = answer.expect("no error").expect("it goes on");
         assert_eq!(answer.records, []);
         through = answer.through_sequence;
@@ -118,6 +118,6 @@ async fn a_client_that_marks_its_request_as_passed_on_is_in_the_audit_trail_all_
     let noted = async {
         while !next(&mut stream).await.expect("records").iter().flat_map(|record| &record.events).any(is_hers) {}
     };
-    tokio::time::timeout(PATIENCE, noted).await.expect("the refusal is noted");
+    tokio::time::timeout(TIMEOUT, noted).await.expect("the refusal is noted");
     cluster.stop().await;
 }

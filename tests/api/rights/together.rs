@@ -8,9 +8,9 @@ use pb::right::Over;
 
 use super::asked::{Things, every_command};
 use super::{OTHER_MARKET, channel, grant, kind, set_role};
-use crate::certificates::Known;
-use crate::node::{TestNode, command};
-use crate::production::SUPPLIER;
+use crate::api::certificates::Known;
+use crate::api::node::{TestNode, command};
+use crate::api::production::SUPPLIER;
 
 /// The rights of each command that takes more than one, by its row in the table.
 pub type Together = BTreeMap<String, Vec<pb::Right>>;

@@ -1960,7 +1960,7 @@ class CreateMarket:
     # Prices are multiples of this. A price is in the quote asset for one whole base unit.
     tick: Exact = Exact()
     # Quantities are multiples of this. Where tick × lot is no multiple of 10^s, s the base asset's scale, the notional
-    # of a trade can be rounded (docs/MARKETS.md).
+    # of a trade can be rounded (docs/guides/trading.md).
     lot: Exact = Exact()
     # In hundredths of a basis point (10^-6) of the notional; negative is a rebate.
     maker_fee: int = 0
@@ -2446,7 +2446,7 @@ class Trade:
     taker_open: Exact = Exact()
     # Nanoseconds since the Unix epoch.
     time: int = 0
-    # price × quantity in the quote asset: what the buyer pays before fees (docs/MARKETS.md says how it is rounded).
+    # price × quantity in the quote asset: what the buyer pays before fees (docs/guides/trading.md says how it is rounded).
     notional: Exact = Exact()
 
 

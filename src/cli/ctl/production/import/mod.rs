@@ -66,7 +66,7 @@ pub struct Import {
     #[arg(long, default_value = "USD")]
     currency: String,
     /// A file of bills of materials, again for each: CSV, TSV or XLSX, known by its columns
-    /// (docs/PRODUCTION-REFERENCE.md)
+    /// (docs/reference/production.md)
     #[arg(long = "bom", value_name = "FILE")]
     boms: Vec<PathBuf>,
     /// A file of stock on hand, again for each

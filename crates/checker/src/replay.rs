@@ -1,0 +1,154 @@
+//! The journal, done again: the same commands at the same stamps must make the same records.
+
+use bytes::Bytes;
+
+use crate::books::Books;
+use crate::foreign;
+use crate::history::{History, says};
+use crate::report::{Report, Violation};
+use counterfoil_client::{api, id_to_hex};
+use counterfoil_core::command::{CallerRun, Command, Proposal};
+use counterfoil_core::event::{Effects, RecordView};
+use counterfoil_core::reply::Summary;
+use counterfoil_core::types::{LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, Timestamp};
+use counterfoil_core::{Ledger, MemoryHistory, Rejection};
+use counterfoil_proto::convert;
+
+/// The ledger that the journal makes.
+#[derive(Debug, Default)]
+pub(crate) struct Replay {
+    ledger: Ledger,
+    used: MemoryHistory,
+    effects: Effects,
+    books: Books,
+    /// The journal is not what the commands make, or has holes: from there on nothing can be
+    /// compared.
+    given_up: bool,
+}
+
+impl Replay {
+    /// A replay of a journal that begins at this feature level.
+    pub(crate) fn at_level(level: u32) -> Self {
+        let mut replay = Self::default();
+        let begin = Proposal { level: Some(level), ..Proposal::new(Timestamp(0), Vec::new()) };
+        let stamp = Stamp { term: Term(0), index: LogIndex(0), time: Timestamp(0) };
+        replay.ledger.apply(stamp, &begin, &mut replay.used, &mut replay.effects);
+        replay
+    }
+
+    /// The ledger as it is now; `None` when it no longer says anything.
+    pub(crate) fn ledger(&self) -> Option<&Ledger> {
+        (!self.given_up).then_some(&self.ledger)
+    }
+
+    /// Stops replaying, for a reason that is reported already.
+    pub(crate) fn give_up(&mut self) {
+        self.given_up = true;
+    }
+
+    /// Does the commands of one log entry again, and compares records and answers.
+    pub(crate) fn apply(&mut self, group: &[api::Record], history: &History, report: &mut Report) {
+        if self.given_up {
+            return;
+        }
+        if let Err(what) = self.compare(group, history, report) {
+            let sequence = group.first().and_then(|record| record.position).unwrap_or_default().sequence;
+            report.add(Violation::Diverged { sequence: Sequence(sequence), what });
+            self.given_up = true;
+        }
+    }
+
+    fn compare(&mut self, group: &[api::Record], history: &History, report: &mut Report) -> Result<(), String> {
+        let Some(first) = group.first() else { return Ok(()) };
+        let position = first.position.unwrap_or_default();
+        let time = Timestamp(first.time);
+        let stamp = Stamp { term: Term(position.term), index: LogIndex(position.index), time };
+        let (mut commands, mut callers) = (Vec::new(), Vec::new());
+        for record in group {
+            if let Some(command) = command(record, history)? {
+                commands.push(command);
+                callers.push(caller(record, history));
+            }
+        }
+        let level = group.iter().flat_map(|record| &record.events).find_map(raised_level);
+        let proposal = Proposal { level, callers, ..Proposal::new(time, commands) };
+        self.effects.clear();
+        self.ledger.apply(stamp, &proposal, &mut self.used, &mut self.effects);
+        if self.effects.record_count() != group.len() {
+            let made = self.effects.record_count();
+            return Err(format!("log entry {} has {} records, its commands make {made}", position.index, group.len()));
+        }
+        for (replayed, recorded) in self.effects.records().zip(group) {
+            let made = convert::event::record(replayed);
+            let own = history.find(&recorded.command_id);
+            let stands_in = own.is_none() && foreign::is_refusal(recorded) && foreign::is_refusal(&made);
+            if made != *recorded && !stands_in {
+                return Err(format!("the journal has {recorded:?}, its command makes {made:?}"));
+            }
+            if let Some(operation) = own
+                && let Some(told) = history.operations()[operation.0].told()
+            {
+                self.compare_answer(&told, &recorded.command_id, replayed, report);
+            }
+            self.books.add(replayed)?;
+            report.count(replayed);
+        }
+        Ok(())
+    }
+
+    fn compare_answer(&self, told: &api::CommandResult, id: &Bytes, record: RecordView<'_>, report: &mut Report) {
+        let mut summary = Summary::of(record);
+        if summary.rejection == Some(Rejection::OrderNotOpen) {
+            // The record does not say which order it was.
+            summary.order = told.order.and_then(|order| self.books.ending(OrderId(order.order_id)));
+        }
+        // Nodes of the first release give no reason, and can lead while a cluster is upgraded.
+        if told.order.is_some_and(|order| order.end_reason == 0)
+            && let Some(order) = &mut summary.order
+        {
+            order.reason = None;
+        }
+        let is = convert::result::result(id.clone(), &summary, false);
+        if !says(told, &is) {
+            let id = id_to_hex(id);
+            report.add(Violation::ToldOtherwise { id, told: format!("{told:?}"), is: format!("{is:?}") });
+        }
+    }
+
+    /// What must hold of the last state.
+    pub(crate) fn check_end(&self, report: &mut Report) {
+        report.complete = !self.given_up;
+        let Some(ledger) = self.ledger() else { return };
+        if let Err(broken) = ledger.check_invariants() {
+            report.add(Violation::Invariant { what: broken.to_string() });
+        }
+        if let Err(what) = self.books.compare(ledger) {
+            report.add(Violation::Invariant { what });
+        }
+    }
+}
+
+fn raised_level(event: &api::Event) -> Option<u32> {
+    match &event.body {
+        Some(api::event::Body::FeatureLevelRaised(raised)) => Some(raised.feature_level),
+        _ => None,
+    }
+}
+
+/// Who gave the command. What stands for one that its caller may not give is nobody's.
+fn caller(record: &api::Record, history: &History) -> CallerRun {
+    let stands_in = foreign::lacks_right(record) && history.find(&record.command_id).is_none();
+    let by = if stands_in { PrincipalId(0) } else { PrincipalId(record.principal_id) };
+    CallerRun { by, commands: 1 }
+}
+
+/// The command that the record answers: as it was sent, or made up from what it did.
+fn command(record: &api::Record, history: &History) -> Result<Option<Command>, String> {
+    let wire = match history.find(&record.command_id) {
+        Some(operation) => Some(history.operations()[operation.0].command()),
+        None => foreign::command_of(record),
+    };
+    let Some(wire) = wire else { return Ok(None) };
+    let checked = convert::command::command(&wire);
+    checked.map(Some).map_err(|invalid| format!("{wire:?} was carried out, and has no meaning: {invalid:?}"))
+}

@@ -1,0 +1,362 @@
+//! Accounts: what one has, what holds a part of it, its open orders, and what came and went.
+
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+
+use crate::api::Ask;
+use crate::format::{TIME_EXAMPLE, TIME_FORMS, count, hex, read_time, said, time, time_ms};
+use crate::forms;
+use crate::names::Assets;
+use crate::orders;
+use crate::page::{Page, Place, Problem, Reader};
+use crate::query::Query;
+use crate::table::head;
+
+/// Accounts on one page.
+const ACCOUNTS_SHOWN: u32 = 100;
+/// Orders on one page.
+const ORDERS_SHOWN: u32 = 50;
+/// What asks for orders that have ended, too.
+const ALL: &str = "all";
+/// Postings on one page.
+const POSTINGS_SHOWN: u32 = 50;
+/// Counterparties that are named; more are counted.
+const COUNTERPARTIES_SHOWN: usize = 3;
+
+/// All accounts that the reader may read.
+pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
+    let page = Some(pb::Page { size: ACCOUNTS_SHOWN, token: query.get("page").to_owned(), descending: false });
+    let answer = ask.of(pb::ListAccountsRequest { page, consistency: ask.fresh() }).await?;
+    let next = &answer.next_page_token;
+    let table = html! {
+        form.line action="/search" {
+            label {
+                "Account, order, transfer or command "
+                input name="q" required size="34";
+            }
+            button { "Find" }
+        }
+        @if answer.accounts.is_empty() {
+            p.quiet { "There is none that you may read." }
+        } @else {
+            div.table {
+                table {
+                    (head("Account | State | Kind"))
+                    tbody {
+                        @for account in &answer.accounts {
+                            tr {
+                                td { (link(account.account_id)) }
+                                td { (state(account)) }
+                                td { (kind(account)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        @if !next.is_empty() {
+            p {
+                a href=(query.with("/accounts", "page", next)) { "More accounts" }
+            }
+        }
+    };
+    Ok(Page::new(Place::Accounts, "Accounts").part("accounts", table))
+}
+
+/// An account by its number, where it is known.
+pub fn link(id: u64) -> Markup {
+    html! {
+        @if id == 0 {
+            span.quiet { "somebody" }
+        } @else {
+            a href=(format!("/accounts/{id}")) { (id) }
+        }
+    }
+}
+
+fn state(account: &pb::Account) -> Markup {
+    let is_active = account.state == pb::AccountState::Active as i32;
+    html! {
+        span.tag.bad[!is_active] { (said!(pb::AccountState, "ACCOUNT_STATE", account.state)) }
+    }
+}
+
+fn kind(account: &pb::Account) -> &'static str {
+    match (account.issuer, account.restricted) {
+        (true, _) => "issuer: may go below zero",
+        (_, true) => "holds what it is allowed to",
+        _ => "",
+    }
+}
+
+/// One account.
+pub async fn page(ask: &Ask, query: &Query, reader: &Reader, account_id: u64) -> Result<Page, Problem> {
+    let consistency = ask.fresh();
+    let answer = ask.of(pb::GetAccountRequest { account_id, consistency }).await?;
+    let account = answer.account.clone().unwrap_or_default();
+    let request = pb::ListOrdersRequest {
+        account_id,
+        include_ended: query.get("orders") == ALL,
+        page: Some(pb::Page { size: ORDERS_SHOWN, token: query.get("older").to_owned(), descending: true }),
+        consistency,
+        ..pb::ListOrdersRequest::default()
+    };
+    let listed = ask.of(request).await?;
+    let asset_id = query.number("asset").unwrap_or(0);
+    let request = pb::ListPostingsRequest {
+        account_id,
+        asset_id,
+        page: Some(pb::Page { size: POSTINGS_SHOWN, token: query.get("page").to_owned(), descending: true }),
+        consistency,
+        ..pb::ListPostingsRequest::default()
+    };
+    let postings = ask.of(request).await?;
+    let past = past(ask, query, account_id).await?;
+    let ids = answer.balances.iter().map(|balance| balance.asset_id);
+    let moved = postings.postings.iter().filter_map(|entry| Some(entry.posting.as_ref()?.asset_id));
+    let assets = ask.assets(ids.chain(moved)).await?;
+    let markets = orders::markets(ask, &listed.orders).await?;
+    let head = html! {
+        p { (state(&account)) " " (kind(&account)) }
+    };
+    let page = Page::new(Place::Accounts, format!("Account {account_id}"))
+        .part("account", head)
+        .part(
+            "balances",
+            html! {
+                h2 { "Balances" }
+                (balances(&answer.balances, &assets, account_id))
+                (past_form(query, past.as_ref(), &assets, account_id))
+            },
+        )
+        .part("holds", holds(&answer, &assets))
+        .part("orders", order_list(&listed, &markets, query, account_id))
+        .part("postings", history(&postings, &assets, query, account_id));
+    Ok(match forms::transfer(reader, account_id) {
+        Some(form) => page.part("enter", form),
+        None => page,
+    })
+}
+
+/// The open orders, or all: who looks for why one was cancelled seldom knows its number.
+fn order_list(list: &pb::ListOrdersResponse, markets: &orders::Markets, query: &Query, account_id: u64) -> Markup {
+    let path = format!("/accounts/{account_id}");
+    let has_ended = query.get("orders") == ALL;
+    html! {
+        h2 { "Orders" }
+        nav.choices aria-label="Which orders" {
+            a href=(format!("{path}#orders")) aria-current=[(!has_ended).then_some("true")] { "Open orders" }
+            a href=(format!("{path}?orders={ALL}#orders")) aria-current=[has_ended.then_some("true")] {
+                "Filled and cancelled ones too"
+            }
+        }
+        (orders::list(&list.orders, markets))
+        @if !list.next_page_token.is_empty() {
+            p {
+                a href=(query.with(&path, "older", &list.next_page_token) + "#orders") { "Older ones" }
+            }
+        }
+    }
+}
+
+/// The balances at a time that was asked for.
+async fn past(ask: &Ask, query: &Query, account_id: u64) -> Result<Option<(u64, Vec<pb::Balance>)>, Problem> {
+    let Some(at) = read_time(query.get("at")) else { return Ok(None) };
+    let request = pb::ListBalancesRequest {
+        account_id,
+        at_time: at.saturating_mul(crate::format::NANOS_PER_MS).max(1),
+        consistency: ask.fresh(),
+        ..pb::ListBalancesRequest::default()
+    };
+    Ok(Some((at, ask.of(request).await?.balances)))
+}
+
+fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Assets, account_id: u64) -> Markup {
+    html! {
+        form.line {
+            label {
+                "As they were at (UTC) "
+                input name="at" value=(query.get("at")) placeholder=(TIME_EXAMPLE) size="22";
+            }
+            button { "Show" }
+        }
+        @if let Some((at, then)) = past {
+            h3 { "Before " (time_ms(*at)) " UTC" }
+            (balances(then, assets, account_id))
+        } @else if !query.get("at").is_empty() {
+            p.answer { (TIME_FORMS) }
+        }
+    }
+}
+
+fn balances(balances: &[pb::Balance], assets: &Assets, account_id: u64) -> Markup {
+    html! {
+        @if balances.is_empty() {
+            p.quiet { "It has nothing." }
+        } @else {
+            div.table {
+                table {
+                    (head("Asset | Available: | Held: | Settled:"))
+                    tbody {
+                        @for balance in balances {
+                            @let postings = format!(
+                                "/accounts/{account_id}?asset={}#postings",
+                                balance.asset_id,
+                            );
+                            tr {
+                                td.name {
+                                    a href=(postings) { (assets.code(balance.asset_id)) }
+                                }
+                                td.number {
+                                    strong { (assets.amount(balance.asset_id, balance.available)) }
+                                }
+                                td.number { (assets.amount(balance.asset_id, balance.reserved)) }
+                                td.number { (assets.amount(balance.asset_id, balance.posted)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn holds(answer: &pb::GetAccountResponse, assets: &Assets) -> Markup {
+    use pb::hold::Holder;
+    let holder = |hold: &pb::Hold| match &hold.holder {
+        Some(Holder::OrderId(id)) => html! {
+            "order "
+            a href=(format!("/orders/{id}")) { (id) }
+        },
+        Some(Holder::TransferId(id)) => html! {
+            "pending transfer "
+            (transfer(id))
+        },
+        Some(Holder::WorkOrderId(id)) => html! {
+            "work order "
+            a href=(format!("/work-orders/{id}")) { (id) }
+        },
+        None => html! {},
+    };
+    html! {
+        h2 { "What holds a part of it" }
+        @if answer.holds.is_empty() {
+            p.quiet { "Nothing: all of it is available." }
+        } @else {
+            div.table {
+                table {
+                    (head("Held by | Amount:"))
+                    tbody {
+                        @for hold in &answer.holds {
+                            tr {
+                                td { (holder(hold)) }
+                                td.number { (assets.sum(hold.asset_id, hold.amount)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        @if answer.holds_truncated {
+            p.quiet { "There are more than the " (count(answer.holds.len(), "hold")) " shown here." }
+        }
+    }
+}
+
+/// A transfer by its id.
+pub fn transfer(id: &[u8]) -> Markup {
+    let id = hex(id);
+    html! {
+        a href=(format!("/transfers/{id}")) title=(id) {
+            code { "…" (id.get(id.len().saturating_sub(8)..).unwrap_or(&id)) }
+        }
+    }
+}
+
+fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, account_id: u64) -> Markup {
+    let path = format!("/accounts/{account_id}");
+    let parties = |ids: &[u64]| {
+        html! {
+            @for (place, id) in ids.iter().take(COUNTERPARTIES_SHOWN).enumerate() {
+                @if place > 0 { ", " }
+                (link(*id))
+            }
+            @if ids.len() > COUNTERPARTIES_SHOWN { " and " (ids.len() - COUNTERPARTIES_SHOWN) " more" }
+        }
+    };
+    let asset = query.number::<u32>("asset").filter(|id| *id != 0);
+    html! {
+        h2 {
+            "Postings"
+            @if let Some(asset) = asset { " in " (assets.code(asset)) }
+        }
+        @if let Some(asset) = asset {
+            p {
+                a href=(format!("{path}#postings")) { "All, not only " (assets.code(asset)) }
+            }
+        }
+        @if list.postings.is_empty() {
+            p.quiet { "None." }
+        } @else {
+            div.table {
+                table {
+                    (head("UTC | Asset | Amount: | Held: | Settled after it: | With | Command"))
+                    tbody {
+                        @for entry in &list.postings {
+                            @let posting = entry.posting.unwrap_or_default();
+                            tr {
+                                td {
+                                    time { (time(entry.time)) }
+                                }
+                                td { (assets.code(posting.asset_id)) }
+                                td.number {
+                                    @if posting.amount != 0 { (assets.amount(posting.asset_id, posting.amount)) }
+                                }
+                                td.number {
+                                    @if posting.hold != 0 { (assets.amount(posting.asset_id, posting.hold)) }
+                                }
+                                td.number { (assets.amount(posting.asset_id, posting.posted)) }
+                                td { (parties(&entry.counterparty_ids)) }
+                                td { (command(&entry.command_id, account_id)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        @if !list.next_page_token.is_empty() {
+            p {
+                a href=(query.with(&path, "page", &list.next_page_token) + "#postings") { "Older ones" }
+            }
+        }
+    }
+}
+
+/// A command by its id, which leads to what it did.
+fn command(id: &[u8], account_id: u64) -> Markup {
+    let id = hex(id);
+    html! {
+        @if id.is_empty() {
+            span.quiet { "by time" }
+        } @else {
+            a href=(format!("/search?q={id}&account={account_id}")) title=(id) {
+                code { "…" (id.get(id.len().saturating_sub(8)..).unwrap_or(&id)) }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_holds_a_balance_is_named() {
+        use pb::hold::Holder;
+        let hold = |amount, holder| pb::Hold { asset_id: 1, amount, holder: Some(holder) };
+        let holds_of = vec![hold(7_500, Holder::OrderId(42)), hold(1, Holder::TransferId(vec![7; 16].into()))];
+        let answer = pb::GetAccountResponse { holds: holds_of, ..pb::GetAccountResponse::default() };
+        let text = holds(&answer, &Assets::of(&[(1, "USD", 2)])).into_string();
+        assert!(text.contains("/orders/42") && text.contains("75.00 USD") && text.contains("…07070707"), "{text}");
+    }
+}

@@ -1,0 +1,341 @@
+//! Backups: to when the ledger can be restored, and whether that was tried.
+
+use counterfoil_machine as machine;
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+use tokio::time::{Duration, timeout};
+
+use crate::api::Ask;
+use crate::format::{
+    DAY_MS, NANOS_PER_MS, TIME_EXAMPLE, TIME_FORMS, bytes, count, in_form, read_time, said, span, time, time_ms,
+};
+use crate::page::{Pace, Page, Place, Problem};
+use crate::query::Query;
+use crate::table::head;
+
+/// How long the journal may take to say when something was.
+const TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Backups that are shown.
+const BACKUPS_SHOWN: usize = 100;
+
+/// Every moment between two times can be restored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Range {
+    /// Behind this event; 0 is the beginning of the ledger.
+    after_sequence: u64,
+    through_sequence: u64,
+    /// In milliseconds since the Unix epoch.
+    from_ms: u64,
+    until_ms: u64,
+}
+
+/// The page.
+pub async fn page(ask: &Ask, query: &Query) -> Result<Page, Problem> {
+    let page = Page::new(Place::Backups, "Backups").at(Pace::Time);
+    let Some(status) = ask.seldom(pb::GetBackupStatusRequest {}).await else {
+        let why = "This node says nothing about backups: it is too busy, or you may not see them.";
+        return Ok(page.part(
+            "restore",
+            html! {
+                p.alert { (why) }
+            },
+        ));
+    };
+    if status.target.is_empty() {
+        let body = html! {
+            p.alert { "No backups are made." }
+            p {
+                "The key "
+                code { "backup.target" }
+                " of the configuration names a folder or an object store for them."
+            }
+        };
+        return Ok(page.part("restore", body));
+    }
+    let Some(list) = ask.seldom(pb::ListBackupsRequest {}).await else {
+        let why = "The target of the backups does not answer: what can be restored is not known now.";
+        return Ok(page
+            .part(
+                "restore",
+                html! {
+                    p.alert { (why) }
+                },
+            )
+            .part("status", state(&status, &[])));
+    };
+    let mut ranges = ranges(&list.backups);
+    for range in &mut ranges {
+        range.from_ms = began(ask, range).await?;
+    }
+    Ok(page
+        .part("restore", restore(&ranges, &list.backups, query.get("at"), machine::unix_ms()))
+        .part("status", state(&status, &list.problems))
+        .part("backups", list_of(&list.backups)))
+}
+
+/// Pieces of the history without a gap, oldest first, of the backups that nobody found damaged.
+fn ranges(backups: &[pb::Backup]) -> Vec<Range> {
+    let is_good = |backup: &&pb::Backup| backup.check.as_ref().is_none_or(|check| check.problem.is_empty());
+    let mut pieces: Vec<Range> = backups
+        .iter()
+        .filter(is_good)
+        .map(|backup| Range {
+            after_sequence: backup.first_sequence,
+            through_sequence: backup.last_sequence,
+            from_ms: 0,
+            until_ms: backup.last_time / NANOS_PER_MS,
+        })
+        .collect();
+    pieces.sort_by_key(|piece| (piece.after_sequence, piece.through_sequence));
+    let mut ranges: Vec<Range> = Vec::new();
+    for piece in pieces {
+        match ranges.last_mut() {
+            Some(last) if piece.after_sequence <= last.through_sequence => {
+                last.through_sequence = last.through_sequence.max(piece.through_sequence);
+                last.until_ms = last.until_ms.max(piece.until_ms);
+            }
+            _ => ranges.push(piece),
+        }
+    }
+    ranges
+}
+
+/// When a range begins, as the journal has it.
+async fn began(ask: &Ask, range: &Range) -> Result<u64, Problem> {
+    let from_sequence = range.after_sequence.max(1);
+    let mut records = ask.watch(pb::WatchRequest { from_sequence, filter: None }).await?;
+    let first = async {
+        loop {
+            match records.message().await {
+                Ok(Some(message)) if message.records.is_empty() => {}
+                Ok(Some(message)) => return message.records.first().map(|record| record.time / NANOS_PER_MS),
+                _ => return None,
+            }
+        }
+    };
+    // Who cannot read it sees when it ends alone.
+    Ok(timeout(TIMEOUT, first).await.ok().flatten().unwrap_or(range.until_ms))
+}
+
+/// Whether a moment can be restored, in a sentence.
+fn can_restore(ranges: &[Range], at: u64) -> String {
+    let Some(newest) = ranges.last() else { return "No: there is no good backup.".to_owned() };
+    if ranges.iter().any(|range| (range.from_ms..=range.until_ms).contains(&at)) {
+        return format!("Yes: counterfoil restore --to-time {} brings it back.", in_form(at, "%Y-%m-%dT%H:%M:%SZ"));
+    }
+    match ranges.first() {
+        _ if at > newest.until_ms => {
+            format!(
+                "What happened until {} UTC can be restored. What came later is in no backup yet.",
+                time_ms(newest.until_ms)
+            )
+        }
+        Some(first) if at < first.from_ms && first.after_sequence == 0 => {
+            format!("There was nothing yet: the ledger began at {} UTC.", time_ms(first.from_ms))
+        }
+        _ => "No: no backup has that moment any more.".to_owned(),
+    }
+}
+
+/// Whether a whole day can be restored, in a few words.
+fn day(ranges: &[Range], begin: u64) -> &'static str {
+    let end = begin + DAY_MS - 1;
+    let is_first = |range: &Range| range.after_sequence == 0;
+    let covers = |range: &&Range| (range.from_ms <= begin || is_first(range)) && range.until_ms >= end;
+    let touches = |range: &&Range| range.from_ms <= end && range.until_ms >= begin;
+    match ranges.iter().find(covers) {
+        Some(range) if range.from_ms > end => "the ledger had not begun",
+        Some(_) => "every moment can be restored",
+        None if ranges.iter().any(|range| touches(&range)) => "a part of it can be restored",
+        None => "nothing of it is in a backup",
+    }
+}
+
+fn restore(ranges: &[Range], backups: &[pb::Backup], asked: &str, now: u64) -> Markup {
+    let today = now - now % DAY_MS;
+    let trial = backups.iter().filter_map(|backup| Some((backup, backup.check.as_ref().filter(|check| check.trial)?)));
+    let trial = trial.max_by_key(|(_, check)| check.at_ms);
+    let answer = match read_time(asked) {
+        _ if asked.is_empty() => None,
+        Some(at) => Some(can_restore(ranges, at)),
+        None => Some(TIME_FORMS.to_owned()),
+    };
+    html! {
+        h2 { "What can be restored" }
+        dl {
+            @for range in ranges.iter().rev() {
+                dt { "Every moment" }
+                dd {
+                    "from "
+                    (time_ms(range.from_ms))
+                    @if range.after_sequence == 0 { ", when the ledger began," }
+                    " to "
+                    strong { (time_ms(range.until_ms)) }
+                    " UTC"
+                }
+            }
+            @if ranges.is_empty() {
+                dt { "Nothing" }
+                dd { "There is no good backup yet." }
+            }
+            dt { "Yesterday, " (in_form(today.saturating_sub(DAY_MS), "%Y-%m-%d")) }
+            dd { (day(ranges, today.saturating_sub(DAY_MS))) }
+            dt { "Last restored on trial" }
+            dd {
+                @match trial {
+                    Some((backup, check)) => {
+                        (time_ms(check.at_ms))
+                        " UTC, the backup of "
+                        (time_ms(backup.begun_ms))
+                        " UTC, in "
+                        (span(check.took_ms))
+                        ": "
+                        @if check.problem.is_empty() {
+                            span.good { "all is well" }
+                        } @else {
+                            span.bad { (check.problem) }
+                        }
+                    }
+                    None => span.bad { "never" },
+                }
+            }
+        }
+        form.line {
+            label {
+                "At (UTC) "
+                input name="at" value=(asked) placeholder=(TIME_EXAMPLE) size="22";
+            }
+            button { "Can this be restored?" }
+        }
+        @if let Some(answer) = answer {
+            p.answer role="status" { (answer) }
+        }
+    }
+}
+
+fn state(status: &pb::GetBackupStatusResponse, problems: &[String]) -> Markup {
+    html! {
+        h2 { "How they are doing" }
+        @if !status.alarm.is_empty() {
+            p.alert { (status.alarm) }
+        }
+        dl {
+            dt { "Target" }
+            dd {
+                code { (status.target) }
+            }
+            dt { "Newest good one" }
+            dd {
+                @if status.newest_good_id.is_empty() { "none" } @else {
+                    "begun "
+                    (span(status.newest_good_age_ms / 1_000 * 1_000))
+                    " ago"
+                }
+            }
+            @if !status.work.is_empty() {
+                dt { "This node" }
+                dd { (status.work) ", " (bytes(status.work_bytes)) }
+            }
+            @if !status.last_problem.is_empty() {
+                dt { "Last problem" }
+                dd.bad { (status.last_problem) }
+            }
+        }
+        @for problem in problems {
+            p.alert { (problem) }
+        }
+        @for failure in &status.failures {
+            p {
+                time { (time_ms(failure.at_ms)) }
+                " UTC, node "
+                (failure.node_id)
+                ", "
+                (failure.work)
+                ": "
+                (failure.reason)
+            }
+        }
+    }
+}
+
+fn list_of(backups: &[pb::Backup]) -> Markup {
+    html! {
+        h2 { (count(backups.len(), "backup")) }
+        @if !backups.is_empty() {
+            div.table {
+                table {
+                    (head("Begun (UTC) | Kind | Size: | Node | Up to (UTC) | Event: | Checked"))
+                    tbody {
+                        @for backup in backups.iter().rev().take(BACKUPS_SHOWN) {
+                            tr {
+                                td {
+                                    time title=(backup.backup_id) { (time_ms(backup.begun_ms)) }
+                                }
+                                td { (said!(pb::BackupKind, "BACKUP_KIND", backup.kind)) }
+                                td.number { (bytes(backup.bytes)) }
+                                td { (backup.node_id) }
+                                td { (time(backup.last_time)) }
+                                td.number { (backup.last_sequence) }
+                                td { (checked(backup.check.as_ref())) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        @if backups.len() > BACKUPS_SHOWN {
+            p.quiet { "The newest " (BACKUPS_SHOWN) " are shown." }
+        }
+    }
+}
+
+fn checked(check: Option<&pb::BackupCheck>) -> Markup {
+    html! {
+        @match check {
+            None => "not yet",
+            Some(check) if !check.problem.is_empty() => span.bad { (check.problem) },
+            Some(check) if check.trial => "restored on trial",
+            Some(_) => "read",
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn backup(first_sequence: u64, last_sequence: u64, last_ms: u64, problem: &str) -> pb::Backup {
+        let check = Some(pb::BackupCheck { problem: problem.to_owned(), ..pb::BackupCheck::default() });
+        pb::Backup { first_sequence, last_sequence, last_time: last_ms * NANOS_PER_MS, check, ..pb::Backup::default() }
+    }
+
+    #[test]
+    fn backups_that_meet_are_one_range() {
+        let list =
+            [backup(0, 10, 100, ""), backup(10, 20, 200, ""), backup(20, 30, 300, "damaged"), backup(30, 40, 400, "")];
+        let found: Vec<_> =
+            ranges(&list).iter().map(|it| (it.after_sequence, it.through_sequence, it.until_ms)).collect();
+        assert_eq!(found, [(0, 20, 200), (30, 40, 400)]);
+    }
+
+    #[test]
+    fn whether_a_moment_can_be_restored_is_said() {
+        let range = |after_sequence, from_ms, until_ms| Range {
+            after_sequence,
+            through_sequence: after_sequence + 9,
+            from_ms,
+            until_ms,
+        };
+        let ranges = [range(0, 1_000, 5_000), range(20, 7_000, 9_000)];
+        for (at, said) in [(500, "nothing yet"), (3_000, "Yes"), (6_000, "No"), (9_500, "in no backup yet")] {
+            assert!(can_restore(&ranges, at).contains(said), "{at}: {}", can_restore(&ranges, at));
+        }
+        assert!(can_restore(&[], 7).starts_with("No"));
+        let days = [range(0, DAY_MS + 5, 3 * DAY_MS + 7)];
+        let said = [0, 1, 2, 3, 4].map(|it| day(&days, it * DAY_MS));
+        assert_eq!(said[0], "the ledger had not begun");
+        assert_eq!((said[1], said[2]), ("every moment can be restored", "every moment can be restored"));
+        assert_eq!((said[3], said[4]), ("a part of it can be restored", "nothing of it is in a backup"));
+    }
+}

@@ -1,0 +1,215 @@
+//! Charts as SVG, made by the node: places are given in per cent, so that they fit every screen, and text keeps its size.
+
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+
+use crate::format::{NANOS_PER_MS, in_form};
+use crate::names::Assets;
+
+/// All of a chart's width or height, in hundredths of a per cent.
+const WHOLE: u64 = 10_000;
+/// Where prices begin and end in the height, and volumes below them. Times have the rest.
+const PRICES: (u64, u64) = (600, 7_600);
+const VOLUMES: (u64, u64) = (7_900, 9_200);
+/// What candles have of the width. Prices are written behind them.
+const CANDLES: u64 = 8_800;
+/// Lines across, and times below: one for so many candles.
+const LINES: u64 = 4;
+const CANDLES_PER_TIME: usize = 30;
+
+/// Hundredths of a per cent as SVG takes them.
+fn per_cent(hundredths: u64) -> String {
+    format!("{}.{:02}%", hundredths / 100, hundredths % 100)
+}
+
+/// Candles of a market with their volumes, oldest first. Each says what it is when it is pointed at.
+pub fn candles(candles: &[pb::Candle], market: &pb::Market, assets: &Assets, seconds: u32) -> Markup {
+    let (base, quote) = (market.base_asset_id, market.quote_asset_id);
+    let highest = candles.iter().map(|candle| candle.high).max().unwrap_or(0);
+    let lowest = candles.iter().map(|candle| candle.low).min().unwrap_or(0);
+    // One price alone stands in the middle.
+    let (lowest, range) = if highest == lowest { (lowest.saturating_sub(1), 2) } else { (lowest, highest - lowest) };
+    let most = candles.iter().map(|candle| candle.quantity).max().unwrap_or(0).max(1);
+    let part = |value: u64, of: u64, whole: u64| {
+        u64::try_from(u128::from(value) * u128::from(whole) / u128::from(of)).unwrap_or(whole)
+    };
+    let at = |price: u64| PRICES.1 - part(price.saturating_sub(lowest).min(range), range, PRICES.1 - PRICES.0);
+    // A few candles do not fill the whole width.
+    let slots = candles.len().max(CANDLES_PER_TIME) as u64;
+    let left = |place: usize| CANDLES * place as u64 / slots;
+    let wide = CANDLES / slots;
+    // The last ones have no room for a time below them.
+    let timed =
+        candles.iter().enumerate().step_by(CANDLES_PER_TIME).filter(|(place, _)| left(*place) < CANDLES * 3 / 4);
+    let form = if seconds >= 86_400 { "%Y-%m-%d" } else { "%m-%d %H:%M" };
+    let said = |candle: &pb::Candle| {
+        let price = |price: u64| assets.amount(quote, price);
+        format!(
+            "{} UTC  open {}  high {}  low {}  close {}  volume {}  trades {}",
+            in_form(candle.time / NANOS_PER_MS, form),
+            price(candle.open),
+            price(candle.high),
+            price(candle.low),
+            price(candle.close),
+            assets.amount(base, candle.quantity),
+            candle.trades
+        )
+    };
+    html! {
+        output.says { (candles.last().map(said).unwrap_or_default()) }
+        svg.candles role="img" aria-label="Prices and volumes" {
+            @for line in 0..=LINES {
+                @let price = lowest.saturating_add(part(line, LINES, range));
+                line.grid x1="0" x2="100%" y1=(per_cent(at(price))) y2=(per_cent(at(price))) {}
+                text.price x="100%" y=(per_cent(at(price))) dy="-3" { (assets.amount(quote, price)) }
+            }
+            @for (place, candle) in timed {
+                text x=(per_cent(left(place))) y="99%" { (in_form(candle.time / NANOS_PER_MS, form)) }
+            }
+            @for (place, candle) in candles.iter().enumerate() {
+                @let (top, bottom) = (
+                    at(candle.open.max(candle.close)),
+                    at(candle.open.min(candle.close)),
+                );
+                @let middle = per_cent(left(place) + wide / 2);
+                @let volume = part(candle.quantity, most, VOLUMES.1 - VOLUMES.0);
+                @let (x, width) = (per_cent(left(place) + wide / 6), per_cent(wide * 2 / 3));
+                g class=(if candle.close >= candle.open { "up" } else { "down" }) data-says=(said(candle)) {
+                    rect.slot x=(per_cent(left(place))) width=(per_cent(wide)) y="0" height="100%" {}
+                    line x1=(middle) x2=(middle) y1=(per_cent(at(candle.high))) y2=(per_cent(at(candle.low))) {}
+                    rect x=(x) width=(width) y=(per_cent(top)) height=(per_cent((bottom - top).max(40))) {}
+                    rect.volume x=(x) width=(width) y=(per_cent(VOLUMES.1 - volume)) height=(per_cent(volume)) {}
+                }
+            }
+        }
+    }
+}
+
+/// What can be bought and sold up to each price, as two hills.
+pub fn depth(book: &pb::GetBookResponse) -> Markup {
+    let sums = |levels: &[pb::BookLevel]| {
+        let mut sum = 0_u64;
+        let add = |level: &pb::BookLevel| {
+            sum = sum.saturating_add(level.quantity);
+            (level.price, sum)
+        };
+        levels.iter().map(add).collect::<Vec<_>>()
+    };
+    let (bids, asks) = (sums(&book.bids), sums(&book.asks));
+    let most = bids.last().into_iter().chain(asks.last()).map(|(_, sum)| *sum).max().unwrap_or(0).max(1);
+    let prices = || bids.iter().chain(&asks).map(|(price, _)| *price);
+    let (lowest, highest) = (prices().min().unwrap_or(0), prices().max().unwrap_or(0));
+    let range = u128::from(highest - lowest).max(1);
+    let across = |price: u64| u128::from(price - lowest) * 1_000 / range;
+    let up = |sum: u64| 100 - u128::from(sum) * 96 / u128::from(most);
+    // From the best price outwards, by steps.
+    let hill = |side: &[(u64, u64)], end: u128| {
+        let Some((best, _)) = side.first() else { return String::new() };
+        let mut path = format!("M{} 100", across(*best));
+        for (price, sum) in side {
+            path += &format!("H{}V{}", across(*price), up(*sum));
+        }
+        path + &format!("H{end}V100Z")
+    };
+    html! {
+        svg.depth viewBox="0 0 1000 100" preserveAspectRatio="none" role="img" aria-label="Depth" {
+            path.bid d=(hill(&bids, 0)) {}
+            path.ask d=(hill(&asks, 1_000)) {}
+        }
+    }
+}
+
+/// A bar of a part of the width, in per cent.
+pub fn bar(class: &str, value: u64, most: u64) -> Markup {
+    let part = u128::from(value) * 10_000 / u128::from(most.max(1));
+    html! {
+        svg.bar.(class) aria-hidden="true" {
+            rect width=(per_cent(u64::try_from(part).unwrap_or(WHOLE).min(WHOLE))) height="100%" {}
+        }
+    }
+}
+
+/// Something that lasts from one day to another.
+#[derive(Debug)]
+pub struct Span {
+    pub name: Markup,
+    pub from_day: i32,
+    pub until_day: i32,
+    /// How far it is, in hundredths of a per cent.
+    pub done: u64,
+    /// How it looks.
+    pub class: &'static str,
+    pub says: String,
+}
+
+/// Spans on a common axis of days, one below the other.
+pub fn days(spans: &[Span], today: i32, day: impl Fn(i32) -> String) -> Markup {
+    let from = spans.iter().map(|span| span.from_day).min().unwrap_or(today).min(today);
+    let until = spans.iter().map(|span| span.until_day).max().unwrap_or(today).max(today);
+    let length = i64::from(until) - i64::from(from) + 1;
+    let place = |day: i32| u64::try_from((i64::from(day) - i64::from(from)) * 10_000 / length).unwrap_or(0);
+    html! {
+        div.spans {
+            div.name {}
+            div.axis {
+                span { (day(from)) }
+                span { (day(until)) }
+            }
+            div.when {}
+            @for span in spans {
+                @let (begin, end) = (
+                    place(span.from_day),
+                    place(span.until_day.saturating_add(1)),
+                );
+                @let width = end.saturating_sub(begin).max(60);
+                div.name { (span.name) }
+                svg aria-hidden="true" {
+                    title { (span.says) }
+                    line.today x1=(per_cent(place(today))) x2=(per_cent(place(today))) y1="0" y2="100%" {}
+                    rect.(span.class) x=(per_cent(begin)) width=(per_cent(width)) y="4" height="14" rx="2" {}
+                    rect
+                        .done
+                        x=(per_cent(begin))
+                        width=(per_cent(width * span.done / 10_000))
+                        y="4"
+                        height="14"
+                        rx="2" {}
+                }
+                div.when { (span.says) }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn charts_keep_within_their_frame() {
+        let candle =
+            |open, high, low, close, quantity| pb::Candle { open, high, low, close, quantity, ..Default::default() };
+        let market = pb::Market { base_asset_id: 2, quote_asset_id: 1, ..pb::Market::default() };
+        let assets = Assets::of(&[(1, "USD", 2), (2, "AAPL", 0)]);
+        for list in [
+            vec![],
+            vec![candle(5, 5, 5, 5, 0)],
+            vec![candle(1, u64::MAX, 1, 7, u64::MAX), candle(7, 9, 2, 3, 5)],
+            vec![candle(0, 0, 0, 0, 1); 200],
+        ] {
+            let text = candles(&list, &market, &assets, 60).into_string();
+            assert_eq!(text.matches("<g ").count(), list.len());
+            assert!(!text.contains("-1") && !text.contains("NaN"), "{text}");
+        }
+        let level = |price, quantity| pb::BookLevel { price, quantity, order_count: 1 };
+        let mut book = pb::GetBookResponse::default();
+        let _ = depth(&book);
+        (book.bids, book.asks) = (vec![level(99, 5), level(98, u64::MAX)], vec![level(101, 7)]);
+        let text = depth(&book).into_string();
+        assert!(text.contains("M333 100H333V100H0V4H0V100Z"), "{text}");
+        let _ = bar("bid", u64::MAX, 1);
+        let span =
+            Span { name: html! {}, from_day: i32::MIN, until_day: i32::MAX, done: 0, class: "", says: String::new() };
+        let _ = days(&[span], 0, |day| day.to_string());
+    }
+}

@@ -1,0 +1,362 @@
+//! The cluster: what needs attention, who leads and who led, the members, and what happened to them.
+
+use std::collections::BTreeSet;
+
+use counterfoil_machine as machine;
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+
+use crate::api::Ask;
+use crate::format::{NOTHING, bytes, count, said, span, time, time_ms};
+use crate::leaders;
+use crate::page::{Pace, Page, Place, Problem, Reader, old};
+use crate::query::Query;
+use crate::survey::{Survey, merge_terms};
+use crate::table::head;
+
+/// Entries that a follower may lack before it is worth a word.
+const LAG_MAX: u64 = 1_000;
+/// A member that was silent for longer is worth one.
+const SILENCE_MAX_MS: u64 = 2_000;
+/// And a disk with less free space, in bytes: the alert rules have the same.
+const DISK_FREE_MIN: u64 = 5 << 30;
+/// Happenings that are shown.
+const HAPPENINGS_MAX: usize = 30;
+
+/// What the page is made of.
+#[derive(Debug)]
+struct Seen<'a> {
+    status: &'a pb::GetStatusResponse,
+    /// The other members that answered.
+    others: Vec<pb::GetStatusResponse>,
+    terms: Vec<pb::TermLeader>,
+    backup: Option<pb::GetBackupStatusResponse>,
+    backups: Vec<pb::Backup>,
+}
+
+impl Seen<'_> {
+    /// What each node says of itself.
+    fn all(&self) -> impl Iterator<Item = &pb::GetStatusResponse> {
+        std::iter::once(self.status).chain(&self.others)
+    }
+
+    fn of(&self, id: u64) -> Option<&pb::GetStatusResponse> {
+        self.all().find(|told| told.node_id == id)
+    }
+}
+
+/// The page.
+pub async fn page(ask: &Ask, query: &Query, reader: &Reader, survey: Survey) -> Result<Page, Problem> {
+    // Where no backups are made nobody says anything of them.
+    let backup = ask.seldom(pb::GetBackupStatusRequest {}).await.filter(|backup| !backup.target.is_empty());
+    let backups = match &backup {
+        Some(_) => ask.seldom(pb::ListBackupsRequest {}).await.map(|list| list.backups).unwrap_or_default(),
+        None => Vec::new(),
+    };
+    let status = &reader.status;
+    let terms = merge_terms(status.terms.iter().copied().chain(survey.terms));
+    let terms = leaders::until_now(terms, status, machine::unix_ms());
+    let seen = Seen { status, others: survey.others, terms, backup, backups };
+    Ok(Page::new(Place::Cluster, "Cluster")
+        .at(Pace::Time)
+        .part("attention", attention(&worries(&seen)))
+        .part("members", members(&seen))
+        .part("led", leaders::led(&seen.terms, query.get("at")))
+        .part("happened", happened(&happenings(&seen)))
+        .part("node", node(seen.status)))
+}
+
+/// What an operator should look at, the worst first.
+fn worries(seen: &Seen<'_>) -> Vec<String> {
+    let status = seen.status;
+    let mut worries: Vec<String> = old(status).into_iter().collect();
+    for absent in &status.absent {
+        worries.push(format!("Node {} is missing at {}: {}.", absent.node_id, absent.raft_endpoint, absent.reason));
+    }
+    for member in status.members.iter().filter(|member| member.node_id != status.leader_id) {
+        let id = member.node_id;
+        if let Some(silence) = member.silence_ms.filter(|silence| *silence > SILENCE_MAX_MS) {
+            worries.push(format!("Node {id} has said nothing for {}.", span(silence)));
+        } else if let Some(lag) = lag(seen, id).filter(|lag| *lag > LAG_MAX) {
+            worries.push(format!("Node {id} lacks {lag} entries of the log."));
+        }
+        let is_repaired = |told: &pb::GetStatusResponse| told.repair.as_ref().is_some_and(|it| it.under_way);
+        if member.under_repair || seen.of(id).is_some_and(is_repaired) {
+            worries.push(format!("Node {id} is under repair, and has no vote until its log is whole."));
+        }
+    }
+    if let Some(repair) = status.repair.as_ref().filter(|repair| repair.under_way) {
+        worries.push(format!("This node is being repaired from the others: {}.", repair.damage));
+    }
+    for told in seen.all() {
+        if let Some(free) = disk_free(told).filter(|free| *free < DISK_FREE_MIN) {
+            worries.push(format!("The disk of node {} has {} left.", told.node_id, bytes(free)));
+        }
+    }
+    worries.extend(seen.backup.as_ref().map(|backup| backup.alarm.clone()).filter(|alarm| !alarm.is_empty()));
+    let versions: BTreeSet<&str> = seen.all().map(|told| told.version.as_str()).collect();
+    if versions.len() > 1 {
+        worries.push(format!("The nodes run different versions: {}.", Vec::from_iter(versions).join(" and ")));
+    }
+    if status.feature_level < status.feature_level_known {
+        worries.push(format!(
+            "The cluster goes by feature level {}, and this node knows {}: once every node runs this version, \
+             counterfoil ctl cluster upgrade raises it.",
+            status.feature_level, status.feature_level_known
+        ));
+    }
+    worries
+}
+
+fn attention(worries: &[String]) -> Markup {
+    html! {
+        @if worries.is_empty() {
+            p.good { "Nothing needs attention." }
+        } @else {
+            h2 { "Needs attention" }
+            ul.worries {
+                @for worry in worries {
+                    li { (worry) }
+                }
+            }
+        }
+    }
+}
+
+/// What a member lacks of the log. Of others the leader alone knows it.
+fn lag(seen: &Seen<'_>, id: u64) -> Option<u64> {
+    let status = seen.status;
+    match seen.of(status.leader_id).filter(|leader| leader.leader_id == leader.node_id) {
+        _ if id == status.leader_id => Some(0),
+        Some(leader) => {
+            let member = leader.members.iter().find(|member| member.node_id == id)?;
+            // A new leader knows nothing of the log of a member that it has not heard.
+            let is_known = member.matched_index > 0 || member.silence_ms.is_some_and(|it| it <= SILENCE_MAX_MS);
+            is_known.then(|| leader.last_log_index.saturating_sub(member.matched_index))
+        }
+        None => (id == status.node_id).then(|| status.committed_index.saturating_sub(status.applied_index)),
+    }
+}
+
+fn disk_free(status: &pb::GetStatusResponse) -> Option<u64> {
+    status.load.as_ref()?.disk_free_bytes
+}
+
+fn members(seen: &Seen<'_>) -> Markup {
+    let status = seen.status;
+    html! {
+        h2 { "Members" }
+        div.table {
+            table {
+                (head("Node | Role | Behind: | Last heard: | Disk free: | Version | Clients reach it at"))
+                tbody {
+                    @for member in &status.members {
+                        @let told = seen.of(member.node_id);
+                        tr {
+                            td {
+                                (member.node_id)
+                                @if member.node_id == status.node_id {
+                                    " "
+                                    span.tag { "this one" }
+                                }
+                            }
+                            td { (part(status, member)) }
+                            td.number {
+                                @if let Some(lag) = lag(seen, member.node_id) { (lag) } @else { (NOTHING) }
+                            }
+                            td.number {
+                                @if member.node_id != status.node_id { (heard(member)) }
+                            }
+                            td.number {
+                                @if let Some(free) = told.and_then(disk_free) {
+                                    span.bad[free < DISK_FREE_MIN] { (bytes(free)) }
+                                } @else { (NOTHING) }
+                            }
+                            td { (told.map_or(NOTHING, |told| told.version.as_str())) }
+                            td { (member.client_endpoint) }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// When a member was last heard.
+fn heard(member: &pb::Member) -> Markup {
+    html! {
+        @match member.silence_ms {
+            Some(silence) if silence <= SILENCE_MAX_MS => "now",
+            Some(silence) => span.bad { (span(silence)) " ago" },
+            None => "",
+        }
+    }
+}
+
+fn part(status: &pb::GetStatusResponse, member: &pb::Member) -> Markup {
+    html! {
+        @if member.node_id == status.leader_id {
+            strong { "leads" }
+        } @else if member.under_repair {
+            span.bad { "under repair" }
+        } @else if member.silence_ms.is_some_and(|silence| silence > SILENCE_MAX_MS) {
+            span.bad { "silent" }
+        } @else if member.voter { "follows" } @else { "follows, without a vote" }
+    }
+}
+
+/// Something that happened, in milliseconds since the Unix epoch.
+type Happening = (u64, String);
+
+/// What is known to have happened, newest first.
+fn happenings(seen: &Seen<'_>) -> Vec<Happening> {
+    let mut list = Vec::new();
+    for (place, term) in seen.terms.iter().enumerate().rev().take(HAPPENINGS_MAX) {
+        let gap = place.checked_sub(1).and_then(|before| seen.terms.get(before)).map(|before| {
+            let gap = span(term.from_ms.saturating_sub(before.until_ms));
+            format!(", {gap} after node {} was last seen to lead", before.node_id)
+        });
+        let gap = gap.unwrap_or_default();
+        list.push((term.from_ms, format!("Node {} leads, in term {}{gap}.", term.node_id, term.term)));
+    }
+    for (id, repair) in seen.all().filter_map(|told| Some((told.node_id, told.repair.as_ref()?))) {
+        list.push((repair.begun_ms, format!("A repair of node {id} began: {}.", repair.damage)));
+        if repair.ended_ms > 0 {
+            let (got, from) = (bytes(repair.bytes), repair.from_node_id);
+            list.push((repair.ended_ms, format!("Node {id} was repaired: {got} came from node {from}.")));
+        }
+    }
+    for backup in &seen.backups {
+        let kind = said!(pb::BackupKind, "BACKUP_KIND", backup.kind);
+        list.push((
+            backup.ended_ms,
+            format!("Node {} made a backup: {kind}, {}.", backup.node_id, bytes(backup.bytes)),
+        ));
+        if let Some(check) = backup.check.as_ref().filter(|check| check.trial || !check.problem.is_empty()) {
+            let what = if check.trial { "restored on trial" } else { "read" };
+            let found = if check.problem.is_empty() { "all is well" } else { &check.problem };
+            list.push((check.at_ms, format!("The backup of {} UTC was {what}: {found}.", time_ms(backup.begun_ms))));
+        }
+    }
+    for failure in seen.backup.iter().flat_map(|backup| &backup.failures) {
+        list.push((failure.at_ms, format!("Node {} failed: {}: {}.", failure.node_id, failure.work, failure.reason)));
+    }
+    list.sort_by_key(|(at, _)| std::cmp::Reverse(*at));
+    list.truncate(HAPPENINGS_MAX);
+    list
+}
+
+fn happened(list: &[Happening]) -> Markup {
+    html! {
+        h2 { "What happened" }
+        @if list.is_empty() {
+            p.quiet { "Nothing yet." }
+        }
+        ol.happenings {
+            @for (at, what) in list {
+                li {
+                    time { (time_ms(*at)) }
+                    " "
+                    (what)
+                }
+            }
+        }
+        @if !list.is_empty() {
+            p.quiet { "Times are UTC. Of repairs, the last one of each node is told." }
+        }
+    }
+}
+
+fn node(status: &pb::GetStatusResponse) -> Markup {
+    let figures = status.figures.unwrap_or_default();
+    let average = figures.log_sync_total_us.checked_div(figures.log_syncs).unwrap_or(0);
+    let gone = match figures.leaderless_count {
+        0 => "never".to_owned(),
+        times => format!(
+            "{}, {} in all",
+            count(usize::try_from(times).unwrap_or(usize::MAX), "time"),
+            span(figures.leaderless_total_ms)
+        ),
+    };
+    html! {
+        h2 { "Node " (status.node_id) }
+        dl {
+            dt { "Version" }
+            dd { (status.version) ", feature level " (status.feature_level) }
+            dt { "Last command" }
+            dd { (time(status.time)) " UTC" }
+            dt { "Log" }
+            dd { (status.applied_index) " of " (status.committed_index) " committed entries applied" }
+            dt { "A sync of the log takes" }
+            dd { (average) " µs, at most " (figures.log_sync_max_us) " µs" }
+            dt { "Leaderless since its start" }
+            dd { (gone) }
+            dt { "State" }
+            dd {
+                code { (status.state_digest.get(..16).unwrap_or(&status.state_digest)) }
+            }
+            dt { "Ledger" }
+            dd {
+                code { (status.ledger_id) }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn status() -> pb::GetStatusResponse {
+        let term = |term, node_id, from_ms, until_ms| pb::TermLeader { term, node_id, from_ms, until_ms };
+        let member = |node_id, matched_index, silence_ms| pb::Member {
+            node_id,
+            matched_index,
+            silence_ms,
+            voter: true,
+            ..pb::Member::default()
+        };
+        pb::GetStatusResponse {
+            node_id: 2,
+            leader_id: 2,
+            last_log_index: 5_000,
+            members: vec![member(1, 4_999, Some(90_000)), member(2, 5_000, None), member(3, 10, Some(20))],
+            terms: vec![term(1, 1, 1_000_000, 5_000_000), term(3, 2, 5_000_400, 9_000_000)],
+            ..pb::GetStatusResponse::default()
+        }
+    }
+
+    fn seen(status: &pb::GetStatusResponse, others: Vec<pb::GetStatusResponse>) -> Seen<'_> {
+        Seen { status, others, terms: status.terms.clone(), backup: None, backups: Vec::new() }
+    }
+
+    #[test]
+    fn what_needs_attention_comes_first() {
+        let status = status();
+        let seen = seen(&status, Vec::new());
+        let worries = worries(&seen);
+        assert_eq!(worries.len(), 2, "{worries:?}");
+        assert!(worries[0].contains("Node 1 has said nothing for 90 s"));
+        assert!(worries[1].contains("Node 3 lacks 4990 entries"));
+        let happened = happenings(&seen);
+        assert!(happened[0].1.contains("Node 2 leads, in term 3, 400 ms after node 1"), "{happened:?}");
+    }
+
+    #[test]
+    fn a_follower_shows_what_the_others_say() {
+        let load = Some(pb::Load { disk_free_bytes: Some(3 << 30), ..pb::Load::default() });
+        let leader = pb::GetStatusResponse { load, version: "0.2.0".to_owned(), ..status() };
+        let members = (1..=3).map(|node_id| pb::Member { node_id, ..pb::Member::default() }).collect();
+        let follower = pb::GetStatusResponse { node_id: 1, members, version: "0.1.0".to_owned(), ..status() };
+        assert_eq!(lag(&seen(&follower, Vec::new()), 3), None);
+        let mut new_leader = status();
+        new_leader.members[0].matched_index = 0;
+        assert_eq!(lag(&seen(&new_leader, Vec::new()), 1), None, "it is silent since before this term");
+        let expected = [
+            "Node 3 lacks 4990 entries of the log.",
+            "The disk of node 2 has 3.0 GiB left.",
+            "The nodes run different versions: 0.1.0 and 0.2.0.",
+        ];
+        assert_eq!(worries(&seen(&follower, vec![leader])), expected);
+    }
+}

@@ -1,0 +1,351 @@
+//! Forms for an order, a transfer and a movement of stock, where rights are asked for.
+//!
+//! A form leads to a page that says what is about to happen, and that one gives the command: by the same call as any client,
+//! with an id of its own, so that a form that is sent twice takes effect once. The page has to be the console's: a browser says
+//! which one sent a form ([`is_own`]), and keeps the token's cookie to this site besides.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use counterfoil_core::decimal;
+use counterfoil_http::Body;
+use counterfoil_machine as machine;
+use counterfoil_proto::v1 as pb;
+use http_body_util::{BodyExt as _, Limited};
+use hyper::body::Incoming;
+use hyper::header::{HOST, HeaderMap, ORIGIN};
+use hyper::{Response, Uri};
+use maud::{Markup, html};
+use pb::command::Body as Command;
+use tokio::time::timeout;
+use tonic::Status;
+
+use crate::api::Ask;
+use crate::console::{Address, Console};
+use crate::format::{hex, read_hex, said};
+use crate::page::{Pace, Page, Place, Problem, Reader, trouble};
+use crate::query::Query;
+use crate::{answer, page};
+
+/// The longest form, in bytes.
+const FORM_BYTES_MAX: usize = 64 << 10;
+/// How long it may take to arrive.
+const ARRIVAL_MAX: Duration = Duration::from_secs(10);
+
+/// The fields of a form that was sent.
+pub async fn read(body: Incoming) -> Option<Query> {
+    let body = timeout(ARRIVAL_MAX, Limited::new(body, FORM_BYTES_MAX).collect()).await.ok()?.ok()?;
+    Some(Query::read(&body.to_bytes()))
+}
+
+/// Whether a form was sent by a page of this console. Browsers say so since 2020, and before then at least from which host.
+pub fn is_own(headers: &HeaderMap, uri: &Uri) -> bool {
+    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
+    if let Some(site) = text("sec-fetch-site") {
+        return site == "same-origin";
+    }
+    let host = uri.authority().map(|authority| authority.as_str()).or_else(|| text(HOST.as_str()));
+    let origin = text(ORIGIN.as_str()).and_then(|origin| origin.split_once("://")).map(|(_, host)| host);
+    origin.is_some() && origin == host
+}
+
+/// Whether somebody may give commands that take this role.
+fn may(reader: &Reader, role: pb::Role) -> bool {
+    reader.caller.enabled && reader.caller.rights.iter().any(|right| right.role == i32::from(role))
+}
+
+/// A form for an order on this market.
+pub fn order(reader: &Reader, market: &pb::Market) -> Option<Markup> {
+    may(reader, pb::Role::Trader).then(|| {
+        html! {
+            h2 { "Enter an order" }
+            form.sheet action="/enter/order" {
+                input type="hidden" name="market" value=(market.symbol);
+                label {
+                    "Account"
+                    input name="account" inputmode="numeric" required;
+                }
+                label {
+                    "Side"
+                    select name="side" {
+                        option { "buy" }
+                        option { "sell" }
+                    }
+                }
+                label {
+                    "Quantity"
+                    input name="quantity" inputmode="decimal" required;
+                }
+                label {
+                    "Limit price"
+                    input name="price" inputmode="decimal" required;
+                }
+                button { "Next" }
+            }
+        }
+    })
+}
+
+/// A form for a transfer from this account.
+pub fn transfer(reader: &Reader, account: u64) -> Option<Markup> {
+    may(reader, pb::Role::Trader).then(|| {
+        html! {
+            h2 { "Transfer" }
+            form.sheet action="/enter/transfer" {
+                input type="hidden" name="from" value=(account);
+                label {
+                    "To account"
+                    input name="to" inputmode="numeric" required;
+                }
+                label {
+                    "Asset"
+                    input name="asset" placeholder="USD" required;
+                }
+                label {
+                    "Amount"
+                    input name="quantity" inputmode="decimal" required;
+                }
+                button { "Next" }
+            }
+        }
+    })
+}
+
+/// A form for a movement of stock of this plant.
+pub fn stock(reader: &Reader, plant: &pb::Plant) -> Option<Markup> {
+    may(reader, pb::Role::Planner).then(|| {
+        html! {
+            h2 { "Move stock" }
+            form.sheet action="/enter/stock" {
+                label {
+                    "What"
+                    select name="kind" {
+                        option { "receive" }
+                        option { "issue" }
+                        option { "move" }
+                    }
+                }
+                label {
+                    "Item"
+                    input name="asset" required;
+                }
+                label {
+                    "Quantity"
+                    input name="quantity" inputmode="decimal" required;
+                }
+                label {
+                    "From account"
+                    input name="from" inputmode="numeric" list="locations" required;
+                }
+                label {
+                    "To account"
+                    input name="to" inputmode="numeric" list="locations" required;
+                }
+                label {
+                    "Lot"
+                    input name="lot" placeholder="the oldest";
+                }
+                datalist id="locations" {
+                    @for id in &plant.location_ids {
+                        option value=(id) {}
+                    }
+                }
+                button { "Next" }
+            }
+        }
+    })
+}
+
+fn wrong(what: String) -> Problem {
+    Problem::Refused(Status::invalid_argument(what))
+}
+
+fn account(form: &Query, name: &str) -> Result<u64, Problem> {
+    form.number(name).ok_or_else(|| wrong(format!("{:?} is no account.", form.get(name))))
+}
+
+fn amount(form: &Query, name: &str, asset: &pb::Asset) -> Result<u64, Problem> {
+    let (text, scale) = (form.get(name), u8::try_from(asset.scale).unwrap_or(u8::MAX));
+    decimal::parse(text, scale).map_err(|why| wrong(format!("{text:?} is no amount of {}: {why}.", asset.code)))
+}
+
+/// What a form asks for: the command, and how it is said.
+async fn command(ask: &Ask, kind: &str, form: &Query) -> Result<(Command, String), Problem> {
+    if kind == "order" {
+        let key = Some(pb::get_market_request::Key::Symbol(form.get("market").to_owned()));
+        let market = ask.of(pb::GetMarketRequest { key, consistency: ask.fresh() }).await?.market.unwrap_or_default();
+        let (base, quote) = (asset(ask, market.base_asset_id).await?, asset(ask, market.quote_asset_id).await?);
+        let side = if form.get("side") == "sell" { pb::Side::Sell } else { pb::Side::Buy };
+        let order = pb::NewOrder {
+            account_id: account(form, "account")?,
+            market_id: market.market_id,
+            side: side.into(),
+            quantity: amount(form, "quantity", &base)?,
+            pricing: Some(pb::new_order::Pricing::LimitPrice(amount(form, "price", &quote)?)),
+            ..pb::NewOrder::default()
+        };
+        let said = format!(
+            "Account {} is to {} {} {} at {} {} or better, good till cancelled.",
+            order.account_id,
+            if side == pb::Side::Sell { "sell" } else { "buy" },
+            form.get("quantity"),
+            base.code,
+            form.get("price"),
+            quote.code
+        );
+        return Ok((Command::NewOrder(order), said));
+    }
+    let key = Some(pb::get_asset_request::Key::Code(form.get("asset").to_owned()));
+    let asset = ask.of(pb::GetAssetRequest { key, consistency: ask.fresh() }).await?.asset.unwrap_or_default();
+    let (from, to, quantity, asset_id) =
+        (account(form, "from")?, account(form, "to")?, amount(form, "quantity", &asset)?, asset.asset_id);
+    let lot = form.get("lot").to_owned();
+    let (command, does) = match (kind, form.get("kind")) {
+        ("transfer", _) => {
+            let (debit_account_id, credit_account_id, amount) = (from, to, quantity);
+            let transfer = pb::Transfer { debit_account_id, credit_account_id, asset_id, amount, ..Default::default() };
+            (Command::Transfer(transfer), "go")
+        }
+        ("stock", "receive") => {
+            let receive = pb::ReceiveStock { location_id: to, asset_id, quantity, from_account_id: from, lot };
+            (Command::ReceiveStock(receive), "be received")
+        }
+        ("stock", "issue") => {
+            let issue = pb::IssueStock { location_id: from, asset_id, quantity, to_account_id: to, lot };
+            (Command::IssueStock(issue), "be issued")
+        }
+        ("stock", "move") => {
+            let moved = pb::MoveStock { from_location_id: from, to_location_id: to, asset_id, quantity, lot };
+            (Command::MoveStock(moved), "be moved")
+        }
+        _ => return Err(Problem::Missing("There is no such form.".to_owned())),
+    };
+    let lot = if form.get("lot").is_empty() { String::new() } else { format!(" of lot {}", form.get("lot")) };
+    let said =
+        format!("{} {}{lot} are to {does} from account {from} to account {to}.", form.get("quantity"), asset.code);
+    Ok((command, said))
+}
+
+async fn asset(ask: &Ask, id: u32) -> Result<pb::Asset, Status> {
+    let key = Some(pb::get_asset_request::Key::AssetId(id));
+    Ok(ask.of(pb::GetAssetRequest { key, consistency: ask.fresh() }).await?.asset.unwrap_or_default())
+}
+
+/// The fields that forms have.
+const FIELDS: [&str; 10] = ["market", "account", "side", "quantity", "price", "asset", "from", "to", "kind", "lot"];
+
+/// Says what a form is about to do, and asks whether it is meant.
+pub async fn confirm(ask: &Ask, reader: &Reader, kind: &str, form: &Query) -> Result<Page, Problem> {
+    check_enabled(reader)?;
+    let (_, said) = command(ask, kind, form).await?;
+    let id = (u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1));
+    Ok(Page::new(Place::Elsewhere, "Is this meant?").at(Pace::Still).part(
+        "confirm",
+        html! {
+            p.headline { (said) }
+            form.line method="post" {
+                input type="hidden" name="id" value=(format!("{id:032x}"));
+                @for name in FIELDS {
+                    @if !form.get(name).is_empty() {
+                        input type="hidden" name=(name) value=(form.get(name));
+                    }
+                }
+                button autofocus { "Yes, do it" }
+            }
+            p.quiet { "Sent twice it takes effect once." }
+        },
+    ))
+}
+
+/// Without rights whoever reaches the address is somebody else's page as well as a person.
+fn check_enabled(reader: &Reader) -> Result<(), Problem> {
+    if reader.caller.enabled {
+        return Ok(());
+    }
+    Err(Status::permission_denied(
+        "The console only reads as long as no rights are asked for (docs/operations/security.md).",
+    )
+    .into())
+}
+
+/// Carries out what a form asks for.
+pub async fn take(console: &Console, address: &Address) -> Response<Body> {
+    let reader = match console.reader(address).await {
+        Ok(reader) => reader,
+        Err(status) => return refused(&status.into(), &Reader::default()),
+    };
+    match try_take(address, &reader).await {
+        Ok(Done::At(path)) => answer::see(&path),
+        Ok(Done::Rejected(why)) => {
+            let page = Page::new(Place::Elsewhere, "Refused").at(Pace::Still).part(
+                "refused",
+                html! {
+                    p.headline {
+                        "The ledger refused it: "
+                        strong { (why) }
+                        "."
+                    }
+                    p { "Nothing has changed. Go back to mend it." }
+                },
+            );
+            answer::page(hyper::StatusCode::OK, page::whole(&page, &reader))
+        }
+        Err(problem) => refused(&problem, &reader),
+    }
+}
+
+fn refused(problem: &Problem, reader: &Reader) -> Response<Body> {
+    answer::page(problem.status(), trouble(problem, reader))
+}
+
+enum Done {
+    /// What became of it is shown there.
+    At(String),
+    Rejected(String),
+}
+
+async fn try_take(address: &Address, reader: &Reader) -> Result<Done, Problem> {
+    check_enabled(reader)?;
+    let kind = address.path.strip_prefix("/enter/").unwrap_or_default();
+    let (body, _) = command(&address.ask, kind, &address.query).await?;
+    let no_id = || Problem::Refused(Status::invalid_argument("The form has no id."));
+    let id: Bytes = read_hex(address.query.get("id")).ok_or_else(no_id)?.into();
+    let command = pb::Command { id: id.clone(), linked: false, body: Some(body) };
+    let result = address.ask.of(pb::ExecuteRequest { command: Some(command) }).await?.result.unwrap_or_default();
+    if result.rejection != 0 {
+        return Ok(Done::Rejected(said!(pb::Rejection, "REJECTION", result.rejection)));
+    }
+    // The page has to have what was done.
+    let after = result.position.unwrap_or_default().sequence;
+    let at = match (&result.order, kind) {
+        (Some(order), _) => format!("/orders/{}", order.order_id),
+        (None, "transfer") => format!("/transfers/{}", hex(&id)),
+        _ => "/production".to_owned(),
+    };
+    Ok(Done::At(format!("{at}?after={after}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_form_of_another_page_is_none_of_ours() {
+        let own = |headers: &[(&'static str, &str)]| {
+            let headers = headers
+                .iter()
+                .map(|(name, value)| (hyper::header::HeaderName::from_static(name), value.parse().expect("a header")));
+            is_own(&headers.collect(), &Uri::from_static("/enter/order"))
+        };
+        let host = ("host", "10.0.0.1:7700");
+        assert!(own(&[host, ("sec-fetch-site", "same-origin")]));
+        assert!(own(&[host, ("origin", "https://10.0.0.1:7700")]));
+        for other in ["cross-site", "same-site", "none"] {
+            assert!(!own(&[host, ("sec-fetch-site", other), ("origin", "https://10.0.0.1:7700")]), "{other}");
+        }
+        for origin in ["https://example.com", "null", "https://10.0.0.1"] {
+            assert!(!own(&[host, ("origin", origin)]), "{origin}");
+        }
+        assert!(!own(&[host]), "who says nothing is no browser, and has the API");
+    }
+}

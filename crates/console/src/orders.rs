@@ -1,0 +1,547 @@
+//! Orders and transfers: what became of them, and why.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+use pb::event::Body;
+use tokio::time::timeout;
+use tonic::Status;
+
+use crate::accounts::{link, transfer as transfer_link};
+use crate::api::Ask;
+use crate::format::{count, hex, read_hex, said, time};
+use crate::names::Assets;
+use crate::page::{Page, Place, Problem, Reader};
+use crate::principals::Principals;
+use crate::table::head;
+
+/// How long the journal may be searched for what became of an order.
+const SEARCH: Duration = Duration::from_millis(1_500);
+/// Steps of an order's life that are shown.
+const STEPS_SHOWN: usize = 200;
+
+/// Markets by their ids, with the assets that they trade.
+#[derive(Debug, Default)]
+pub struct Markets {
+    markets: HashMap<u32, pb::Market>,
+    assets: Assets,
+}
+
+/// The markets of these orders.
+pub async fn markets(ask: &Ask, orders: &[pb::Order]) -> Result<Markets, Status> {
+    let mut markets = HashMap::new();
+    for order in orders {
+        if markets.contains_key(&order.market_id) {
+            continue;
+        }
+        let key = Some(pb::get_market_request::Key::MarketId(order.market_id));
+        let answer = ask.if_there(pb::GetMarketRequest { key, consistency: ask.fresh() }).await?;
+        markets.insert(order.market_id, answer.and_then(|answer| answer.market).unwrap_or_default());
+    }
+    let assets = ask.assets(markets.values().flat_map(|market| [market.base_asset_id, market.quote_asset_id])).await?;
+    Ok(Markets { markets, assets })
+}
+
+impl Markets {
+    fn quantity(&self, order: &pb::Order, quantity: u64) -> String {
+        self.assets.amount(self.markets.get(&order.market_id).map_or(0, |market| market.base_asset_id), quantity)
+    }
+
+    fn money(&self, order: &pb::Order, price: impl Into<i128>) -> String {
+        self.assets.amount(self.markets.get(&order.market_id).map_or(0, |market| market.quote_asset_id), price)
+    }
+
+    fn link(&self, id: u32) -> Markup {
+        let symbol = self.markets.get(&id).map_or_else(String::new, |market| market.symbol.clone());
+        html! {
+            a href=(format!("/markets/{id}")) {
+                (if symbol.is_empty() { format!("market {id}") } else { symbol })
+            }
+        }
+    }
+
+    fn price(&self, order: &pb::Order) -> String {
+        use pb::order::Pricing;
+        match order.pricing {
+            Some(Pricing::LimitPrice(price)) => self.money(order, price),
+            Some(Pricing::WorstPrice(price)) => format!("market, at worst {}", self.money(order, price)),
+            Some(Pricing::QuoteBudget(budget)) => format!("market, for at most {}", self.money(order, budget)),
+            None => "market".to_owned(),
+        }
+    }
+}
+
+/// Orders, one a line.
+pub fn list(orders: &[pb::Order], markets: &Markets) -> Markup {
+    html! {
+        @if orders.is_empty() {
+            p.quiet { "None." }
+        } @else {
+            div.table {
+                table {
+                    (head("Order | Market | Side | Price: | Quantity: | Open: | State | Entered (UTC)"))
+                    tbody {
+                        @for order in orders {
+                            tr {
+                                td {
+                                    a href=(format!("/orders/{}", order.order_id)) { (order.order_id) }
+                                }
+                                td { (markets.link(order.market_id)) }
+                                td { (side(order.side)) }
+                                td.number { (markets.price(order)) }
+                                td.number { (markets.quantity(order, order.quantity)) }
+                                td.number { (markets.quantity(order, order.open)) }
+                                td title=[why(order.end_reason)] {
+                                    (status(order))
+                                    @if order.end_reason != 0 {
+                                        span.quiet { " " (said!(pb::CancelReason, "CANCEL_REASON", order.end_reason)) }
+                                    }
+                                }
+                                td {
+                                    time { (time(order.accepted_at)) }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn side(number: i32) -> Markup {
+    let class = if number == pb::Side::Buy as i32 { "bid" } else { "ask" };
+    html! {
+        span.(class) { (said!(pb::Side, "SIDE", number)) }
+    }
+}
+
+fn status(order: &pb::Order) -> String {
+    if order.waiting {
+        "waits for its stop price".to_owned()
+    } else {
+        said!(pb::OrderStatus, "ORDER_STATUS", order.status)
+    }
+}
+
+/// Why an order ended before all of it was filled, in a sentence.
+fn why(reason: i32) -> Option<&'static str> {
+    use pb::CancelReason as Reason;
+    Some(match Reason::try_from(reason).ok()? {
+        Reason::Unspecified => return None,
+        Reason::Requested => "Its owner asked for it.",
+        Reason::MassCancel => "A mass cancel named it: all orders of its account, of a market or of a side.",
+        Reason::NotFilled => "It was to trade at once, or in an auction, and nobody offered more at its price.",
+        Reason::SelfTrade => "It would have traded with another order of its own account.",
+        Reason::Expired => "Its time in force was over.",
+        Reason::AccountFrozen => "Its account was frozen.",
+        Reason::MatchLimit => "It met 65,536 resting orders, as many as one command may.",
+        Reason::BudgetSpent => "It bought what its budget pays for, so that it counts as filled.",
+        Reason::BudgetTooSmall => "Its budget does not pay for one lot.",
+        Reason::OutOfRange => {
+            "When its stop price was reached, the sums that it takes part in would have left their range."
+        }
+        Reason::NotCalledAgain => {
+            "Its account did not call again in time, as it had set for itself (cancel all after)."
+        }
+        Reason::PriceBand => {
+            "It would have traded outside of the market's price bands: too far from the last price, or from that of the last auction."
+        }
+        Reason::GoodsGone => {
+            "The goods that it sells were found gone by a count, an adjustment or scrap, or their lot was blocked."
+        }
+        Reason::PrincipalSuspended => "Who entered it was suspended.",
+    })
+}
+
+/// One order with its life.
+pub async fn order(ask: &Ask, reader: &Reader, order_id: u64) -> Result<Page, Problem> {
+    let reference = pb::OrderReference { reference: Some(pb::order_reference::Reference::OrderId(order_id)) };
+    let answer =
+        ask.of(pb::GetOrderRequest { account_id: 0, order: Some(reference), consistency: ask.fresh() }).await?;
+    let order = answer.order.unwrap_or_default();
+    let markets = markets(ask, std::slice::from_ref(&order)).await?;
+    let life = life(ask, &order, answer.position.unwrap_or_default().sequence).await?;
+    let principals = Principals::known_to(ask, reader).await?;
+    let title = format!("Order {order_id}");
+    Ok(Page::new(Place::Accounts, title)
+        .part("order", summary(&order, &markets, &principals))
+        .part(
+            "life",
+            html! {
+                h2 { "What happened to it" }
+                ol.happenings {
+                    @for step in &life.steps {
+                        li {
+                            time { (time(step.time)) }
+                            " "
+                            (step.said(&order, &markets, &principals))
+                        }
+                    }
+                }
+                @if !life.is_whole {
+                    p.quiet {
+                        "The search ended after "
+                        (SEARCH.as_millis())
+                        " ms: later steps are not shown. What became of the order is said above."
+                    }
+                }
+                p.quiet { "Times are UTC." }
+            },
+        )
+        .part("fills", fills(&order, &answer.fills, &markets)))
+}
+
+fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Markup {
+    let id = hex(&order.client_order_id);
+    html! {
+        p.headline {
+            (side(order.side))
+            " "
+            (markets.quantity(order, order.quantity))
+            " on "
+            (markets.link(order.market_id))
+            ": "
+            strong { (status(order)) }
+        }
+        @if let Some(why) = why(order.end_reason) {
+            p.answer { "Why it ended: " (why) }
+        }
+        dl {
+            dt { "Account" }
+            dd { (link(order.account_id)) }
+            dt { "Price" }
+            dd { (markets.price(order)) }
+            @if order.stop_price != 0 {
+                dt { "Stop price" }
+                dd { (markets.money(order, order.stop_price)) }
+            }
+            @if order.trail != 0 {
+                dt { "Trails by" }
+                dd { (markets.money(order, order.trail)) }
+            }
+            @if order.stop_limit_price != 0 {
+                dt { "Price from its stop on" }
+                dd { (markets.money(order, order.stop_limit_price)) }
+            } @else if order.stop_worst_price != 0 {
+                dt { "Price from its stop on" }
+                dd { "market, at worst " (markets.money(order, order.stop_worst_price)) }
+            }
+            @if order.display_quantity != 0 {
+                dt { "Shown at a time" }
+                dd { (markets.quantity(order, order.display_quantity)) }
+            }
+            dt { "Filled" }
+            dd {
+                (markets.quantity(order, order.filled))
+                " for "
+                (markets.money(order, order.filled_notional))
+                ", fees "
+                (markets.money(order, order.fees))
+            }
+            dt { "Open" }
+            dd { (markets.quantity(order, order.open)) }
+            dt { "In force" }
+            dd {
+                (said!(pb::TimeInForce, "TIME_IN_FORCE", order.time_in_force))
+                @if order.expires_at != 0 { " until " (time(order.expires_at)) " UTC" }
+            }
+            dt { "Client order id" }
+            dd {
+                code { (id) }
+            }
+            @if order.principal_id != 0 {
+                dt { "Entered by" }
+                dd { (principals.name(order.principal_id)) }
+            }
+        }
+    }
+}
+
+fn fills(order: &pb::Order, fills: &[pb::Trade], markets: &Markets) -> Markup {
+    html! {
+        h2 { "Trades" }
+        @if fills.is_empty() {
+            p.quiet { "None." }
+        } @else {
+            div.table {
+                table {
+                    (head("UTC | Price: | Quantity: | With | Fee:"))
+                    tbody {
+                        @for fill in fills {
+                            @let is_maker = fill.maker_order_id == order.order_id;
+                            @let (other, fee) = if is_maker {
+                                (fill.taker_account_id, fill.maker_fee)
+                            } else {
+                                (fill.maker_account_id, fill.taker_fee)
+                            };
+                            tr {
+                                td {
+                                    time { (time(fill.time)) }
+                                }
+                                td.number { (markets.money(order, fill.price)) }
+                                td.number { (markets.quantity(order, fill.quantity)) }
+                                td { (link(other)) }
+                                td.number { (markets.money(order, fee)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// What the journal has of an order.
+#[derive(Debug, Default)]
+struct Life {
+    steps: Vec<Step>,
+    /// Whether that is all.
+    is_whole: bool,
+}
+
+#[derive(Debug)]
+struct Step {
+    time: u64,
+    /// Who gave the command; 0 when that is not known.
+    principal: u32,
+    body: Body,
+}
+
+/// Reads the journal from the order's beginning until its end, or for as long as a reader waits.
+async fn life(ask: &Ask, order: &pb::Order, last: u64) -> Result<Life, Status> {
+    let filter = pb::EventFilter { account_ids: vec![order.account_id], ..pb::EventFilter::default() };
+    let mut records = ask.watch(pb::WatchRequest { from_sequence: order.order_id, filter: Some(filter) }).await?;
+    let mut life = Life::default();
+    let read = async {
+        while let Some(message) = records.message().await? {
+            for record in message.records {
+                for event in record.events {
+                    let Some(body) = event.body.filter(|body| concerns(body, order.order_id, event.sequence)) else {
+                        continue;
+                    };
+                    let is_end = matches!(body, Body::OrderCancelled(_)) || is_filled(&body, order.order_id);
+                    life.steps.push(Step { time: record.time, principal: record.principal_id, body });
+                    if is_end || life.steps.len() == STEPS_SHOWN {
+                        life.is_whole = is_end;
+                        return Ok(());
+                    }
+                }
+            }
+            if message.through_sequence >= last {
+                life.is_whole = true;
+                return Ok(());
+            }
+        }
+        Ok::<(), Status>(())
+    };
+    // What was found until then is shown.
+    if let Ok(read) = timeout(SEARCH, read).await {
+        read?;
+    }
+    Ok(life)
+}
+
+fn concerns(body: &Body, id: u64, sequence: u64) -> bool {
+    match body {
+        Body::OrderAccepted(_) => sequence == id,
+        Body::OrderTriggered(it) => it.order_id == id,
+        Body::Trade(it) => it.maker_order_id == id || it.taker_order_id == id,
+        Body::OrderReplaced(it) => it.order_id == id,
+        Body::OrderReduced(it) => it.order_id == id,
+        Body::OrderCancelled(it) => it.order_id == id,
+        _ => false,
+    }
+}
+
+fn is_filled(body: &Body, id: u64) -> bool {
+    match body {
+        Body::Trade(it) => (if it.maker_order_id == id { it.maker_open } else { it.taker_open }) == 0,
+        Body::OrderReplaced(it) => it.open == 0,
+        _ => false,
+    }
+}
+
+impl Step {
+    fn said(&self, order: &pb::Order, markets: &Markets, principals: &Principals) -> Markup {
+        let quantity = |quantity| markets.quantity(order, quantity);
+        let by = match self.principal {
+            0 => String::new(),
+            id => format!(", by {}", principals.name(id)),
+        };
+        match &self.body {
+            Body::OrderAccepted(_) => html! {
+                "Accepted"
+                (by)
+                "."
+            },
+            Body::OrderTriggered(it) => {
+                html! {
+                    "Its stop price was reached: it entered the book with "
+                    (quantity(it.open))
+                    "."
+                }
+            }
+            Body::Trade(it) => {
+                let open = if it.maker_order_id == order.order_id { it.maker_open } else { it.taker_open };
+                html! {
+                    "Traded "
+                    (quantity(it.quantity))
+                    " at "
+                    (markets.money(order, it.price))
+                    "; "
+                    @if open == 0 { "filled." } @else { (quantity(open)) " left." }
+                }
+            }
+            Body::OrderReplaced(it) => {
+                html! {
+                    "Changed to "
+                    (quantity(it.quantity))
+                    " at "
+                    (markets.money(order, it.limit_price))
+                    (by)
+                    "."
+                }
+            }
+            Body::OrderReduced(it) => {
+                html! {
+                    "Lost "
+                    (quantity(it.reduced))
+                    ", so as not to trade with its own account."
+                }
+            }
+            Body::OrderCancelled(it) => {
+                html! {
+                    strong { "Cancelled" }
+                    " with "
+                    (quantity(it.open))
+                    " open"
+                    (by)
+                    ". "
+                    (why(it.reason).unwrap_or_default())
+                }
+            }
+            _ => html! {},
+        }
+    }
+}
+
+/// One transfer.
+pub async fn transfer(ask: &Ask, id: &str) -> Result<Page, Problem> {
+    let bytes = read_hex(id).ok_or_else(|| Problem::Missing(format!("{id:?} is no id of a transfer.")))?;
+    let answer = ask.of(pb::GetTransferRequest { transfer_id: bytes.into(), consistency: ask.fresh() }).await?;
+    let transfer = answer.transfer.unwrap_or_default();
+    let assets = ask.assets([transfer.asset_id]).await?;
+    let state = said!(pb::TransferState, "TRANSFER_STATE", answer.state);
+    let rejected = answer.rejection != 0;
+    let body = html! {
+        p.headline {
+            (assets.sum(transfer.asset_id, transfer.amount))
+            ": "
+            strong { (state) }
+        }
+        @if rejected {
+            p.answer { "Refused: " (said!(pb::Rejection, "REJECTION", answer.rejection)) "." }
+        } @else {
+            dl {
+                dt { "From" }
+                dd { (link(transfer.debit_account_id)) }
+                dt { "To" }
+                dd { (link(transfer.credit_account_id)) }
+                dt { "Settled" }
+                dd { (assets.sum(transfer.asset_id, answer.posted_amount)) }
+                dt { "Given" }
+                dd { (time(answer.time)) " UTC" }
+                @if answer.ended_at != 0 {
+                    dt { "Ended" }
+                    dd { (time(answer.ended_at)) " UTC" }
+                }
+                @if transfer.expires_at != 0 {
+                    dt { "Expires" }
+                    dd { (time(transfer.expires_at)) " UTC" }
+                }
+                @if transfer.code != 0 {
+                    dt { "Code" }
+                    dd { (transfer.code) }
+                }
+                dt { "Id" }
+                dd {
+                    code { (hex(&answer.transfer_id)) }
+                }
+            }
+        }
+    };
+    Ok(Page::new(Place::Accounts, "Transfer").part("transfer", body))
+}
+
+/// What a command was answered.
+pub fn result(scope: &str, answer: &pb::GetCommandResultResponse, principals: &Principals) -> Markup {
+    let result = answer.result.clone().unwrap_or_default();
+    let position = result.position.unwrap_or_default();
+    html! {
+        h3 { "Command in " (scope) }
+        p {
+            @if result.rejection == 0 { "Carried out" } @else {
+                strong { "Refused: " (said!(pb::Rejection, "REJECTION", result.rejection)) }
+            }
+            " at "
+            (time(result.time))
+            " UTC, event "
+            (position.sequence)
+            ", term "
+            (position.term)
+            @if answer.principal_id != 0 { ", given by " (principals.name(answer.principal_id)) }
+            "."
+        }
+        @if let Some(order) = &result.order {
+            p {
+                "Order "
+                a href=(format!("/orders/{}", order.order_id)) { (order.order_id) }
+            }
+        }
+        @if let Some(order) = &result.work_order {
+            p {
+                "Work order "
+                a href=(format!("/work-orders/{}", order.work_order_id)) { (order.work_order_id) }
+            }
+        }
+        @if result.cancelled_count > 0 {
+            p { (count(result.cancelled_count as usize, "order")) " cancelled." }
+        }
+        @if scope == "transfers" {
+            p { "Transfer " (transfer_link(&result.id)) }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_reason_has_its_sentence() {
+        for number in 1..64 {
+            if pb::CancelReason::try_from(number).is_ok() {
+                assert!(why(number).is_some_and(|why| why.ends_with('.')), "{number}");
+            }
+        }
+        assert_eq!((why(0), why(-1)), (None, None));
+    }
+
+    #[test]
+    fn an_order_ends_with_its_last_fill() {
+        let trade = |maker_open, taker_open| {
+            Body::Trade(pb::Trade {
+                maker_order_id: 1,
+                taker_order_id: 2,
+                maker_open,
+                taker_open,
+                ..Default::default()
+            })
+        };
+        assert!(is_filled(&trade(0, 5), 1) && !is_filled(&trade(0, 5), 2));
+        assert!(concerns(&trade(1, 1), 2, 9) && !concerns(&trade(1, 1), 3, 9));
+    }
+}

@@ -1,0 +1,272 @@
+//! An item: what goes into it, what it goes into, and how much there is of it where.
+
+use std::collections::BTreeMap;
+
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+use tonic::Status;
+
+use super::item_link;
+use crate::accounts;
+use crate::api::Ask;
+use crate::format::{count, day, said, today};
+use crate::names::Assets;
+use crate::page::{Pace, Page, Place, Problem};
+use crate::query::in_path;
+use crate::table::head;
+
+/// Bills of materials that one tree is made of.
+const BOMS_MAX: usize = 300;
+/// Lines that it shows: a part can stand in many places.
+const LINES_MAX: usize = 2_000;
+/// Lots of one location that are shown.
+const LOTS_SHOWN: u32 = 50;
+
+/// One item.
+pub async fn item(ask: &Ask, asset_id: u32) -> Result<Page, Problem> {
+    let consistency = ask.fresh();
+    let key = Some(pb::get_asset_request::Key::AssetId(asset_id));
+    let asset = ask.of(pb::GetAssetRequest { key, consistency }).await?.asset.unwrap_or_default();
+    let page = Page::new(Place::Production, asset.code.clone()).at(Pace::Seldom);
+    let kind = said!(pb::AssetKind, "ASSET_KIND", asset.kind);
+    let Some(item) = ask.if_there(pb::GetItemRequest { asset_id, consistency }).await?.and_then(|it| it.item) else {
+        return Ok(page.part(
+            "item",
+            html! {
+                p { (kind) ", with " (count(asset.scale as usize, "decimal place")) ". It is not planned." }
+            },
+        ));
+    };
+    let boms = boms(ask, asset_id).await?;
+    let list = Some(pb::Page { size: 100, ..pb::Page::default() });
+    let uses = ask.of(pb::ListWhereUsedRequest { component_id: asset_id, page: list.clone(), consistency }).await?.uses;
+    let plants = ask.of(pb::ListPlantsRequest { page: list, consistency }).await?.plants;
+    let mut stock = Vec::new();
+    for plant in plants {
+        let request = pb::ListStockRequest { plant_id: plant.plant_id, asset_id, consistency, ..Default::default() };
+        for level in ask.if_there(request).await?.unwrap_or_default().stock {
+            stock.extend(level.locations.into_iter().map(|location| (plant.name.clone(), location)));
+        }
+    }
+    stock.retain(|(_, location)| location.on_hand != 0);
+    let lots = if item.lot_tracked { lots(ask, asset_id, &stock).await? } else { Vec::new() };
+    let parts = boms.values().flat_map(|bom| bom.lines.iter().map(|line| line.component_id).chain([bom.product_id]));
+    let ids = parts.chain(uses.iter().map(|it| it.product_id)).chain([asset_id, item.currency_asset_id]);
+    let assets = ask.assets(ids).await?;
+    Ok(page
+        .part("item", summary(&item, &kind, &assets))
+        .part(
+            "tree",
+            html! {
+                h2 { "What goes into it" }
+                @if boms.contains_key(&asset_id) {
+                    p.quiet { "By the bills of materials in effect today, " (day(today())) "." }
+                    ul.tree { (branch(&boms, asset_id, &assets, &mut Vec::new(), &mut 0)) }
+                } @else {
+                    p.quiet { "It has no bill of materials." }
+                }
+            },
+        )
+        .part("uses", used(&uses, &assets))
+        .part("stock", stocked(&stock, &lots, asset_id, &assets)))
+}
+
+/// The bills of materials of a product and of all that goes into it, by product.
+async fn boms(ask: &Ask, product: u32) -> Result<BTreeMap<u32, pb::Bom>, Status> {
+    let (mut boms, mut ahead, mut seen) = (BTreeMap::new(), vec![product], vec![product]);
+    while let Some(product_id) = ahead.pop() {
+        let key = Some(pb::get_bom_request::Key::OnDay(today()));
+        let answer = ask.if_there(pb::GetBomRequest { product_id, key, consistency: ask.fresh() }).await?;
+        let Some(bom) = answer.and_then(|answer| answer.bom) else { continue };
+        for line in &bom.lines {
+            if !seen.contains(&line.component_id) && seen.len() < BOMS_MAX {
+                seen.push(line.component_id);
+                ahead.push(line.component_id);
+            }
+        }
+        boms.insert(product_id, bom);
+    }
+    Ok(boms)
+}
+
+/// What one run of a product takes, and so on down. The ledger refuses a product that goes into itself.
+fn branch(
+    boms: &BTreeMap<u32, pb::Bom>,
+    product: u32,
+    assets: &Assets,
+    above: &mut Vec<u32>,
+    shown: &mut usize,
+) -> Markup {
+    let Some(bom) = boms.get(&product).filter(|_| !above.contains(&product)) else { return html! {} };
+    above.push(product);
+    let lines = &bom.lines[..bom.lines.len().min(LINES_MAX - *shown)];
+    *shown += lines.len();
+    let markup = html! {
+        @for line in lines {
+            @let id = line.component_id;
+            li {
+                (assets.amount(id, line.quantity))
+                " "
+                (item_link(assets, id))
+                @if line.optional {
+                    " "
+                    span.tag { "optional" }
+                }
+                @if boms.contains_key(&id) {
+                    ul { (branch(boms, id, assets, above, shown)) }
+                }
+            }
+        }
+        @for by_product in &bom.by_products {
+            li.quiet {
+                "yields "
+                (assets.amount(by_product.asset_id, by_product.quantity))
+                " "
+                (item_link(assets, by_product.asset_id))
+                " besides"
+            }
+        }
+        li.quiet { "for " (assets.amount(product, bom.output)) " " (assets.code(product)) ", version " (bom.version) }
+    };
+    above.pop();
+    markup
+}
+
+fn summary(item: &pb::Item, kind: &str, assets: &Assets) -> Markup {
+    let (id, details) = (item.asset_id, item.details.clone().unwrap_or_default());
+    let unit = details.units.unwrap_or_default().stock_unit;
+    html! {
+        dl {
+            @for (what, text) in [("Name", details.name), ("Description", details.description), ("Unit", unit)] {
+                @if !text.is_empty() {
+                    dt { (what) }
+                    dd { (text) }
+                }
+            }
+            dt { "Kind" }
+            dd {
+                (kind)
+                ", "
+                (said!(pb::Source, "SOURCE", item.source))
+                @if item.phantom { ", never stocked as such" }
+            }
+            dt { "Lead time" }
+            dd { (count(item.lead_days as usize, "working day")) }
+            dt { "Safety stock" }
+            dd { (assets.amount(id, item.safety_stock)) }
+            dt { "Reorder point" }
+            dd {
+                @if item.reorder_point == 0 { "none" } @else { (assets.amount(id, item.reorder_point)) }
+            }
+            dt { "Standard cost" }
+            dd { (assets.sum(item.currency_asset_id, item.standard_cost)) }
+        }
+    }
+}
+
+fn used(uses: &[pb::WhereUsed], assets: &Assets) -> Markup {
+    html! {
+        h2 { "What it goes into" }
+        @if uses.is_empty() {
+            p.quiet { "Nothing." }
+        }
+        ul.list {
+            @for used in uses {
+                @let line = used.line.unwrap_or_default();
+                li {
+                    (item_link(assets, used.product_id))
+                    ": "
+                    (assets.amount(line.component_id, line.quantity))
+                    " for "
+                    (assets.amount(used.product_id, used.output))
+                    ", version "
+                    (used.version)
+                }
+            }
+        }
+    }
+}
+
+async fn lots(ask: &Ask, asset_id: u32, stock: &[(String, pb::LocationStock)]) -> Result<Vec<pb::Lot>, Status> {
+    let mut lots = Vec::new();
+    for (_, location) in stock {
+        let of = Some(pb::list_lots_request::Of::AccountId(location.location_id));
+        let page = Some(pb::Page { size: LOTS_SHOWN, ..pb::Page::default() });
+        let request = pb::ListLotsRequest { asset_id, of, page, consistency: ask.fresh() };
+        lots.extend(ask.if_there(request).await?.unwrap_or_default().lots);
+    }
+    Ok(lots)
+}
+
+fn stocked(stock: &[(String, pb::LocationStock)], lots: &[pb::Lot], id: u32, assets: &Assets) -> Markup {
+    html! {
+        h2 { "Stock" }
+        @if stock.is_empty() {
+            p.quiet { "None." }
+        } @else {
+            div.table {
+                table {
+                    (head("Plant | Location | On hand: | Held: | Free:"))
+                    tbody {
+                        @for (plant, location) in stock {
+                            tr {
+                                td { (plant) }
+                                td { (accounts::link(location.location_id)) }
+                                td.number { (assets.amount(id, location.on_hand)) }
+                                td.number { (assets.amount(id, location.reserved)) }
+                                td.number { (assets.amount(id, location.available)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        @if !lots.is_empty() {
+            h2 { "Lots" }
+            div.table {
+                table {
+                    (head("Lot | Location | Quantity:"))
+                    tbody {
+                        @for lot in lots {
+                            tr {
+                                td {
+                                    a href=(format!("/lots/{id}/{}", in_path(&lot.lot))) { (lot.lot) }
+                                }
+                                td { (accounts::link(lot.account_id)) }
+                                td.number { (assets.amount(id, lot.quantity)) }
+                            }
+                        }
+                    }
+                }
+            }
+            p.quiet { "The oldest first, at most " (LOTS_SHOWN) " of a location." }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_tree_ends_though_a_part_were_in_itself() {
+        let line = |component_id| pb::BomLine { component_id, quantity: 2, ..pb::BomLine::default() };
+        let bom = |product_id, parts: &[u32]| {
+            let lines = parts.iter().map(|id| line(*id)).collect();
+            (product_id, pb::Bom { product_id, output: 1, lines, ..pb::Bom::default() })
+        };
+        let boms = BTreeMap::from([bom(1, &[2, 3, 3]), bom(2, &[3]), bom(3, &[1])]);
+        let assets = Assets::of(&[(1, "BIKE", 0), (2, "WHEEL", 0), (3, "BOLT", 0)]);
+        let text = branch(&boms, 1, &assets, &mut Vec::new(), &mut 0).into_string();
+        assert_eq!(text.matches("BOLT</a>").count(), 3, "{text}");
+    }
+
+    #[test]
+    fn a_formula_as_a_lot_number_stays_text() {
+        let lot = pb::Lot { lot: "=HYPERLINK(\"x\")<img/>".to_owned(), account_id: 9, ..pb::Lot::default() };
+        let location = pb::LocationStock { location_id: 9, on_hand: 1, ..pb::LocationStock::default() };
+        let stock = [("works".to_owned(), location)];
+        let text = stocked(&stock, &[lot], 1, &Assets::default()).into_string();
+        assert!(text.contains("/lots/1/%3DHYPERLINK%28%22x%22%29%3Cimg%2F%3E") && !text.contains("<img"), "{text}");
+    }
+}

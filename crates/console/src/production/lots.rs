@@ -1,0 +1,112 @@
+//! A lot: where its units came from, and what became of them.
+
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+
+use crate::accounts;
+use crate::api::Ask;
+use crate::format::{said, time};
+use crate::names::Assets;
+use crate::page::{Pace, Page, Place, Problem};
+use crate::query::in_path;
+use crate::table::head;
+
+/// One lot, traced both ways.
+pub async fn lot(ask: &Ask, asset_id: u32, lot: &str) -> Result<Page, Problem> {
+    let trace = async |direction: pb::TraceDirection| {
+        let request = pb::TraceLotRequest {
+            asset_id,
+            lot: lot.to_owned(),
+            direction: direction.into(),
+            consistency: ask.fresh(),
+        };
+        ask.of(request).await
+    };
+    let from = trace(pb::TraceDirection::Backward).await?;
+    let to = trace(pb::TraceDirection::Forward).await?;
+    let assets = ask.assets(from.lots.iter().chain(&to.lots).map(|lot| lot.asset_id)).await?;
+    let code = assets.code(asset_id);
+    Ok(Page::new(Place::Production, format!("Lot {lot} of {code}"))
+        .at(Pace::Still)
+        .part(
+            "moves",
+            html! {
+                h2 { "Where it went" }
+                @if let Some(own) = to.lots.first() { (moves(own, &assets)) }
+            },
+        )
+        .part("from", traced("What it was made of", &from, &assets))
+        .part("to", traced("What it went into", &to, &assets)))
+}
+
+fn traced(title: &str, trace: &pb::TraceLotResponse, assets: &Assets) -> Markup {
+    let others: Vec<_> = trace.lots.iter().filter(|lot| lot.depth > 0).collect();
+    html! {
+        h2 { (title) }
+        @if others.is_empty() {
+            p.quiet { "Nothing that is known." }
+        }
+        @for lot in others {
+            details {
+                summary {
+                    a href=(format!("/lots/{}/{}", lot.asset_id, in_path(&lot.lot))) {
+                        (assets.code(lot.asset_id))
+                        " "
+                        (lot.lot)
+                    }
+                    " by work order "
+                    a href=(format!("/work-orders/{}", lot.by_work_order_id)) { (lot.by_work_order_id) }
+                    @if lot.depth > 1 {
+                        span.quiet { ", " (lot.depth) " steps away" }
+                    }
+                }
+                (moves(lot, assets))
+            }
+        }
+        @if trace.truncated {
+            p.quiet { "There are more than are shown." }
+        }
+    }
+}
+
+fn moves(lot: &pb::TracedLot, assets: &Assets) -> Markup {
+    use pb::traced_move::Cause;
+    let by = |cause: Option<&Cause>| match cause {
+        Some(Cause::StockMove(kind)) => html! {
+            (said!(pb::StockMoveKind, "STOCK_MOVE_KIND", * kind))
+        },
+        Some(Cause::WorkOrderId(id)) => html! {
+            "work order "
+            a href=(format!("/work-orders/{id}")) { (id) }
+        },
+        Some(Cause::TradeId(id)) => html! {
+            "trade "
+            (id)
+        },
+        Some(Cause::TransferId(id)) => html! {
+            "transfer "
+            (accounts::transfer(id))
+        },
+        None => html! {},
+    };
+    html! {
+        div.table {
+            table {
+                (head("UTC | Quantity: | From | To | By"))
+                tbody {
+                    @for step in &lot.moves {
+                        tr {
+                            td {
+                                time { (time(step.time)) }
+                            }
+                            td.number { (assets.amount(lot.asset_id, step.quantity)) }
+                            td { (accounts::link(step.from_account_id)) }
+                            td { (accounts::link(step.to_account_id)) }
+                            td { (by(step.cause.as_ref())) }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+//! A production plan: its demand, and its orders on a time axis.
+
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+
+use super::{due, item_link, work_orders};
+use crate::api::Ask;
+use crate::chart::{Span, days};
+use crate::format::{day, said, today};
+use crate::names::Assets;
+use crate::page::{Pace, Page, Place, Problem};
+use crate::table::head;
+
+/// Orders that are looked at, and that the axis has room for.
+const ORDERS_MAX: u32 = 1_000;
+const ORDERS_SHOWN: usize = 200;
+/// Lines of demand that are shown.
+const LINES_SHOWN: usize = 200;
+
+/// One plan.
+pub async fn plan(ask: &Ask, plan_id: u64) -> Result<Page, Problem> {
+    let consistency = ask.fresh();
+    let answer = ask.of(pb::GetPlanRequest { plan_id, consistency }).await?;
+    let plan = answer.plan.unwrap_or_default();
+    let page = Some(pb::Page { size: ORDERS_MAX, ..pb::Page::default() });
+    let request = pb::ListWorkOrdersRequest {
+        plant_id: plan.plant_id,
+        page: page.clone(),
+        include_ended: true,
+        consistency,
+        ..pb::ListWorkOrdersRequest::default()
+    };
+    let list = ask.of(request).await?;
+    let orders: Vec<pb::WorkOrder> = list.work_orders.into_iter().filter(|order| order.plan_id == plan_id).collect();
+    let request = pb::ListPurchasesRequest { plant_id: plan.plant_id, plan_id, item_id: 0, page, consistency };
+    let purchases = ask.of(request).await?.purchases;
+    let ids = answer.lines.iter().map(|line| line.product_id);
+    let ids = ids.chain(orders.iter().map(|order| order.product_id)).chain(purchases.iter().map(|it| it.item_id));
+    let assets = ask.assets(ids).await?;
+    Ok(Page::new(Place::Production, format!("Plan {}", plan.name))
+        .at(Pace::Seldom)
+        .part(
+            "plan",
+            html! {
+                p {
+                    span.tag { (said!(pb::PlanState, "PLAN_STATE", plan.state)) }
+                }
+            },
+        )
+        .part("axis", axis(&orders, &purchases, &assets))
+        .part("demand", demand(&answer.lines, &assets)))
+}
+
+fn axis(orders: &[pb::WorkOrder], purchases: &[pb::Purchase], assets: &Assets) -> Markup {
+    let part =
+        |of: u64, whole: u64| u64::try_from(u128::from(of) * 10_000 / u128::from(whole.max(1))).unwrap_or(10_000);
+    let made = orders.iter().filter(|order| order.state != pb::WorkOrderState::Cancelled as i32).map(|order| Span {
+        name: html! {
+            a href=(format!("/work-orders/{}", order.work_order_id)) {
+                (assets.amount(order.product_id, order.quantity))
+                " "
+                (assets.code(order.product_id))
+            }
+        },
+        from_day: order.start_day,
+        until_day: order.due_day,
+        done: part(order.completed, order.quantity),
+        class: if order.due_day < today() && !work_orders::has_ended(order) { "late" } else { "make" },
+        says: format!("{} to {}", day(order.start_day), day(order.due_day)),
+    });
+    let bought = purchases.iter().map(|purchase| Span {
+        name: html! {
+            "buy "
+            (assets.amount(purchase.item_id, purchase.quantity))
+            " "
+            (item_link(assets, purchase.item_id))
+        },
+        from_day: purchase.release_day,
+        until_day: purchase.due_day,
+        done: part(purchase.received, purchase.quantity),
+        class: if purchase.due_day < today() { "late" } else { "buy" },
+        says: format!("{} to {}", day(purchase.release_day), day(purchase.due_day)),
+    });
+    let mut spans: Vec<Span> = made.chain(bought).collect();
+    spans.sort_by_key(|span| (span.from_day, span.until_day));
+    let all = spans.len();
+    spans.truncate(ORDERS_SHOWN);
+    html! {
+        h2 { "Orders" }
+        @if spans.is_empty() {
+            p.quiet { "None yet: they are made when the plan is firmed." }
+        } @else {
+            (days(&spans, today(), day))
+            p.legend {
+                @for (class, what) in {
+                    [
+                        ("make", "made"),
+                        ("buy", "bought"),
+                        ("late", "late"),
+                        ("done", "done so far"),
+                        ("today", "today"),
+                    ]
+                } {
+                    span {
+                        i.(class) {}
+                        (what)
+                    }
+                }
+            }
+        }
+        @if all > ORDERS_SHOWN {
+            p.quiet { "The first " (ORDERS_SHOWN) " of " (all) " are shown." }
+        }
+    }
+}
+
+fn demand(lines: &[pb::DemandLine], assets: &Assets) -> Markup {
+    html! {
+        h2 { "Demand" }
+        @if lines.is_empty() {
+            p.quiet { "None yet." }
+        } @else {
+            div.table {
+                table {
+                    (head("Line: | Product | Quantity: | Delivered: | Due"))
+                    tbody {
+                        @for line in lines.iter().take(LINES_SHOWN) {
+                            tr {
+                                td.number { (line.line_id) }
+                                td { (item_link(assets, line.product_id)) }
+                                td.number { (assets.amount(line.product_id, line.quantity)) }
+                                td.number { (assets.amount(line.product_id, line.delivered)) }
+                                td {
+                                    @if line.delivered >= line.quantity { (day(line.due_day)) } @else {
+                                        (due(line.due_day))
+                                    }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        @if lines.len() > LINES_SHOWN {
+            p.quiet { "The first " (LINES_SHOWN) " of " (lines.len()) " are shown." }
+        }
+    }
+}

@@ -1,0 +1,374 @@
+//! A plant at one moment: first what lacks a part.
+
+use std::collections::BTreeMap;
+
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+
+use super::{due, item_link, work_orders};
+use crate::api::Ask;
+use crate::format::{day, said};
+use crate::forms;
+use crate::names::Assets;
+use crate::page::{Pace, Page, Place, Problem, Reader};
+use crate::query::Query;
+use crate::table::head;
+
+/// Plants on one page.
+const PLANTS_SHOWN: u32 = 100;
+/// Rows of each list.
+const ROWS_SHOWN: usize = 100;
+/// Work orders that are named for a part that is short; more are counted.
+const STOPPED_SHOWN: usize = 5;
+
+/// All plants; the only one at once.
+pub async fn plants(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Problem> {
+    let page = Some(pb::Page { size: PLANTS_SHOWN, token: query.get("page").to_owned(), descending: false });
+    let answer = ask.of(pb::ListPlantsRequest { page, consistency: ask.fresh() }).await?;
+    if let ([only], "") = (&answer.plants[..], query.get("page")) {
+        return plant(ask, reader, only.plant_id).await;
+    }
+    let next = &answer.next_page_token;
+    let body = html! {
+        @if answer.plants.is_empty() {
+            p.quiet {
+                "There is no plant yet: "
+                code { "counterfoil ctl plant define" }
+                " adds one."
+            }
+        }
+        ul.list {
+            @for plant in &answer.plants {
+                li {
+                    a href=(format!("/plants/{}", plant.plant_id)) { (plant.name) }
+                }
+            }
+        }
+        @if !next.is_empty() {
+            p {
+                a href=(query.with("/production", "page", next)) { "More plants" }
+            }
+        }
+    };
+    Ok(Page::new(Place::Production, "Production").part("plants", body))
+}
+
+/// One plant.
+pub async fn plant(ask: &Ask, reader: &Reader, plant_id: u32) -> Result<Page, Problem> {
+    let state = ask.of(pb::GetProductionStateRequest { plant_id, consistency: ask.fresh() }).await?;
+    let plant = state.plant.clone().unwrap_or_default();
+    let orders = state.work_orders.iter().filter_map(|detail| Some(detail.work_order.as_ref()?.product_id));
+    let lacking = state.shortages.iter().map(|shortage| shortage.component_id);
+    let stock = state.stock.iter().map(|level| level.asset_id);
+    let bought = state.purchases.iter().map(|purchase| purchase.item_id);
+    let made = state.work_in_progress.iter().flat_map(|work| [work.product_id, work.currency_asset_id]);
+    let assets = ask.assets(orders.chain(lacking).chain(stock).chain(bought).chain(made)).await?;
+    let orders = state.work_orders.iter().filter_map(|detail| detail.work_order.as_ref()).take(ROWS_SHOWN);
+    let page = Page::new(Place::Production, plant.name.clone())
+        .at(Pace::Seldom)
+        .part("waiting", waiting(&state, &assets))
+        .part("lacking", lacking_parts(&state, &assets))
+        .part(
+            "work-orders",
+            html! {
+                h2 { "Work orders" }
+                (counts(&state))
+                (work_orders::list(orders, &assets))
+                (more(state.work_orders.len(), state.work_orders_truncated))
+            },
+        )
+        .part("plans", plans(&state))
+        .part("purchases", purchases(&state, &assets))
+        .part("stock", stock_table(&state, &assets));
+    Ok(match forms::stock(reader, &plant) {
+        Some(form) => page.part("enter", form),
+        None => page,
+    })
+}
+
+fn more(shown: usize, truncated: bool) -> Markup {
+    html! {
+        @if truncated || shown > ROWS_SHOWN {
+            p.quiet { "The first " (ROWS_SHOWN) " are shown." }
+        }
+    }
+}
+
+/// The work orders that wait for a part, by what they wait for.
+fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
+    let mut lacking: BTreeMap<u64, Vec<&pb::MaterialShortage>> = BTreeMap::new();
+    state.shortages.iter().for_each(|shortage| lacking.entry(shortage.work_order_id).or_default().push(shortage));
+    let orders = state.work_orders.iter().filter_map(|detail| detail.work_order.as_ref());
+    let orders: BTreeMap<u64, &pb::WorkOrder> = orders.map(|order| (order.work_order_id, order)).collect();
+    let due_of = |id: &u64| orders.get(id).map_or(i32::MAX, |order| order.due_day);
+    let mut rows: Vec<_> = lacking.iter().collect();
+    rows.sort_by_key(|(id, _)| (due_of(id), **id));
+    html! {
+        h2 { "Work orders that wait for a part" }
+        @if rows.is_empty() {
+            p.good { "None: every released work order has its materials." }
+        } @else {
+            div.table {
+                table {
+                    (head("Work order | Lacks | Makes | Due"))
+                    tbody {
+                        @for (id, shortages) in rows.iter().take(ROWS_SHOWN) {
+                            tr {
+                                td {
+                                    a href=(format!("/work-orders/{id}")) { (id) }
+                                }
+                                td.wraps {
+                                    @for (place, lacks) in shortages.iter().enumerate() {
+                                        @if place > 0 { ", " }
+                                        (assets.amount(lacks.component_id, lacks.short))
+                                        "\u{a0}"
+                                        (item_link(assets, lacks.component_id))
+                                    }
+                                }
+                                td {
+                                    @if let Some(order) = orders.get(*id) {
+                                        (assets.amount(order.product_id, order.quantity))
+                                        " "
+                                        (item_link(assets, order.product_id))
+                                    }
+                                }
+                                td {
+                                    @if let Some(order) = orders.get(*id) { (due(order.due_day)) }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        (more(rows.len(), state.shortages_truncated))
+    }
+}
+
+/// The parts that are missing, and what comes of them.
+fn lacking_parts(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
+    let mut parts: BTreeMap<u32, (u64, Vec<u64>)> = BTreeMap::new();
+    for shortage in &state.shortages {
+        let (short, orders) = parts.entry(shortage.component_id).or_default();
+        *short = short.saturating_add(shortage.short);
+        orders.push(shortage.work_order_id);
+    }
+    let level = |id: u32| state.stock.iter().find(|level| level.asset_id == id).cloned().unwrap_or_default();
+    html! {
+        @if !parts.is_empty() {
+            h2 { "Parts that are short" }
+            div.table {
+                table {
+                    (head("Part | Short: | Stops work orders | Free in stock: | On order: | Comes next"))
+                    tbody {
+                        @for (id, (short, orders)) in parts.iter().take(ROWS_SHOWN) {
+                            tr {
+                                td { (item_link(assets, *id)) }
+                                td.number {
+                                    strong { (assets.amount(*id, *short)) }
+                                }
+                                td {
+                                    @for (place, order) in orders.iter().take(STOPPED_SHOWN).enumerate() {
+                                        @if place > 0 { ", " }
+                                        a href=(format!("/work-orders/{order}")) { (order) }
+                                    }
+                                    @if orders.len() > STOPPED_SHOWN { " and " (orders.len() - STOPPED_SHOWN) " more" }
+                                }
+                                td.number { (assets.amount(*id, level(*id).available)) }
+                                td.number { (assets.amount(*id, level(*id).on_order)) }
+                                td { (comes_next(state, assets, *id)) }
+                            }
+                        }
+                    }
+                }
+            }
+            @if parts.keys().any(|id| level(*id).available > 0) {
+                p.quiet { "What is free in stock goes to a work order when that is released again." }
+            }
+        }
+    }
+}
+
+/// The purchase or the work order that is due first to bring more of a part.
+fn comes_next(state: &pb::GetProductionStateResponse, assets: &Assets, id: u32) -> Markup {
+    let bought = state.purchases.iter().filter(|purchase| purchase.item_id == id);
+    let bought = bought.map(|it| (it.due_day, it.quantity.saturating_sub(it.received), None));
+    let made = state.work_orders.iter().filter_map(|detail| detail.work_order.as_ref());
+    let made = made.filter(|order| order.product_id == id && !work_orders::has_ended(order)).map(|it| {
+        let left = [it.completed, it.scrapped, it.lost].into_iter().fold(it.quantity, u64::saturating_sub);
+        (it.due_day, left, Some(it.work_order_id))
+    });
+    html! {
+        @if let Some((due_day, left, order)) = bought.chain(made).filter(|(_, left, _)| *left > 0).min() {
+            (assets.amount(id, left))
+            " due "
+            (due(due_day))
+            @if let Some(order) = order {
+                ", by work order "
+                a href=(format!("/work-orders/{order}")) { (order) }
+            } @else { ", by a purchase" }
+        } @else {
+            span.bad { "nothing is planned" }
+        }
+    }
+}
+
+fn counts(state: &pb::GetProductionStateResponse) -> Markup {
+    let counts = [
+        ("planned", state.planned_count),
+        ("released", state.released_count),
+        ("in progress", state.in_progress_count),
+        ("completed, not closed", state.completed_count),
+        ("on hold", state.held_count),
+    ];
+    html! {
+        dl.row {
+            @for (what, number) in counts {
+                div {
+                    dt { (what) }
+                    dd { (number) }
+                }
+            }
+        }
+    }
+}
+
+fn plans(state: &pb::GetProductionStateResponse) -> Markup {
+    html! {
+        h2 { "Plans" }
+        @if state.plans.is_empty() {
+            p.quiet { "None is open." }
+        } @else {
+            div.table {
+                table {
+                    (head("Plan | State | Lines: | Work orders: | Purchases:"))
+                    tbody {
+                        @for open in state.plans.iter().take(ROWS_SHOWN) {
+                            @let plan = open.plan.clone().unwrap_or_default();
+                            tr {
+                                td {
+                                    a href=(format!("/plans/{}", plan.plan_id)) { (plan.name) }
+                                }
+                                td { (said!(pb::PlanState, "PLAN_STATE", plan.state)) }
+                                td.number { (plan.line_count) }
+                                td.number { (open.work_order_count) }
+                                td.number { (open.purchase_count) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        (more(state.plans.len(), state.plans_truncated))
+    }
+}
+
+fn purchases(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
+    html! {
+        h2 { "Purchases to come" }
+        @if state.purchases.is_empty() {
+            p.quiet { "None." }
+        } @else {
+            div.table {
+                table {
+                    (head("Item | Quantity: | Came: | To order by | Due | Bought by"))
+                    tbody {
+                        @for purchase in state.purchases.iter().take(ROWS_SHOWN) {
+                            @let is_bought = !purchase.client_order_id.is_empty();
+                            tr {
+                                td { (item_link(assets, purchase.item_id)) }
+                                td.number { (assets.amount(purchase.item_id, purchase.quantity)) }
+                                td.number { (assets.amount(purchase.item_id, purchase.received)) }
+                                td {
+                                    @if is_bought { (day(purchase.release_day)) } @else {
+                                        (due(purchase.release_day))
+                                    }
+                                }
+                                td { (due(purchase.due_day)) }
+                                td {
+                                    @if is_bought { "an order on a market" }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        (more(state.purchases.len(), state.purchases_truncated))
+    }
+}
+
+fn stock_table(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
+    html! {
+        h2 { "Stock" }
+        @if state.stock.is_empty() {
+            p.quiet { "Nothing." }
+        } @else {
+            div.table {
+                table {
+                    (head("Item | On hand: | Held: | Free: | On order: | "))
+                    tbody {
+                        @for level in state.stock.iter().take(ROWS_SHOWN) {
+                            @let id = level.asset_id;
+                            @let is_low = level.reorder_point > 0
+                                && level.available.saturating_add(level.on_order)
+                                    <= i64::try_from(level.reorder_point).unwrap_or(i64::MAX);
+                            tr {
+                                td { (item_link(assets, id)) }
+                                td.number { (assets.amount(id, level.on_hand)) }
+                                td.number { (assets.amount(id, level.reserved)) }
+                                td.number {
+                                    strong { (assets.amount(id, level.available)) }
+                                }
+                                td.number { (assets.amount(id, level.on_order)) }
+                                td {
+                                    @if is_low {
+                                        span.bad { "to reorder" }
+                                    }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        (more(state.stock.len(), state.stock_truncated))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_work_order_is_shown_with_what_it_waits_for() {
+        let order = |work_order_id, due_day| pb::WorkOrderDetail {
+            work_order: Some(pb::WorkOrder {
+                work_order_id,
+                product_id: 3,
+                quantity: 5,
+                due_day,
+                ..Default::default()
+            }),
+            ..pb::WorkOrderDetail::default()
+        };
+        let short = |work_order_id, component_id, short| pb::MaterialShortage { work_order_id, component_id, short };
+        let state = pb::GetProductionStateResponse {
+            work_orders: vec![order(40, 20_900), order(41, 20_800), order(42, 20_700)],
+            shortages: vec![short(40, 1, 30), short(41, 1, 10), short(41, 2, 5)],
+            ..pb::GetProductionStateResponse::default()
+        };
+        let assets = Assets::of(&[(1, "BOLT<M6>", 0), (2, "PAINT", 1), (3, "BIKE", 0)]);
+        let text = waiting(&state, &assets).into_string();
+        assert!(text.find("/work-orders/41") < text.find("/work-orders/40"), "what is due first comes first");
+        assert!(
+            !text.contains("/work-orders/42") && text.contains("BOLT&lt;M6&gt;") && text.contains("0.5\u{a0}"),
+            "{text}"
+        );
+        let text = lacking_parts(&state, &assets).into_string();
+        assert!(text.contains("<strong>40</strong>") && text.contains(">40</a>, <a"), "{text}");
+        assert!(comes_next(&state, &assets, 1).into_string().contains("nothing is planned"));
+        let made = comes_next(&state, &assets, 3).into_string();
+        assert!(made.starts_with("5 due") && made.contains("/work-orders/42"), "{made}");
+    }
+}

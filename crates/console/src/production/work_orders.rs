@@ -1,0 +1,176 @@
+//! A work order: what it takes, how far it is, what it lacks.
+
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+
+use super::{due, item_link};
+use crate::accounts;
+use crate::api::Ask;
+use crate::format::{day, said};
+use crate::names::Assets;
+use crate::page::{Page, Place, Problem};
+use crate::table::head;
+
+/// Work orders, one a line.
+pub fn list<'a>(orders: impl Iterator<Item = &'a pb::WorkOrder>, assets: &Assets) -> Markup {
+    let mut orders = orders.peekable();
+    html! {
+        @if orders.peek().is_none() {
+            p.quiet { "None." }
+        } @else {
+            div.table {
+                table {
+                    (head("Work order | Makes | Quantity: | Done: | Start | Due | State"))
+                    tbody {
+                        @for order in orders {
+                            tr {
+                                td {
+                                    a href=(format!("/work-orders/{}", order.work_order_id)) {
+                                        (order.work_order_id)
+                                    }
+                                }
+                                td { (item_link(assets, order.product_id)) }
+                                td.number { (assets.amount(order.product_id, order.quantity)) }
+                                td.number { (assets.amount(order.product_id, order.completed)) }
+                                td { (day(order.start_day)) }
+                                td {
+                                    @if has_ended(order) { (day(order.due_day)) } @else { (due(order.due_day)) }
+                                }
+                                td { (state(order)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Whether nothing is left to make.
+pub fn has_ended(order: &pb::WorkOrder) -> bool {
+    use pb::WorkOrderState as State;
+    matches!(State::try_from(order.state), Ok(State::Completed | State::Closed | State::Cancelled))
+}
+
+/// Where it stands.
+pub fn state(order: &pb::WorkOrder) -> Markup {
+    html! {
+        (said!(pb::WorkOrderState, "WORK_ORDER_STATE", order.state))
+        @if order.held {
+            ", "
+            span.bad { "on hold" }
+        }
+    }
+}
+
+/// One work order.
+pub async fn work_order(ask: &Ask, work_order_id: u64) -> Result<Page, Problem> {
+    let answer =
+        ask.of(pb::GetWorkOrderRequest { work_order_id, consistency: ask.fresh(), with_standard: false }).await?;
+    let detail = answer.work_order.unwrap_or_default();
+    let order = detail.work_order.clone().unwrap_or_default();
+    let item = ask.if_there(pb::GetItemRequest { asset_id: order.product_id, consistency: ask.fresh() }).await?;
+    let currency = item.and_then(|answer| answer.item).map_or(0, |item| item.currency_asset_id);
+    let parts = detail.lines.iter().map(|line| line.component_id);
+    let yields = detail.yields.iter().map(|line| line.asset_id);
+    let assets = ask.assets(parts.chain(yields).chain([order.product_id, currency])).await?;
+    Ok(Page::new(Place::Production, format!("Work order {work_order_id}"))
+        .part("order", summary(&order, &assets, currency))
+        .part("materials", materials(&detail.lines, &order, &assets))
+        .part("operations", operations(&detail.operations, &order, &assets)))
+}
+
+fn summary(order: &pb::WorkOrder, assets: &Assets, currency: u32) -> Markup {
+    let product = order.product_id;
+    html! {
+        p.headline {
+            (assets.amount(product, order.quantity))
+            " "
+            (item_link(assets, product))
+            ": "
+            strong { (state(order)) }
+        }
+        dl {
+            dt { "From" }
+            dd {
+                (day(order.start_day))
+                " to "
+                @if has_ended(order) { (day(order.due_day)) } @else { (due(order.due_day)) }
+            }
+            dt { "Good" }
+            dd { (assets.amount(product, order.completed)) }
+            dt { "Scrapped or lost" }
+            dd { (assets.amount(product, order.scrapped.saturating_add(order.lost))) }
+            dt { "Bill of materials" }
+            dd { "version " (order.version) }
+            dt { "Materials from" }
+            dd { (accounts::link(order.location_id)) }
+            dt { "Products to" }
+            dd { (accounts::link(order.output_id)) }
+            dt { "Materials cost so far" }
+            dd { (assets.sum(currency, order.cost)) }
+            @if order.plan_id != 0 {
+                dt { "For" }
+                dd {
+                    a href=(format!("/plans/{}", order.plan_id)) { "plan " (order.plan_id) }
+                }
+            }
+        }
+    }
+}
+
+fn materials(lines: &[pb::Requirement], order: &pb::WorkOrder, assets: &Assets) -> Markup {
+    html! {
+        h2 { "Materials" }
+        @if lines.is_empty() {
+            p.quiet { "It has none until it is released." }
+        } @else {
+            div.table {
+                table {
+                    (head("Part | Required: | Held: | Issued: | Lacks:"))
+                    tbody {
+                        @for line in lines {
+                            @let lacks = line
+                                .required
+                                .saturating_sub(line.reserved.saturating_add(line.issued));
+                            tr {
+                                td { (item_link(assets, line.component_id)) }
+                                td.number { (assets.amount(line.component_id, line.required)) }
+                                td.number { (assets.amount(line.component_id, line.reserved)) }
+                                td.number { (assets.amount(line.component_id, line.issued)) }
+                                td.number {
+                                    @if lacks > 0 && !has_ended(order) {
+                                        strong.bad { (assets.amount(line.component_id, lacks)) }
+                                    }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn operations(operations: &[pb::OperationProgress], order: &pb::WorkOrder, assets: &Assets) -> Markup {
+    html! {
+        @if !operations.is_empty() {
+            h2 { "Operations" }
+            div.table {
+                table {
+                    (head("Work centre | Waiting: | Good: | Scrap:"))
+                    tbody {
+                        @for operation in operations {
+                            tr {
+                                td { (operation.work_centre) }
+                                td.number { (assets.amount(order.product_id, operation.waiting)) }
+                                td.number { (assets.amount(order.product_id, operation.good)) }
+                                td.number { (assets.amount(order.product_id, operation.scrap)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,349 @@
+//! Who may do what.
+//!
+//! A certificate or a token names a *principal*. Roles are granted over accounts, markets, plants, or everything, and
+//! what was not granted is refused. Until access is switched on ([`SetAccess`]) nothing is asked.
+//!
+//! What a command needs says [`rights`]. It is asked where the command is carried out: on every node alike, and behind
+//! all that was decided before. For what a node answers by itself it has a copy of every [`PrincipalEntry`].
+//!
+//! [`SetAccess`]: crate::command::SetAccess
+
+mod permissions;
+mod persist;
+pub mod records;
+mod roles;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(crate) use persist::Rows;
+use records::{Grant, Principal, Token};
+
+use crate::event::Right;
+use crate::injected_bugs::{self, Bug};
+use crate::ledger::Ledger;
+use crate::ledger::slots::{Directory, Keyed, Slab};
+use crate::table::{HashSeed, Slot};
+use crate::types::{CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
+
+/// A principal with what it has.
+#[derive(Debug, Clone)]
+pub struct PrincipalEntry {
+    /// The record.
+    pub principal: Principal,
+    /// Its roles, and where their records are.
+    roles: BTreeMap<(Role, Over), Slot>,
+    /// Its tokens.
+    tokens: BTreeMap<CommandId, Token>,
+}
+
+impl Keyed for PrincipalEntry {
+    type Key = PrincipalName;
+
+    fn key(&self) -> PrincipalName {
+        self.principal.name
+    }
+}
+
+impl PrincipalEntry {
+    fn new(principal: Principal) -> Self {
+        Self { principal, roles: BTreeMap::new(), tokens: BTreeMap::new() }
+    }
+
+    /// Its roles.
+    pub fn roles(&self) -> impl Iterator<Item = Right> + '_ {
+        self.roles.keys().map(|&(role, over)| Right { role, over })
+    }
+
+    /// Its tokens, those that have ended by their time, too.
+    pub fn tokens(&self) -> impl Iterator<Item = &Token> {
+        self.tokens.values()
+    }
+
+    /// The token with this id.
+    #[must_use]
+    pub fn token(&self, id: CommandId) -> Option<&Token> {
+        self.tokens.get(&id)
+    }
+
+    /// Whether it has the right, of its own or as one of a group; `find` gives the groups.
+    pub fn may<'a>(&'a self, right: Right, find: impl Fn(PrincipalId) -> Option<&'a Self>) -> bool {
+        let has = |entry: &Self, role| {
+            [Over::Everything, right.over].iter().any(|&over| entry.roles.contains_key(&(role, over)))
+        };
+        self.has(right.role, has, find)
+    }
+
+    /// Whether it has the role over any plant.
+    pub fn may_in_a_plant<'a>(&'a self, role: Role, find: impl Fn(PrincipalId) -> Option<&'a Self>) -> bool {
+        let plants = |role| (role, Over::Plant(PlantId(0)))..=(role, Over::Plant(PlantId(u32::MAX)));
+        let has = |entry: &Self, role| {
+            entry.roles.contains_key(&(role, Over::Everything)) || entry.roles.range(plants(role)).next().is_some()
+        };
+        self.has(role, has, find)
+    }
+
+    /// Whether it may do nothing.
+    #[must_use]
+    pub fn is_suspended(&self) -> bool {
+        self.principal.suspended && !injected_bugs::is_active(Bug::SuspendedGoesOn)
+    }
+
+    fn has<'a>(
+        &'a self,
+        role: Role,
+        has: impl Fn(&Self, Role) -> bool,
+        find: impl Fn(PrincipalId) -> Option<&'a Self>,
+    ) -> bool {
+        !self.is_suspended()
+            && role
+                .given_by()
+                .iter()
+                .any(|&role| has(self, role) || self.groups(role).filter_map(&find).any(|group| has(group, role)))
+    }
+
+    fn groups(&self, role: Role) -> impl Iterator<Item = PrincipalId> + '_ {
+        let first = (role, Over::SameAs(PrincipalId(0)));
+        let groups = self.roles.range(first..=(role, Over::SameAs(PrincipalId(u32::MAX))));
+        groups.filter_map(|(&(_, over), _)| match over {
+            Over::SameAs(group) => Some(group),
+            _ => None,
+        })
+    }
+}
+
+impl Role {
+    /// The roles that bring this one along: every role may read.
+    const fn given_by(self) -> &'static [Self] {
+        match self {
+            Self::Reader => Self::ALL,
+            Self::Trader => &[Self::Trader],
+            Self::Planner => &[Self::Planner],
+            Self::Operator => &[Self::Operator],
+            Self::Administrator => &[Self::Administrator],
+        }
+    }
+}
+
+/// All principals, with their records.
+#[derive(Debug)]
+pub struct Access {
+    /// In the order of their numbers.
+    pub(crate) principals: Directory<PrincipalEntry>,
+    grants: Slab<Grant>,
+    tokens: Slab<Token>,
+    /// Those that changed since somebody asked.
+    changed: BTreeSet<PrincipalId>,
+}
+
+impl Access {
+    pub(crate) fn new(seed: HashSeed) -> Self {
+        let (grants, tokens, changed) = (Slab::default(), Slab::default(), BTreeSet::new());
+        Self { principals: Directory::new(seed), grants, tokens, changed }
+    }
+
+    /// The principal with this number.
+    #[must_use]
+    pub fn principal(&self, id: PrincipalId) -> Option<&PrincipalEntry> {
+        self.principals.get(id.0.checked_sub(1)?)
+    }
+
+    /// Every principal, in the order of their numbers.
+    pub fn principals(&self) -> impl DoubleEndedIterator<Item = &PrincipalEntry> + ExactSizeIterator {
+        self.principals.iter()
+    }
+
+    /// The principal with this name.
+    #[must_use]
+    pub fn by_name(&self, name: PrincipalName) -> Option<&PrincipalEntry> {
+        self.principals.find(name)
+    }
+}
+
+impl Ledger {
+    /// Who may do what.
+    #[must_use]
+    pub fn access(&self) -> &Access {
+        &self.access
+    }
+
+    /// Whether rights are asked for.
+    #[must_use]
+    pub fn asks_for_rights(&self) -> bool {
+        self.header.access_enabled
+    }
+
+    /// The principals that changed since this was called last; of a state that was restored, all.
+    #[inline]
+    pub fn take_changed_principals(&mut self) -> Vec<PrincipalEntry> {
+        if self.access.changed.is_empty() {
+            return Vec::new();
+        }
+        let changed = std::mem::take(&mut self.access.changed);
+        changed.into_iter().filter_map(|id| self.access.principal(id).cloned()).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::{
+        AddToken, Body, CancelOrder, Command, OrderRef, Proposal, RemoveToken, SetAccess, SetMarketPhase, SetRole,
+        SuspendPrincipal,
+    };
+    use crate::event::EventBody;
+    use crate::event::Outcome;
+    use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, USD, limit, transfer};
+    use crate::rejection::Rejection;
+    use crate::types::{CancelReason, Phase, Side, Timestamp};
+
+    /// The first one to be named.
+    const ROOT: PrincipalId = PrincipalId(1);
+
+    fn name(text: &str) -> PrincipalName {
+        PrincipalName::new(text).expect("a name")
+    }
+
+    fn set_role(who: &str, role: Role, over: Over, granted: bool) -> Body {
+        Body::SetRole(Box::new(SetRole { principal: name(who), role, over, granted }))
+    }
+
+    fn grant(who: &str, role: Role, over: Over) -> Body {
+        set_role(who, role, over, true)
+    }
+
+    fn suspend(who: &str, suspended: bool) -> Body {
+        Body::SuspendPrincipal(Box::new(SuspendPrincipal { principal: name(who), suspended }))
+    }
+
+    /// Rights are asked for; `root` administers, `ann` trades for her account, `desk` is a group with Bob's, in which `eve` is.
+    fn guarded() -> Exchange {
+        let mut exchange = Exchange::new();
+        for body in [
+            grant("root", Role::Administrator, Over::Everything),
+            grant("ann", Role::Trader, Over::Account(ANN)),
+            grant("ann", Role::Trader, Over::Market(BOLT_USD)),
+            grant("desk", Role::Trader, Over::Account(BOB)),
+            grant("eve", Role::Trader, Over::SameAs(PrincipalId(3))),
+            Body::SetAccess(SetAccess { enabled: true }),
+        ] {
+            exchange.accept(body);
+        }
+        exchange
+    }
+
+    fn as_principal(exchange: &mut Exchange, id: u32, body: Body) -> Vec<EventBody> {
+        exchange.by = PrincipalId(id);
+        exchange.send(body).events.into_iter().map(|event| event.body).collect()
+    }
+
+    fn lacks(role: Role, over: Over) -> Vec<EventBody> {
+        vec![EventBody::Rejected(Rejection::NotAllowed), EventBody::RightMissing(Right { role, over })]
+    }
+
+    #[test]
+    fn what_was_not_granted_is_refused_by_name() {
+        let mut exchange = guarded();
+        let pay = |from, to| Body::Transfer(transfer(from, to, USD, 5));
+        assert_eq!(as_principal(&mut exchange, 2, pay(BOB, ANN)), lacks(Role::Trader, Over::Account(BOB)));
+        assert!(matches!(as_principal(&mut exchange, 2, pay(ANN, BOB))[..], [EventBody::Transferred(_)]));
+        assert!(
+            matches!(as_principal(&mut exchange, 4, pay(BOB, ANN))[..], [EventBody::Transferred(_)]),
+            "by her group"
+        );
+        assert_eq!(as_principal(&mut exchange, 4, pay(ANN, BOB)), lacks(Role::Trader, Over::Account(ANN)));
+        assert_eq!(as_principal(&mut exchange, 0, pay(ANN, BOB)), lacks(Role::Trader, Over::Account(ANN)), "nobody");
+        let order = Body::NewOrder(limit(BOB, Side::Buy, 1, 1));
+        assert_eq!(as_principal(&mut exchange, 4, order), lacks(Role::Trader, Over::Market(BOLT_USD)));
+        let halt = Body::SetMarketPhase(SetMarketPhase { market: BOLT_USD, phase: Phase::Halted });
+        assert_eq!(as_principal(&mut exchange, 1, halt), lacks(Role::Operator, Over::Market(BOLT_USD)), "root, too");
+    }
+
+    #[test]
+    fn somebody_always_administers() {
+        let mut exchange = Exchange::new();
+        let on = || Body::SetAccess(SetAccess { enabled: true });
+        assert_eq!(exchange.refuse(on()), Rejection::NobodyAdministers);
+        exchange.accept(grant("root", Role::Administrator, Over::Everything));
+        exchange.accept(on());
+        exchange.by = ROOT;
+        let resign = || set_role("root", Role::Administrator, Over::Everything, false);
+        assert_eq!(exchange.refuse(resign()), Rejection::NobodyAdministers);
+        assert_eq!(exchange.refuse(suspend("root", true)), Rejection::NobodyAdministers);
+        exchange.accept(grant("deputy", Role::Administrator, Over::Everything));
+        exchange.accept(resign());
+        assert_eq!(exchange.refuse(on()), Rejection::NotAllowed);
+    }
+
+    #[test]
+    fn who_is_suspended_gives_no_command_and_has_no_order_open() {
+        let mut exchange = guarded();
+        exchange.by = PrincipalId(2);
+        let (first, _) = exchange.enter(limit(ANN, Side::Buy, 1, 90));
+        let (second, _) = exchange.enter(limit(ANN, Side::Buy, 1, 91));
+        exchange.by = ROOT;
+        let events = exchange.accept(suspend("ann", true));
+        let ended = events.iter().filter_map(|event| match event {
+            EventBody::OrderCancelled(it) if it.reason == CancelReason::PrincipalSuspended => Some(it.order),
+            _ => None,
+        });
+        assert_eq!(ended.collect::<Vec<_>>(), [first, second]);
+        assert!(matches!(events.last(), Some(EventBody::PrincipalSuspended(it)) if (it.cancelled, it.left) == (2, 0)));
+        exchange.by = PrincipalId(2);
+        let cancel = Body::CancelOrder(CancelOrder { account: ANN, order: OrderRef::OrderId(first) });
+        assert_eq!(exchange.refuse(cancel), Rejection::NotAllowed);
+        exchange.by = ROOT;
+        exchange.accept(suspend("ann", false));
+        exchange.by = PrincipalId(2);
+        exchange.enter(limit(ANN, Side::Buy, 1, 90));
+    }
+
+    #[test]
+    fn an_answer_is_for_who_may_ask() {
+        let mut exchange = guarded();
+        let command =
+            Command { id: CommandId(1 << 99), linked: false, body: Body::Transfer(transfer(ANN, BOB, USD, 5)) };
+        let mut give = |by| {
+            let callers = vec![crate::command::CallerRun { by: PrincipalId(by), commands: 1 }];
+            exchange.apply(&Proposal { callers, ..Proposal::new(Timestamp(0), vec![command.clone()]) }).remove(0)
+        };
+        let Outcome::Applied { .. } = give(2) else { panic!("it is new") };
+        assert!(matches!(give(2), Outcome::Duplicate { .. }));
+        assert!(matches!(give(4), Outcome::IdReused { .. }), "another one learns nothing");
+    }
+
+    #[test]
+    fn roles_and_tokens_are_checked_and_kept() {
+        let mut exchange = guarded();
+        exchange.by = ROOT;
+        for (body, reason) in [
+            (grant("ann", Role::Reader, Over::Account(crate::types::AccountId(99))), Rejection::UnknownAccount),
+            (grant("ann", Role::Reader, Over::SameAs(PrincipalId(99))), Rejection::UnknownPrincipal),
+            (grant("ann", Role::Reader, Over::SameAs(PrincipalId(2))), Rejection::UnknownPrincipal),
+            (set_role("ann", Role::Reader, Over::Everything, false), Rejection::RoleNotGranted),
+            (suspend("nobody", true), Rejection::UnknownPrincipal),
+            (Body::RemoveToken(RemoveToken { token: CommandId(5) }), Rejection::UnknownToken),
+        ] {
+            assert_eq!(exchange.refuse(body), reason);
+        }
+        let token = exchange.id_of_next(1);
+        let new = AddToken { principal: name("ann"), hash: [7; 32], expires_at: Some(Timestamp(9)) };
+        exchange.accept(Body::AddToken(Box::new(new)));
+        assert!(exchange.ledger.access().by_name(name("ann")).is_some_and(|ann| ann.token(token).is_some()));
+        let stored: Vec<(RecordKeyOf, Vec<u8>)> =
+            exchange.ledger.records().map(|key| encoded(&exchange.ledger, key)).collect();
+        let mut back = Ledger::restore(stored.iter().map(|(key, bytes)| (*key, &bytes[..])), HashSeed::default());
+        let back = back.as_mut().expect("a state");
+        assert_eq!(back.take_changed_principals().len(), 4, "whoever reads it learns of all");
+        assert!(back.asks_for_rights());
+        exchange.accept(Body::RemoveToken(RemoveToken { token }));
+        assert_eq!(exchange.refuse(Body::RemoveToken(RemoveToken { token })), Rejection::UnknownToken);
+    }
+
+    type RecordKeyOf = crate::state::RecordKey;
+
+    fn encoded(ledger: &Ledger, key: RecordKeyOf) -> (RecordKeyOf, Vec<u8>) {
+        let mut bytes = Vec::new();
+        ledger.encode_record(key, &mut bytes);
+        (key, bytes)
+    }
+}

@@ -1,0 +1,334 @@
+//! Linked chains: carried out whole or not at all.
+//!
+//! The members run in order. When one is refused, what the members before it did is taken back, step
+//! by step in reverse, from the postings they pushed and a short list of what else they changed.
+
+use super::Ledger;
+use super::slots::Neighbours;
+use super::transfers::PendingEntry;
+use crate::command::{Body, Command};
+use crate::event::{Effects, EffectsMark, EventBody, Origin, Outcome, Right};
+use crate::injected_bugs::{self, Bug};
+use crate::production::records::Lot;
+use crate::rejection::Rejection;
+use crate::state::{History, Table};
+use crate::table::Slot;
+use crate::types::{CommandId, Quantity, Stamp};
+
+/// Steps that one chain may take. Lots take most: a transfer can move thousands, and the chain is carried out, told and taken back as
+/// a whole. Without lots no chain comes near.
+const STEPS_MAX: usize = 1 << 17;
+
+/// What a chain changed besides amounts, while one is carried out.
+#[derive(Debug, Default)]
+pub struct Undo {
+    active: bool,
+    steps: Vec<Step>,
+}
+
+#[derive(Debug)]
+enum Step {
+    BalanceAdded { owner: Slot },
+    PendingAdded { slot: Slot },
+    PendingRemoved { slot: Slot, stood: Neighbours, entry: PendingEntry },
+    LotAdded { balance: Slot, slot: Slot },
+    LotChanged { slot: Slot, before: Quantity },
+    LotRemoved { balance: Slot, slot: Slot, lot: Lot },
+    LineDelivered { line: Slot, before: Quantity },
+}
+
+/// Why a chain is refused.
+#[derive(Debug, Clone, Copy)]
+struct Cause {
+    /// The member that is.
+    place: usize,
+    reason: Rejection,
+    /// What its caller lacks.
+    right: Option<Right>,
+}
+
+impl Undo {
+    fn push(&mut self, step: Step) {
+        if self.active {
+            self.steps.push(step);
+        }
+    }
+
+    /// Notes a new balance of this account.
+    pub fn balance_added(&mut self, owner: Slot) {
+        self.push(Step::BalanceAdded { owner });
+    }
+
+    /// Notes a new pending transfer.
+    pub fn pending_added(&mut self, slot: Slot) {
+        self.push(Step::PendingAdded { slot });
+    }
+
+    /// Notes an ended pending transfer.
+    pub fn pending_removed(&mut self, slot: Slot, stood: Neighbours, entry: &PendingEntry) {
+        self.push(Step::PendingRemoved { slot, stood, entry: *entry });
+    }
+
+    /// Notes a new lot of this balance.
+    pub fn lot_added(&mut self, balance: Slot, slot: Slot) {
+        self.push(Step::LotAdded { balance, slot });
+    }
+
+    /// Notes that a lot is of another quantity now.
+    pub fn lot_changed(&mut self, slot: Slot, before: Quantity) {
+        self.push(Step::LotChanged { slot, before });
+    }
+
+    /// Notes a lot of this balance that is used up.
+    pub fn lot_removed(&mut self, balance: Slot, slot: Slot, lot: Lot) {
+        self.push(Step::LotRemoved { balance, slot, lot });
+    }
+
+    /// Notes a line of demand of which something is delivered.
+    pub fn line_delivered(&mut self, line: Slot, before: Quantity) {
+        self.push(Step::LineDelivered { line, before });
+    }
+
+    /// Whether the chain has ended this pending transfer.
+    pub fn ended_pending(&self, id: CommandId) -> bool {
+        self.steps.iter().any(|step| matches!(step, Step::PendingRemoved { entry, .. } if entry.pending.id == id))
+    }
+}
+
+impl Ledger {
+    /// Carries out a chain. It fails when a member is refused, and also when some of its members
+    /// were answered before and others were not: then it is not the chain that was sent first.
+    pub(super) fn apply_chain(
+        &mut self,
+        stamp: Stamp,
+        chain: &[Command],
+        origins: &[Origin],
+        history: &mut impl History,
+        effects: &mut Effects,
+    ) {
+        let lacking = |(place, (command, origin)): (usize, (&Command, &Origin))| {
+            self.right_lacking(origin.by, &command.body).map(|right| Cause {
+                place,
+                reason: Rejection::NotAllowed,
+                right: Some(right),
+            })
+        };
+        if let Some(cause) = chain.iter().zip(origins).enumerate().find_map(lacking) {
+            return self.refuse_chain(stamp, origins, Some(cause), history, effects);
+        }
+        if !all_fresh(origins, history) {
+            return self.refuse_chain(stamp, origins, None, history, effects);
+        }
+        let mark = effects.mark();
+        let sequence = self.header.sequence;
+        self.undo.active = true;
+        let refused = chain.iter().zip(origins).enumerate().find_map(|(place, (command, origin))| {
+            self.begin_record(stamp, Some(*origin), effects);
+            self.caller = origin.by;
+            let done = self.execute_linked(command, history, effects).map(|()| self.use_up_demand(effects));
+            let is_bounded = self.undo.steps.len() <= STEPS_MAX;
+            let done = done.and(if is_bounded { Ok(()) } else { Err(Rejection::LotsAboveMax) });
+            done.err().map(|reason| Cause { place, reason, right: None })
+        });
+        self.undo.active = false;
+        if refused.is_some() {
+            self.take_back(&mark, effects);
+            self.header.sequence = sequence;
+            return self.refuse_chain(stamp, origins, refused, history, effects);
+        }
+        self.undo.steps.clear();
+        let records = mark.record_count()..;
+        for (origin, record) in origins.iter().zip(records) {
+            self.remember(*origin, record, history, effects);
+        }
+    }
+
+    fn execute_linked(
+        &mut self,
+        command: &Command,
+        history: &impl History,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        match &command.body {
+            Body::Transfer(transfer) => self.transfer(command.id, transfer, effects),
+            Body::ReverseTransfer(reverse) => self.reverse_transfer(command.id, reverse, history, effects),
+            Body::PostPending(post) => self.post_pending(post, history, effects),
+            Body::VoidPending(void) => self.void_pending(void, history, effects),
+            // Refused by its shape before; here so that what slips through changes nothing.
+            _ => Err(Rejection::LinkedChainFailed),
+        }
+    }
+
+    /// Answers the members that were answered before as they were, and refuses the others: the one
+    /// at the place of `cause` with its reason, the rest because of it. Who lacks a right learns of no answer.
+    fn refuse_chain(
+        &mut self,
+        stamp: Stamp,
+        origins: &[Origin],
+        cause: Option<Cause>,
+        history: &mut impl History,
+        effects: &mut Effects,
+    ) {
+        let may = cause.is_none_or(|cause| cause.right.is_none());
+        for (place, origin) in origins.iter().enumerate() {
+            if let Some(answered) = Self::answered(origin, may, history) {
+                effects.outcomes.push(answered);
+                continue;
+            }
+            let own = cause.filter(|cause| cause.place == place);
+            let record = self.begin_record(stamp, Some(*origin), effects);
+            self.reject(own.map_or(Rejection::LinkedChainFailed, |cause| cause.reason), effects);
+            if let Some(right) = own.and_then(|cause| cause.right) {
+                self.emit(EventBody::RightMissing(right), effects);
+            }
+            self.remember(*origin, record, history, effects);
+        }
+    }
+
+    fn take_back(&mut self, mark: &EffectsMark, effects: &mut Effects) {
+        for posting in effects.postings_since(mark).iter().rev() {
+            let key = (posting.account, posting.asset);
+            let slot = self.balances.entries.slot(key).expect("a posting's balance is there");
+            self.balances.take_back(slot, posting);
+        }
+        effects.rewind(mark);
+        while let Some(step) = self.undo.steps.pop() {
+            match step {
+                Step::BalanceAdded { owner } => {
+                    let last = self.balances.entries.len() - 1;
+                    self.touch(Table::Balance, last);
+                    self.accounts[owner].balances.remove(&mut self.balances.of_account, last);
+                    self.balances.pop();
+                }
+                Step::PendingAdded { slot } => {
+                    self.remove_pending(slot);
+                }
+                Step::PendingRemoved { slot, stood, entry } => self.put_pending_back(slot, stood, entry),
+                Step::LotAdded { balance, slot } => {
+                    self.production.lots.remove(balance, slot);
+                }
+                Step::LotChanged { slot, before } => self.production.lots.entries[slot].quantity = before,
+                Step::LotRemoved { balance, slot, lot } => self.production.lots.put_back(balance, slot, lot),
+                Step::LineDelivered { line, before } => self.take_delivery_back(line, before),
+            }
+        }
+    }
+}
+
+/// Whether no member was answered before, and no id stands twice.
+fn all_fresh(origins: &[Origin], history: &impl History) -> bool {
+    let mut keys: Vec<_> = origins.iter().map(|origin| origin.key).collect();
+    keys.sort_unstable();
+    keys.is_sorted_by(|one, next| one < next) && keys.iter().all(|key| history.find(key).is_none())
+}
+
+impl Ledger {
+    /// The answer to a command whose id is used, if it is. Who `may` not give it learns of no answer.
+    #[inline]
+    pub(super) fn answered(origin: &Origin, may: bool, history: &impl History) -> Option<Outcome> {
+        let used = history.find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUnseen))?;
+        let same = may && used.fingerprint == origin.fingerprint;
+        let sequence = used.sequence;
+        Some(if same { Outcome::Duplicate { sequence } } else { Outcome::IdReused { sequence } })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::command::{Body, Command, PostPending, Proposal, VoidPending};
+    use crate::event::{EventBody, Outcome};
+    use crate::fixture::{ANN, BOB, BOLT, Exchange, FEES, FUNDS, ISSUER, USD, pending, transfer};
+    use crate::production::lots::LOTS_MAX;
+    use crate::rejection::Rejection;
+    use crate::shop::{GLUE, Shop};
+    use crate::types::{CommandId, Sequence, Timestamp};
+
+    fn reasons(exchange: &mut Exchange, bodies: Vec<Body>) -> Vec<Option<Rejection>> {
+        let records = exchange.propose(true, bodies);
+        let reason = |body: &EventBody| match body {
+            EventBody::Rejected(reason) => Some(*reason),
+            _ => None,
+        };
+        records.iter().map(|record| reason(&record.events[0].body)).collect()
+    }
+
+    fn reserve(exchange: &mut Exchange, amount: i64, expires_at: Option<u64>) -> CommandId {
+        let record = exchange.send(Body::Transfer(pending(ANN, BOB, USD, amount, expires_at)));
+        record.origin.expect("a command's record has an origin").key.id
+    }
+
+    #[test]
+    fn a_chain_that_holds_is_carried_out_in_order() {
+        let mut exchange = Exchange::new();
+        let chain =
+            vec![Body::Transfer(transfer(ANN, FEES, USD, FUNDS)), Body::Transfer(transfer(FEES, BOB, USD, FUNDS))];
+        assert_eq!(reasons(&mut exchange, chain), [None, None]);
+        assert_eq!(exchange.balance(BOB, USD), (2 * FUNDS, 0));
+    }
+
+    #[test]
+    fn a_chain_that_fails_leaves_every_record_and_deadline_as_it_was() {
+        let mut exchange = Exchange::new();
+        let held: Vec<CommandId> = [10, 20, 30].map(|amount| reserve(&mut exchange, amount, Some(100))).to_vec();
+        let before = exchange.content();
+        let chain = vec![
+            Body::VoidPending(VoidPending { transfer: held[1] }),
+            Body::Transfer(pending(ANN, BOB, USD, 5, Some(50))),
+            Body::PostPending(PostPending { transfer: held[0], amount: None }),
+            Body::Transfer(transfer(BOB, FEES, BOLT, 1)),
+            Body::Transfer(transfer(FEES, ANN, BOLT, 2)),
+            Body::VoidPending(VoidPending { transfer: held[2] }),
+        ];
+        let others = Some(Rejection::LinkedChainFailed);
+        let own = Some(Rejection::InsufficientAvailable);
+        assert_eq!(reasons(&mut exchange, chain), [others, others, others, others, own, others]);
+        assert_eq!(exchange.content(), before);
+        assert_eq!(exchange.ledger.next_deadline(), Some(Timestamp(100)));
+        let order: Vec<CommandId> = exchange.ledger.pendings(ANN).map(|pending| pending.id).collect();
+        assert_eq!(order, held);
+        assert!(exchange.ledger.balance(FEES, BOLT).is_none(), "no trace of the balance that was added on the way");
+    }
+
+    #[test]
+    fn a_chain_that_would_move_very_many_lots_is_refused() {
+        let mut shop = Shop::new();
+        let unit = Body::Transfer(transfer(ISSUER, ANN, GLUE, 1));
+        shop.propose(false, vec![unit; LOTS_MAX as usize]);
+        let all = |from, to| Body::Transfer(transfer(from, to, GLUE, i64::from(LOTS_MAX)));
+        let before = shop.content();
+        let there_and_back = [all(ANN, BOB), all(BOB, ANN)];
+        let refused = reasons(&mut shop, there_and_back.iter().cycle().take(100).cloned().collect());
+        assert!(refused.contains(&Some(Rejection::LotsAboveMax)), "{refused:?}");
+        assert_eq!(shop.content(), before);
+        assert_eq!(reasons(&mut shop, there_and_back.to_vec()), [None, None]);
+    }
+
+    #[test]
+    fn a_chain_knows_what_it_has_ended_itself() {
+        let mut exchange = Exchange::new();
+        let held = reserve(&mut exchange, 10, None);
+        let void = || Body::VoidPending(VoidPending { transfer: held });
+        let expected = [Some(Rejection::LinkedChainFailed), Some(Rejection::TransferNotPending)];
+        assert_eq!(reasons(&mut exchange, vec![void(), void()]), expected);
+    }
+
+    #[test]
+    fn a_chain_sent_again_is_answered_again_and_a_mixed_one_fails() {
+        let mut exchange = Exchange::new();
+        let first = exchange.ledger.sequence().0 + 1;
+        let member = |id, linked| {
+            let body = Body::Transfer(transfer(ANN, BOB, USD, 1));
+            Command { id: CommandId(id), linked, body }
+        };
+        let propose = |commands| Proposal::new(Timestamp(0), commands);
+        let chain = propose(vec![member(501, true), member(502, false)]);
+        exchange.apply(&chain);
+        let duplicate = |number| Outcome::Duplicate { sequence: Sequence(number) };
+        assert_eq!(exchange.apply(&chain), [duplicate(first), duplicate(first + 1)]);
+        let mixed = propose(vec![member(501, true), member(503, true), member(503, false)]);
+        let reused = Outcome::IdReused { sequence: Sequence(first + 2) };
+        let outcomes = exchange.apply(&mixed);
+        assert_eq!(outcomes, [duplicate(first), Outcome::Applied { record: 0 }, reused]);
+        assert_eq!(exchange.balance(BOB, USD), (FUNDS + 2, 0));
+    }
+}

@@ -1,0 +1,380 @@
+//! The ledger: the whole state, and the one function that changes it.
+//!
+//! What is asked is first checked to the end, then done: a command that is refused has changed
+//! nothing. Balances change in one place (`balances.rs`), whoever asks: transfers here, trading in
+//! [`crate::trading`], stock and work orders in [`crate::production`].
+
+mod accounts;
+mod balances;
+mod chain;
+mod changes;
+mod deadlines;
+mod frozen;
+mod invariants;
+pub(crate) mod persist;
+mod prefetch;
+mod query;
+pub mod records;
+pub(crate) mod slots;
+mod transfers;
+
+use std::collections::BTreeSet;
+
+use accounts::AccountEntry;
+use balances::Balances;
+use chain::Undo;
+use changes::Changes;
+use prefetch::Ahead;
+use records::{Asset, Header, TicketInTerm};
+use slots::Directory;
+use transfers::Pendings;
+
+use crate::access::Access;
+use crate::command::{Body, Callers, Command, Proposal};
+use crate::event::{Effects, EventBody, Origin, Outcome, Right};
+use crate::injected_bugs::{self, Bug};
+use crate::production::Production;
+use crate::rejection::Rejection;
+use crate::rules::LEVEL_FIRST;
+use crate::state::{History, RecordKey, Table, Used};
+use crate::table::{HashSeed, Index, Slot};
+use crate::trading::{Limits, MarketEntry, Orders, Reached, Schedule};
+use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Timestamp};
+
+pub(crate) use deadlines::{Deadline, Due};
+pub use invariants::BrokenInvariant;
+pub(crate) use invariants::{broken, ensure};
+pub use query::Hold;
+
+/// The whole live state, in memory.
+#[derive(Debug)]
+pub struct Ledger {
+    pub(crate) header: Header,
+    pub(crate) assets: Directory<Asset>,
+    /// The slots of assets by their codes.
+    asset_codes: Index,
+    pub(crate) accounts: Directory<AccountEntry>,
+    pub(crate) balances: Balances,
+    pub(crate) markets: Directory<MarketEntry>,
+    /// The slots of markets by their symbols.
+    pub(crate) market_symbols: Index,
+    /// The accounts that markets pay their fees to, each with what they are paid in.
+    pub(crate) fees_paid: BTreeSet<(AccountId, AssetId)>,
+    pub(crate) orders: Orders,
+    pendings: Pendings,
+    pub(crate) production: Production,
+    pub(crate) access: Access,
+    /// Who gave the command that is carried out.
+    pub(crate) caller: PrincipalId,
+    pub(crate) deadlines: BTreeSet<Deadline>,
+    /// Orders whose stop price was reached and that have not entered yet.
+    pub(crate) reached: BTreeSet<Reached>,
+    /// Markets in which collected orders still trade at the price of an auction.
+    pub(crate) uncrossing: BTreeSet<MarketId>,
+    pub(crate) schedule: Schedule,
+    pub(crate) limits: Limits,
+    pub(crate) changes: Changes,
+    pub(crate) undo: Undo,
+    ahead: Ahead,
+}
+
+impl Default for Ledger {
+    fn default() -> Self {
+        Self::with_seed(HashSeed::default())
+    }
+}
+
+impl Ledger {
+    /// The state before the first command.
+    #[must_use]
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// The state before the first command, its hashes seeded.
+    #[must_use]
+    pub fn with_seed(seed: HashSeed) -> Self {
+        Self {
+            header: Header {
+                sequence: Sequence(0),
+                time: Timestamp(0),
+                feature_level: LEVEL_FIRST,
+                ticket: None,
+                planning_changed: Sequence(0),
+                access_enabled: false,
+            },
+            assets: Directory::new(seed),
+            asset_codes: Index::new(seed),
+            accounts: Directory::new(seed),
+            balances: Balances::new(seed),
+            markets: Directory::new(seed),
+            market_symbols: Index::new(seed),
+            fees_paid: BTreeSet::new(),
+            orders: Orders::with_rows(std::iter::empty(), seed),
+            pendings: Pendings::with_rows(std::iter::empty(), seed),
+            production: Production::new(seed),
+            access: Access::new(seed),
+            caller: PrincipalId(0),
+            deadlines: BTreeSet::new(),
+            reached: BTreeSet::new(),
+            uncrossing: BTreeSet::new(),
+            schedule: Schedule::default(),
+            limits: Limits::default(),
+            changes: Changes::default(),
+            undo: Undo::default(),
+            ahead: Ahead::default(),
+        }
+    }
+
+    /// Applies one proposal: first ends what is due at the stamp's time, then carries out the
+    /// commands in order, each as a whole and each linked chain as a whole.
+    ///
+    /// A proposal whose predecessor is missing is void: nothing of it is done, no outcome is given,
+    /// and `effects` says so.
+    ///
+    /// `effects` is added to, not cleared. The records that changed can be had from
+    /// [`Self::take_changes`] afterwards.
+    pub fn apply(&mut self, stamp: Stamp, proposal: &Proposal, history: &mut impl History, effects: &mut Effects) {
+        self.apply_fingerprinted(stamp, proposal, &proposal.fingerprints(), history, effects);
+    }
+
+    /// The same with the fingerprints of the proposal's commands, as [`Proposal::from_bytes_fingerprinted`] gives them.
+    ///
+    /// # Panics
+    /// When there are fewer fingerprints than commands.
+    pub fn apply_fingerprinted(
+        &mut self,
+        stamp: Stamp,
+        proposal: &Proposal,
+        fingerprints: &[u64],
+        history: &mut impl History,
+        effects: &mut Effects,
+    ) {
+        if let Some(stamp) = self.begin(stamp, proposal, effects) {
+            while self.end_due(stamp, effects) {}
+            self.apply_commands(stamp, proposal, fingerprints, history, effects);
+        }
+    }
+
+    /// The first step of [`Self::apply_fingerprinted`], for who takes the effects in between: a million orders may end at once.
+    /// Answers the stamp for the others, [`Self::end_due`] until nothing is due and then [`Self::apply_commands`]; `None`
+    /// when the proposal is void.
+    pub fn begin(&mut self, stamp: Stamp, proposal: &Proposal, effects: &mut Effects) -> Option<Stamp> {
+        if let Some(ticket) = proposal.ticket {
+            let last = self.header.ticket.map(|last| (last.term, last.ticket));
+            if !ticket.follows(stamp.term, last) && !injected_bugs::is_active(Bug::TicketUnchecked) {
+                effects.void = true;
+                return None;
+            }
+            self.header.ticket = Some(TicketInTerm { term: stamp.term, ticket });
+        }
+        let stamp = Stamp { time: stamp.time.max(self.header.time), ..stamp };
+        self.header.time = stamp.time;
+        self.touch(Table::Header, 0);
+        if let Some(level) = proposal.level.filter(|level| *level > self.header.feature_level) {
+            self.raise_level(level, stamp, effects);
+        }
+        Some(stamp)
+    }
+
+    /// Carries out the commands of a proposal that was begun, once nothing is due any more.
+    ///
+    /// # Panics
+    /// When there are fewer fingerprints than commands.
+    pub fn apply_commands(
+        &mut self,
+        stamp: Stamp,
+        proposal: &Proposal,
+        fingerprints: &[u64],
+        history: &mut impl History,
+        effects: &mut Effects,
+    ) {
+        let mut place = 0;
+        let mut callers = Callers::new(&proposal.callers);
+        while let Some(first) = proposal.commands.get(place) {
+            self.look_ahead(&proposal.commands, place, history);
+            if !first.linked {
+                let origin = origin_of(first, fingerprints[place], callers.next());
+                self.apply_command(stamp, first, origin, history, effects);
+                place += 1;
+                continue;
+            }
+            let rest = &proposal.commands[place..];
+            let links = rest.iter().take_while(|command| command.linked).count();
+            let chain = &rest[..(links + 1).min(rest.len())];
+            let origins = chain.iter().zip(&fingerprints[place..]);
+            let origin = |(command, fingerprint): (&Command, &u64)| origin_of(command, *fingerprint, callers.next());
+            let origins: Vec<Origin> = origins.map(origin).collect();
+            self.apply_chain(stamp, chain, &origins, history, effects);
+            place += chain.len();
+        }
+        history.applied(effects);
+    }
+
+    /// The number of the last event.
+    #[must_use]
+    pub fn sequence(&self) -> Sequence {
+        self.header.sequence
+    }
+
+    /// How many records changed since they were last taken.
+    #[must_use]
+    pub fn change_count(&self) -> usize {
+        self.changes.count()
+    }
+
+    /// Moves the places of records that changed since they were last taken into `changes`, each once, until there are
+    /// about `enough`. Those that waited longest come first.
+    pub fn take_changes(&mut self, changes: &mut Vec<RecordKey>, enough: usize) {
+        self.changes.take(changes, enough);
+    }
+
+    fn apply_command(
+        &mut self,
+        stamp: Stamp,
+        command: &Command,
+        origin: Origin,
+        history: &mut impl History,
+        effects: &mut Effects,
+    ) {
+        let lacking = self.right_lacking(origin.by, &command.body);
+        if let Some(answered) = Self::answered(&origin, lacking.is_none(), history) {
+            effects.outcomes.push(answered);
+            return;
+        }
+        let record = self.begin_record(stamp, Some(origin), effects);
+        if let Some(right) = lacking {
+            self.reject(Rejection::NotAllowed, effects);
+            self.emit(EventBody::RightMissing(right), effects);
+            return self.remember(origin, record, history, effects);
+        }
+        self.caller = origin.by;
+        // What a command before has reached is not this one's.
+        let is_busy = self.has_reached();
+        match self.execute(command, history, effects) {
+            Ok(()) => {
+                if !is_busy && self.has_reached() {
+                    self.follow_up(effects);
+                }
+                self.use_up_demand(effects);
+            }
+            Err(reason) => {
+                self.reject(reason, effects);
+                self.tell_missing(&command.body, reason, effects);
+            }
+        }
+        self.remember(origin, record, history, effects);
+    }
+
+    fn execute(&mut self, command: &Command, history: &impl History, effects: &mut Effects) -> Result<(), Rejection> {
+        match &command.body {
+            Body::CreateAsset(new) => self.create_asset(new, effects),
+            Body::CreateAccount(new) => self.create_account(new, effects),
+            Body::SetAccountState(set) => self.set_account_state(set, effects),
+            Body::SetAccountAsset(set) => self.set_account_asset(set, effects),
+            Body::CreateMarket(new) => self.create_market(new, effects),
+            Body::SetMarketPhase(set) => self.set_market_phase(set, effects),
+            Body::SetMarketSchedule(set) => self.set_market_schedule(set, effects),
+            Body::SetPriceBands(set) => self.set_price_bands(set, effects),
+            Body::SetTradingLimits(set) => self.set_trading_limits(set, effects),
+            Body::Transfer(transfer) => self.transfer(command.id, transfer, effects),
+            Body::ReverseTransfer(reverse) => self.reverse_transfer(command.id, reverse, history, effects),
+            Body::PostPending(post) => self.post_pending(post, history, effects),
+            Body::VoidPending(void) => self.void_pending(void, history, effects),
+            Body::NewOrder(new) => self.new_order(command.id, new, None, effects),
+            Body::EnterOrder(enter) => self.enter_order(command.id, enter, effects),
+            Body::BuyPurchase(buy) => self.buy_purchase(command.id, buy, history, effects),
+            Body::ReplaceOrder(replace) => self.replace_order(replace, history, effects),
+            Body::CancelOrder(cancel) => self.cancel_order(cancel, history, effects),
+            Body::MassCancel(cancel) => self.mass_cancel(cancel, effects),
+            Body::CancelAllAfter(set) => self.cancel_all_after(set, effects),
+            Body::DefinePlant(new) => self.define_plant(new, effects),
+            Body::SetCalendar(set) => self.set_calendar(set, effects),
+            Body::DefineItem(new) => self.define_item(new, effects),
+            Body::DefineBom(new) => self.define_bom(new, effects),
+            Body::ReceiveStock(receive) => self.receive_stock(receive, effects),
+            Body::IssueStock(issue) => self.issue_stock(issue, effects),
+            Body::AdjustStock(adjust) => self.adjust_stock(adjust, effects),
+            Body::CountStock(count) => self.count_stock(count, effects),
+            Body::ScrapStock(scrap) => self.scrap_stock(scrap, effects),
+            Body::MoveStock(moved) => self.move_stock(moved, effects),
+            Body::SetLot(set) => self.set_lot(set, effects),
+            Body::DescribeItem(describe) => self.describe_item(describe, effects),
+            Body::SetStockPolicy(set) => self.set_stock_policy(set, effects),
+            Body::SetWorkCentre(set) => self.set_work_centre(set, effects),
+            Body::Disassemble(disassemble) => self.disassemble(disassemble, effects),
+            Body::ChangeMaterials(change) => self.change_materials(change, effects),
+            Body::CreateWorkOrder(new) => self.create_work_order(command.id, new, effects),
+            Body::ReleaseWorkOrder(release) => self.release_work_order(release, effects),
+            Body::SetWorkOrder(set) => self.set_work_order(set, effects),
+            Body::IssueMaterials(issue) => self.issue_materials(issue, effects),
+            Body::ReturnMaterials(give) => self.return_materials(give, effects),
+            Body::ReportOperation(report) => self.report_operation(report, effects),
+            Body::CompleteWorkOrder(complete) => self.complete_work_order(complete, effects),
+            Body::CreatePlan(new) => self.create_plan(new, effects),
+            Body::SetPlanLines(set) => self.set_plan_lines(set, effects),
+            Body::FirmPlan(firm) => self.firm_plan(command.id, firm, effects),
+            Body::ClosePlan(close) => self.close_plan(close, effects),
+            Body::ReceivePurchase(receive) => self.receive_purchase(receive, effects),
+            Body::ClosePurchase(close) => self.close_purchase(close, effects),
+            Body::LinkPurchase(link) => self.link_purchase(link, history, effects),
+            Body::PlacePurchaseOrder(order) => self.place_purchase_order(order, effects),
+            Body::ConfirmPurchase(confirm) => self.confirm_purchase(confirm, effects),
+            Body::ReturnPurchase(give) => self.return_purchase(give, effects),
+            Body::PlaceCustomerOrder(order) => self.place_customer_order(order, effects),
+            Body::ReplanWorkOrder(replan) => self.replan_work_order(replan, effects),
+            Body::UndoCompletion(undo) => self.undo_completion(undo, effects),
+            Body::SetRole(set) => self.set_role(set, effects),
+            Body::SuspendPrincipal(suspend) => self.suspend_principal(suspend, effects),
+            Body::AddToken(new) => self.add_token(command.id, new, effects),
+            Body::RemoveToken(remove) => self.remove_token(remove, effects),
+            Body::SetAccess(set) => self.set_access(set, effects),
+            Body::AddAuditEntry(entry) => {
+                self.emit(EventBody::AuditEntryAdded(entry.clone()), effects);
+                Ok(())
+            }
+        }
+    }
+
+    /// The right that a caller lacks for a command, where rights are asked for.
+    #[inline]
+    fn right_lacking(&self, by: PrincipalId, body: &Body) -> Option<Right> {
+        if self.header.access_enabled { self.lacking(by, body) } else { None }
+    }
+
+    /// The number of the event that is emitted next.
+    pub(crate) fn next_sequence(&self) -> Sequence {
+        self.header.sequence.plus(1)
+    }
+
+    /// Adds an event, with the postings since the one before.
+    #[inline]
+    pub(crate) fn emit(&mut self, body: EventBody, effects: &mut Effects) {
+        self.header.sequence = self.next_sequence();
+        effects.push_event(body);
+        if self.production.lots.have_moved() {
+            self.tell_lots(effects);
+        }
+    }
+
+    fn reject(&mut self, reason: Rejection, effects: &mut Effects) {
+        self.emit(EventBody::Rejected(reason), effects);
+    }
+
+    pub(crate) fn begin_record(&self, stamp: Stamp, origin: Option<Origin>, effects: &mut Effects) -> u32 {
+        effects.begin_record(self.next_sequence(), stamp, origin)
+    }
+
+    fn remember(&self, origin: Origin, record: u32, history: &mut impl History, effects: &mut Effects) {
+        let sequence = effects.sequence_of(record);
+        history.remember(origin.key, Used { fingerprint: origin.fingerprint, sequence });
+        effects.outcomes.push(Outcome::Applied { record });
+    }
+}
+
+fn origin_of(command: &Command, fingerprint: u64, by: PrincipalId) -> Origin {
+    Origin { key: command.key(), fingerprint, by }
+}
+
+/// The single record of [`Table::Header`].
+const HEADER_SLOT: Slot = 0;

@@ -1,0 +1,242 @@
+//! What is known of a lot wherever its units are: until when it may be used, and whether it is in quarantine.
+//!
+//! What expires first goes first, before what is older. Units of a lot that must not be used stay where they are, and
+//! are not available there: no order, transfer or work order in a plant's locations gets them, whoever asks, and no
+//! plan counts them. Who held them gives them up, as [goods that are gone](super::write_off) are given up. They can be moved,
+//! counted and thrown away by the lot's number.
+//!
+//! Other accounts than a plant's locations are somebody else's: what they have of a blocked lot is theirs, and a recall
+//! finds it by the trace of the lot.
+
+use std::collections::BTreeMap;
+
+use super::records::{Lot, LotTerms};
+use crate::command::{LotChange, SetLot};
+use crate::event::{Effects, EventBody, LotExpired, LotSet};
+use crate::ledger::slots::Slab;
+use crate::ledger::{Deadline, Due, Ledger};
+use crate::rejection::Rejection;
+use crate::state::Table;
+use crate::table::Slot;
+use crate::types::{AccountId, AssetId, Code, Day, PlantId, Sequence, StockMoveKind};
+
+/// What is known of lots. Of most there is nothing to know.
+#[derive(Debug, Default)]
+pub struct Terms {
+    /// The records.
+    pub entries: Slab<LotTerms>,
+    /// Their places.
+    pub by_lot: BTreeMap<(AssetId, Code), Slot>,
+}
+
+impl LotTerms {
+    /// When it expires; never, when it has already.
+    fn deadline(&self) -> Option<Deadline> {
+        let day = self.expires.filter(|_| !self.expired)?;
+        Some(Deadline { at: day.end(), due: Due::Lot(self.asset, self.number) })
+    }
+}
+
+impl Terms {
+    /// What is known of a lot.
+    pub fn of(&self, asset: AssetId, number: Code) -> LotTerms {
+        let known = self.by_lot.get(&(asset, number)).map(|&slot| self.entries[slot]);
+        known.unwrap_or_else(|| LotTerms::none(asset, number))
+    }
+
+    /// Whether anything is known of any lot of an asset.
+    pub fn are_any(&self, asset: AssetId) -> bool {
+        self.by_lot.range((asset, Code::FIRST)..=(asset, Code::LAST)).next().is_some()
+    }
+
+    /// When lots expire.
+    pub fn deadlines(&self) -> impl Iterator<Item = Deadline> + Clone {
+        self.by_lot.values().filter_map(|&slot| self.entries[slot].deadline())
+    }
+}
+
+impl Ledger {
+    pub(crate) fn set_lot(&mut self, set: &SetLot, effects: &mut Effects) -> Result<(), Rejection> {
+        let SetLot { asset, lot, change } = *set;
+        self.known_asset(asset)?;
+        self.check_tracked(asset, Some(lot))?;
+        let mut terms = self.production.lots.terms.of(asset, lot);
+        match change {
+            LotChange::Expires(day) => {
+                terms.expires = day;
+                terms.expired = day.is_some_and(|day| day.end() <= self.header.time);
+            }
+            LotChange::Quarantine(_) => terms.quarantined = true,
+            LotChange::Release(_) => terms.quarantined = false,
+        }
+        self.put_terms(terms, effects);
+        self.emit(EventBody::LotSet(Box::new(LotSet { terms, change })), effects);
+        Ok(())
+    }
+
+    /// The last day of a lot is over.
+    pub(crate) fn expire_lot(&mut self, asset: AssetId, number: Code, effects: &mut Effects) {
+        let terms = LotTerms { expired: true, ..self.production.lots.terms.of(asset, number) };
+        self.put_terms(terms, effects);
+        self.emit(EventBody::LotExpired(Box::new(LotExpired { terms })), effects);
+    }
+
+    /// Remembers what is known of a lot now. Who holds units that must not be used any more gives them up.
+    fn put_terms(&mut self, terms: LotTerms, effects: &mut Effects) {
+        let LotTerms { asset, number, .. } = terms;
+        let before = self.production.lots.terms.of(asset, number);
+        before.deadline().map(|deadline| self.deadlines.remove(&deadline));
+        self.deadlines.extend(terms.deadline());
+        let known = self.production.lots.terms.by_lot.get(&(asset, number)).copied();
+        let is_any = terms != LotTerms::none(asset, number);
+        let slot = match known {
+            Some(slot) if is_any => {
+                self.production.lots.terms.entries[slot] = terms;
+                slot
+            }
+            Some(slot) => {
+                self.production.lots.terms.entries.remove(slot);
+                self.production.lots.terms.by_lot.remove(&(asset, number));
+                slot
+            }
+            None if is_any => {
+                let slot = self.production.lots.terms.entries.insert(terms);
+                self.production.lots.terms.by_lot.insert((asset, number), slot);
+                slot
+            }
+            None => return,
+        };
+        self.touch(Table::LotTerms, slot);
+        if terms.is_blocked() && !before.is_blocked() {
+            for location in self.locations_with(asset, number) {
+                self.give_up_blocked(location, asset, effects);
+            }
+        }
+    }
+
+    /// The locations of plants that have units of a lot.
+    fn locations_with(&self, asset: AssetId, number: Code) -> Vec<AccountId> {
+        let has = |location: &AccountId| {
+            let balance = self.balances.entries.slot((*location, asset));
+            balance.is_some_and(|balance| self.production.lots.find(balance, number).is_some())
+        };
+        self.production.locations.keys().copied().filter(has).collect()
+    }
+
+    /// No more is held in a location than may be used.
+    fn give_up_blocked(&mut self, location: AccountId, asset: AssetId, effects: &mut Effects) {
+        let missing = -self.unheld(location, asset);
+        if missing > 0 {
+            // What is held fits 63 bits, and no more is missing.
+            self.give_up(location, asset, i64::try_from(missing).unwrap_or(i64::MAX), effects);
+        }
+    }
+
+    /// What an account has of an asset that nobody holds and that may be used; below zero when more is held.
+    pub(super) fn unheld(&self, account: AccountId, asset: AssetId) -> i128 {
+        let Some(slot) = self.balances.entries.slot((account, asset)) else { return 0 };
+        let balance = &self.balances.entries[slot].balance;
+        i128::from(balance.posted.0) - i128::from(balance.reserved.0) - i128::from(self.blocked(slot))
+    }
+
+    /// The same where it is above zero, in 63 bits.
+    pub(super) fn usable(&self, account: AccountId, asset: AssetId) -> i64 {
+        i64::try_from(self.unheld(account, asset).max(0)).unwrap_or(i64::MAX)
+    }
+
+    /// What an account may spend of an asset, its credit included.
+    pub(super) fn spendable(&self, account: AccountId, asset: AssetId) -> i128 {
+        let credit = match self.blocked_stock(account, asset) {
+            0 => self.balance(account, asset).map_or(0, |balance| balance.credit_limit.0),
+            _ => 0,
+        };
+        (self.unheld(account, asset) + i128::from(credit)).max(0)
+    }
+
+    /// How much a plant's location has of an asset that must not be used; of other accounts nothing.
+    #[must_use]
+    pub fn blocked_stock(&self, location: AccountId, asset: AssetId) -> u64 {
+        self.balances.entries.slot((location, asset)).map_or(0, |balance| self.blocked(balance))
+    }
+
+    pub(super) fn blocked(&self, balance: Slot) -> u64 {
+        let (lots, entry) = (&self.production.lots, &self.balances.entries[balance]);
+        if !entry.tracks_lots || !lots.terms.are_any(entry.balance.asset) || !self.is_location(entry.balance.account) {
+            return 0;
+        }
+        let own = lots.of_balance(balance).map(|slot| &lots.entries[slot]);
+        // They add up to what the balance has.
+        own.filter(|lot| lots.terms.of(lot.asset, lot.number).is_blocked()).map(|lot| lot.quantity.0).sum()
+    }
+
+    fn is_location(&self, account: AccountId) -> bool {
+        self.production.locations.contains_key(&account)
+    }
+
+    /// The lots in a plant's locations whose last day is `by` or before, and those that must not be used, each with what
+    /// is known of it; takes time in proportion to all lots there.
+    pub fn expiring_lots(&self, plant: PlantId, by: Day) -> impl Iterator<Item = (&Lot, LotTerms)> {
+        let locations = self.plant(plant).into_iter().flat_map(|plant| &plant.locations);
+        let balances = locations.flat_map(|location| self.balances(*location));
+        let lots = balances.flat_map(|balance| self.lots(balance.account, balance.asset));
+        let known = lots.map(|lot| (lot, self.lot_terms(lot.asset, lot.number)));
+        known.filter(move |(_, terms)| terms.is_blocked() || terms.expires.is_some_and(|day| day <= by))
+    }
+
+    /// Refuses to spend what must not be used. Who may go below zero may not do so with that in stock.
+    #[cold]
+    pub(crate) fn check_usable(&self, balance: Slot, amount: i64) -> Result<(), Rejection> {
+        let blocked = self.blocked(balance);
+        if blocked == 0 || amount <= 0 {
+            return Ok(());
+        }
+        let balance = &self.balances.entries[balance].balance;
+        let unheld = i128::from(balance.posted.0) - i128::from(balance.reserved.0) - i128::from(blocked);
+        if i128::from(amount) > unheld { Err(Rejection::InsufficientAvailable) } else { Ok(()) }
+    }
+
+    /// Whether a lot that is named must not be used where it is.
+    pub(super) fn is_blocked(&self, location: AccountId, asset: AssetId, number: Option<Code>) -> bool {
+        let terms = &self.production.lots.terms;
+        number.is_some_and(|number| terms.of(asset, number).is_blocked()) && self.is_location(location)
+    }
+
+    /// The place of a lot in the order in which those of a balance go: what may be used first, and of that what expires
+    /// first, then the oldest.
+    fn turn(&self, slot: Slot) -> (bool, Day, Sequence, Code) {
+        let lot = &self.production.lots.entries[slot];
+        let terms = self.production.lots.terms.of(lot.asset, lot.number);
+        (terms.is_blocked(), terms.expires.unwrap_or(Day(i32::MAX)), lot.since, lot.number)
+    }
+
+    /// The lots that so much of a balance is taken of, in the order in which they go: the one that is named first.
+    pub(super) fn lots_in_turn(&self, balance: Slot, named: Option<Code>, quantity: u64) -> Vec<Slot> {
+        let lots = &self.production.lots;
+        let named = named.and_then(|number| lots.find(balance, number));
+        let (mut taken, mut left) = (Vec::new(), quantity);
+        let mut take = |slot: Slot| {
+            left = left.saturating_sub(lots.entries[slot].quantity.0);
+            taken.push(slot);
+            left > 0
+        };
+        if quantity == 0 || named.is_some_and(|slot| !take(slot)) {
+            return taken;
+        }
+        let others = lots.of_balance(balance).filter(|slot| Some(*slot) != named);
+        if lots.terms.are_any(self.balances.entries[balance].balance.asset) {
+            let mut others: Vec<Slot> = others.collect();
+            others.sort_by_cached_key(|slot| self.turn(*slot));
+            others.into_iter().all(take);
+        } else {
+            others.into_iter().all(take);
+        }
+        taken
+    }
+}
+
+impl StockMoveKind {
+    /// Whether units that must not be used can go this way.
+    pub(super) const fn is_for_blocked(self) -> bool {
+        self.finds_gone() || matches!(self, Self::Move | Self::Return | Self::Disassembly)
+    }
+}

@@ -1,0 +1,213 @@
+//! The end of orders before they are filled, and the books' bookkeeping for all that come and go.
+
+use super::orders::OrderEntry;
+use crate::command::{CancelAllAfter, CancelOrder, CommandKey, MassCancel, OrderRef, Scope};
+use crate::event::{CancelAllSet, Effects, EventBody, MassCancelled, OrderCancelled};
+use crate::injected_bugs::{self, Bug};
+use crate::ledger::records::Order;
+use crate::ledger::{Deadline, Due, Ledger};
+use crate::rejection::Rejection;
+use crate::state::{History, Table};
+use crate::table::Slot;
+use crate::types::{AccountId, Amount, CancelReason, OrderId, Quantity, TimeInForce, Timestamp};
+
+/// In a second.
+const NANOSECONDS: u64 = 1_000_000_000;
+
+impl Ledger {
+    /// Goes on in every phase of the market.
+    pub(crate) fn cancel_order(
+        &mut self,
+        cancel: &CancelOrder,
+        history: &impl History,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        self.known_account(cancel.account)?;
+        let slot = self.find_open(cancel.account, cancel.order, history)?;
+        self.cancel_resting(slot, CancelReason::Requested, effects);
+        Ok(())
+    }
+
+    /// Cancels in the order of the order ids.
+    pub(crate) fn mass_cancel(&mut self, cancel: &MassCancel, effects: &mut Effects) -> Result<(), Rejection> {
+        let owner = self.known_account(cancel.account)?;
+        if cancel.market.is_some_and(|market| self.markets.slot(market).is_none()) {
+            return Err(Rejection::UnknownMarket);
+        }
+        let is_named = |order: &Order| {
+            cancel.market.is_none_or(|market| market == order.market)
+                && cancel.side.is_none_or(|side| side == order.side)
+        };
+        let count = self.cancel_all(owner, is_named, CancelReason::MassCancel, effects);
+        let MassCancel { account, market, side } = *cancel;
+        self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
+        Ok(())
+    }
+
+    /// Sets when an account's open orders end, or that they do not.
+    pub(crate) fn cancel_all_after(&mut self, set: &CancelAllAfter, effects: &mut Effects) -> Result<(), Rejection> {
+        let owner = self.known_account(set.account)?;
+        let time = u64::from(set.seconds) * NANOSECONDS;
+        let at = (set.seconds > 0).then(|| Timestamp(self.time().0.saturating_add(time)));
+        self.set_cancel_all(owner, at);
+        self.emit(EventBody::CancelAllSet(CancelAllSet { account: set.account, at }), effects);
+        Ok(())
+    }
+
+    fn set_cancel_all(&mut self, owner: Slot, at: Option<Timestamp>) {
+        self.touch(Table::Account, owner);
+        let account = &mut self.accounts[owner].account;
+        let before = std::mem::replace(&mut account.cancel_all_at, at);
+        let deadline = |at| Deadline { at, due: Due::OrdersOf(account.id) };
+        let (before, next) = (before.map(deadline), at.map(deadline));
+        if let Some(before) = before {
+            self.deadlines.remove(&before);
+        }
+        self.deadlines.extend(next);
+    }
+
+    /// Cancels the open orders of an account that has not called again.
+    pub(crate) fn cancel_uncalled(&mut self, account: AccountId, effects: &mut Effects) {
+        let owner = self.accounts.slot(account).expect("accounts stay for ever");
+        self.set_cancel_all(owner, None);
+        let count = self.cancel_all(owner, |_| true, CancelReason::NotCalledAgain, effects);
+        let (market, side) = (None, None);
+        self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
+    }
+
+    /// Cancels an account's open orders that `is_named`, by order id; answers how many.
+    pub(crate) fn cancel_all(
+        &mut self,
+        owner: Slot,
+        is_named: impl Fn(&Order) -> bool,
+        reason: CancelReason,
+        effects: &mut Effects,
+    ) -> u32 {
+        let open = self.accounts[owner].orders.iter(&self.orders.of_owner);
+        let named: Vec<Slot> = open.filter(|&slot| is_named(&self.orders.entries[slot].order)).collect();
+        for &slot in &named {
+            self.cancel_resting(slot, reason, effects);
+        }
+        named.len() as u32
+    }
+
+    /// Takes an order out of the book and ends it.
+    pub(crate) fn cancel_resting(&mut self, slot: Slot, reason: CancelReason, effects: &mut Effects) {
+        let market = self.markets.slot(self.orders.entries[slot].order.market).expect("markets stay for ever");
+        let mut entry = self.delist(market, slot);
+        self.end_order(&mut entry, reason, effects);
+    }
+
+    /// Ends an order that is in no book: gives back what it holds, and says so.
+    pub(super) fn end_order(&mut self, entry: &mut OrderEntry, reason: CancelReason, effects: &mut Effects) {
+        let Order { id, account, market, open, .. } = entry.order;
+        self.give_back(entry, effects);
+        entry.order.open = Quantity(0);
+        entry.order.reserved = Amount(0);
+        self.emit(EventBody::OrderCancelled(OrderCancelled { order: id, account, market, open, reason }), effects);
+    }
+
+    /// Gives back all that an order holds.
+    pub(super) fn give_back(&mut self, entry: &OrderEntry, effects: &mut Effects) {
+        let reserved = entry.order.reserved;
+        if reserved != Amount(0) && !injected_bugs::is_active(Bug::ReservationKept) {
+            self.post(entry.held_in, 0, -reserved.0, effects);
+        }
+    }
+
+    /// The slot of an account's open order.
+    ///
+    /// # Errors
+    /// [`Rejection::OrderNotOpen`] for what was there once: the ledger keeps no closed orders, so
+    /// any event's number up to now counts as one. [`Rejection::UnknownOrder`] otherwise, and for
+    /// the open order of another account.
+    pub(crate) fn find_open(
+        &self,
+        account: AccountId,
+        named: OrderRef,
+        history: &impl History,
+    ) -> Result<Slot, Rejection> {
+        let was_there = || match named {
+            OrderRef::OrderId(id) => id > OrderId(0) && id.0 <= self.sequence().0,
+            OrderRef::ClientOrderId(id) => history.find(&CommandKey { scope: Scope::Trading, account, id }).is_some(),
+        };
+        match self.open_order(account, named) {
+            Some(slot) if self.orders.entries[slot].order.account == account => Ok(slot),
+            None if was_there() => Err(Rejection::OrderNotOpen),
+            _ => Err(Rejection::UnknownOrder),
+        }
+    }
+
+    /// Puts an order that is open after matching among the open ones and into the book.
+    pub(super) fn enlist(&mut self, market: Slot, entry: OrderEntry, effects: &mut Effects) {
+        let slot = self.keep(entry);
+        self.enqueue(market, slot, effects);
+    }
+
+    /// Puts an order among the open ones, and into no book yet.
+    pub(super) fn keep(&mut self, entry: OrderEntry) -> Slot {
+        let slot = self.orders.insert(entry);
+        self.touch_new(Table::Order, slot);
+        self.accounts[entry.owner].orders.push_back(&mut self.orders.of_owner, slot);
+        self.deadlines.extend(entry.deadline());
+        slot
+    }
+
+    /// Puts an order back into the book that was open and has been matched anew, or lets it go.
+    pub(super) fn stay_or_go(&mut self, market: Slot, slot: Slot, matched: &OrderEntry, effects: &mut Effects) {
+        if matched.order.open > Quantity(0) {
+            self.touch(Table::Order, slot);
+            self.orders.entries[slot].order = matched.order;
+            self.enqueue(market, slot, effects);
+        } else {
+            self.forget(slot);
+        }
+    }
+
+    /// Puts an open order into the book, behind the others of its price.
+    pub(super) fn enqueue(&mut self, market: Slot, slot: Slot, effects: &mut Effects) {
+        let Order { id, side, display, time_in_force, .. } = self.orders.entries[slot].order;
+        if display > Quantity(0) {
+            self.cut_slice(slot, effects);
+        }
+        if time_in_force == TimeInForce::GoodForAuction {
+            self.markets[market].for_auction.insert(id);
+        }
+        self.markets[market].book.side_mut(side).insert(&mut self.orders, slot);
+    }
+
+    /// Takes an open order out of the book, or from among those that wait; it stays open.
+    pub(super) fn dequeue(&mut self, market: Slot, slot: Slot) {
+        let order = &self.orders.entries[slot].order;
+        if order.waits() {
+            self.end_wait(market, slot);
+            return;
+        }
+        let Order { id, side, time_in_force, .. } = *order;
+        if time_in_force == TimeInForce::GoodForAuction {
+            self.markets[market].for_auction.remove(&id);
+        }
+        self.markets[market].book.side_mut(side).remove(&mut self.orders, slot);
+    }
+
+    /// Takes an order out of the book and from among the open ones.
+    pub(super) fn delist(&mut self, market: Slot, slot: Slot) -> OrderEntry {
+        self.dequeue(market, slot);
+        self.forget(slot)
+    }
+
+    /// Takes an order that is in no book from among the open ones.
+    pub(super) fn forget(&mut self, slot: Slot) -> OrderEntry {
+        if self.orders.entries[slot].order.has_stop_leg() {
+            self.drop_stop_leg(slot);
+        }
+        let owner = self.orders.entries[slot].owner;
+        self.accounts[owner].orders.remove(&mut self.orders.of_owner, slot);
+        self.touch(Table::Order, slot);
+        let entry = self.orders.remove(slot);
+        if let Some(deadline) = entry.deadline() {
+            self.deadlines.remove(&deadline);
+        }
+        entry
+    }
+}

@@ -1,0 +1,156 @@
+//! The core against the slow and obvious model of crates/core/tests/ledger/model, step by step on generated commands:
+//! the same events, the same refusals, the same balances and the same reservations.
+
+use std::collections::BTreeMap;
+
+use counterfoil_core::command::Command;
+use counterfoil_core::event::{EventBody, Outcome, Record};
+use counterfoil_core::rules::LEVEL_NEWEST;
+use counterfoil_core::types::Timestamp;
+
+use crate::model::{Expected, Model};
+use counterfoil_rng::Rng;
+use counterfoil_testkit::bench::Bench;
+use counterfoil_testkit::coverage::{Coverage, interesting, interesting_in_production};
+use counterfoil_testkit::fold::Fold;
+use counterfoil_testkit::generate::Generator;
+
+/// Sequences, and proposals in each. A bug found is a seed and a step.
+const SEQUENCES: u64 = 4_000;
+const STEPS: usize = 120;
+
+/// A core and a model that are told the same.
+struct Pair {
+    bench: Bench,
+    model: Model,
+    fold: Fold,
+    tally: Coverage,
+}
+
+impl Pair {
+    fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
+        let (outcomes, first) = self.bench.propose(time, commands.clone());
+        let records: Vec<Record> = self.bench.records[first..].to_vec();
+        let mut records = records.into_iter();
+        for events in self.model.pass_time(time) {
+            let record = records.next().expect("the core ends what is due");
+            assert_eq!((record.origin, bodies(&record)), (None, events), "due at {time}");
+            self.fold.add(&record, None);
+            self.tally.record(&record);
+        }
+        let mut outcomes = outcomes.iter();
+        for chain in commands.split_inclusive(|command| !command.linked) {
+            for (command, expected) in chain.iter().zip(self.model.apply(chain)) {
+                let outcome = outcomes.next().expect("one outcome per command");
+                self.tally.outcome(outcome);
+                self.compare(command, &expected, outcome, &mut records);
+            }
+        }
+        assert_eq!(records.next(), None, "the core says more than was asked");
+        assert_eq!(self.bench.ledger.sequence().0, self.model.sequence);
+        self.compare_balances();
+    }
+
+    fn raise(&mut self) {
+        let first = self.bench.records.len();
+        self.bench.raise(LEVEL_NEWEST);
+        let record = self.bench.records[first].clone();
+        self.fold.add(&record, None);
+        self.tally.record(&record);
+        self.model.level = LEVEL_NEWEST;
+        self.model.sequence += 1;
+    }
+
+    fn compare(
+        &mut self,
+        command: &Command,
+        expected: &Expected,
+        outcome: &Outcome,
+        records: &mut impl Iterator<Item = Record>,
+    ) {
+        match (expected, outcome) {
+            (Expected::Duplicate(at), Outcome::Duplicate { sequence }) => assert_eq!(*at, sequence.0),
+            (Expected::Taken(at), Outcome::IdReused { sequence }) => assert_eq!(*at, sequence.0),
+            (Expected::Refused(..) | Expected::Done(_), Outcome::Applied { .. }) => {
+                let record = records.next().expect("an applied command has a record");
+                match (expected, &record.events[0].body) {
+                    (Expected::Refused(reasons, missing), EventBody::Rejected(reason)) => {
+                        assert!(reasons.contains(reason), "{reason} is not one of {reasons:?} for {command:?}");
+                        assert_eq!(record.events.get(1).map(|event| &event.body), missing.as_ref(), "{command:?}");
+                    }
+                    (Expected::Done(events), _) => assert_eq!(&bodies(&record), events, "{command:?}"),
+                    (expected, event) => panic!("{event:?} where {expected:?} was expected of {command:?}"),
+                }
+                self.tally.record(&record);
+                self.fold.add(&record, Some(command));
+            }
+            (expected, outcome) => panic!("{outcome:?} where {expected:?} was expected of {command:?}"),
+        }
+    }
+
+    fn compare_balances(&self) {
+        let nothing = (0, 0);
+        let core: BTreeMap<_, _> = self
+            .fold
+            .balances
+            .iter()
+            .map(|(key, held)| (*key, (i128::from(held.posted), i128::from(held.reserved))))
+            .collect();
+        let model: BTreeMap<_, _> =
+            self.model.balances.iter().map(|(key, balance)| (*key, (balance.posted, balance.reserved))).collect();
+        for key in core.keys().chain(model.keys()) {
+            let (core, model) = (core.get(key).unwrap_or(&nothing), model.get(key).unwrap_or(&nothing));
+            assert_eq!(core, model, "posted and reserved of account {} asset {}", key.0, key.1);
+        }
+    }
+}
+
+fn bodies(record: &Record) -> Vec<EventBody> {
+    record.events.iter().map(|event| event.body.clone()).collect()
+}
+
+fn run(seed: u64) -> Coverage {
+    let mut generator = Generator::new(seed);
+    if generator.swarm.huge {
+        return Coverage::default(); // The model counts without bounds; core_properties.rs looks at them.
+    }
+    let (bench, model, fold, tally) = (Bench::new(), Model::default(), Fold::default(), Coverage::default());
+    let mut pair = Pair { bench, model, fold, tally };
+    if generator.swarm.fractions {
+        pair.bench.raise(LEVEL_NEWEST);
+        (pair.model.level, pair.fold.level) = (LEVEL_NEWEST, LEVEL_NEWEST);
+    }
+    let preamble = generator.preamble();
+    pair.propose(generator.now, preamble);
+    let mut rng = Rng::new(!seed);
+    let upgraded_at = rng.below(2 * STEPS as u64) as usize;
+    for step in 0..STEPS {
+        if step == upgraded_at && pair.fold.level < LEVEL_NEWEST {
+            pair.raise();
+        }
+        let (time, commands) = generator.proposal(&mut rng, &pair.fold);
+        pair.propose(time, commands);
+    }
+    pair.tally
+}
+
+#[test]
+fn the_core_does_what_the_model_does() {
+    let wanted: Option<u64> = std::env::var("MODEL_SEED").ok().and_then(|text| text.parse().ok());
+    if let Some(seed) = wanted {
+        run(seed);
+        return;
+    }
+    let mut total = Coverage::default();
+    for seed in 0..SEQUENCES {
+        let result = std::panic::catch_unwind(|| run(seed));
+        total.add(&result.unwrap_or_else(|_| panic!("MODEL_SEED={seed} repeats this")));
+    }
+    total.demand(500, interesting().iter().map(String::as_str));
+    total.demand(200, interesting_in_production().iter().map(String::as_str));
+    // A purchase, an order that buys it and a trade of that order have to meet.
+    total.demand(50, ["PurchaseReceived by a trade"]);
+    // So have a firmed plan and a delivery of its goods, and goods that are gone and who holds them.
+    total.demand(100, ["DemandDelivered", "ReservationLost"]);
+    total.demand(20, ["OrderCancelled GoodsGone"]);
+}

@@ -1,0 +1,107 @@
+//! Who may do what, in a transcript. README.md beside this file shows the notation.
+
+use counterfoil_core::command::{AddAuditEntry, AddToken, Body, RemoveToken, SetAccess, SetRole, SuspendPrincipal};
+use counterfoil_core::event::{EventBody, Right};
+use counterfoil_core::types::{AuditAct, Over, PrincipalId, PrincipalName, Role, Text};
+
+use crate::golden::names::Names;
+use crate::golden::parse::{Parser, Result};
+use crate::golden::print::word;
+
+/// `@ann transfer …` is a command that ann gives.
+pub fn caller<'a>(line: &'a str, names: &Names) -> (PrincipalId, &'a str) {
+    match line.strip_prefix('@').and_then(|line| line.split_once(' ')) {
+        Some((name, rest)) => (names.principal(name), rest),
+        None => (PrincipalId(0), line),
+    }
+}
+
+impl Parser<'_, '_> {
+    /// A command of access; `None` when the verb is none.
+    pub fn access(&mut self, verb: &str) -> Option<Result<Body>> {
+        Some(match verb {
+            "grant" => self.role(true),
+            "revoke" => self.role(false),
+            "suspend" | "let-in" => self.principal().map(|principal| {
+                Body::SuspendPrincipal(Box::new(SuspendPrincipal { principal, suspended: verb == "suspend" }))
+            }),
+            "token" => self
+                .principal()
+                .map(|principal| Body::AddToken(Box::new(AddToken { principal, hash: [7; 32], expires_at: None }))),
+            "end-token" => self.label().map(|token| Body::RemoveToken(RemoveToken { token })),
+            "access" => Ok(Body::SetAccess(SetAccess { enabled: self.eat("on") || !self.eat("off") })),
+            "audit" => self.audit_entry(),
+            _ => return None,
+        })
+    }
+
+    /// `audit ann ListPrincipals`: a node tells that ann asked for it in vain.
+    fn audit_entry(&mut self) -> Result<Body> {
+        let principal = Text::cut(self.next("a principal")?);
+        let what = Text::cut(self.next("what was asked for")?);
+        let (act, why, address) = (AuditAct::Refused, Text::default(), Text::cut("10.0.0.7"));
+        Ok(Body::AddAuditEntry(Box::new(AddAuditEntry { act, principal, address, what, why, count: 1, node: 1 })))
+    }
+
+    fn principal(&mut self) -> Result<PrincipalName> {
+        PrincipalName::new(self.next("a principal")?).ok_or_else(|| "a bad name".to_owned())
+    }
+
+    fn role(&mut self, granted: bool) -> Result<Body> {
+        let principal = self.principal()?;
+        let role = match self.next("a role")? {
+            "reader" => Role::Reader,
+            "trader" => Role::Trader,
+            "planner" => Role::Planner,
+            "operator" => Role::Operator,
+            "administrator" => Role::Administrator,
+            other => return Err(format!("{other:?} is not a role")),
+        };
+        let over = match self.next("what it is over")? {
+            "everything" => Over::Everything,
+            "account" => Over::Account(self.known_account()?),
+            "market" => Over::Market(self.known_market()?.id),
+            "plant" => {
+                let name = self.next("a plant")?;
+                Over::Plant(self.names.plant(name))
+            }
+            "as" => {
+                let name = self.next("a group")?;
+                Over::SameAs(self.names.principal(name))
+            }
+            other => return Err(format!("a role is over everything, account, market, plant or as, not {other:?}")),
+        };
+        Ok(Body::SetRole(Box::new(SetRole { principal, role, over, granted })))
+    }
+}
+
+fn over(over: Over, names: &Names) -> String {
+    match over {
+        Over::Everything => "everything".to_owned(),
+        Over::Account(id) => names.account_name(id),
+        Over::Market(id) => names.market_symbol(id).0,
+        Over::Plant(id) => names.plant_name(id),
+        Over::SameAs(id) => format!("what {} has", names.principal_name(id)),
+    }
+}
+
+/// An event of access; `None` when it is none.
+pub fn event(body: &EventBody, names: &Names) -> Option<String> {
+    let name = |id| names.principal_name(id);
+    Some(match body {
+        EventBody::RoleSet(set) => {
+            let is = if set.granted { "is" } else { "is no more" };
+            format!("{} {is} {} over {}", set.name, word(&set.role), over(set.over, names))
+        }
+        EventBody::PrincipalSuspended(it) if it.suspended => {
+            format!("{} is suspended, orders: {}", name(it.principal), it.cancelled)
+        }
+        EventBody::PrincipalSuspended(it) => format!("{} is let in", name(it.principal)),
+        EventBody::TokenAdded(it) => format!("token of {}", name(it.principal)),
+        EventBody::TokenRemoved(it) => format!("token of {} ended", name(it.principal)),
+        EventBody::AccessSet(it) => format!("access is {}", if it.enabled { "on" } else { "off" }),
+        EventBody::AuditEntryAdded(it) => format!("{} {} {} from {}", it.principal, word(&it.act), it.what, it.address),
+        EventBody::RightMissing(Right { role, over: of }) => format!("needs {} over {}", word(role), over(*of, names)),
+        _ => return None,
+    })
+}

@@ -1,0 +1,10 @@
+//! Tests of the core through its public API: golden transcripts, properties, and comparison with a reference model.
+
+// Clippy's exemption for tests does not cover their helper functions.
+#![allow(clippy::unwrap_used)]
+
+mod against_model;
+mod golden;
+mod model;
+mod mrp;
+mod properties;

@@ -1,0 +1,428 @@
+//! A network and its situation, told to a ledger the long way round: stock in boxes and in two locations, safety stock by
+//! policies, lead times and lots by suppliers, receipts as orders that were changed, demand as other plants' transfers and as
+//! work orders that take substitutes. The ledger has to plan what the reference planner does for the plain network.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+use counterfoil_core::command::{self, Body, Command, PolicyKey, Proposal, StockPolicy, Substitute};
+use counterfoil_core::event::{Effects, EventBody};
+use counterfoil_core::production::mrp::{self, Day, LotRule, Need, Network, Plan, Stock, calculate};
+use counterfoil_core::production::{Inquiry, Question, Requirements};
+use counterfoil_core::rules::LEVEL_NEWEST;
+use counterfoil_core::types::{
+    AccountId, AssetId, AssetKind, Attrition, BomVersion, Code, CommandId, LogIndex, OverIssue, PlanLineId, PlantId,
+    Price, PurchaseId, Quantity, Source, Stamp, Term, Text, Timestamp, UnitName, WorkOrderId,
+};
+use counterfoil_core::{Ledger, MemoryHistory};
+
+use crate::mrp::generate::Case;
+use crate::mrp::{for_all_networks, full_run, reference};
+use counterfoil_rng::Rng;
+
+const HERE: PlantId = PlantId(1);
+const THERE: PlantId = PlantId(2);
+const ISSUER: AccountId = AccountId(1);
+const LOCATIONS: [AccountId; 2] = [AccountId(2), AccountId(3)];
+const OTHERS: AccountId = AccountId(4);
+/// The ids of a network's items are multiples of three.
+const MONEY: AssetId = AssetId(1);
+/// Made by the work orders that ask for something, of a blank.
+const JIG: AssetId = AssetId(2);
+const BLANK: AssetId = AssetId(4);
+/// What no plan may count on.
+const WRONG: u32 = 77;
+
+struct Story {
+    ledger: Ledger,
+    history: MemoryHistory,
+    rng: Rng,
+    commands: u64,
+    what_if: Vec<command::DemandLine>,
+    /// The items that come from the other plant.
+    transferred: Vec<AssetId>,
+    substitutes: BTreeMap<AssetId, Substitute>,
+}
+
+fn code(text: &str) -> Code {
+    Code::new(text).expect("a code")
+}
+
+fn plain(asset: AssetId, source: Source) -> command::DefineItem {
+    let (nothing, lot_rule) = (Quantity(0), LotRule::LotForLot);
+    let (safety_stock, reorder_point, standard_cost, currency) = (nothing, nothing, Price(1), MONEY);
+    command::DefineItem {
+        asset,
+        source,
+        lead_days: 0,
+        lot_rule,
+        safety_stock,
+        reorder_point,
+        standard_cost,
+        currency,
+        phantom: false,
+        lot_tracked: false,
+    }
+}
+
+fn bom(product: AssetId, bom: &mrp::Bom) -> Body {
+    let line = |it: &mrp::Line| {
+        let mrp::Line { component, quantity, setup, multiple, .. } = *it;
+        command::BomLine {
+            component,
+            quantity,
+            attrition: Attrition(it.attrition),
+            setup,
+            multiple,
+            optional: !it.presence.counts(),
+        }
+    };
+    let operation = |it: &mrp::Operation| {
+        let mrp::Operation { work_centre, setup_seconds, run_seconds, lead_days, cost_per_hour: hourly_cost } = *it;
+        command::Operation { work_centre, setup_seconds, run_seconds, lead_days, hourly_cost }
+    };
+    Body::DefineBom(command::DefineBom {
+        product,
+        version: BomVersion(bom.version),
+        from: bom.effective_from,
+        output: bom.output,
+        lines: bom.lines.iter().map(line).collect(),
+        by_products: bom
+            .by_products
+            .iter()
+            .map(|it| command::ByProduct { asset: it.item, quantity: it.quantity })
+            .collect(),
+        operations: bom.operations.iter().map(operation).collect(),
+    })
+}
+
+fn of_a_blank(product: AssetId) -> Body {
+    let mrp::Source::Make(boms) = crate::mrp::shop::made(product.0, WRONG, &[(BLANK.0, 1)]).source else {
+        unreachable!("it is made")
+    };
+    bom(product, &boms[0])
+}
+
+impl Story {
+    /// Carries out a command; answers its first event's sequence.
+    fn tell(&mut self, body: Body) -> u64 {
+        self.commands += 1;
+        let (time, id) = (Timestamp(self.commands), CommandId(self.commands.into()));
+        let proposal =
+            Proposal { level: Some(LEVEL_NEWEST), ..Proposal::new(time, vec![Command { id, linked: false, body }]) };
+        let mut effects = Effects::default();
+        self.ledger.apply(
+            Stamp { term: Term(1), index: LogIndex(self.commands), time },
+            &proposal,
+            &mut self.history,
+            &mut effects,
+        );
+        let (sequence, event, _) =
+            effects.records().last().and_then(|record| record.events().next()).expect("an answer");
+        assert!(!matches!(event, EventBody::Rejected(_)), "{event:?} of {:?}", proposal.commands);
+        sequence.0
+    }
+
+    fn of(case: &Case, seed: u64) -> Self {
+        let (ledger, history, rng) = (Ledger::default(), MemoryHistory::default(), Rng::new(seed));
+        let (what_if, transferred, substitutes) = Default::default();
+        let mut story = Self { ledger, history, rng, commands: 0, what_if, transferred, substitutes };
+        story.places(&case.situation);
+        for asset in [MONEY, JIG, BLANK].into_iter().chain(case.items.iter().map(|item| item.id)) {
+            let code = code(&format!("A{asset}"));
+            story.tell(Body::CreateAsset(command::CreateAsset { asset, code, scale: 0, kind: AssetKind::Material }));
+        }
+        story.tell(Body::DefineItem(plain(BLANK, Source::Buy)));
+        story.tell(Body::DefineItem(plain(JIG, Source::Make)));
+        story.tell(of_a_blank(JIG));
+        case.items.iter().for_each(|item| story.item(item));
+        for item in &case.items {
+            if let mrp::Source::Make(boms) = &item.source {
+                for it in boms {
+                    story.tell(bom(item.id, it));
+                }
+            }
+            let other = story.rng.pick(&case.items).id;
+            let substitute = Substitute {
+                item: other,
+                quantity: Quantity(story.rng.between(1, 3)),
+                per: Quantity(story.rng.between(1, 3)),
+            };
+            if other != item.id {
+                story.substitutes.insert(item.id, substitute);
+                story.describe(command::DescribeItem {
+                    asset: item.id,
+                    substitutes: Some(vec![substitute]),
+                    ..Default::default()
+                });
+            }
+        }
+        case.situation.available.iter().for_each(|stock| story.stock(stock));
+        case.situation.receipts.iter().filter(|it| it.quantity.0 > 0).for_each(|receipt| story.receipt(receipt));
+        case.situation.demands.iter().filter(|it| it.quantity.0 > 0).for_each(|demand| story.demand(demand));
+        story
+    }
+
+    fn describe(&mut self, describe: command::DescribeItem) {
+        self.tell(Body::DescribeItem(Box::new(describe)));
+    }
+
+    fn keep(&mut self, plant: PlantId, item: AssetId, location: Option<AccountId>, policy: StockPolicy) {
+        let key = PolicyKey { plant, item, location };
+        self.tell(Body::SetStockPolicy(Box::new(command::SetStockPolicy { key, policy: Some(policy) })));
+    }
+
+    fn places(&mut self, situation: &mrp::Situation) {
+        for account in [ISSUER, LOCATIONS[0], LOCATIONS[1], OTHERS] {
+            self.tell(Body::CreateAccount(command::CreateAccount {
+                account,
+                issuer: account == ISSUER,
+                restricted: false,
+                user_data: 0,
+            }));
+        }
+        for (plant, locations) in [(HERE, LOCATIONS.to_vec()), (THERE, vec![OTHERS])] {
+            let (name, production, scrap, adjustment) = (code(&format!("P{plant}")), ISSUER, ISSUER, ISSUER);
+            self.tell(Body::DefinePlant(command::DefinePlant {
+                plant,
+                name,
+                production,
+                scrap,
+                adjustment,
+                locations,
+            }));
+        }
+        // The holidays of a generated calendar are near the planning date.
+        let works = |day: &Day| situation.calendar.is_working(*day);
+        let weekdays = (1_000..1_007).map(Day).filter(works).map(|day| 1 << day.weekday()).sum();
+        let holidays = (-20..70).map(Day).filter(|day| !works(day)).collect();
+        let seconds_per_day = situation.calendar.seconds_per_day();
+        self.tell(Body::SetCalendar(command::SetCalendar { plant: HERE, weekdays, holidays, seconds_per_day }));
+    }
+
+    fn item(&mut self, item: &mrp::Item) {
+        let asset = item.id;
+        let mut defined = command::DefineItem {
+            lead_days: item.lead_days_min,
+            lot_rule: item.lot,
+            phantom: item.phantom,
+            ..plain(asset, Source::Make)
+        };
+        let mut policy =
+            StockPolicy { safety_stock: item.safety_stock, maximum: item.maximum, ..StockPolicy::default() };
+        let mut supplier = None;
+        match (&item.source, self.rng.below(3)) {
+            (mrp::Source::Make(_), _) => {}
+            (mrp::Source::Buy { lead_days }, 0) => (defined.source, defined.lead_days) = (Source::Buy, *lead_days),
+            (mrp::Source::Buy { lead_days }, 1) => (policy.from, policy.lead_days) = (Some(OTHERS), *lead_days),
+            (mrp::Source::Buy { lead_days }, _) => {
+                let (mut minimum, mut multiple) = (Quantity(0), Quantity(0));
+                if let LotRule::Multiple { minimum: least, multiple: step } = item.lot {
+                    (minimum, multiple, defined.lot_rule) = (least, step, LotRule::LotForLot);
+                }
+                (defined.source, defined.lead_days) = (Source::Buy, WRONG);
+                let (account, code, lead_days, prices) = (ISSUER, Text::default(), Some(*lead_days), Vec::new());
+                supplier = Some(command::Supplier { account, code, lead_days, minimum, multiple, prices });
+            }
+        }
+        let has_policy = policy.maximum.0 > 0 || policy.from.is_some() || self.rng.chance(50);
+        let in_locations = self.rng.chance(50);
+        let own = Quantity(if in_locations { self.rng.below(item.safety_stock.0 + 1) } else { item.safety_stock.0 });
+        (policy.safety_stock, defined.safety_stock) = (own, if has_policy { Quantity(WRONG.into()) } else { own });
+        self.tell(Body::DefineItem(defined));
+        if has_policy {
+            self.keep(HERE, asset, None, policy);
+        }
+        if policy.from.is_some() {
+            self.transferred.push(asset);
+            self.tell(of_a_blank(asset));
+        }
+        let first = self.rng.below(item.safety_stock.0 + 1);
+        for (location, part) in LOCATIONS.into_iter().zip([first, item.safety_stock.0 - first]).filter(|_| in_locations)
+        {
+            self.keep(
+                HERE,
+                asset,
+                Some(location),
+                StockPolicy { safety_stock: Quantity(part), ..StockPolicy::default() },
+            );
+        }
+        let conversions = vec![command::Conversion { unit: UnitName::cut("box"), quantity: Quantity(8) }];
+        let units = Some(command::Units { stock: UnitName::cut("g"), conversions });
+        self.describe(command::DescribeItem {
+            asset,
+            units,
+            suppliers: supplier.map(|it| vec![it]),
+            ..Default::default()
+        });
+    }
+
+    /// A quantity as somebody types it, read by the item's units.
+    fn typed(&mut self, item: AssetId, quantity: u64) -> Quantity {
+        let (thousandths, unit) = *self.rng.pick(&[(125, "box"), (1, "kg"), (1_000_000, "mg")]);
+        let number = counterfoil_core::decimal::format((quantity * thousandths).into(), 3);
+        self.ledger.item_details(item).expect("it is described").units.quantity(&number, unit, 0).expect("whole grams")
+    }
+
+    fn stock(&mut self, stock: &Stock) {
+        let first = self.rng.below(stock.quantity.0 + 1);
+        for (location, part) in
+            LOCATIONS.into_iter().zip([first, stock.quantity.0 - first]).filter(|(_, part)| *part > 0)
+        {
+            let (asset, quantity) = (stock.item, self.typed(stock.item, part));
+            self.tell(Body::ReceiveStock(command::ReceiveStock { location, asset, quantity, from: ISSUER, lot: None }));
+        }
+    }
+
+    /// Orders something for another day than `due` and for too much, and has it confirmed as it is.
+    fn purchase(
+        &mut self,
+        (plant, location, supplier): (PlantId, AccountId, AccountId),
+        item: AssetId,
+        quantity: Quantity,
+        due: Day,
+    ) {
+        let line = command::PurchaseOrderLine {
+            planned: None,
+            item,
+            quantity: Quantity(WRONG.into()),
+            due: Day(500),
+            price: Price(0),
+        };
+        let order = command::PlacePurchaseOrder { plant, location, supplier, number: code("PO"), lines: vec![line] };
+        let purchase = PurchaseId(self.tell(Body::PlacePurchaseOrder(order)));
+        let quantity = self.typed(item, quantity.0);
+        self.tell(Body::ConfirmPurchase(command::ConfirmPurchase { purchase, quantity, due }));
+    }
+
+    fn receipt(&mut self, receipt: &mrp::Receipt) {
+        self.purchase((HERE, LOCATIONS[1], ISSUER), receipt.item, receipt.quantity, receipt.due);
+    }
+
+    fn demand(&mut self, demand: &mrp::Demand) {
+        let mrp::Demand { item, quantity, due, .. } = *demand;
+        match self.rng.below(2) {
+            // What is entered by hand is to be sent at once, which is on the ledger's first day.
+            _ if due.0 <= 0 && !self.transferred.contains(&item) => {
+                self.keep(THERE, item, None, StockPolicy { from: Some(LOCATIONS[0]), ..StockPolicy::default() });
+                self.purchase((THERE, OTHERS, LOCATIONS[0]), item, quantity, Day(300));
+            }
+            0 => self.what_if.push(command::DemandLine {
+                line: PlanLineId(demand.id as u32 + 1),
+                product: item,
+                quantity,
+                due,
+            }),
+            _ => self.substituted(item, quantity, due),
+        }
+    }
+
+    /// A work order that takes the item in the place of four of its blanks, and is then for another day and for those four alone.
+    fn substituted(&mut self, by: AssetId, quantity: Quantity, start: Day) {
+        let (location, far) = (LOCATIONS[0], Day(400));
+        let (version, backflush, optional, over_issue) = (None, false, false, OverIssue::Refuse);
+        let (plant, product, output) = (HERE, JIG, location);
+        let new = command::CreateWorkOrder {
+            plant,
+            product,
+            quantity: Quantity(9),
+            version,
+            location,
+            output,
+            start: far,
+            due: far,
+            backflush,
+            optional,
+            over_issue,
+        };
+        let work_order = WorkOrderId(self.tell(Body::CreateWorkOrder(new)));
+        self.tell(Body::ReleaseWorkOrder(command::ReleaseWorkOrder { work_order, partial: true }));
+        let substitutes = Some(vec![Substitute { item: by, quantity, per: Quantity(4) }]);
+        self.describe(command::DescribeItem { asset: BLANK, substitutes, ..Default::default() });
+        let change = command::MaterialChange::Substitute(command::Substitution { quantity: Quantity(4), by });
+        self.tell(Body::ChangeMaterials(command::ChangeMaterials { work_order, component: BLANK, change }));
+        self.tell(Body::ReplanWorkOrder(command::ReplanWorkOrder {
+            work_order,
+            quantity: Quantity(4),
+            start,
+            due: far,
+        }));
+    }
+
+    fn plan(&self, today: Day, substituted: bool) -> Requirements {
+        let question = Question { what_if: self.what_if.clone(), substituted, ..Question::new(HERE, today) };
+        self.ledger.inquire(&question).and_then(Inquiry::calculate).expect("generated numbers are small")
+    }
+}
+
+fn orders(plan: &Plan) -> reference::Orders {
+    let mut orders = reference::Orders::new();
+    for (_, order) in plan.orders() {
+        *orders.entry((order.item, order.release, order.due)).or_default() += i128::from(order.quantity.0);
+    }
+    orders
+}
+
+fn agrees(rules: bool) {
+    let proposals = RefCell::new(0);
+    for_all_networks(rules, |case, network: &Network, plan| {
+        let mut case = case.clone();
+        case.situation.kept_elsewhere.clear();
+        let expected = |case: &Case| match rules {
+            false => reference::orders(&case.items, &case.situation),
+            // Where rules bind, the plain calculation stands in: it is checked against them on its own.
+            true => orders(&calculate(network, &case.situation).expect("generated numbers are small")),
+        };
+        let (story, today) = (Story::of(&case, plan.requirement_count() as u64), case.situation.planning_date);
+        let found = story.plan(today, false);
+        let before = expected(&case);
+        assert_eq!(orders(&found.plan), before);
+
+        let sum = |orders: &reference::Orders, item| {
+            orders.iter().filter(|(key, _)| key.0 == item).map(|(_, it)| it).sum::<i128>()
+        };
+        for it in &found.substitutes {
+            let ratio = story.substitutes[&it.item];
+            assert_eq!(
+                (it.by, it.by_quantity.0),
+                (ratio.item, (it.quantity.0 * ratio.quantity.0).div_ceil(ratio.per.0))
+            );
+            let mut left = it.by_quantity.0;
+            for stock in case.situation.available.iter_mut().filter(|stock| stock.item == it.by) {
+                let part = left.min(stock.quantity.0);
+                (stock.quantity.0, left) = (stock.quantity.0 - part, left - part);
+            }
+            assert_eq!(left, 0, "{it:?} is in stock");
+            case.situation.available.push(Stock { item: it.item, quantity: it.quantity });
+            assert!(
+                found.plan.requirements_of(it.item).any(|(_, row)| row.need != Need::SafetyStock),
+                "{it:?} is a material"
+            );
+        }
+        if found.substitutes.is_empty() {
+            return;
+        }
+        let after = expected(&case);
+        assert_eq!(orders(&story.plan(today, true).plan), after);
+        for it in &found.substitutes {
+            assert_eq!(sum(&after, it.by), 0, "{it:?} is to spare");
+            assert!(
+                rules || sum(&before, it.item) - sum(&after, it.item) == it.quantity.0.into(),
+                "{it:?} is bought less"
+            );
+        }
+        *proposals.borrow_mut() += 1;
+    });
+    let proposals = proposals.into_inner();
+    assert!(!full_run() || proposals >= 200, "{proposals}");
+}
+
+#[test]
+fn a_ledger_plans_what_the_slow_planner_does() {
+    agrees(false);
+}
+
+#[test]
+fn a_ledger_plans_by_the_lots_of_suppliers_and_the_maximum_of_a_plant() {
+    agrees(true);
+}

@@ -1,0 +1,174 @@
+//! What is answered: JSON, or a stream of events whose data is JSON.
+
+use std::convert::Infallible;
+use std::io;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::Stream;
+use http_body_util::combinators::UnsyncBoxBody;
+use http_body_util::{BodyExt as _, Full, StreamBody};
+use hyper::body::Frame;
+use hyper::header::{ALLOW, CACHE_CONTROL, CONTENT_TYPE, HeaderValue, WWW_AUTHENTICATE};
+use hyper::{Response, StatusCode};
+use prost_reflect::{DynamicMessage, MessageDescriptor};
+use tokio::time::timeout;
+use tokio_util::sync::DropGuard;
+use tonic::codec::Streaming;
+
+use crate::refusal::Refusal;
+use crate::text::Room;
+
+/// What an answer is sent as.
+pub type Body = UnsyncBoxBody<Bytes, Infallible>;
+
+/// The largest message that is put into JSON, in bytes. More than any list or stream has; a large plan can have more.
+pub const MESSAGE_BYTES_MAX: usize = 8 << 20;
+
+/// A stream in which nothing happens says so this often: whoever is between may take it for dead otherwise, and a reader who is
+/// gone is only missed when something is sent.
+const QUIET_MAX: Duration = Duration::from_secs(15);
+
+/// What the last event of a stream is called that was refused further ones.
+const REFUSED: &str = "refused";
+
+fn response(status: StatusCode, kind: &'static str, body: Body) -> Response<Body> {
+    let mut response = Response::new(body);
+    *response.status_mut() = status;
+    let headers = response.headers_mut();
+    headers.insert(CONTENT_TYPE, HeaderValue::from_static(kind));
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    response
+}
+
+/// Text that is JSON.
+pub fn json(status: StatusCode, text: Bytes) -> Response<Body> {
+    response(status, "application/json", Full::new(text).boxed_unsync())
+}
+
+/// Why there is no other answer.
+pub fn refused(refusal: &Refusal) -> Response<Body> {
+    let text = format!("{}\n", refusal.to_json());
+    let mut response = json(refusal.status(), text.into());
+    let said = match refusal.status() {
+        // HTTP wants these two said.
+        StatusCode::UNAUTHORIZED => Some((WWW_AUTHENTICATE, "Bearer")),
+        StatusCode::METHOD_NOT_ALLOWED => Some((ALLOW, refusal.allowed())),
+        _ => None,
+    };
+    if let Some((name, value)) = said {
+        response.headers_mut().insert(name, HeaderValue::from_static(value));
+    }
+    response
+}
+
+/// The answer to a call.
+///
+/// # Errors
+/// When it is too large, or there is no room for it.
+pub async fn message(
+    descriptor: MessageDescriptor,
+    encoded: Bytes,
+    room: &Room,
+    written: DropGuard,
+) -> Result<Response<Body>, Refusal> {
+    let (mut text, _) = read(descriptor, encoded, room).await?;
+    text.push(b'\n');
+    Ok(json(StatusCode::OK, room.keep(text, Some(written))?))
+}
+
+/// The messages of a stream as server-sent events. Where a reader can go on behind a message, that has the id of its last event.
+pub fn events(descriptor: MessageDescriptor, answers: Streaming<Bytes>, room: Room) -> Response<Body> {
+    let events = futures::stream::unfold(Some(answers), move |answers| {
+        let (descriptor, room) = (descriptor.clone(), room.clone());
+        async move {
+            let mut answers = answers?;
+            let event = match timeout(QUIET_MAX, answers.message()).await {
+                Err(_) => Ok(Bytes::from_static(b":\n\n")),
+                Ok(Ok(None)) => return None,
+                Ok(Ok(Some(encoded))) => event(descriptor, encoded, &room).await,
+                Ok(Err(status)) => Err(status.into()),
+            };
+            Some(match event {
+                Ok(event) => (event, Some(answers)),
+                Err(refusal) => (format!("event: {REFUSED}\ndata: {}\n\n", refusal.to_json()).into(), None),
+            })
+        }
+    });
+    response(StatusCode::OK, "text/event-stream", StreamBody::new(frames(events)).boxed_unsync())
+}
+
+fn frames(events: impl Stream<Item = Bytes>) -> impl Stream<Item = Result<Frame<Bytes>, Infallible>> {
+    futures::StreamExt::map(events, |event| Ok(Frame::data(event)))
+}
+
+async fn event(descriptor: MessageDescriptor, encoded: Bytes, room: &Room) -> Result<Bytes, Refusal> {
+    let (text, id) = read(descriptor, encoded, room).await?;
+    let id = id.map(|id| format!("id: {id}\n")).unwrap_or_default();
+    room.keep([id.as_bytes(), b"data: ", &text, b"\n\n"].concat(), None)
+}
+
+/// A message as text, and the event behind which a reader goes on that had it.
+async fn read(descriptor: MessageDescriptor, encoded: Bytes, room: &Room) -> Result<(Vec<u8>, Option<u64>), Refusal> {
+    let bytes = encoded.len();
+    if bytes > MESSAGE_BYTES_MAX {
+        return Err(Refusal::answer_too_large(bytes, MESSAGE_BYTES_MAX));
+    }
+    let place = room.place(bytes)?;
+    let work = move || {
+        let _place = place;
+        let message = DynamicMessage::decode(descriptor, encoded).map_err(io::Error::other)?;
+        Ok::<_, io::Error>((serde_json::to_vec(&message)?, sequence(&message)))
+    };
+    // Both sides have the same descriptors.
+    room.work(bytes, work).await?.map_err(|_| Refusal::interrupted())
+}
+
+/// The last event of which a message of a stream tells. There is none where the next message goes on with the same events.
+fn sequence(message: &DynamicMessage) -> Option<u64> {
+    let number = |name| message.get_field_by_name(name).and_then(|value| value.as_u64()).filter(|number| *number > 0);
+    if message.get_field_by_name("continues").is_some_and(|continues| continues.as_bool() == Some(true)) {
+        return None;
+    }
+    let position = || {
+        let position = message.get_field_by_name("position")?;
+        position.as_message()?.get_field_by_name("sequence")?.as_u64()
+    };
+    // Updates of a book hold either a snapshot or a change.
+    let update = || {
+        let mut fields = message.fields().filter(|(field, _)| field.containing_oneof().is_some());
+        fields.find_map(|(_, value)| value.as_message().and_then(sequence))
+    };
+    number("through_sequence").or_else(|| number("sequence")).or_else(position).or_else(update)
+}
+
+#[cfg(test)]
+mod tests {
+    use counterfoil_proto::v1 as pb;
+    use prost::Message;
+
+    use super::*;
+    use crate::json::{PACKAGE, pool};
+
+    fn id<M: Message>(name: &str, message: &M) -> Option<u64> {
+        let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("a message of the API");
+        sequence(&DynamicMessage::decode(descriptor, message.encode_to_vec().as_slice()).expect("the same"))
+    }
+
+    #[test]
+    fn a_message_has_the_id_of_its_last_event() {
+        let through = pb::WatchResponse { through_sequence: 7, ..Default::default() };
+        assert_eq!(id("WatchResponse", &through), Some(7));
+        let position = Some(pb::Position { term: 1, index: 2, sequence: 8 });
+        let snapshot = |continues| {
+            let snapshot = pb::GetBookResponse { position, continues, ..Default::default() };
+            pb::StreamBookResponse { update: Some(pb::stream_book_response::Update::Snapshot(snapshot)) }
+        };
+        assert_eq!(id("StreamBookResponse", &snapshot(false)), Some(8));
+        assert_eq!(id("StreamBookResponse", &snapshot(true)), None, "half a snapshot is none");
+        let change = pb::BookChange { sequence: 9, previous_sequence: 8, ..Default::default() };
+        let change = pb::StreamBookResponse { update: Some(pb::stream_book_response::Update::Change(change)) };
+        assert_eq!(id("StreamBookResponse", &change), Some(9));
+        assert_eq!(id("StreamTradesResponse", &pb::StreamTradesResponse::default()), None);
+    }
+}

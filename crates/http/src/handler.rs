@@ -1,0 +1,187 @@
+//! The way of a request: to whom it is sent, which call it is, what the services say.
+
+use std::net::IpAddr;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use futures::StreamExt as _;
+use http_body_util::BodyExt as _;
+use hyper::body::Incoming;
+use hyper::header::HOST;
+use hyper::{Method as Verb, Request, Response, StatusCode};
+use tokio::time::timeout;
+use tokio_util::sync::{CancellationToken, DropGuard};
+use tonic::client::Grpc;
+use tonic::codegen::http::Extensions;
+use tower::ServiceExt as _;
+
+use crate::answer::{self, Body};
+use crate::method::{self, Encoded, Method, ROOT};
+use crate::refusal::Refusal;
+use crate::text::Room;
+use crate::{Api, Config, Names, Pages, openapi, request};
+
+/// How long an answer may take to be read, however large: whoever is slower loses the connection.
+pub const READING_MAX: Duration = Duration::from_secs(300);
+
+/// The largest message of the services, in bytes. They keep a bound of their own, and JSON a smaller one.
+const ENCODED_BYTES_MAX: usize = usize::MAX;
+
+/// Answers requests.
+pub struct Handler {
+    api: Grpc<Api>,
+    request_bytes_max: usize,
+    names: Option<Box<Names>>,
+    pages: Option<Pages>,
+    room: Room,
+}
+
+impl Handler {
+    pub fn new(config: Config) -> Self {
+        let Config { api, request_bytes_max, names, pages } = config;
+        let api = Grpc::new(api).max_decoding_message_size(ENCODED_BYTES_MAX);
+        Self { api, request_bytes_max, names, pages, room: Room::default() }
+    }
+
+    /// The answer to a request on a connection, about which the services find something in `about`, and which `hang_up` ends.
+    pub async fn answer(
+        &self,
+        request: Request<Incoming>,
+        about: Extensions,
+        hang_up: CancellationToken,
+    ) -> Response<Body> {
+        self.try_answer(request, about, hang_up).await.unwrap_or_else(|refusal| answer::refused(&refusal))
+    }
+
+    async fn try_answer(
+        &self,
+        request: Request<Incoming>,
+        about: Extensions,
+        hang_up: CancellationToken,
+    ) -> Result<Response<Body>, Refusal> {
+        self.check_name(&request)?;
+        let path = request.uri().path();
+        // Who brings JSON means the API, and made a mistake in the path.
+        let is_page = !path.starts_with(ROOT) && !request::brings_json(request.headers());
+        if let Some(pages) = self.pages.as_ref().filter(|_| is_page) {
+            return Ok(page(pages.clone(), request, about, hang_up).await);
+        }
+        let place = path.strip_prefix(ROOT).unwrap_or_default();
+        if place == openapi::PATH {
+            let is_get = *request.method() == Verb::GET;
+            return if is_get {
+                Ok(answer::json(StatusCode::OK, openapi::document()))
+            } else {
+                Err(Refusal::method("GET"))
+            };
+        }
+        let method = method::find(place).ok_or_else(|| Refusal::no_path(path))?;
+        if method.descriptor.is_client_streaming() {
+            return Err(Refusal::needs_grpc());
+        }
+        self.call(method, request, about, hang_up).await
+    }
+
+    async fn call(
+        &self,
+        method: &'static Method,
+        request: Request<Incoming>,
+        about: Extensions,
+        hang_up: CancellationToken,
+    ) -> Result<Response<Body>, Refusal> {
+        let metadata = request::metadata(request.headers());
+        let (room, bytes_max) = (self.room.clone(), self.request_bytes_max);
+        let refused = Arc::new(OnceLock::new());
+        let why = refused.clone();
+        // The services ask for the message when they have let its sender in: nobody else's is read.
+        let message = async move {
+            let message = request::message(method, request, &room, bytes_max).await;
+            message.map_err(|refusal| why.set(refusal)).ok()
+        };
+        let message = futures::stream::once(message).filter_map(std::future::ready);
+        let asked = tonic::Request::from_parts(metadata, about, message);
+        let (path, output) = (method.grpc.clone(), method.descriptor.output());
+        // Without its message they can only say that there is none.
+        let explain = |status| refused.get().cloned().unwrap_or_else(|| Refusal::from(status));
+        // They are always ready: what is too much for them is refused.
+        let mut api = self.api.clone();
+        if method.descriptor.is_server_streaming() {
+            let answers = api.streaming(asked, path, Encoded).await.map_err(explain)?.into_inner();
+            return Ok(answer::events(output, answers, self.room.clone()));
+        }
+        let answer = api.client_streaming(asked, path, Encoded).await.map_err(explain)?;
+        answer::message(output, answer.into_inner(), &self.room, read_in_time(hang_up)).await
+    }
+
+    /// Whether the request is sent to this node, and not to a name that somebody gave it.
+    fn check_name(&self, request: &Request<Incoming>) -> Result<(), Refusal> {
+        let Some(names) = &self.names else { return Ok(()) };
+        let named = request.headers().get(HOST).and_then(|host| host.to_str().ok());
+        // HTTP/2 says it with the path. Who says nothing is no browser.
+        let Some(host) = request.uri().authority().map(|authority| authority.as_str()).or(named) else { return Ok(()) };
+        if is_own(host, names) { Ok(()) } else { Err(Refusal::other_host(host)) }
+    }
+}
+
+/// What is at a path that is not the API's.
+async fn page(
+    pages: Pages,
+    mut request: Request<Incoming>,
+    about: Extensions,
+    hang_up: CancellationToken,
+) -> Response<Body> {
+    request.extensions_mut().extend(about);
+    let written = read_in_time(hang_up);
+    let answer = match pages.oneshot(request).await {
+        Ok(answer) => answer,
+        Err(never) => match never {},
+    };
+    // The guard goes with the last frame.
+    answer.map(|body| {
+        body.map_frame(move |frame| {
+            let _ = &written;
+            frame
+        })
+        .boxed_unsync()
+    })
+}
+
+/// Whether a host, with its port or without, is an address, this machine, or one of the names.
+fn is_own(host: &str, names: impl Fn() -> Vec<String>) -> bool {
+    let name = match host.rsplit_once(':') {
+        Some((name, port)) if port.bytes().all(|digit| digit.is_ascii_digit()) && !name.ends_with(':') => name,
+        _ => host,
+    };
+    let name = name.trim_matches(['[', ']']);
+    let is_local = name.eq_ignore_ascii_case("localhost") || name.parse::<IpAddr>().is_ok();
+    is_local || names().iter().any(|own| own.eq_ignore_ascii_case(name))
+}
+
+/// Ends the connection unless what is returned is dropped in time.
+fn read_in_time(hang_up: CancellationToken) -> DropGuard {
+    let read = CancellationToken::new();
+    let guard = read.clone().drop_guard();
+    tokio::spawn(async move {
+        if timeout(READING_MAX, read.cancelled()).await.is_err() {
+            hang_up.cancel();
+        }
+    });
+    guard
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_that_somebody_gave_the_node_is_not_its_own() {
+        let names = || vec!["node1".to_owned()];
+        for own in ["127.0.0.1:7700", "10.0.0.1", "[::1]:7700", "[::1]", "localhost:7700", "LocalHost", "Node1:7700"] {
+            assert!(is_own(own, names), "{own}");
+        }
+        for other in ["example.com", "example.com:7700", "node1.example.com", "127.0.0.1.example.com:7700", "", ":7700"]
+        {
+            assert!(!is_own(other, names), "{other}");
+        }
+    }
+}

@@ -1,0 +1,169 @@
+//! Messages of the API as JSON, by the mapping that protobuf defines: 64-bit integers are text, fields have either of their
+//! names, values of enums go by name, and what is 0, false or empty is left out.
+//!
+//! A request may have what people type besides. Fields of bytes are base64 there, which nobody types. All of them hold ids (or
+//! a hash), and may be hexadecimal, too: none of these texts is the base64 of as many bytes. And `BUY` will do for `SIDE_BUY`.
+
+use std::sync::LazyLock;
+
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use prost::Message;
+use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MessageDescriptor};
+use serde_json::Value;
+use serde_path_to_error::Track;
+
+use crate::refusal::Refusal;
+
+/// The package of what clients speak.
+pub const PACKAGE: &str = "counterfoil.v1";
+
+/// Digits of an id.
+const ID_DIGITS: usize = 32;
+/// Digits of a hash.
+const HASH_DIGITS: usize = 64;
+
+/// Every message and service.
+pub fn pool() -> &'static DescriptorPool {
+    static POOL: LazyLock<DescriptorPool> =
+        LazyLock::new(|| DescriptorPool::decode(counterfoil_proto::FILE_DESCRIPTOR_SET).unwrap_or_default());
+    &POOL
+}
+
+/// A message of the API as JSON.
+#[must_use]
+pub fn to_json<M: Message>(message: &M) -> Value {
+    // The Rust type of a message has the message's name.
+    let name = std::any::type_name::<M>().rsplit("::").next().unwrap_or_default();
+    let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}"));
+    let message = descriptor.and_then(|it| DynamicMessage::decode(it, message.encode_to_vec().as_slice()).ok());
+    message.and_then(|message| serde_json::to_value(message).ok()).unwrap_or_default()
+}
+
+/// Reads a message.
+///
+/// # Errors
+/// When it has a field that the message does not have, or a value that the field cannot have.
+pub fn read(descriptor: &MessageDescriptor, mut json: Value) -> Result<DynamicMessage, Refusal> {
+    write_out(&Kind::Message(descriptor.clone()), &mut json);
+    let mut track = Track::new();
+    let read =
+        DynamicMessage::deserialize(descriptor.clone(), serde_path_to_error::Deserializer::new(json, &mut track));
+    read.map_err(|error| {
+        let path = track.path().to_string();
+        Refusal::malformed(if path == "." { "" } else { &path }, &error.to_string())
+    })
+}
+
+/// The field of this name, in either spelling.
+pub fn field(descriptor: &MessageDescriptor, name: &str) -> Option<FieldDescriptor> {
+    descriptor.get_field_by_json_name(name).or_else(|| descriptor.get_field_by_name(name))
+}
+
+/// Puts in its full form what was typed in a shorter one.
+fn write_out(kind: &Kind, json: &mut Value) {
+    match (kind, json) {
+        (kind, Value::Array(list)) => list.iter_mut().for_each(|json| write_out(kind, json)),
+        (Kind::Message(message), Value::Object(fields)) => {
+            for (name, json) in fields {
+                if let Some(field) = field(message, name) {
+                    write_out(&field.kind(), json);
+                }
+            }
+        }
+        (Kind::Bytes, Value::String(text)) => {
+            if let Some(bytes) = from_hexadecimal(text) {
+                *text = BASE64_STANDARD.encode(bytes);
+            }
+        }
+        (Kind::Enum(kind), Value::String(text)) => {
+            // The zero value is PREFIX_UNSPECIFIED.
+            let zero = kind.default_value();
+            let full = format!("{}{text}", zero.name().strip_suffix("UNSPECIFIED").unwrap_or_default());
+            if kind.get_value_by_name(&full).is_some() {
+                *text = full;
+            }
+        }
+        _ => {}
+    }
+}
+
+/// An id of 1 to 32 digits or as a UUID, or a hash of 64 digits.
+fn from_hexadecimal(text: &str) -> Option<Vec<u8>> {
+    let is_uuid =
+        text.len() == 36 && text.bytes().enumerate().all(|(at, it)| (it == b'-') == [8, 13, 18, 23].contains(&at));
+    let digits = if is_uuid { text.replace('-', "") } else { text.to_owned() };
+    if digits.is_empty() || !digits.bytes().all(|digit| digit.is_ascii_hexdigit()) {
+        return None;
+    }
+    match digits.len() {
+        ..=ID_DIGITS => u128::from_str_radix(&digits, 16).ok().map(|id| id.to_be_bytes().to_vec()),
+        HASH_DIGITS => {
+            let (high, low) = digits.split_at(ID_DIGITS);
+            let half = |half| u128::from_str_radix(half, 16).ok().map(u128::to_be_bytes);
+            Some([half(high)?, half(low)?].concat())
+        }
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use counterfoil_proto::v1 as pb;
+    use serde_json::json;
+
+    use super::*;
+
+    fn read_as<M: Message + Default>(name: &str, json: Value) -> Result<M, Refusal> {
+        let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("a message of the API");
+        read(&descriptor, json).map(|message| message.transcode_to().expect("the same message"))
+    }
+
+    fn order(id: &str) -> Value {
+        json!({ "id": id, "newOrder": { "accountId": 7, "market_id": 1, "side": "SIDE_BUY", "quantity": "10", "limitPrice": 18723 } })
+    }
+
+    #[test]
+    fn an_order_is_read_with_either_names_and_its_id_in_any_writing() {
+        let id = 0x0195_c6e0_1f2a_7cc3_98c4_dc0c_0c07_398f_u128;
+        let base64 = BASE64_STANDARD.encode(id.to_be_bytes());
+        for text in ["0195c6e0-1f2a-7cc3-98c4-dc0c0c07398f", "0195C6E01F2A7CC398C4DC0C0C07398F", &base64] {
+            let command: pb::Command = read_as("Command", order(text)).expect("it is good");
+            assert_eq!(command.id.as_ref(), id.to_be_bytes(), "{text}");
+            let Some(pb::command::Body::NewOrder(order)) = command.body else { panic!("an order") };
+            assert_eq!((order.account_id, order.market_id, order.quantity, order.side()), (7, 1, 10, pb::Side::Buy));
+            assert_eq!(order.pricing, Some(pb::new_order::Pricing::LimitPrice(18_723)));
+        }
+        let mut short = order("1f");
+        short["newOrder"]["side"] = "SELL".into();
+        let short: pb::Command = read_as("Command", short).expect("it is good");
+        assert_eq!(short.id.as_ref(), 0x1f_u128.to_be_bytes());
+        assert_eq!(to_json(&short)["newOrder"]["side"], "SIDE_SELL");
+        assert_eq!(to_json(&short)["newOrder"]["quantity"], "10");
+    }
+
+    #[test]
+    fn a_hash_is_read_in_hexadecimal() {
+        let digits = "0123456789abcdef".repeat(4);
+        let token: pb::AddToken = read_as("AddToken", json!({ "secretHash": digits })).expect("it is good");
+        assert_eq!(token.secret_hash.len(), 32);
+        assert_eq!(token.secret_hash[..2], [0x01, 0x23]);
+    }
+
+    #[test]
+    fn what_is_wrong_is_named() {
+        for (json, field, word) in [
+            (json!({ "newOrder": { "quantity": -1 } }), "newOrder.quantity", "out of range"),
+            (json!({ "newOrder": { "side": "LONG" } }), "newOrder.side", "'LONG'"),
+            (json!({ "newOrder": { "colour": 1 } }), "newOrder", "'colour'"),
+            (json!({ "newOrder": [] }), "newOrder", "a map"),
+            (json!({ "id": "order 1" }), "id", "base64"),
+            (json!([]), "", "a map"),
+            (json!({ "newOrder": {}, "transfer": {} }), "", "oneof"),
+        ] {
+            let refusal = read_as::<pb::Command>("Command", json.clone()).expect_err("it is wrong");
+            assert_eq!(refusal.field(), field, "{json}");
+            assert!(refusal.message().contains(word), "{json}: {}", refusal.message());
+        }
+    }
+}

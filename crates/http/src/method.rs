@@ -1,0 +1,128 @@
+//! The calls of the API by their paths, and what carries their messages to the services in this process.
+
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+use bytes::{Buf as _, BufMut as _, Bytes};
+use prost_reflect::MethodDescriptor;
+use tonic::Status;
+use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
+use tonic::codegen::http::uri::PathAndQuery;
+
+use crate::json::{PACKAGE, pool};
+
+/// What every path begins with.
+pub const ROOT: &str = "/v1/";
+
+/// How calls begin that change nothing, as the API's own convention has it. They can be asked by GET; one that begins otherwise
+/// takes POST, as all do.
+const READING: [&str; 7] = ["Explode", "Get", "List", "RollUp", "Stream", "Trace", "Watch"];
+
+/// A call.
+#[derive(Debug, Clone)]
+pub struct Method {
+    /// What it takes and gives.
+    pub descriptor: MethodDescriptor,
+    /// Where gRPC has it.
+    pub grpc: PathAndQuery,
+}
+
+impl Method {
+    fn of(descriptor: MethodDescriptor) -> Option<Self> {
+        let path = format!("/{}/{}", descriptor.parent_service().full_name(), descriptor.name());
+        Some(Self { grpc: PathAndQuery::from_maybe_shared(path).ok()?, descriptor })
+    }
+
+    /// Its path behind [`ROOT`].
+    pub fn path(&self) -> String {
+        format!("{}/{}", self.descriptor.parent_service().name(), self.descriptor.name())
+    }
+
+    /// Whether it changes nothing.
+    pub fn reads(&self) -> bool {
+        READING.iter().any(|verb| self.descriptor.name().starts_with(verb))
+    }
+}
+
+/// Every call.
+pub fn methods() -> impl Iterator<Item = Method> {
+    let services = pool().services().filter(|service| service.package_name() == PACKAGE);
+    let methods = services.flat_map(|service| service.methods().collect::<Vec<_>>());
+    methods.filter_map(Method::of)
+}
+
+/// The call at a path behind [`ROOT`].
+pub fn find(path: &str) -> Option<&'static Method> {
+    static METHODS: LazyLock<HashMap<String, Method>> =
+        LazyLock::new(|| methods().map(|method| (method.path(), method)).collect());
+    METHODS.get(path)
+}
+
+/// Carries messages as they are: they are encoded before, and decoded after.
+#[derive(Debug, Default, Clone, Copy)]
+pub struct Encoded;
+
+impl Codec for Encoded {
+    type Encode = Bytes;
+    type Decode = Bytes;
+    type Encoder = Self;
+    type Decoder = Self;
+
+    fn encoder(&mut self) -> Self {
+        Self
+    }
+
+    fn decoder(&mut self) -> Self {
+        Self
+    }
+}
+
+impl Encoder for Encoded {
+    type Item = Bytes;
+    type Error = Status;
+
+    fn encode(&mut self, message: Bytes, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
+        buffer.put(message);
+        Ok(())
+    }
+}
+
+impl Decoder for Encoded {
+    type Item = Bytes;
+    type Error = Status;
+
+    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
+        Ok(Some(buffer.copy_to_bytes(buffer.remaining())))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A web page can have a browser send any GET to a node, with its user's certificate.
+    #[test]
+    fn what_changes_something_is_no_get() {
+        let changes: Vec<String> = methods().filter(|method| !method.reads()).map(|it| it.path()).collect();
+        let expected = [
+            "CommandService/Execute",
+            "CommandService/Submit",
+            "CommandService/Session",
+            "BackupService/RunBackup",
+            "BackupService/CheckBackup",
+            "ClusterService/TransferLeadership",
+            "ClusterService/AddMember",
+            "ClusterService/PromoteMember",
+            "ClusterService/RemoveMember",
+            "ClusterService/ReplaceMember",
+            "ClusterService/SetMemberAddress",
+            "ClusterService/UpgradeCluster",
+            "ClusterService/SetLogFilter",
+        ];
+        assert_eq!(changes, expected, "a new call that reads needs a verb of `READING` to be a GET, too");
+        assert!(
+            find("QueryService/GetAccount")
+                .is_some_and(|method| method.grpc == "/counterfoil.v1.QueryService/GetAccount")
+        );
+    }
+}

@@ -1,0 +1,229 @@
+//! The OpenAPI document of what is served, made of the descriptors. Their comments are its descriptions.
+
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+use bytes::Bytes;
+use prost_reflect::{EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, MessageDescriptor};
+use serde_json::{Map, Value, json};
+
+use crate::json::{PACKAGE, pool};
+use crate::method::{Method, ROOT, methods};
+
+/// Where it is served, behind [`ROOT`].
+pub const PATH: &str = "openapi.json";
+
+const ABOUT: &str = "Amounts, prices and quantities are integers in the smallest unit. Fields of 64 bits are text, and \
+requests may have them as numbers. What is 0, false or empty is left out. Requests may name fields as the .proto files do, \
+and have ids of 16 bytes in hexadecimal or as UUIDs.";
+
+/// The document.
+pub fn document() -> Bytes {
+    static DOCUMENT: LazyLock<Bytes> = LazyLock::new(|| format!("{:#}\n", describe()).into());
+    DOCUMENT.clone()
+}
+
+fn describe() -> Value {
+    let comments = Comments::new();
+    let mut paths = Map::new();
+    for method in methods().filter(|method| !method.descriptor.is_client_streaming()) {
+        paths.insert(format!("{ROOT}{}", method.path()), operations(&method, &comments));
+    }
+    let mut schemas = Map::from_iter([("Refusal".to_owned(), refusal())]);
+    for message in pool().all_messages().filter(|message| message.package_name() == PACKAGE) {
+        schemas.insert(message.name().to_owned(), message_schema(&message, &comments));
+    }
+    for kind in pool().all_enums().filter(|kind| kind.package_name() == PACKAGE) {
+        schemas.insert(kind.name().to_owned(), enum_schema(&kind, &comments));
+    }
+    json!({
+        "openapi": "3.1.0",
+        "info": { "title": "Counterfoil", "version": env!("CARGO_PKG_VERSION"), "description": ABOUT },
+        "servers": [{ "url": "/" }],
+        "security": [{}, { "token": [] }],
+        "paths": paths,
+        "components": {
+            "schemas": schemas,
+            "securitySchemes": { "token": { "type": "http", "scheme": "bearer" } },
+        },
+    })
+}
+
+fn operations(method: &Method, comments: &Comments) -> Value {
+    let descriptor = &method.descriptor;
+    let media = if descriptor.is_server_streaming() { "text/event-stream" } else { "application/json" };
+    let answer = json!({ "schema": reference(descriptor.output().name()) });
+    let operation = |verb: &str| {
+        let operation = json!({
+            "operationId": format!("{verb}{}", descriptor.name()),
+            "tags": [descriptor.parent_service().name()],
+            "responses": {
+                "200": { "description": "The answer", "content": { media: answer } },
+                "default": {
+                    "description": "A refusal",
+                    "content": { "application/json": { "schema": reference("Refusal") } },
+                },
+            },
+        });
+        described(operation, &comments.of(&descriptor.parent_service().parent_file(), descriptor.path()))
+    };
+    let mut post = operation("");
+    let body = json!({ "application/json": { "schema": reference(descriptor.input().name()) } });
+    post["requestBody"] = json!({ "required": true, "content": body });
+    let mut operations = json!({ "post": post });
+    if method.reads() {
+        let mut get = operation("get");
+        let mut parameters = Vec::new();
+        add_parameters(&descriptor.input(), "", comments, &mut parameters);
+        get["parameters"] = parameters.into();
+        operations["get"] = get;
+    }
+    operations
+}
+
+/// Every field that a parameter can name, at whatever depth.
+fn add_parameters(message: &MessageDescriptor, before: &str, comments: &Comments, parameters: &mut Vec<Value>) {
+    for field in message.fields() {
+        let name = format!("{before}{}", field.json_name());
+        match field.kind() {
+            Kind::Message(_) if field.is_list() => {}
+            Kind::Message(inner) => add_parameters(&inner, &format!("{name}."), comments, parameters),
+            _ => {
+                let parameter = json!({ "name": name, "in": "query", "schema": field_schema(&field) });
+                parameters.push(described(parameter, &comments.of(&message.parent_file(), field.path())));
+            }
+        }
+    }
+}
+
+/// The same with a description, if there is one.
+fn described(mut thing: Value, description: &str) -> Value {
+    if !description.is_empty() {
+        thing["description"] = description.into();
+    }
+    thing
+}
+
+fn reference(name: &str) -> Value {
+    json!({ "$ref": format!("#/components/schemas/{name}") })
+}
+
+fn message_schema(message: &MessageDescriptor, comments: &Comments) -> Value {
+    let file = message.parent_file();
+    let mut description = comments.of(&file, message.path());
+    for choice in message.oneofs().filter(|choice| !choice.is_synthetic()) {
+        let names: Vec<_> = choice.fields().map(|field| field.json_name().to_owned()).collect();
+        description = format!("{description}\nAt most one of {}.", names.join(", ")).trim().to_owned();
+    }
+    let properties = message.fields().map(|field| {
+        let schema = described(field_schema(&field), &comments.of(&file, field.path()));
+        (field.json_name().to_owned(), schema)
+    });
+    let schema = json!({ "type": "object", "properties": properties.collect::<Map<_, _>>() });
+    described(schema, &description)
+}
+
+fn field_schema(field: &FieldDescriptor) -> Value {
+    let schema = match field.kind() {
+        Kind::Double | Kind::Float => json!({ "type": "number" }),
+        Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => json!({ "type": "integer", "format": "int32" }),
+        Kind::Uint32 | Kind::Fixed32 => json!({ "type": "integer", "format": "uint32" }),
+        Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => json!({ "type": "string", "format": "int64" }),
+        Kind::Uint64 | Kind::Fixed64 => json!({ "type": "string", "format": "uint64" }),
+        Kind::Bool => json!({ "type": "boolean" }),
+        Kind::String => json!({ "type": "string" }),
+        Kind::Bytes => json!({ "type": "string", "contentEncoding": "base64" }),
+        Kind::Message(message) => reference(message.name()),
+        Kind::Enum(kind) => reference(kind.name()),
+    };
+    if field.is_list() { json!({ "type": "array", "items": schema }) } else { schema }
+}
+
+fn enum_schema(kind: &EnumDescriptor, comments: &Comments) -> Value {
+    let file = kind.parent_file();
+    let mut description = comments.of(&file, kind.path());
+    for value in kind.values() {
+        let said = comments.of(&file, value.path());
+        if !said.is_empty() {
+            description = format!("{description}\n- `{}`: {said}", value.name());
+        }
+    }
+    let names: Vec<_> = kind.values().map(|value| value.name().to_owned()).collect();
+    described(json!({ "type": "string", "enum": names }), description.trim())
+}
+
+fn refusal() -> Value {
+    let text = |description| json!({ "type": "string", "description": description });
+    json!({
+        "type": "object",
+        "description": "Why a request was refused as a whole.",
+        "required": ["code", "reason", "field", "message"],
+        "properties": {
+            "code": text("The name of the google.rpc.Code, from which the HTTP status follows."),
+            "reason": text("For programs."),
+            "field": text("The offending field, or empty."),
+            "message": text("For people."),
+            "metadata": { "type": "object", "additionalProperties": { "type": "string" } },
+        },
+    })
+}
+
+/// What stands before each thing in the .proto files, by file and by the thing's path there.
+struct Comments(HashMap<(String, Vec<i32>), String>);
+
+impl Comments {
+    fn new() -> Self {
+        let mut comments = HashMap::new();
+        for file in pool().files().filter(|file| file.package_name() == PACKAGE) {
+            let info = file.file_descriptor_proto().source_code_info.as_ref();
+            for location in info.into_iter().flat_map(|info| &info.location) {
+                let lines: Vec<_> = location.leading_comments().lines().map(str::trim).collect();
+                comments.insert((file.name().to_owned(), location.path.clone()), lines.join("\n"));
+            }
+        }
+        Self(comments)
+    }
+
+    fn of(&self, file: &FileDescriptor, path: &[i32]) -> String {
+        self.0.get(&(file.name().to_owned(), path.to_vec())).cloned().unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_document_describes_what_is_served() {
+        let document: Value = serde_json::from_slice(&document()).expect("it is JSON");
+        let execute = &document["paths"]["/v1/CommandService/Execute"];
+        assert_eq!(execute["post"]["description"], "Carries out one command.");
+        assert!(execute.get("get").is_none() && document["paths"].get("/v1/CommandService/Session").is_none());
+        let account = document["paths"]["/v1/QueryService/GetAccount"]["get"]["parameters"].as_array().expect("a list");
+        let names: Vec<_> = account.iter().map(|parameter| parameter["name"].as_str().expect("a name")).collect();
+        assert_eq!(names[..2], ["accountId", "consistency.linearizable"]);
+        let schemas = &document["components"]["schemas"];
+        let order = &schemas["NewOrder"];
+        assert!(
+            order["description"].as_str().is_some_and(|text| text.ends_with("limitPrice, worstPrice, quoteBudget."))
+        );
+        assert_eq!(order["properties"]["quantity"]["type"], "string");
+        assert_eq!(schemas["Side"]["enum"][1], "SIDE_BUY");
+        assert!(schemas["Phase"]["description"].as_str().is_some_and(|text| text.contains("FIX tag 340")));
+        let mut missing = Vec::new();
+        check_references(&document, schemas, &mut missing);
+        assert!(missing.is_empty(), "{missing:?}");
+    }
+
+    fn check_references(at: &Value, schemas: &Value, missing: &mut Vec<String>) {
+        match at {
+            Value::Object(fields) => fields.values().for_each(|inner| check_references(inner, schemas, missing)),
+            Value::Array(items) => items.iter().for_each(|inner| check_references(inner, schemas, missing)),
+            Value::String(text) => {
+                let name = text.strip_prefix("#/components/schemas/");
+                missing.extend(name.filter(|name| schemas.get(name).is_none()).map(str::to_owned));
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! The parameters of a GET as the JSON of a request: `accountId=7&page.size=10&consistency.stale=true`.
+
+use prost_reflect::{Kind, MessageDescriptor};
+use serde_json::{Map, Value};
+
+use crate::json::field;
+use crate::refusal::Refusal;
+
+/// What the parameters say. A list is given by naming its field again, and what lies deeper by the way there, with dots.
+///
+/// # Errors
+/// When the request has no such field, or has it twice, or it is a list of messages.
+pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, Refusal> {
+    let mut request = Map::new();
+    for (name, value) in form_urlencoded::parse(query.as_bytes()) {
+        put(descriptor, &mut request, &name, &name, &value)?;
+    }
+    Ok(Value::Object(request))
+}
+
+/// Puts the value of the parameter `whole` into a message, of whose fields it names `rest`.
+fn put(
+    descriptor: &MessageDescriptor,
+    message: &mut Map<String, Value>,
+    whole: &str,
+    rest: &str,
+    value: &str,
+) -> Result<(), Refusal> {
+    let (name, inner) = rest.split_once('.').map_or((rest, None), |(name, inner)| (name, Some(inner)));
+    let field = field(descriptor, name).ok_or_else(|| Refusal::malformed(whole, "there is no such parameter"))?;
+    let slot = message.entry(field.json_name());
+    match (field.kind(), inner) {
+        (Kind::Message(descriptor), Some(inner)) if !field.is_list() => {
+            let slot = slot.or_insert_with(|| Value::Object(Map::new()));
+            let Value::Object(message) = slot else { return Err(Refusal::malformed(whole, "it is given twice")) };
+            put(&descriptor, message, whole, inner, value)
+        }
+        (Kind::Message(_), _) | (_, Some(_)) => {
+            Err(Refusal::malformed(whole, "it does not fit into a parameter: send the request as JSON, by POST"))
+        }
+        (kind, None) => {
+            let value = match (kind, value) {
+                (Kind::Bool, "true" | "1" | "") => Value::Bool(true),
+                (Kind::Bool, "false" | "0") => Value::Bool(false),
+                // Numbers and names of values may be text in JSON.
+                _ => Value::from(value),
+            };
+            if field.is_list() {
+                let list = slot.or_insert_with(|| Value::Array(Vec::new()));
+                list.as_array_mut().into_iter().for_each(|list| list.push(value.clone()));
+            } else if let serde_json::map::Entry::Vacant(slot) = slot {
+                slot.insert(value);
+            } else {
+                return Err(Refusal::malformed(whole, "it is given twice"));
+            }
+            Ok(())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::json::{PACKAGE, pool};
+
+    fn read_as(name: &str, query: &str) -> Result<Value, Refusal> {
+        read(&pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("a message of the API"), query)
+    }
+
+    #[test]
+    fn parameters_name_fields_at_any_depth() {
+        let request =
+            read_as("ListOrdersRequest", "account_id=7&include_ended&side=SIDE_BUY&page.size=2&page.token=a%2Bb");
+        let page = json!({ "size": "2", "token": "a+b" });
+        let expected = json!({ "accountId": "7", "includeEnded": true, "side": "SIDE_BUY", "page": page });
+        assert_eq!(request, Ok(expected));
+        let filter = json!({ "accountIds": ["7", "8"] });
+        let request = read_as("WatchRequest", "filter.accountIds=7&filter.account_ids=8");
+        assert_eq!(request, Ok(json!({ "filter": filter })));
+        assert_eq!(read_as("GetStatusRequest", ""), Ok(json!({})));
+    }
+
+    #[test]
+    fn a_parameter_that_is_wrong_is_named() {
+        for (query, field, word) in [
+            ("acountId=7", "acountId", "no such"),
+            ("page.length=7", "page.length", "no such"),
+            ("accountId=7&accountId=8", "accountId", "twice"),
+            ("page=7", "page", "POST"),
+            ("accountId.size=7", "accountId.size", "POST"),
+        ] {
+            let refusal = read_as("ListOrdersRequest", query).expect_err("it is wrong");
+            assert_eq!(refusal.field(), field);
+            assert!(refusal.message().contains(word), "{query}: {}", refusal.message());
+        }
+    }
+}

@@ -1,0 +1,248 @@
+//! One node, put together: the place that starts everything which runs as long as the node does.
+//!
+//! OS threads do what blocks or must not be disturbed (the log, apply, what is written behind them); everything
+//! else runs on the async runtime. Whatever ends before it was told to ends the node: [`Node::stopped`]
+//! tells which part and why.
+
+mod check;
+mod cluster_id;
+pub mod config;
+mod error;
+mod links;
+mod opening;
+mod otlp;
+mod own_id;
+mod startup;
+mod survey;
+mod tasks;
+pub mod telemetry;
+mod web;
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::net::TcpListener;
+use tokio::sync::mpsc;
+
+pub use self::check::check;
+pub use self::cluster_id::{cluster_id, cluster_id_of};
+pub use self::error::NodeError;
+pub use self::links::Links;
+use self::opening::Store;
+pub use self::own_id::adopt_stored_id;
+use self::startup::backup::{open_keeper, spawn_keeper};
+use self::startup::replication::spawn_replication;
+use self::startup::server::{server_config, spawn_service};
+use self::survey::{LEADERS_FILE, Surveyor};
+use self::tasks::Tasks;
+use crate::config::Config;
+use counterfoil_machine as machine;
+use counterfoil_net::Bind;
+use counterfoil_net::tls::Guarded;
+use counterfoil_replication::backup::BackupManager;
+use counterfoil_replication::{FaultCell, Peers, Replica, ReplicationConfig, apply_thread};
+use counterfoil_server::load::DiskSpace;
+use counterfoil_server::metrics::Sources;
+use counterfoil_server::trace::Tracer;
+use counterfoil_server::{self as server, Parts, Service};
+use counterfoil_store::Disk;
+use counterfoil_store::identity::{self, DataFolder, Identity};
+
+/// How long clients and peers may take to get their last answers.
+const FINISH_MAX: Duration = Duration::from_secs(1);
+
+/// The task that serves clients.
+const CLIENTS: &str = "service for clients";
+
+/// The task that serves them by HTTP.
+const WEB: &str = "service by HTTP";
+
+/// The task that serves the other nodes.
+const PEERS: &str = "service for the other nodes";
+
+/// A running node. Dropping it without [`Node::shutdown`] leaves its threads running.
+#[derive(Debug)]
+pub struct Node {
+    client_endpoint: SocketAddr,
+    replica: Replica,
+    faults: FaultCell,
+    parts: Tasks,
+    keeper: Option<BackupManager>,
+    ended: tokio::sync::Mutex<mpsc::Receiver<NodeError>>,
+    /// Whom the certificates are asked for.
+    _members: Arc<Replica>,
+    // Held until the end: the folder is ours.
+    _folder: DataFolder,
+}
+
+impl Node {
+    /// Opens the data folder, recovers what is on disk, and takes part in the cluster. Returns when
+    /// clients are served; forming or joining the cluster goes on behind it.
+    ///
+    /// # Errors
+    /// When an address is taken, the folder belongs to someone else, or what is on disk is damaged
+    /// beyond what this node can rebuild by itself.
+    pub async fn start(config: Config) -> Result<Self, NodeError> {
+        let links = Links::configured(&config)?;
+        Self::start_on::<TcpListener>(config, Disk::real(), links).await
+    }
+
+    /// As [`Self::start`], on a disk and a network of the caller's choice.
+    ///
+    /// # Errors
+    /// As [`Self::start`].
+    pub async fn start_on<L: Bind>(mut config: Config, disk: Disk, links: Links) -> Result<Self, NodeError> {
+        if identity::read(&disk, &config.node.data_dir)?.is_none() {
+            config.check_new()?;
+        }
+        adopt_stored_id(&mut config, &disk)?;
+        let open_files = machine::raise_open_files_limit();
+        let clients: L = listen(config.node.client_listen).await?;
+        let peers: L = listen(config.node.raft_listen).await?;
+        let client_endpoint = clients.local_addr().unwrap_or(config.node.client_listen);
+        let metrics = match config.telemetry.metrics_address() {
+            Some(address) => Some(listen::<TcpListener>(address).await?),
+            None => None,
+        };
+        let web = match config.console.address() {
+            Some(address) => Some(listen::<L>(address).await?),
+            None => None,
+        };
+        let (parts, ended) = Tasks::new();
+        let faults = FaultCell::default();
+
+        let cluster = cluster_id(&config);
+        let replication = ReplicationConfig {
+            sync_slow: Duration::from_millis(config.store.sync_slow_ms),
+            sync_hung: Duration::from_millis(config.store.sync_hung_ms),
+            hold_log: config.backup.is_on(),
+            ..config.raft.replication()
+        };
+        let peers_of = |Identity { cluster, node, disk }| -> Result<Peers, NodeError> {
+            Ok(Peers::new(cluster, node.0, disk, replication.clone(), links.dial.clone(), faults.clone())?)
+        };
+        let mut store = opening::open(&config, &disk, cluster, peers_of).await?;
+        if config.node.goes_by_host() {
+            own_id::renew(&mut config, &mut store, peers_of).await?;
+        }
+        let Store { folder, log, log_writer, engine, persister, repair, damaged_history } = store;
+        if damaged_history {
+            faults.bear_damaged_history();
+        }
+        let readers = engine.readers();
+        let (apply, apply_body) = apply_thread(engine, replication.reads_max, faults.clone());
+        parts.thread("log", move || log_writer.run())?;
+        parts.thread("persister", move || persister.run())?;
+        parts.thread("apply", move || apply_body.run())?;
+
+        let identity = folder.identity.ok_or(NodeError::Ended("recovery"))?;
+        let others = peers_of(identity)?;
+        let replica = Replica::open(others.clone(), log, apply, repair).await?;
+        if config.node.goes_by_host() {
+            parts.task("watch over the own id", own_id::watch(others, replica.clone(), own_id::others(&config)));
+        }
+        let keeper = open_keeper(&config, cluster, &replica, &readers).await?;
+        let tracer = match config.telemetry.collector() {
+            Some(collector) => {
+                let (tracer, spans) = Tracer::new(config.telemetry.traces_one_in);
+                let exporting = otlp::export(collector, config.node.id, spans);
+                parts.infallible_task("export of traces", exporting);
+                tracer
+            }
+            None => Tracer::default(),
+        };
+        let service = Service::new(Parts {
+            cluster,
+            replica: replica.clone(),
+            keeper: keeper.clone(),
+            readers,
+            faults: faults.clone(),
+            config: server_config(&config, open_files),
+            disk: DiskSpace { disk: disk.clone(), folder: config.node.data_dir.clone() },
+            log_filter: telemetry::change_filter,
+            tracer,
+        })?;
+        // By way of the connections the replica would hold itself.
+        let members = Arc::new(replica.clone());
+        if let Some(nodes) = &links.nodes {
+            nodes.admit_only(links::member_hosts(&config, Arc::downgrade(&members)));
+        }
+        let credentials: Vec<_> = links.nodes.iter().chain(&links.clients).cloned().collect();
+        let certificates = links.clients.clone();
+        if let Some(listener) = web {
+            let (members, stop) = (Arc::downgrade(&members), parts.stop_clients.clone().cancelled_owned());
+            let surveyor = Surveyor::new(cluster, replica.clone(), disk, config.node.data_dir.join(LEADERS_FILE));
+            let sources = (&service.server, surveyor.surveys());
+            let serving = web::service(&config, open_files, &links, sources, members, listener, stop);
+            parts.infallible_task(WEB, async move { surveyor.beside(serving).await });
+        }
+        if !credentials.is_empty() {
+            parts.infallible_task("renewal of certificates", links::renew(credentials));
+        }
+        if let Some(listener) = metrics {
+            let (load, keeper) = (service.load.clone(), keeper.clone());
+            let sources = Sources { replica: replica.clone(), load, keeper, certificates };
+            parts.infallible_task("metrics", server::metrics::serve(listener, sources));
+        }
+        spawn_service(&parts, service, Guarded::new(clients, links.clients).telling_members(links.nodes.clone()));
+        spawn_replication(&parts, &replica, &config, Guarded::new(peers, links.nodes));
+        if let Some(keeper) = &keeper {
+            spawn_keeper(&parts, keeper);
+        }
+        tracing::info!(node = config.node.id, cluster = %config.cluster.name, clients = %client_endpoint, "started");
+        Ok(Self {
+            client_endpoint,
+            replica,
+            faults,
+            parts,
+            keeper,
+            ended: tokio::sync::Mutex::new(ended),
+            _members: members,
+            _folder: folder,
+        })
+    }
+
+    /// Where clients are served.
+    #[must_use]
+    pub fn client_endpoint(&self) -> SocketAddr {
+        self.client_endpoint
+    }
+
+    /// Its part in the cluster.
+    #[must_use]
+    pub fn replica(&self) -> &Replica {
+        &self.replica
+    }
+
+    /// Waits until the node can no longer go on, and says why. It never completes while all is well.
+    ///
+    /// # Errors
+    /// Always: the fault for which the process has to end.
+    pub async fn stopped(&self) -> Result<(), NodeError> {
+        let mut ended = self.ended.lock().await;
+        tokio::select! {
+            biased;
+            fault = self.faults.wait() => Err(fault.into()),
+            error = ended.recv() => Err(error.unwrap_or(NodeError::Ended("node"))),
+        }
+    }
+
+    /// Moves leadership away, answers what is in flight, writes what is in memory, and ends.
+    pub async fn shutdown(self) {
+        self.parts.stopping.cancel();
+        if let Some(keeper) = &self.keeper {
+            keeper.stop();
+        }
+        self.replica.shutdown().await;
+        self.parts.stop_clients.cancel();
+        self.parts.wait_threads().await;
+        self.parts.stop_peers.cancel();
+        self.parts.wait_tasks(&[CLIENTS, WEB, PEERS], FINISH_MAX).await;
+        tracing::info!("stopped");
+    }
+}
+
+async fn listen<L: Bind>(address: SocketAddr) -> Result<L, NodeError> {
+    L::bind(address).await.map_err(|source| NodeError::Listen { address, source })
+}

@@ -1,0 +1,112 @@
+//! Sends traces to a collector, by OTLP over HTTP with JSON: every collector takes that, and it needs no code but this.
+
+use std::time::{Duration, UNIX_EPOCH};
+
+use http_body_util::{BodyExt as _, Full};
+use hyper::body::Bytes;
+use hyper::header::CONTENT_TYPE;
+use hyper::{Request, Uri};
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::TokioExecutor;
+use serde_json::{Value, json};
+use tokio::time::{sleep, timeout};
+use tonic::Code;
+
+use counterfoil_server::trace::{Span, Spans};
+
+/// For so long spans are gathered.
+const GATHERED_FOR: Duration = Duration::from_secs(1);
+
+/// Spans of one request.
+const SPANS_MAX: usize = 1_024;
+
+/// How long the collector may take.
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The numbers of the protocol for what serves a call, and for what is inside of one.
+const KIND_SERVER: u8 = 2;
+const KIND_INTERNAL: u8 = 1;
+/// That a span failed.
+const STATUS_ERROR: u8 = 2;
+
+/// Sends the spans of a node to a collector, as long as there may be any. What it does not take is lost.
+pub async fn export(collector: Uri, node: u64, mut spans: Spans) {
+    let client: Client<HttpConnector, Full<Bytes>> = Client::builder(TokioExecutor::new()).build_http();
+    let mut was_taken = true;
+    let mut batch = Vec::with_capacity(SPANS_MAX);
+    while spans.recv_many(&mut batch, 1).await > 0 {
+        sleep(GATHERED_FOR).await;
+        while batch.len() < SPANS_MAX
+            && let Ok(span) = spans.try_recv()
+        {
+            batch.push(span);
+        }
+        let told = send(&client, &collector, &message(node, &batch)).await;
+        // Once, and not for each batch.
+        match &told {
+            Err(error) if was_taken => {
+                tracing::warn!(%collector, error, "the collector takes no traces; they are lost")
+            }
+            Ok(()) if !was_taken => tracing::info!(%collector, "the collector takes traces again"),
+            _ => {}
+        }
+        was_taken = told.is_ok();
+        batch.clear();
+    }
+}
+
+async fn send(client: &Client<HttpConnector, Full<Bytes>>, collector: &Uri, message: &Value) -> Result<(), String> {
+    let request = Request::post(collector).header(CONTENT_TYPE, "application/json");
+    let request = request.body(Full::from(message.to_string())).map_err(|error| error.to_string())?;
+    let answer = async {
+        let answer = client.request(request).await.map_err(|error| error.to_string())?;
+        let status = answer.status();
+        // Read to its end, the connection can be used again.
+        let _ = answer.into_body().collect().await;
+        if status.is_success() { Ok(()) } else { Err(format!("it answers {status}")) }
+    };
+    timeout(TIMEOUT, answer).await.unwrap_or_else(|_| Err(format!("no answer within {TIMEOUT:?}")))
+}
+
+fn attribute(key: &str, value: &str) -> Value {
+    json!({ "key": key, "value": { "stringValue": value } })
+}
+
+fn number(key: &str, value: usize) -> Value {
+    json!({ "key": key, "value": { "intValue": value.to_string() } })
+}
+
+fn message(node: u64, spans: &[Span]) -> Value {
+    let resource = [
+        attribute("service.name", "counterfoil"),
+        attribute("service.version", env!("CARGO_PKG_VERSION")),
+        attribute("service.instance.id", &node.to_string()),
+    ];
+    let spans: Vec<Value> = spans.iter().map(span).collect();
+    let scope = json!({ "scope": { "name": "counterfoil" }, "spans": spans });
+    json!({ "resourceSpans": [{ "resource": { "attributes": resource }, "scopeSpans": [scope] }] })
+}
+
+fn span(span: &Span) -> Value {
+    let began = span.began.duration_since(UNIX_EPOCH).unwrap_or_default();
+    let mut attributes = Vec::new();
+    if let Some(code) = span.code {
+        attributes.push(number("rpc.grpc.status_code", code as usize));
+    }
+    if span.commands > 0 {
+        attributes.push(number("counterfoil.commands", span.commands));
+    }
+    let failed = span.code.is_some_and(|code| code != Code::Ok);
+    json!({
+        "traceId": format!("{:032x}", span.trace),
+        "spanId": format!("{:016x}", span.id),
+        "parentSpanId": span.parent.map(|parent| format!("{parent:016x}")).unwrap_or_default(),
+        "name": span.name.trim_start_matches('/'),
+        "kind": if span.code.is_some() { KIND_SERVER } else { KIND_INTERNAL },
+        "startTimeUnixNano": began.as_nanos().to_string(),
+        "endTimeUnixNano": (began + span.took).as_nanos().to_string(),
+        "attributes": attributes,
+        "status": if failed { json!({ "code": STATUS_ERROR }) } else { json!({}) },
+    })
+}

@@ -1,0 +1,55 @@
+//! Opens the backup target and starts the backup manager.
+
+use crate::NodeError;
+use crate::config::Config;
+use crate::tasks::Tasks;
+use counterfoil_machine as machine;
+use counterfoil_replication::Replica;
+use counterfoil_replication::backup::{BackupManager, BackupManagerOptions};
+use counterfoil_store::backup::objects::open_vault;
+use counterfoil_store::backup::retention::Keep;
+use counterfoil_store::engine::Readers;
+use counterfoil_store::identity::ClusterId;
+use counterfoil_store::{Disk, TRIAL};
+
+/// Milliseconds of a day.
+const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
+
+/// Who cares for the backups, if there is a target.
+pub async fn open_keeper(
+    config: &Config,
+    cluster: ClusterId,
+    replica: &Replica,
+    readers: &Readers,
+) -> Result<Option<BackupManager>, NodeError> {
+    let backup = &config.backup;
+    if !backup.is_on() {
+        return Ok(None);
+    }
+    let opening = backup.clone();
+    let opened = machine::blocking(move || {
+        open_vault(&opening.target, &opening.options(), opening.key_file(), machine::environment())
+    });
+    let vault = opened.await.map_err(|_| NodeError::Ended("opening of the backup target"))??;
+    let options = BackupManagerOptions {
+        vault,
+        target: backup.target.clone(),
+        schedule: backup.schedule()?,
+        keep: Keep { full: backup.keep_full as usize, ms: backup.keep_days * DAY_MS },
+        bytes_per_second_max: backup.mib_per_second << 20,
+        log_bytes_max: backup.log_mib << 20,
+        scratch: config.node.data_dir.join(TRIAL),
+        trial_state_bytes_max: backup.trial_state_mib << 20,
+        disk: Disk::real(),
+    };
+    Ok(Some(BackupManager::new(options, cluster, replica.clone(), readers.clone())))
+}
+
+pub fn spawn_keeper(parts: &Tasks, keeper: &BackupManager) {
+    let looking = keeper.clone();
+    parts.infallible_task("look at the backups", async move { looking.look().await });
+    let working = keeper.clone();
+    parts.infallible_task("work with backups", async move { working.work().await });
+    let holding = keeper.clone();
+    parts.task("care of the log", async move { holding.tend_log().await });
+}

@@ -1,0 +1,46 @@
+//! Configures the client API and starts its tasks.
+
+use std::time::Duration;
+
+use crate::CLIENTS;
+use crate::config::Config;
+use crate::tasks::Tasks;
+use counterfoil_net::Listener;
+use counterfoil_server::auth::quota::QuotaConfig;
+use counterfoil_server::{self as server, ServerConfig, Service};
+
+pub fn spawn_service<L: Listener>(parts: &Tasks, service: Service, listener: L) {
+    let Service { sequencer, health, audit, server, load: _ } = service;
+    parts.infallible_task("sequencer", sequencer.run());
+    parts.infallible_task("health report", health.run());
+    parts.infallible_task("audit trail", audit.run());
+    let stop = parts.stop_clients.clone().cancelled_owned();
+    parts.task(CLIENTS, async move { server.serve(listener, stop).await });
+}
+
+pub fn server_config(config: &Config, open_files: usize) -> ServerConfig {
+    let server = &config.server;
+    let defaults = ServerConfig::default();
+    ServerConfig {
+        // The others are for the store, which ends the node when it cannot open one.
+        connections_max: defaults.connections_max.min(open_files / 2),
+        request_bytes_max: server.message_mib << 20,
+        streams_per_connection_max: server.streams_per_connection,
+        calls_max: server.calls,
+        streams_max: server.streams,
+        quota: QuotaConfig {
+            calls: server.principal_calls,
+            streams: server.principal_streams,
+            commands_per_second: server.principal_commands_per_second,
+            reads_per_second: server.principal_reads_per_second,
+        },
+        slow_reader_timeout: Duration::from_millis(server.slow_reader_ms),
+        call_timeout: Duration::from_millis(server.request_timeout_ms),
+        sequencer: server::limits::SequencerConfig {
+            queue_commands_max: server.queued_commands,
+            window: server.proposals,
+            ..defaults.sequencer.clone()
+        },
+        ..defaults
+    }
+}

@@ -1,0 +1,177 @@
+//! What the console shows of the whole cluster: asks the other members for their status, and keeps who led in a file.
+//!
+//! A node's own status has who led since it started. The node that was killed is the one that is asked about afterwards, and an
+//! upgrade starts them all anew. Nothing but a page depends on the file: what cannot be read or written is done without.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::join_all;
+use tokio::sync::{Notify, watch};
+use tokio::time::{Instant, sleep, timeout};
+use tonic::transport::{Channel, Endpoint};
+
+use counterfoil_console::{Survey, Surveys, merge_terms};
+use counterfoil_machine as machine;
+use counterfoil_proto::v1 as pb;
+use counterfoil_proto::v1::cluster_service_client::ClusterServiceClient;
+use counterfoil_replication::{NodeId, Replica};
+use counterfoil_server::auth::authenticate::Caller;
+use counterfoil_server::mark_forwarded;
+use counterfoil_store::Disk;
+use counterfoil_store::identity::ClusterId;
+
+/// The file in the data folder: a line for each term, with its leader and from when until when that was seen.
+pub(crate) const LEADERS_FILE: &str = "LEADERS";
+
+/// How long a member may take to answer.
+const TIMEOUT: Duration = Duration::from_millis(900);
+/// Between two surveys, and between two looks at who leads.
+const PAUSE: Duration = Duration::from_secs(1);
+/// Connections to the others are closed when no survey was wanted for so long.
+const IDLE_MAX: Duration = Duration::from_secs(5);
+/// How often the file is written while the leader stays: so much of a term's end is lost when all nodes die at once.
+const WRITE_EVERY: Duration = Duration::from_secs(15);
+
+/// Makes the surveys of one node.
+pub(crate) struct Surveyor {
+    cluster: ClusterId,
+    replica: Replica,
+    disk: Disk,
+    file: PathBuf,
+    wanted: Arc<Notify>,
+    last: watch::Sender<Survey>,
+}
+
+impl Surveyor {
+    pub fn new(cluster: ClusterId, replica: Replica, disk: Disk, file: PathBuf) -> Self {
+        let kept = disk.read_file(&file).unwrap_or_else(|error| {
+            tracing::warn!(%error, "who led before cannot be read");
+            None
+        });
+        let terms = read(&String::from_utf8_lossy(&kept.unwrap_or_default()));
+        let last = watch::Sender::new(Survey { terms, ..Survey::default() });
+        Self { cluster, replica, disk, file, wanted: Arc::default(), last }
+    }
+
+    /// What pages ask.
+    pub fn surveys(&self) -> Surveys {
+        Surveys { wanted: self.wanted.clone(), last: self.last.subscribe() }
+    }
+
+    /// Works for as long as the pages are served.
+    pub async fn beside(self, serving: impl Future<Output = ()>) {
+        tokio::select! {
+            biased;
+            () = serving => {}
+            () = self.survey() => {}
+            () = self.keep() => {}
+        }
+        // The node ends whatever comes of it.
+        let _ = self.write(&self.terms()).await;
+    }
+
+    /// Asks the others whenever that is wanted, for ever.
+    async fn survey(&self) {
+        let mut channels = BTreeMap::new();
+        loop {
+            if timeout(IDLE_MAX, self.wanted.notified()).await.is_err() {
+                channels.clear();
+                continue;
+            }
+            let status = self.replica.status();
+            let mut asked = Vec::new();
+            channels.retain(|endpoint, _| status.members.values().any(|member| member.node.client == *endpoint));
+            for (id, member) in status.members.iter().filter(|(id, _)| **id != status.node) {
+                let Ok(endpoint) = Endpoint::from_shared(format!("http://{}", member.node.client)) else { continue };
+                let dial = || (self.replica.dial())(endpoint.connect_timeout(TIMEOUT));
+                asked.push(self.ask(*id, channels.entry(member.node.client.clone()).or_insert_with(dial).clone()));
+            }
+            let others: Vec<_> = join_all(asked).await.into_iter().flatten().collect();
+            let theirs = others.iter().flat_map(|other| other.terms.iter().copied());
+            let terms = merge_terms(self.terms().into_iter().chain(theirs));
+            self.last.send_replace(Survey { at: Some(Instant::now()), others, terms });
+            sleep(PAUSE).await;
+        }
+    }
+
+    /// The status of a member, if it is the one that answers there.
+    async fn ask(&self, id: NodeId, channel: Channel) -> Option<pb::GetStatusResponse> {
+        let mut request = tonic::Request::new(pb::GetStatusRequest {});
+        mark_forwarded(&mut request);
+        Caller::node(self.replica.principals()).pass_on(&mut request);
+        let mut client = ClusterServiceClient::new(channel);
+        let status = timeout(TIMEOUT, client.get_status(request)).await.ok()?.ok()?.into_inner();
+        (status.node_id == id && status.cluster_id == format!("{:032x}", self.cluster.0)).then_some(status)
+    }
+
+    /// Keeps the file up to date, for ever.
+    async fn keep(&self) {
+        let (mut newest, mut past, mut written_at, mut was_written) = (None, Vec::new(), Instant::now(), true);
+        loop {
+            sleep(PAUSE).await;
+            let own = self.replica.status().measured.terms.last().map(|it| it.term);
+            let is_new = std::mem::replace(&mut newest, own) != own;
+            if is_new {
+                // This node may have been away: the others know who led meanwhile.
+                self.wanted.notify_one();
+            }
+            let terms = self.terms();
+            // The last term grows all the time.
+            let ended = &terms[..terms.len().saturating_sub(1)];
+            if is_new || past != ended || written_at.elapsed() >= WRITE_EVERY {
+                let written = self.write(&terms).await;
+                if let Some(error) = written.as_ref().err().filter(|_| was_written) {
+                    tracing::warn!(%error, "who led cannot be written down");
+                }
+                (past, written_at, was_written) = (ended.to_vec(), Instant::now(), written.is_ok());
+            }
+        }
+    }
+
+    /// All that is known of who led.
+    fn terms(&self) -> Vec<pb::TermLeader> {
+        let own = self.replica.status().measured.terms.into_iter().map(|it| pb::TermLeader {
+            term: it.term.0,
+            node_id: it.leader,
+            from_ms: it.from_ms,
+            until_ms: it.until_ms,
+        });
+        let known = self.last.borrow().terms.clone();
+        merge_terms(own.chain(known))
+    }
+
+    async fn write(&self, terms: &[pb::TermLeader]) -> std::io::Result<()> {
+        let (disk, file, text) = (self.disk.clone(), self.file.clone(), text(terms));
+        machine::blocking(move || disk.replace_file(&file, text.as_bytes())).await?.map_err(std::io::Error::other)
+    }
+}
+
+fn text(terms: &[pb::TermLeader]) -> String {
+    let line = |it: &pb::TermLeader| format!("{} {} {} {}\n", it.term, it.node_id, it.from_ms, it.until_ms);
+    terms.iter().map(line).collect()
+}
+
+/// The lines that make sense.
+fn read(text: &str) -> Vec<pb::TermLeader> {
+    merge_terms(text.lines().filter_map(|line| {
+        let numbers: Vec<u64> = line.split(' ').map(str::parse).collect::<Result<_, _>>().ok()?;
+        let [term, node_id, from_ms, until_ms] = numbers[..] else { return None };
+        (from_ms <= until_ms).then_some(pb::TermLeader { term, node_id, from_ms, until_ms })
+    }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn who_led_reads_back_but_for_lines_that_are_damaged() {
+        let term = |term| pb::TermLeader { term, node_id: 2, from_ms: term * 10, until_ms: term * 10 + 5 };
+        let written = text(&[term(1), term(4)]);
+        assert_eq!(read(&written), [term(1), term(4)]);
+        assert_eq!(read(&format!("\0\0\n7 1 9\n8 1 90 80\n{written}9 x 1 2")), [term(1), term(4)]);
+    }
+}

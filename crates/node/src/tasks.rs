@@ -1,0 +1,169 @@
+//! Supervision of a node's threads and tasks. One that ends unexpectedly stops the node.
+
+use std::sync::Mutex;
+use std::time::Duration;
+
+use tokio::sync::{mpsc, oneshot};
+use tokio::task::{AbortHandle, JoinHandle};
+use tokio_util::sync::CancellationToken;
+
+use crate::NodeError;
+use counterfoil_machine as machine;
+
+/// Parts that end at once at most: each tells of its end once.
+const PARTS_MAX: usize = 16;
+
+/// How long threads may take to write what they have when the node is told to stop.
+const WRITE_OUT_MAX: Duration = Duration::from_secs(30);
+
+/// A task, and what tells of its end.
+#[derive(Debug)]
+struct Task {
+    name: &'static str,
+    abort: AbortHandle,
+    watch: JoinHandle<()>,
+}
+
+/// What runs, and how it is stopped.
+#[derive(Debug)]
+pub struct Tasks {
+    ended: mpsc::Sender<NodeError>,
+    tasks: Mutex<Vec<Task>>,
+    threads: Mutex<Vec<(&'static str, oneshot::Receiver<()>)>>,
+    pub stop_clients: CancellationToken,
+    pub stop_peers: CancellationToken,
+    pub stopping: CancellationToken,
+}
+
+impl Tasks {
+    pub fn new() -> (Self, mpsc::Receiver<NodeError>) {
+        let (ended, receiver) = mpsc::channel(PARTS_MAX);
+        let parts = Self {
+            ended,
+            tasks: Mutex::default(),
+            threads: Mutex::default(),
+            stop_clients: CancellationToken::new(),
+            stop_peers: CancellationToken::new(),
+            stopping: CancellationToken::new(),
+        };
+        (parts, receiver)
+    }
+
+    /// Runs `body` on a thread of its own. Its end is an error unless the node is stopping.
+    pub fn thread<E: Into<NodeError>>(
+        &self,
+        name: &'static str,
+        body: impl FnOnce() -> Result<(), E> + Send + 'static,
+    ) -> Result<(), NodeError> {
+        let (done, waits) = oneshot::channel();
+        let end = EndOfThread { name, told: false, ended: self.ended.clone(), stopping: self.stopping.clone(), done };
+        machine::spawn(name, move || end.tell(body().map_err(Into::into)))
+            .map_err(|source| NodeError::Thread { name, source })?;
+        self.threads.lock().expect("no part panics with the lock").push((name, waits));
+        Ok(())
+    }
+
+    /// Runs `body` as a task. Its end is an error unless the node is stopping.
+    pub fn task<E: Into<NodeError>>(
+        &self,
+        name: &'static str,
+        body: impl Future<Output = Result<(), E>> + Send + 'static,
+    ) {
+        let (ended, stopping) = (self.ended.clone(), self.stopping.clone());
+        // A task of its own for the body, so that its panic is seen here.
+        let body = tokio::spawn(async move { body.await.map_err(Into::into) });
+        let abort = body.abort_handle();
+        let watch = tokio::spawn(async move {
+            let error = match body.await {
+                Ok(Err(error)) => error,
+                Ok(Ok(())) | Err(_) => NodeError::Ended(name),
+            };
+            if !stopping.is_cancelled() {
+                let _ = ended.send(error).await;
+            }
+        });
+        self.tasks.lock().expect("no part panics with the lock").push(Task { name, abort, watch });
+    }
+
+    /// Runs a task that cannot fail and is not expected to return before the node stops.
+    pub fn infallible_task(&self, name: &'static str, body: impl Future<Output = ()> + Send + 'static) {
+        self.task(name, async move {
+            body.await;
+            Ok::<(), NodeError>(())
+        });
+    }
+
+    /// Runs a task that is expected to finish. Only its failure stops the node.
+    pub fn startup_task<E: Into<NodeError> + Send>(
+        &self,
+        name: &'static str,
+        body: impl Future<Output = Result<(), E>> + Send + 'static,
+    ) {
+        let (ended, stopping) = (self.ended.clone(), self.stopping.clone());
+        let watch = tokio::spawn(async move {
+            if let Err(error) = body.await
+                && !stopping.is_cancelled()
+            {
+                let _ = ended.send(error.into()).await;
+            }
+        });
+        let task = Task { name, abort: watch.abort_handle(), watch };
+        self.tasks.lock().expect("no part panics with the lock").push(task);
+    }
+
+    /// Waits for tasks that were told to end, then ends all of them.
+    pub async fn wait_tasks(&self, told: &[&str], at_most: Duration) {
+        let mut tasks = std::mem::take(&mut *self.tasks.lock().expect("no part panics with the lock"));
+        let (ending, others): (Vec<_>, Vec<_>) = tasks.drain(..).partition(|task| told.contains(&task.name));
+        let deadline = tokio::time::Instant::now() + at_most;
+        for mut task in ending {
+            if tokio::time::timeout_at(deadline, &mut task.watch).await.is_err() {
+                task.abort.abort();
+                let _ = task.watch.await;
+            }
+        }
+        for task in others {
+            task.abort.abort();
+            let _ = task.watch.await;
+        }
+    }
+
+    pub async fn wait_threads(&self) {
+        let threads = std::mem::take(&mut *self.threads.lock().expect("no part panics with the lock"));
+        for (name, done) in threads {
+            if tokio::time::timeout(WRITE_OUT_MAX, done).await.is_err() {
+                tracing::error!(thread = name, "did not end in time; what it had not written is in the log");
+            }
+        }
+    }
+}
+
+/// Tells that a thread has ended, also when it panicked.
+struct EndOfThread {
+    name: &'static str,
+    told: bool,
+    ended: mpsc::Sender<NodeError>,
+    stopping: CancellationToken,
+    done: oneshot::Sender<()>,
+}
+
+impl EndOfThread {
+    fn tell(mut self, result: Result<(), NodeError>) {
+        self.told = true;
+        if let Err(error) = result {
+            let _ = self.ended.try_send(error);
+        } else if !self.stopping.is_cancelled() {
+            let _ = self.ended.try_send(NodeError::Ended(self.name));
+        }
+    }
+}
+
+impl Drop for EndOfThread {
+    fn drop(&mut self) {
+        if !self.told {
+            let _ = self.ended.try_send(NodeError::Ended(self.name));
+        }
+        // `done` is dropped with us, which is what its receiver waits for.
+        let _ = &self.done;
+    }
+}

@@ -1,0 +1,26 @@
+//! What failed of the other nodes' work with backups.
+
+use futures::future::join_all;
+
+use super::failures::{Failure, from_wire};
+use crate::replica::Replica;
+use crate::transport::peers::Client;
+use crate::types::NodeId;
+use counterfoil_proto::raft::v1 as pb;
+
+impl Replica {
+    /// What failed on the other nodes, as far as they answer. The first release does not tell.
+    pub(super) async fn backup_failures_elsewhere(&self) -> Vec<(NodeId, Failure)> {
+        let status = self.status();
+        let others = status.members.iter().filter(|(id, _)| **id != status.node);
+        let ask = others.map(|(&id, member)| async move {
+            let peers = &self.shared.peers;
+            let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
+            let ask = |mut client: Client| async move { client.get_state(request).await };
+            let answer = peers.ask(id, &member.node, peers.config().call_timeout, ask).await;
+            let failures = answer.map(|answer| answer.backup_failures).unwrap_or_default();
+            failures.into_iter().map(move |failure| (id, from_wire(failure)))
+        });
+        join_all(ask).await.into_iter().flatten().collect()
+    }
+}

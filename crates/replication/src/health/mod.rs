@@ -1,0 +1,8 @@
+//! The health of this node and its peers: status, readiness, metrics and divergence detection.
+
+pub(crate) mod digests;
+pub(crate) mod failure_detector;
+pub(crate) mod metrics;
+pub(crate) mod readiness;
+pub(crate) mod status;
+pub(crate) mod supervise;

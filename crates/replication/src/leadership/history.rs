@@ -1,0 +1,69 @@
+//! Who led in which term, as this node saw it: what an operator asks after a bad night.
+//!
+//! Log entries know their term, and not who led in it. So a node remembers whom it heard, as long as it runs.
+
+use std::collections::VecDeque;
+
+use crate::types::NodeId;
+use counterfoil_core::types::Term;
+
+/// Terms that are remembered; the oldest goes first.
+const TERMS_MAX: usize = 256;
+
+/// Who led in a term, in milliseconds since the Unix epoch by this node's clock.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TermLeader {
+    /// The term.
+    pub term: Term,
+    /// The node.
+    pub leader: NodeId,
+    /// When it was first known to lead.
+    pub from_ms: u64,
+    /// When it was last known to.
+    pub until_ms: u64,
+}
+
+/// The terms that this node saw, oldest first.
+#[derive(Debug, Default)]
+pub(crate) struct Terms(VecDeque<TermLeader>);
+
+impl Terms {
+    /// Somebody leads now.
+    pub fn led_by(&mut self, leader: NodeId, term: Term, now_ms: u64) {
+        match self.0.back_mut() {
+            Some(last) if last.term == term => last.until_ms = now_ms,
+            // Somebody who does not know yet that he is no leader any more.
+            Some(last) if last.term > term => {}
+            _ => {
+                if self.0.len() == TERMS_MAX {
+                    self.0.pop_front();
+                }
+                self.0.push_back(TermLeader { term, leader, from_ms: now_ms, until_ms: now_ms });
+            }
+        }
+    }
+
+    /// All of them.
+    pub fn list(&self) -> Vec<TermLeader> {
+        self.0.iter().copied().collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_term_lasts_from_its_leaders_first_sign_to_the_last() {
+        let mut terms = Terms::default();
+        for (leader, term, now) in [(1, 1, 10), (1, 1, 20), (2, 4, 50), (1, 1, 55), (2, 4, 60)] {
+            terms.led_by(leader, Term(term), now);
+        }
+        let seen: Vec<_> = terms.list().iter().map(|it| (it.term.0, it.leader, it.from_ms, it.until_ms)).collect();
+        assert_eq!(seen, [(1, 1, 10, 20), (4, 2, 50, 60)]);
+        for term in 5..1_000 {
+            terms.led_by(3, Term(term), 70);
+        }
+        assert_eq!((terms.list().len(), terms.list().last().map(|it| it.term.0)), (TERMS_MAX, Some(999)));
+    }
+}

@@ -1,0 +1,8 @@
+//! Leadership: failure detection, CheckQuorum, leadership transfer and ReadIndex.
+
+pub(crate) mod check_quorum;
+pub(crate) mod disk_stall;
+pub(crate) mod history;
+pub(crate) mod liveness;
+pub(crate) mod read_index;
+pub(crate) mod transfer;

@@ -1,0 +1,135 @@
+//! Which of the members are there, and which nodes are to be members and are not.
+//!
+//! A node that is missing is told once by each of the others, and once when it is back; what is missing now stands in the status.
+//! A cluster forms as soon as enough of its members are there. So a node whose configuration another one lacks waits for
+//! ever to be taken in, and it alone, and those who are configured with it, can say so.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::join_all;
+use tokio::time::{Instant, sleep};
+
+use crate::fault::Fault;
+use crate::health::status::{self, Status};
+use crate::membership::absence::{Absence, Absent};
+use crate::replica::Replica;
+use crate::types::{Node, NodeId};
+
+/// Between two looks.
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// How many questions for digests a member may leave unanswered before it counts as missing. Every node asks every other one.
+const ANSWERS_MISSED: u32 = 5;
+
+/// How long nodes that are started together may take until they know of one another.
+const START: Duration = Duration::from_secs(5);
+
+/// What is missing of the members of a cluster that has formed, and of the nodes that are configured.
+fn missing(
+    status: &Status,
+    configured: &BTreeMap<NodeId, Node>,
+    removed: impl Fn(NodeId) -> bool,
+    (silence_max, since_start): (Duration, Duration),
+) -> BTreeMap<NodeId, Absent> {
+    let others = status.members.iter().filter(|(id, _)| **id != status.node);
+    let silent = others.filter_map(|(id, member)| {
+        let why = match status.measured.peers.get(id) {
+            Some(life) if life.silence <= silence_max => return None,
+            Some(_) => Absence::Lost,
+            None if since_start <= START + silence_max => return None,
+            None => Absence::NeverHeard,
+        };
+        Some((*id, Absent { node: member.node.clone(), why }))
+    });
+    let strange = configured.iter().filter(|(id, _)| !status.members.contains_key(id) && !removed(**id));
+    let strange = strange.map(|(id, node)| (*id, Absent { node: node.clone(), why: Absence::NotMember }));
+    silent.chain(strange).collect()
+}
+
+impl Replica {
+    /// Watches who is missing until the node is shut down; `configured` are the nodes that are to form the cluster.
+    ///
+    /// # Errors
+    /// None; it is watched over like the other parts.
+    pub async fn watch_presence(&self, configured: &BTreeMap<NodeId, Node>) -> Result<(), Fault> {
+        let started = Instant::now();
+        let silence_max = self.shared.peers.config().digest_interval * ANSWERS_MISSED;
+        loop {
+            sleep(LOOK_EVERY).await;
+            let status = self.status();
+            let absent = if !status.members.is_empty() {
+                let removed = |id| self.shared.apply.removed(id);
+                missing(&status, configured, removed, (silence_max, started.elapsed()))
+            } else if started.elapsed() > START {
+                self.awaited(configured).await
+            } else {
+                continue;
+            };
+            self.shared.presence.set(absent);
+        }
+    }
+
+    /// Whom this node waits for, which belongs to no cluster yet.
+    async fn awaited(&self, configured: &BTreeMap<NodeId, Node>) -> BTreeMap<NodeId, Absent> {
+        let me = self.shared.peers.me();
+        let others = configured.iter().filter(|(id, _)| **id != me);
+        let answers = join_all(others.map(|(&id, node)| async move { (id, node, self.contact(id, node).await) })).await;
+        // It may have been taken in meanwhile.
+        if status::metrics(&self.shared.raft).membership_config.nodes().next().is_some() {
+            return BTreeMap::new();
+        }
+        let has_formed = answers.iter().any(|(.., contact)| contact.as_ref().is_ok_and(|contact| contact.initialized));
+        if let Some(node) = configured.get(&me).filter(|_| has_formed) {
+            return BTreeMap::from([(me, Absent { node: node.clone(), why: Absence::NotTakenIn })]);
+        }
+        let silent = answers.into_iter().filter(|(.., contact)| contact.is_err());
+        silent.map(|(id, node, _)| (id, Absent { node: node.clone(), why: Absence::Awaited })).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::health::metrics::{Life, Measured};
+    use crate::health::status::{PeerStatus, Role};
+    use crate::repair::log_repair::RepairStatus;
+    use counterfoil_core::types::{Sequence, Term};
+
+    fn status(members: &[NodeId], silences: &[(NodeId, u64)]) -> Status {
+        let member = |id: &NodeId| {
+            let node = Node::at(format!("n{id}:2"), format!("n{id}:1"));
+            (*id, PeerStatus { node, voter: true, matched: None, under_repair: false })
+        };
+        let life = |(id, secs): &(NodeId, u64)| (*id, Life { silence: Duration::from_secs(*secs), phi: None });
+        Status {
+            node: 1,
+            role: Role::Follower,
+            term: Term(1),
+            leader: None,
+            last: None,
+            committed: None,
+            applied: None,
+            snapshot: None,
+            purged: None,
+            sequence: Sequence(0),
+            members: members.iter().map(member).collect(),
+            measured: Measured { peers: silences.iter().map(life).collect(), ..Measured::default() },
+            repair: RepairStatus::default(),
+            absent: BTreeMap::new(),
+        }
+    }
+
+    #[test]
+    fn who_is_missing_is_told_with_the_reason() {
+        let configured = (1..=5).map(|id| (id, Node::at(format!("n{id}:2"), format!("n{id}:1")))).collect();
+        let look = |started| {
+            let status = status(&[1, 2, 3, 6], &[(2, 1), (3, 9)]);
+            let limits = (Duration::from_secs(5), Duration::from_secs(started));
+            missing(&status, &configured, |id| id == 5, limits)
+        };
+        let whys = |started| look(started).into_iter().map(|(id, absent)| (id, absent.why)).collect::<Vec<_>>();
+        assert_eq!(whys(6), [(3, Absence::Lost), (4, Absence::NotMember)], "node 5 was removed, node 6 may come yet");
+        assert_eq!(whys(11), [(3, Absence::Lost), (4, Absence::NotMember), (6, Absence::NeverHeard)]);
+    }
+}

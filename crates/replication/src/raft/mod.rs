@@ -1,0 +1,7 @@
+//! The storage, network and runtime traits that openraft requires.
+
+pub(crate) mod codec;
+pub(crate) mod log_store;
+pub(crate) mod network;
+pub(crate) mod runtime;
+pub(crate) mod state_machine;

@@ -1,0 +1,218 @@
+//! openraft's network over the connections to the [`peers`](crate::transport::peers).
+
+use std::future::Future;
+use std::time::Duration;
+
+use futures::stream::BoxStream;
+use futures::{Stream, StreamExt};
+use openraft::OptionalSend;
+use openraft::base::BoxFuture;
+use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable};
+use openraft::network::{
+    Backoff, NetBackoff, NetSnapshot, NetStreamAppend, NetTransferLeader, NetVote, RPCOption, RPCTypes,
+    RaftNetworkFactory,
+};
+use openraft::raft::{
+    AppendEntriesRequest, SnapshotResponse, StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse,
+    VoteRequest, VoteResponse,
+};
+use tonic::{Response, Status};
+
+use crate::health::failure_detector::Sign;
+use crate::raft::state_machine::{RaftSnapshot, SnapshotData};
+use crate::snapshot::send;
+use crate::transport::append;
+use crate::transport::peers::{Client, Lane, Peers, unreachable};
+use crate::transport::purged;
+use crate::transport::wire::{self, Route};
+use crate::types::{Node, NodeId, TypeConfig, Vote};
+use counterfoil_core::injected_bugs::{self, Bug};
+use counterfoil_proto::raft::v1 as pb;
+
+/// openraft's way to one peer.
+#[derive(Debug, Clone)]
+pub struct Peer {
+    peers: Peers,
+    target: NodeId,
+    node: Node,
+    /// Heartbeats go as single calls on the control connection.
+    heartbeats: bool,
+}
+
+impl Peer {
+    fn route(&self) -> Route {
+        self.peers.route(self.target)
+    }
+
+    /// Where it is reached now: openraft keeps a stream's target as it was when the stream began.
+    fn node(&self) -> Node {
+        self.peers.roster().node(self.target).unwrap_or_else(|| self.node.clone())
+    }
+
+    async fn ask<T, F>(
+        &self,
+        action: RPCTypes,
+        option: &RPCOption,
+        call: impl FnOnce(Client) -> F,
+    ) -> Result<T, RPCError<TypeConfig>>
+    where
+        F: Future<Output = Result<Response<T>, Status>>,
+    {
+        let limit = option.soft_ttl();
+        let answer = self.peers.ask(self.target, &self.node(), limit, call).await;
+        answer.map_err(|status| self.error(action, limit, &status))
+    }
+
+    /// A failed call in openraft's words. Everything but a time-out says to wait before the next try.
+    fn error(&self, action: RPCTypes, timeout: Duration, status: &Status) -> RPCError<TypeConfig> {
+        if status.code() == tonic::Code::DeadlineExceeded {
+            return RPCError::Timeout(Timeout { action, id: self.peers.me(), target: self.target, timeout });
+        }
+        unreachable(status)
+    }
+}
+
+impl RaftNetworkFactory<TypeConfig> for Peers {
+    type Network = Peer;
+
+    async fn new_client(&mut self, target: NodeId, node: &Node) -> Peer {
+        Peer { peers: self.clone(), target, node: node.clone(), heartbeats: false }
+    }
+
+    async fn new_heartbeat_client(&mut self, target: NodeId, node: &Node) -> Peer {
+        Peer { peers: self.clone(), target, node: node.clone(), heartbeats: true }
+    }
+}
+
+impl NetBackoff<TypeConfig> for Peer {
+    fn backoff(&self) -> Option<Backoff> {
+        None
+    }
+}
+
+impl NetStreamAppend<TypeConfig> for Peer {
+    fn stream_append<'s, S>(
+        &'s mut self,
+        input: S,
+        option: RPCOption,
+    ) -> BoxFuture<
+        's,
+        Result<BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>>, RPCError<TypeConfig>>,
+    >
+    where
+        S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
+    {
+        Box::pin(async move {
+            if self.heartbeats {
+                return Ok(self.heartbeats(input, option).boxed());
+            }
+            if injected_bugs::is_active(Bug::MinorityAnswers) && crate::injected_bugs::is_granted() {
+                return Ok(crate::injected_bugs::has_everything(input));
+            }
+            let client = self.peers.client(self.target, &self.node(), Lane::Entries).map_err(|e| unreachable(&e))?;
+            let peers = self.peers.clone();
+            match self.peers.log().cloned() {
+                Some(log) => purged::open(client, peers, self.target, input, log).await,
+                None => append::open(client, peers, self.target, input).await,
+            }
+        })
+    }
+}
+
+impl Peer {
+    /// A voter's answer; whether it is under repair is kept, to be shown.
+    fn read_ballot(&self, answer: Option<pb::BallotAnswer>) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
+        let under_repair = answer.as_ref().is_some_and(|answer| answer.under_repair);
+        self.peers.roster().note_repair(self.target, under_repair);
+        wire::parse_ballot_answer(answer).map_err(|error| unreachable(&error))
+    }
+
+    /// Each request as a call of its own, in order.
+    fn heartbeats<'s, S>(
+        &'s self,
+        input: S,
+        option: RPCOption,
+    ) -> impl Stream<Item = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>> + Send + 's
+    where
+        S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
+    {
+        input.then(move |request| {
+            let option = option.clone();
+            async move {
+                self.peers.check_may_speak()?;
+                let term = request.vote.leader_id.term;
+                let acknowledged = self.peers.roster().acknowledged(self.target, term);
+                let goal = self.peers.roster().repair_goal(self.target, term);
+                let goal = goal.map(|(repair, index)| pb::RepairGoal { repair, index });
+                let without_majority = self.peers.is_alone();
+                let append = wire::append(&self.route(), request, acknowledged, goal);
+                let append = pb::AppendRequest { without_majority, ..append };
+                let request = pb::HeartbeatRequest { append: Some(append) };
+                let ask = |mut client: Client| async move { client.heartbeat(request).await };
+                let response = self.ask(RPCTypes::AppendEntries, &option, ask).await?;
+                self.peers.figures().heard(self.target, Sign::Heartbeat);
+                let answer = response.append.unwrap_or_default();
+                append::read_answer(answer, self.peers.roster(), (self.target, term), self.peers.last_index())
+            }
+        })
+    }
+}
+
+impl NetVote<TypeConfig> for Peer {
+    async fn vote(
+        &mut self,
+        rpc: VoteRequest<TypeConfig>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
+        let rpc = crate::injected_bugs::ballot(rpc);
+        let request = pb::VoteRequest { header: Some(self.route().header()), ballot: Some(wire::ballot(&rpc)) };
+        let ask = |mut client: Client| async move { client.vote(request).await };
+        let response = self.ask(RPCTypes::Vote, &option, ask).await?;
+        self.read_ballot(response.answer)
+    }
+
+    async fn pre_vote(
+        &mut self,
+        rpc: VoteRequest<TypeConfig>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
+        let rpc = crate::injected_bugs::ballot(rpc);
+        let request = pb::PreVoteRequest { header: Some(self.route().header()), ballot: Some(wire::ballot(&rpc)) };
+        let ask = |mut client: Client| async move { client.pre_vote(request).await };
+        let response = self.ask(RPCTypes::Vote, &option, ask).await?;
+        self.read_ballot(response.answer)
+    }
+}
+
+impl NetTransferLeader<TypeConfig> for Peer {
+    async fn transfer_leader(
+        &mut self,
+        rpc: TransferLeaderRequest<TypeConfig>,
+        option: RPCOption,
+    ) -> Result<TransferLeaderResponse<TypeConfig>, RPCError<TypeConfig>> {
+        let request = wire::transfer(&self.route(), &rpc);
+        let ask = |mut client: Client| async move { client.transfer_leader(request).await };
+        let response = self.ask(RPCTypes::TransferLeader, &option, ask).await?;
+        wire::parse_transfer_answer(response).map_err(|error| unreachable(&error))
+    }
+}
+
+impl NetSnapshot<TypeConfig> for Peer {
+    type SnapshotData = SnapshotData;
+
+    async fn full_snapshot(
+        &mut self,
+        vote: Vote,
+        snapshot: RaftSnapshot,
+        cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
+        _option: RPCOption,
+    ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
+        let client = self.peers.client(self.target, &self.node(), Lane::Snapshots);
+        let client = client.map_err(|status| StreamingError::Unreachable(Unreachable::new(&status)))?;
+        let send = send::send(client, self.route(), &self.peers, vote, snapshot);
+        tokio::select! {
+            closed = cancel => Err(StreamingError::Closed(closed)),
+            sent = send => sent,
+        }
+    }
+}

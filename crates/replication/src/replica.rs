@@ -1,0 +1,404 @@
+//! The handle through which the server uses the cluster.
+
+use std::future::Future;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use openraft::errors::{ClientWriteError, ForwardToLeader};
+use openraft::impls::ProgressResponder;
+use openraft::raft::ClientWriteResult;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
+use tokio::task::unconstrained;
+use tokio::time::{sleep, timeout, timeout_at};
+
+use crate::apply::ApplyHandle;
+use crate::backup::work::BackupJobs;
+use crate::config::{PROPOSAL_BYTES_MAX, PROPOSALS_BYTES_MAX, PROPOSALS_MAX};
+use crate::errors::{ProposeError, ReadError};
+use crate::fault::Fault;
+use crate::health::metrics::Measured;
+use crate::health::status::{self, Leadership, Status};
+use crate::leadership::read_index::ReadIndex;
+use crate::membership::absence::Presence;
+use crate::principals::Principals;
+use crate::raft::log_store::LogStore;
+use crate::raft::state_machine::{Raft, StateMachine};
+use crate::repair::log_repair::Repair;
+use crate::snapshot::on_start;
+use crate::snapshot::receive::Receiver;
+use crate::transport::peers::Peers;
+use crate::transport::service::Service;
+use crate::types::{Applied, NodeId, ProposalBytes, Published, TypeConfig};
+use counterfoil_core::Ledger;
+use counterfoil_core::StateDigest;
+use counterfoil_core::injected_bugs::{self, Bug};
+use counterfoil_core::types::{Sequence, Term};
+use counterfoil_machine::Instant;
+use counterfoil_net::Dial;
+use counterfoil_store::engine;
+use counterfoil_store::log::Log;
+
+/// Runs closures on the live state, between proposals.
+#[derive(Debug, Clone)]
+pub struct StateReader {
+    apply: ApplyHandle,
+}
+
+impl StateReader {
+    /// Runs `look` on the state as of some moment after this call. Keep it short: nothing is
+    /// applied meanwhile.
+    ///
+    /// # Errors
+    /// When too many reads wait, or the node is stopping.
+    pub async fn read<T: Send + 'static>(
+        &self,
+        look: impl FnOnce(&Ledger) -> T + Send + 'static,
+    ) -> Result<T, ReadError> {
+        self.apply.read(look).await
+    }
+}
+
+/// A proposal on its way. Dropping it does not take the proposal back.
+pub struct Pending(BoxFuture<'static, Result<Applied, ProposeError>>);
+
+impl std::fmt::Debug for Pending {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Pending").finish_non_exhaustive()
+    }
+}
+
+impl Future for Pending {
+    type Output = Result<Applied, ProposeError>;
+
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
+        self.0.as_mut().poll(context)
+    }
+}
+
+/// Bytes that one unit of the in-flight limit stands for.
+const UNIT_BYTES: usize = 1 << 10;
+
+/// The least a proposal counts, in units: so that no more than [`PROPOSALS_MAX`] are in flight.
+const UNITS_MIN: usize = PROPOSALS_BYTES_MAX / UNIT_BYTES / PROPOSALS_MAX;
+
+const UNITS_MAX: u32 = (PROPOSALS_BYTES_MAX / UNIT_BYTES) as u32;
+
+/// This node's part in the cluster. Cheap to clone.
+#[derive(Clone)]
+pub struct Replica {
+    pub(crate) shared: Arc<ReplicaInner>,
+}
+
+pub(crate) struct ReplicaInner {
+    pub raft: Raft,
+    pub apply: ApplyHandle,
+    pub peers: Peers,
+    pub leadership: watch::Sender<Leadership>,
+    pub stopping: AtomicBool,
+    /// False once this node takes no part any more, shortly before Raft stops.
+    answers_peers: watch::Sender<bool>,
+    /// The cluster has the feature level that it begins with, and may take commands.
+    pub level_settled: AtomicBool,
+    read_index: ReadIndex,
+    receiver: Receiver,
+    pub log: Log,
+    /// Where work with backups waits.
+    pub backup_jobs: Arc<BackupJobs>,
+    /// This node's own.
+    pub repair: Repair,
+    pub presence: Presence,
+    in_flight: Arc<Semaphore>,
+}
+
+impl std::fmt::Debug for Replica {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Replica").field("me", &self.shared.peers.me()).finish_non_exhaustive()
+    }
+}
+
+impl Replica {
+    /// Joins Raft with what is on disk. The log's, the persister's and the apply thread must be
+    /// running: what is known to be committed is applied before this returns. Afterwards the node
+    /// runs [`Self::supervise`], [`Self::exchange_digests`] and the service's [`Service::router`].
+    ///
+    /// # Errors
+    /// When what is on disk cannot be read or contradicts itself.
+    pub async fn open(peers: Peers, log: Log, apply: ApplyHandle, repair: Repair) -> Result<Self, Fault> {
+        let stopped = |error: &dyn std::fmt::Display| Fault::Raft(error.to_string());
+        let mut config = peers.config().to_raft().map_err(|error| stopped(&error))?;
+        config.enable_elect = !repair.stands();
+        let config = Arc::new(config);
+        peers.send_from(&log);
+        let log_store = LogStore::new(log.clone(), apply.faults().clone());
+        let machine = StateMachine::new(apply.clone());
+        on_start::cover(&log, &apply).await?;
+        let raft = Raft::new(peers.me(), config, peers.clone(), log_store, machine).await;
+        let raft = raft.map_err(|error| apply.faults().get().unwrap_or_else(|| stopped(&error)))?;
+        peers.roster().set_members(status::metrics(&raft).membership_config.membership());
+        let receiver = Receiver::new(apply.clone(), Arc::new(peers.config().clone()));
+        let read_index = ReadIndex::new(raft.clone(), peers.clone());
+        let settled = apply.published().borrow().sequence > Sequence(0);
+        let shared = ReplicaInner {
+            raft,
+            apply,
+            peers,
+            leadership: watch::Sender::new(Leadership::default()),
+            stopping: AtomicBool::new(false),
+            answers_peers: watch::Sender::new(true),
+            level_settled: AtomicBool::new(settled),
+            read_index,
+            receiver,
+            in_flight: Arc::new(Semaphore::new(UNITS_MAX as usize)),
+            log,
+            backup_jobs: Arc::default(),
+            repair,
+            presence: Presence::default(),
+        };
+        Ok(Self { shared: Arc::new(shared) })
+    }
+
+    /// Who may do what, as this node has applied it.
+    #[must_use]
+    pub fn principals(&self) -> Principals {
+        self.shared.apply.principals().clone()
+    }
+
+    /// What answers the peers.
+    #[must_use]
+    pub fn service(&self) -> Service {
+        let peers = &self.shared.peers;
+        Service {
+            peers: peers.clone(),
+            config: Arc::new(peers.config().clone()),
+            log: self.shared.log.clone(),
+            raft: self.shared.raft.clone(),
+            read_index: self.shared.read_index.clone(),
+            receiver: self.shared.receiver.clone(),
+            backup_jobs: self.shared.backup_jobs.clone(),
+            repair: self.shared.repair.clone(),
+            answers_peers: self.shared.answers_peers.subscribe(),
+        }
+    }
+
+    /// Where this node's work with backups waits.
+    pub(crate) fn backup_jobs(&self) -> &BackupJobs {
+        &self.shared.backup_jobs
+    }
+
+    /// How much disk the log takes, in bytes.
+    pub(crate) fn log_bytes(&self) -> u64 {
+        self.shared.log.disk_bytes()
+    }
+
+    /// Queues a proposal now; its answer comes later. Proposals of one caller keep their order.
+    /// `proposal` is the encoding of a [`Proposal`](counterfoil_core::command::Proposal).
+    ///
+    /// # Errors
+    /// When nothing was queued; see [`ProposeError`].
+    pub fn propose(&self, proposal: Bytes) -> Result<Pending, ProposeError> {
+        if self.shared.stopping.load(Ordering::Relaxed) {
+            return Err(ProposeError::ShuttingDown);
+        }
+        let term = {
+            let leadership = self.shared.leadership.borrow();
+            if !leadership.serving {
+                return Err(refusal(&leadership, self.shared.peers.me()));
+            }
+            leadership.term
+        };
+        if proposal.len() > PROPOSAL_BYTES_MAX || self.shared.log.is_full() {
+            return Err(ProposeError::Overloaded);
+        }
+        let units = proposal.len().div_ceil(UNIT_BYTES).max(UNITS_MIN) as u32;
+        let permit = self.shared.in_flight.clone().try_acquire_many_owned(units);
+        let permit = permit.map_err(|_| ProposeError::Overloaded)?;
+
+        let (responder, answer) = ProgressResponder::complete_only();
+        let write = self.shared.raft.client_write_ff(ProposalBytes::new(&proposal), Some(responder));
+        // Queueing only waits while openraft's queue is full, which the limit above prevents: so
+        // one poll is enough, unless the runtime's own budget cut it short.
+        match unconstrained(write).now_or_never() {
+            Some(Ok(())) => Ok(Pending(Box::pin(self.clone().answer(answer, term, permit)))),
+            Some(Err(_)) => Err(ProposeError::ShuttingDown),
+            None => Err(ProposeError::Overloaded),
+        }
+    }
+
+    /// Waits for a proposal's fate, but no longer than this node can learn it.
+    async fn answer(
+        self,
+        answer: oneshot::Receiver<ClientWriteResult<TypeConfig>>,
+        term: Term,
+        permit: OwnedSemaphorePermit,
+    ) -> Result<Applied, ProposeError> {
+        let _permit = permit;
+        tokio::select! {
+            biased;
+            answer = answer => match answer {
+                Ok(Ok(response)) => response.data.0.ok_or(ProposeError::Unavailable),
+                Ok(Err(error)) => Err(self.rejected(error)),
+                Err(_) => Err(ProposeError::ShuttingDown),
+            },
+            error = self.lost(term) => Err(error),
+        }
+    }
+
+    /// Waits until proposals of `term` can no longer be answered here.
+    async fn lost(&self, term: Term) -> ProposeError {
+        let mut leadership = self.shared.leadership.subscribe();
+        let me = self.shared.peers.me();
+        let lost = leadership.wait_for(|now| !now.serving || now.term != term).await.map(|now| refusal(&now, me));
+        let Ok(error) = lost else { return ProposeError::ShuttingDown };
+        if let ProposeError::NotLeader { .. } = error {
+            // The new leader may have the entry: then its outcome comes with the next entries.
+            sleep(self.shared.peers.config().election_max).await;
+            return ProposeError::NotLeader { leader: status::leader(&self.shared.raft) };
+        }
+        error
+    }
+
+    fn rejected(&self, error: ClientWriteError<TypeConfig>) -> ProposeError {
+        let leader = |forward: ForwardToLeader<TypeConfig>| {
+            let named = forward.leader_id.zip(forward.leader_node);
+            named.or_else(|| status::leader(&self.shared.raft))
+        };
+        match error {
+            ClientWriteError::ForwardToLeader(forward) | ClientWriteError::LogEntryDiscarded(forward) => {
+                match leader(forward) {
+                    // Its lease ran out: it leads in name only.
+                    Some((id, _)) if id == self.shared.peers.me() => ProposeError::Unavailable,
+                    leader => ProposeError::NotLeader { leader },
+                }
+            }
+            // These belong to changes of the membership, never to a proposal.
+            ClientWriteError::ChangeMembershipError(_) | ClientWriteError::PreconditionFailed(_) => {
+                ProposeError::Unavailable
+            }
+        }
+    }
+
+    /// Waits until this node has applied everything that was committed before the call: what is
+    /// read from it afterwards is linearizable. Works on any node; callers at the same time share
+    /// one confirmation by the majority (ReadIndex; never a lease).
+    ///
+    /// # Errors
+    /// See [`ReadError`].
+    pub async fn barrier(&self) -> Result<(), ReadError> {
+        let wait = async {
+            if injected_bugs::is_active(Bug::ReadUnconfirmed) {
+                return Ok(());
+            }
+            let index = self.shared.read_index.confirm().await?;
+            if injected_bugs::is_active(Bug::ReadTooEarly) {
+                return Ok(());
+            }
+            let mut published = self.shared.apply.published();
+            let reached = published.wait_for(|now| now.index >= index).await;
+            reached.map(drop).map_err(|_| ReadError::ShuttingDown)
+        };
+        timeout(self.shared.peers.config().barrier_timeout, wait).await.unwrap_or(Err(ReadError::TimedOut))
+    }
+
+    /// Waits until this node has applied the event with this number.
+    ///
+    /// # Errors
+    /// See [`ReadError`].
+    pub async fn wait_sequence(&self, sequence: Sequence, deadline: Instant) -> Result<(), ReadError> {
+        let mut published = self.shared.apply.published();
+        let reached = published.wait_for(|now| now.sequence >= sequence);
+        match timeout_at(deadline, reached).await {
+            Ok(Ok(_)) => Ok(()),
+            Ok(Err(_)) => Err(ReadError::ShuttingDown),
+            Err(_) => Err(ReadError::TimedOut),
+        }
+    }
+
+    /// How connections to other nodes are made.
+    #[must_use]
+    pub fn dial(&self) -> &Dial {
+        self.shared.peers.dial()
+    }
+
+    /// The cluster as this node sees it now.
+    #[must_use]
+    pub fn status(&self) -> Status {
+        let sequence = self.shared.apply.published().borrow().sequence;
+        let measured = Measured { log_syncs: self.shared.log.sync_times(), ..self.shared.peers.figures().measured() };
+        let own = self.shared.repair.status();
+        let under_repair = self.shared.peers.roster().all_under_repair();
+        status::status(&self.shared.raft, sequence, measured, own, &under_repair, self.shared.presence.absent())
+    }
+
+    /// Whether clients can be served here: this node leads and hears from a majority, or follows such a leader. An election
+    /// that goes as it should is no reason to say no.
+    #[must_use]
+    pub fn can_serve(&self) -> bool {
+        let peers = &self.shared.peers;
+        !self.shared.stopping.load(Ordering::Relaxed) && peers.figures().led_within(peers.config().quorum_loss * 2)
+    }
+
+    /// Who leads, and each change of it.
+    #[must_use]
+    pub fn leadership(&self) -> watch::Receiver<Leadership> {
+        self.shared.leadership.subscribe()
+    }
+
+    /// What is applied, and each change of it.
+    #[must_use]
+    pub fn published(&self) -> watch::Receiver<Published> {
+        self.shared.apply.published()
+    }
+
+    /// What is applied by now, and the state's digest there.
+    ///
+    /// # Errors
+    /// When this node is stopping.
+    pub async fn digest(&self) -> Result<(engine::Applied, StateDigest), ReadError> {
+        self.shared.apply.digest().await.map_err(|_| ReadError::ShuttingDown)
+    }
+
+    /// Reads of the live state.
+    #[must_use]
+    pub fn state(&self) -> StateReader {
+        StateReader { apply: self.shared.apply.clone() }
+    }
+
+    /// Moves leadership away if this node has it, lets what is in flight be answered, then stops
+    /// taking part: ends the apply thread, which writes its state, and the log thread.
+    pub async fn shutdown(&self) {
+        // First: as long as this node leads, it takes what comes.
+        match self.transfer_leadership(None).await {
+            Ok(leader) => tracing::info!(leader, "leadership moved"),
+            Err(error) => tracing::info!(%error, "stopping without moving leadership"),
+        }
+        self.shared.stopping.store(true, Ordering::Relaxed);
+        let grace = self.shared.peers.config().election_max;
+        // Once every permit is back nothing waits for an answer.
+        let answered = timeout(grace + Duration::from_millis(100), self.shared.in_flight.acquire_many(UNITS_MAX)).await;
+        if answered.is_err() {
+            tracing::warn!("stopping with unanswered proposals");
+        }
+        // A call that reaches a Raft which has stopped is an error to openraft. Those that are under way end within a moment.
+        self.shared.answers_peers.send_replace(false);
+        sleep(self.shared.peers.config().heartbeat).await;
+        if let Err(error) = self.shared.raft.shutdown().await {
+            tracing::error!(%error, "raft did not stop cleanly");
+        }
+        self.shared.apply.close();
+        self.shared.log.close();
+    }
+}
+
+/// Why a node in this position takes no proposals.
+fn refusal(leadership: &Leadership, me: NodeId) -> ProposeError {
+    match &leadership.leader {
+        Some((id, _)) if *id == me => ProposeError::Unavailable,
+        leader => ProposeError::NotLeader { leader: leader.clone() },
+    }
+}

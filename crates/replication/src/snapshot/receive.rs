@@ -1,0 +1,236 @@
+//! The receiving side of a snapshot. One transfer at a time; a new one takes the place of one that
+//! broke without our noticing, and waits for one that came to its end until that is installed.
+
+use std::sync::Arc;
+
+use openraft::storage::Snapshot;
+use tokio::sync::{Mutex, OwnedMutexGuard, watch};
+use tokio::time::timeout;
+use tonic::{Status, Streaming};
+
+use crate::apply::ApplyHandle;
+use crate::config::{JOURNAL_BATCH_BYTES_MAX, ReplicationConfig};
+use crate::fault::Fault;
+use crate::raft::codec;
+use crate::raft::state_machine::{RaftSnapshot, Received, SnapshotData};
+use crate::transport::wire::{self, WireError};
+use crate::types::{SnapshotMeta, Vote};
+use counterfoil_core::types::Sequence;
+use counterfoil_machine::blocking;
+use counterfoil_proto::raft::v1::install_snapshot_request::Part;
+use counterfoil_proto::raft::v1::{self as pb, InstallSnapshotRequest};
+use counterfoil_store::StoreError;
+use counterfoil_store::snapshot::{Inbox, Incoming};
+
+/// A transfer of which every part is here.
+pub(crate) struct Arrived {
+    vote: Vote,
+    meta: SnapshotMeta,
+    /// Nothing when the state was as new by then.
+    inbox: Option<Inbox>,
+    turn: OwnedMutexGuard<()>,
+}
+
+/// Receives snapshots. Clones share it.
+#[derive(Debug, Clone)]
+pub(crate) struct Receiver {
+    apply: ApplyHandle,
+    config: Arc<ReplicationConfig>,
+    /// Held while a transfer is received, and until it is installed.
+    turn: Arc<Mutex<()>>,
+    /// The number of the newest transfer; older ones give up when it changes.
+    newest: watch::Sender<u64>,
+}
+
+impl Receiver {
+    pub fn new(apply: ApplyHandle, config: Arc<ReplicationConfig>) -> Self {
+        Self { apply, config, turn: Arc::default(), newest: watch::Sender::new(0) }
+    }
+
+    pub fn apply(&self) -> &ApplyHandle {
+        &self.apply
+    }
+
+    /// The last event in this node's journal: what a snapshot's sender need not send.
+    pub fn journal_end(&self) -> Sequence {
+        self.apply.readers().journal.last().unwrap_or_default()
+    }
+
+    /// Receives a whole transfer. `check` judges the header it begins with.
+    pub async fn receive(
+        &self,
+        mut parts: Streaming<InstallSnapshotRequest>,
+        check: impl FnOnce(Option<&pb::Header>) -> Result<(), Status>,
+    ) -> Result<Arrived, Status> {
+        let Some(Part::Begin(offer)) = self.next(&mut parts).await? else {
+            return Err(WireError("a transfer begins with its offer").into());
+        };
+        check(offer.header.as_ref())?;
+        let vote = wire::parse_vote(offer.vote)?;
+        let described = offer.meta.ok_or(WireError("no description"))?;
+        let meta = wire::parse_snapshot_meta(&described)?;
+        let last = meta.last_log_id.ok_or(WireError("a snapshot of nothing"))?;
+        let incoming = Incoming {
+            position: codec::position(last),
+            sequence: Sequence(described.sequence),
+            bytes: described.file_bytes,
+        };
+
+        let mut number = 0;
+        self.newest.send_modify(|newest| {
+            *newest += 1;
+            number = *newest;
+        });
+        let mut newer = self.newest.subscribe();
+        let turn = Arc::clone(&self.turn).lock_owned().await;
+        // The one before may have brought it, when its sender did not wait for the end.
+        if self.apply.position() >= incoming.position {
+            return Ok(Arrived { vote, meta, inbox: None, turn });
+        }
+        tokio::select! {
+            biased;
+            _ = newer.wait_for(|newest| *newest != number) => {
+                Err(Status::aborted("another transfer has begun"))
+            }
+            inbox = self.receive_parts(parts, incoming) => Ok(Arrived { vote, meta, inbox: Some(inbox?), turn }),
+        }
+    }
+
+    /// Verifies what arrived.
+    pub async fn verify(&self, arrived: Arrived) -> Result<(Vote, RaftSnapshot), Status> {
+        let Arrived { vote, meta, inbox, turn } = arrived;
+        let snapshot = match inbox {
+            None => SnapshotData::Empty,
+            Some(inbox) => {
+                let snapshot = self.blocking(move || inbox.finish()).await?;
+                SnapshotData::Received(Box::new(Received { snapshot, turn }))
+            }
+        };
+        Ok((vote, Snapshot { meta, snapshot }))
+    }
+
+    async fn receive_parts(
+        &self,
+        mut parts: Streaming<InstallSnapshotRequest>,
+        incoming: Incoming,
+    ) -> Result<Inbox, Status> {
+        let snapshots = self.apply.snapshots().clone();
+        let mut inbox = self.blocking(move || snapshots.receive(incoming)).await?;
+        let mut batch = Vec::new();
+        loop {
+            let Some(part) = self.next(&mut parts).await? else {
+                return Err(Status::cancelled("the transfer ended before its end"));
+            };
+            inbox = match part {
+                Part::Begin(_) => return Err(WireError("a transfer begins once").into()),
+                Part::File(file) => self.keep(inbox, move |inbox| inbox.write_chunk(file.offset, &file.data)).await?,
+                Part::Journal(journal) => {
+                    if batch.len() + journal.records.len() > JOURNAL_BATCH_BYTES_MAX {
+                        return Err(WireError("a journal record is too large").into());
+                    }
+                    batch.extend_from_slice(&journal.records);
+                    if journal.cut {
+                        continue;
+                    }
+                    let records = std::mem::take(&mut batch);
+                    self.keep(inbox, move |inbox| inbox.append_journal(&records)).await?
+                }
+                Part::End(_) => return Ok(inbox),
+            };
+        }
+    }
+
+    /// The next part, which may not keep us waiting for long.
+    async fn next(&self, parts: &mut Streaming<InstallSnapshotRequest>) -> Result<Option<Part>, Status> {
+        match timeout(self.config.snapshot_timeout, parts.message()).await {
+            Ok(message) => match message? {
+                Some(message) => Ok(Some(message.part.ok_or(WireError("an empty part"))?)),
+                None => Ok(None),
+            },
+            Err(_) => Err(Status::deadline_exceeded("the transfer stands still")),
+        }
+    }
+
+    async fn keep(
+        &self,
+        mut inbox: Inbox,
+        write: impl FnOnce(&mut Inbox) -> Result<(), StoreError> + Send + 'static,
+    ) -> Result<Inbox, Status> {
+        self.blocking(move || write(&mut inbox).map(|()| inbox)).await
+    }
+
+    /// Does what blocks. What is wrong with the sender's bytes is told to the sender; what is wrong
+    /// with this node's disk ends this node.
+    async fn blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
+    ) -> Result<T, Status> {
+        let done = blocking(work).await.map_err(|error| Status::unavailable(error.to_string()))?;
+        done.map_err(|error| match error {
+            StoreError::Malformed { .. } | StoreError::Corrupt { .. } => Status::data_loss(error.to_string()),
+            StoreError::Closed => Status::unavailable(error.to_string()),
+            _ => {
+                let status = Status::internal(error.to_string());
+                self.apply.faults().report(Fault::Store(error));
+                status
+            }
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use futures::stream;
+    use openraft::storage::{RaftSnapshotBuilder as _, RaftStateMachine as _};
+    use tonic::codec::{Codec as _, EncodeBody};
+    use tonic_prost::ProstCodec;
+
+    use super::*;
+    use crate::apply::testing::node;
+    use crate::raft::state_machine::StateMachine;
+    use counterfoil_store::snapshot::Outbox;
+
+    /// A whole transfer of the newest snapshot, as it comes over the network.
+    async fn transfer(from: &mut StateMachine) -> Streaming<InstallSnapshotRequest> {
+        let newest = from.get_current_snapshot().await.expect("readable").expect("one was written");
+        let SnapshotData::Local(local) = newest.snapshot else { panic!("it is a file") };
+        let outbox: Outbox = local.snapshots.send(&local.meta).expect("there");
+        let data = outbox.read_chunk(0, local.meta.bytes as usize).expect("readable");
+        let offer = pb::OfferSnapshotRequest {
+            header: None,
+            vote: Some(pb::Vote { term: 1, node: 1, committed: true }),
+            meta: Some(wire::snapshot_meta(&newest.meta, local.meta.bytes, local.incoming().sequence)),
+        };
+        let parts = [Part::Begin(offer), Part::File(pb::FilePart { offset: 0, data }), Part::End(pb::SnapshotEnd {})];
+        let mut codec = ProstCodec::<InstallSnapshotRequest, InstallSnapshotRequest>::default();
+        let messages = stream::iter(parts.map(|part| Ok(InstallSnapshotRequest { part: Some(part) })));
+        let body = EncodeBody::new_client(codec.encoder(), messages, None, None);
+        Streaming::new_request(codec.decoder(), body, None, None)
+    }
+
+    #[tokio::test]
+    async fn a_transfer_that_is_tried_again_leaves_the_one_that_is_installed_alone() {
+        let dirs = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+        let mut from = StateMachine::new(node(dirs[0].path(), 3));
+        from.get_snapshot_builder().await.build_snapshot().await.expect("written");
+        let apply = node(dirs[1].path(), 0);
+        let mut to = StateMachine::new(apply.clone());
+        let receiver = Receiver::new(apply.clone(), Arc::default());
+        let first = receiver.receive(transfer(&mut from).await, |_| Ok(())).await.expect("received");
+        let (_, first) = receiver.verify(first).await.expect("whole");
+        let parts = transfer(&mut from).await;
+        let again = receiver.receive(parts, |_| Ok(()));
+        let install = async {
+            // Time enough for the second one to do harm.
+            tokio::time::sleep(Duration::from_millis(100)).await;
+            to.install_snapshot(&first.meta, first.snapshot).await
+        };
+        let (installed, again) = tokio::join!(install, again);
+        installed.expect("its files are there");
+        again.expect("it had its turn");
+        assert_eq!(apply.position().index.0, 3);
+        apply.close();
+    }
+}

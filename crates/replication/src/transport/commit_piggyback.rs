@@ -1,0 +1,100 @@
+//! Word of a commit, held back until the next entries can take it along.
+//!
+//! openraft tells a follower how far the log is committed as soon as it knows, by a request of its own where there are
+//! no entries to send. While commands come one at a time, that is every second message between nodes, and every second
+//! answer. Such a request waits for a moment; entries that come meanwhile say the same and more. The follower applies
+//! later by so much, which those who read there or watch would see. A linearizable read lets go of what is held.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::stream::unfold;
+use futures::{Stream, StreamExt};
+use openraft::raft::AppendEntriesRequest;
+use tokio::sync::Notify;
+use tokio::time::{Instant, sleep_until};
+
+use crate::types::TypeConfig;
+
+type Request = AppendEntriesRequest<TypeConfig>;
+
+/// How long it is held.
+const HELD_MAX: Duration = Duration::from_millis(1);
+
+/// The requests of one stream, without those that the next one makes needless. What is held goes when it is `wanted`.
+pub(crate) fn with_next_entries<S>(requests: S, wanted: Arc<Notify>) -> impl Stream<Item = Request> + Send + 'static
+where
+    S: Stream<Item = Request> + Send + Unpin + 'static,
+{
+    unfold((requests.fuse(), wanted), async |(mut requests, wanted)| {
+        let mut request = requests.next().await?;
+        let deadline = Instant::now() + HELD_MAX;
+        while request.entries.is_empty() {
+            let later = tokio::select! {
+                biased;
+                later = requests.next() => later,
+                () = wanted.notified() => None,
+                () = sleep_until(deadline) => None,
+            };
+            match later {
+                Some(later) => request = later,
+                None => break,
+            }
+        }
+        Some((request, (requests, wanted)))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::pin::pin;
+
+    use futures::poll;
+    use futures::stream::{iter, pending};
+    use openraft::EntryPayload;
+    use openraft::vote::RaftLeaderId;
+
+    use super::*;
+    use crate::types::{Entry, LogId, Vote};
+
+    /// A request that follows this entry, says that so much is committed, and brings so many entries.
+    fn request(prev: u64, committed: u64, entries: u64) -> Request {
+        let id = |index| LogId::new_term_index(1, index);
+        let entries = (1..=entries).map(|more| Entry { log_id: id(prev + more), payload: EntryPayload::Blank });
+        AppendEntriesRequest {
+            vote: Vote { leader_id: RaftLeaderId::new(1, 1), committed: true },
+            prev_log_id: Some(id(prev)),
+            entries: entries.collect(),
+            leader_commit: Some(id(committed)),
+        }
+    }
+
+    fn told(request: Option<Request>) -> Option<(u64, usize)> {
+        request.map(|request| (request.leader_commit.map_or(0, |id| id.index), request.entries.len()))
+    }
+
+    #[tokio::test]
+    async fn entries_take_along_what_was_held() {
+        let requests = [request(1, 0, 1), request(2, 1, 0), request(2, 2, 0), request(2, 2, 1), request(3, 3, 0)];
+        let requests = with_next_entries(iter(requests), Arc::new(Notify::new()));
+        let sent: Vec<_> = requests.map(|request| told(Some(request))).collect().await;
+        assert_eq!(sent, [Some((0, 1)), Some((2, 1)), Some((3, 0))], "and the last one goes without");
+    }
+
+    #[tokio::test]
+    async fn what_is_held_goes_by_itself_or_when_it_is_wanted() {
+        let wanted = Arc::new(Notify::new());
+        let requests = iter([request(2, 1, 0)]).chain(pending());
+        let mut requests = pin!(with_next_entries(requests, wanted.clone()));
+        let start = Instant::now();
+        assert_eq!(told(requests.next().await), Some((1, 0)));
+        assert!(start.elapsed() >= HELD_MAX);
+
+        let requests = iter([request(2, 1, 0)]).chain(pending());
+        let mut requests = pin!(with_next_entries(requests, wanted.clone()));
+        let mut next = requests.next();
+        assert!(poll!(&mut next).is_pending());
+        wanted.notify_waiters();
+        assert!(poll!(next).is_ready());
+    }
+}

@@ -1,0 +1,155 @@
+//! The table of RPCs: the purpose of each, which sets the permission that it requires, and whether it is a stream.
+
+use crate::auth::authenticate::Need;
+
+/// What an RPC is for, and so what it takes whatever is asked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Purpose {
+    /// Ask whether the service is there, what it speaks, and for whom it takes one.
+    Probe,
+    /// Read the ledger, its history and its streams.
+    Read,
+    /// Ask how the cluster is, as a node's health check does by the node's own certificate.
+    Inquire,
+    /// Give commands.
+    Command,
+    /// Look after the cluster.
+    Oversee,
+    /// Run the cluster.
+    Operate,
+    /// Say who may do what.
+    Administer,
+    /// Look at what others did, which is noted.
+    Audit,
+}
+
+impl Purpose {
+    pub(super) const fn need(self) -> Need {
+        match self {
+            Self::Probe => Need::Nothing,
+            Self::Read | Self::Inquire | Self::Command => Need::AnyRole,
+            Self::Oversee | Self::Audit => Need::TO_READ_ALL,
+            Self::Operate => Need::TO_OPERATE,
+            Self::Administer => Need::TO_ADMINISTER,
+        }
+    }
+}
+
+/// How long an RPC lives.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    /// One request, one answer, a deadline.
+    Call,
+    /// A stream, as long as both sides like.
+    Stream,
+}
+
+/// An RPC: what it is called, what it is for, and how long it lives.
+pub type Rpc = (&'static str, Purpose, Kind);
+
+/// Every RPC of the client port. The ones that come most often stand first.
+pub const RPCS: &[Rpc] = &[
+    ("/counterfoil.v1.CommandService/Execute", Purpose::Command, Kind::Call),
+    ("/counterfoil.v1.CommandService/Submit", Purpose::Command, Kind::Call),
+    ("/counterfoil.v1.CommandService/Session", Purpose::Command, Kind::Stream),
+    ("/counterfoil.v1.QueryService/GetOrder", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/GetAccount", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/GetAsset", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/ListAssets", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/GetMarket", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/ListMarkets", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/ListAccounts", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/ListBalances", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/ListOrders", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/ListTrades", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/ListPostings", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/ListTransfers", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/GetTransfer", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.QueryService/GetCommandResult", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetPlant", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListPlants", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetItem", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListItems", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetBom", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListBoms", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListWhereUsed", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ExplodeBom", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/RollUpCost", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListStock", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListReorder", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListLots", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetWorkOrder", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListWorkOrders", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/TraceLot", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetPromise", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetRecall", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListExpiringLots", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListStockPolicies", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListStockValue", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetProductionState", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetPlan", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListPlans", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetPurchase", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListPurchases", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/GetRequirements", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.MarketDataService/GetBook", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.MarketDataService/GetOrderBook", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.MarketDataService/StreamBook", Purpose::Read, Kind::Stream),
+    ("/counterfoil.v1.MarketDataService/StreamOrderBook", Purpose::Read, Kind::Stream),
+    ("/counterfoil.v1.MarketDataService/StreamTrades", Purpose::Read, Kind::Stream),
+    ("/counterfoil.v1.MarketDataService/GetStatistics", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.MarketDataService/StreamStatistics", Purpose::Read, Kind::Stream),
+    ("/counterfoil.v1.MarketDataService/ListCandles", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.MarketDataService/StreamCandles", Purpose::Read, Kind::Stream),
+    ("/counterfoil.v1.EventService/Watch", Purpose::Read, Kind::Stream),
+    ("/counterfoil.v1.ClusterService/GetStatus", Purpose::Inquire, Kind::Call),
+    ("/counterfoil.v1.ClusterService/TransferLeadership", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.ClusterService/AddMember", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.ClusterService/PromoteMember", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.ClusterService/RemoveMember", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.ClusterService/ReplaceMember", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.ClusterService/SetMemberAddress", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.ClusterService/UpgradeCluster", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.ClusterService/SetLogFilter", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.BackupService/GetBackupStatus", Purpose::Oversee, Kind::Call),
+    ("/counterfoil.v1.BackupService/ListBackups", Purpose::Oversee, Kind::Call),
+    ("/counterfoil.v1.BackupService/RunBackup", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.BackupService/CheckBackup", Purpose::Operate, Kind::Call),
+    ("/counterfoil.v1.AccessService/GetCaller", Purpose::Probe, Kind::Call),
+    ("/counterfoil.v1.AccessService/ListPrincipals", Purpose::Administer, Kind::Call),
+    ("/counterfoil.v1.AccessService/ListAuditTrail", Purpose::Audit, Kind::Call),
+    ("/grpc.health.v1.Health/Check", Purpose::Probe, Kind::Call),
+    ("/grpc.health.v1.Health/List", Purpose::Probe, Kind::Call),
+    ("/grpc.health.v1.Health/Watch", Purpose::Probe, Kind::Stream),
+    ("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Purpose::Probe, Kind::Stream),
+    ("/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", Purpose::Probe, Kind::Stream),
+];
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use prost::Message;
+    use prost_types::FileDescriptorSet;
+
+    use super::*;
+
+    #[test]
+    fn every_rpc_of_the_client_api_is_classified() {
+        let files = FileDescriptorSet::decode(counterfoil_proto::FILE_DESCRIPTOR_SET).expect("the build made it");
+        let mut expected = BTreeMap::new();
+        for file in files.file.iter().filter(|file| file.package() == "counterfoil.v1") {
+            for service in &file.service {
+                for method in &service.method {
+                    let path = format!("/{}.{}/{}", file.package(), service.name(), method.name());
+                    let stream = method.server_streaming() || method.client_streaming();
+                    expected.insert(path, if stream { Kind::Stream } else { Kind::Call });
+                }
+            }
+        }
+        let listed = RPCS.iter().filter(|(path, ..)| path.starts_with("/counterfoil."));
+        let listed: BTreeMap<_, _> = listed.map(|(path, _, kind)| ((*path).to_owned(), *kind)).collect();
+        assert!(expected.len() > 20, "the descriptors were read");
+        assert_eq!(listed, expected);
+    }
+}

@@ -1,0 +1,300 @@
+//! The one place that every RPC passes.
+//!
+//! A layer around all services looks the RPC up in [`RPCS`], refuses what is not listed there, finds out who asks and
+//! whether that one may ask for such things at all, counts the request against the limits, keeps its deadline, and puts
+//! the [`Caller`] into the request. What a request takes by its content is asked where it is answered.
+
+mod deadline;
+mod methods;
+mod stream_permit;
+
+pub use deadline::Deadline;
+pub use methods::{Kind, Purpose, RPCS, Rpc};
+pub use stream_permit::StreamPermit;
+
+use std::future::Future;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use tokio_util::sync::CancellationToken;
+use tonic::body::Body;
+use tonic::codegen::http;
+use tonic::{Code, Status};
+
+use self::deadline::requested_timeout;
+use self::stream_permit::Permits;
+use crate::auth::audit::{Audit, AuditedCall};
+use crate::auth::authenticate::Caller;
+use crate::auth::quota::Quotas;
+use crate::connection::Link;
+use crate::errors::{Refusal, of_transport};
+use crate::forward::FORWARDED_METADATA;
+use crate::ledger_id::LedgerId;
+use crate::limits::{QUOTA_PAUSE, ServerConfig};
+use crate::load::Load;
+use crate::metrics::counters::CountedCall;
+use crate::slow_reader::SlowReaderWatchdog;
+use crate::trace::{OpenSpan, Tracer};
+use counterfoil_machine::Instant;
+use counterfoil_replication::Principals;
+use counterfoil_store::identity::ClusterId;
+
+/// The request metadata that names the cluster the client means, in hexadecimal.
+pub const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
+
+/// The metadata that names the ledger, of answers to who does not know it yet, and of requests that are for it alone.
+pub const LEDGER_METADATA: &str = "counterfoil-ledger-id";
+
+/// A place among the calls that may be carried out, where one is needed.
+type CallPermits = Option<Permits>;
+
+/// The state that all connections share.
+#[derive(Debug)]
+struct Gate {
+    cluster: String,
+    ledger: LedgerId,
+    principals: Principals,
+    quotas: Quotas,
+    audit: Audit,
+    load: Load,
+    tracer: Tracer,
+    stopping: CancellationToken,
+    patrol: SlowReaderWatchdog,
+    call_timeout: Duration,
+}
+
+/// Puts [`Access`] around the services.
+#[derive(Debug, Clone)]
+pub struct AccessLayer {
+    gate: Arc<Gate>,
+}
+
+impl AccessLayer {
+    /// The layer of this ledger's service; `stopping` ends its streams, `patrol` watches them.
+    #[must_use]
+    pub fn new(
+        (cluster, ledger): (ClusterId, LedgerId),
+        (principals, audit): (Principals, Audit),
+        (config, load, tracer): (&ServerConfig, Load, Tracer),
+        stopping: CancellationToken,
+        patrol: SlowReaderWatchdog,
+    ) -> Self {
+        let gate = Gate {
+            cluster: format!("{:032x}", cluster.0),
+            ledger,
+            principals,
+            quotas: Quotas::new(config.quota),
+            audit,
+            load,
+            tracer,
+            stopping,
+            patrol,
+            call_timeout: config.call_timeout,
+        };
+        Self { gate: Arc::new(gate) }
+    }
+}
+
+impl<S> tower::Layer<S> for AccessLayer {
+    type Service = Access<S>;
+
+    fn layer(&self, inner: S) -> Access<S> {
+        Access { inner, gate: self.gate.clone() }
+    }
+}
+
+/// The services behind the access check.
+#[derive(Debug, Clone)]
+pub struct Access<S> {
+    inner: S,
+    gate: Arc<Gate>,
+}
+
+impl<S> tower::Service<http::Request<Body>> for Access<S>
+where
+    S: tower::Service<http::Request<Body>, Response = http::Response<Body>>,
+    S::Future: Send + 'static,
+    S::Error: Send + 'static,
+{
+    type Response = http::Response<Body>;
+    type Error = S::Error;
+    type Future = Pin<Box<dyn Future<Output = Result<Self::Response, Self::Error>> + Send>>;
+
+    fn poll_ready(&mut self, context: &mut Context<'_>) -> Poll<Result<(), Self::Error>> {
+        self.inner.poll_ready(context)
+    }
+
+    fn call(&mut self, mut request: http::Request<Body>) -> Self::Future {
+        // Who names the ledger knows it.
+        let id = if request.headers().contains_key(LEDGER_METADATA) { None } else { self.gate.ledger.header() };
+        let Admitted { place, counted, audited, span, pause } = self.gate.admit(&mut request);
+        let ended = move |mut response: http::Response<Body>| {
+            let code = code_of(&response);
+            if let Some(counted) = counted {
+                counted.end(code);
+            }
+            if let Some(span) = span {
+                span.end(code);
+            }
+            if let Some(audited) = audited {
+                audited.end(&response);
+            }
+            if let Some(id) = id {
+                response.headers_mut().insert(LEDGER_METADATA, id);
+            }
+            response
+        };
+        let answer: Self::Future = match place {
+            Err(status) => Box::pin(std::future::ready(Ok(ended(status.into_http())))),
+            Ok(None) => {
+                let answer = self.inner.call(request);
+                Box::pin(async move { answer.await.map(ended) })
+            }
+            Ok(Some((permit, deadline))) => {
+                let answer = tokio::time::timeout(deadline, self.inner.call(request));
+                Box::pin(async move {
+                    let _permit = permit;
+                    match answer.await {
+                        Ok(answer) => answer.map(with_reason).map(ended),
+                        Err(_) => Ok(ended(Status::from(Refusal::DeadlineExceeded).into_http())),
+                    }
+                })
+            }
+        };
+        let Some(pause) = pause else { return answer };
+        Box::pin(async move {
+            // It has given its places back by then.
+            let response = answer.await?;
+            if code_of(&response) == Code::ResourceExhausted {
+                tokio::time::sleep(pause).await;
+            }
+            Ok(response)
+        })
+    }
+}
+
+/// A call comes back with its place and the time it has, a stream with the time until it is open.
+type Admission = Result<Option<(CallPermits, Duration)>, Status>;
+
+/// What the check of a request comes to.
+struct Admitted {
+    place: Admission,
+    /// What counts it, once it has ended.
+    counted: Option<CountedCall>,
+    /// What tells the audit trail of it.
+    audited: Option<AuditedCall>,
+    /// Its part of a trace, if it is traced.
+    span: Option<OpenSpan>,
+    /// How long its caller waits to be told that it asks for too much, where principals have limits.
+    pause: Option<Duration>,
+}
+
+impl Admitted {
+    /// Refused before it was known who asks.
+    const fn refused(status: Status) -> Self {
+        Self { place: Err(status), counted: None, audited: None, span: None, pause: None }
+    }
+}
+
+impl Gate {
+    /// Checks a request.
+    fn admit(&self, request: &mut http::Request<Body>) -> Admitted {
+        let path = request.uri().path();
+        let Some((method, rpc)) = RPCS.iter().enumerate().find(|(_, (rpc, ..))| *rpc == path) else {
+            return Admitted::refused(Status::unimplemented(format!("no such method: {path}")));
+        };
+        if let Err(refusal) = self.check_meant(request.headers()) {
+            return Admitted::refused(refusal.into());
+        }
+        let link = request.extensions().get::<Link>().cloned().unwrap_or_default();
+        let caller = Caller::identify(request.headers(), &link.peer, &self.principals);
+        // Anybody can write the mark: it counts of members alone.
+        let is_passed_on = is_member(&link) && request.headers().contains_key(FORWARDED_METADATA);
+        let is_audited = self.principals.measure().asks && !is_passed_on;
+        let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, caller.as_ref().ok()));
+        let span = self.tracer.call(request.headers(), rpc.0);
+        let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
+        // The node that a client asks makes it wait: at the leader it would hold a stream of a connection that all share.
+        let pauses = self.quotas.are_counted() && !is_passed_on && caller.as_ref().is_ok_and(|it| it.name().is_some());
+        let pause = pauses.then(|| requested_timeout(request).map_or(QUOTA_PAUSE, |time| QUOTA_PAUSE.min(time / 2)));
+        let place = caller.map_err(Status::from).and_then(|caller| self.place(method, request, caller, link));
+        let mut counted = self.load.tally.call(method);
+        if place.is_err() {
+            counted.without_time();
+        }
+        Admitted { place, counted: Some(counted), audited, span, pause }
+    }
+
+    /// Finds a place for the request of a caller who may make it. Who asks whether the node is there needs none: a node that
+    /// has much to do is not to be taken for a dead one.
+    fn place(&self, method: usize, request: &mut http::Request<Body>, caller: Caller, link: Link) -> Admission {
+        let (_, purpose, kind) = &RPCS[method];
+        let quota = caller.name().and_then(|name| self.quotas.of(name));
+        let caller = caller.with_quota(quota.clone());
+        if *purpose != Purpose::Inquire || !is_member(&link) {
+            caller.check(purpose.need())?;
+        }
+        let counts = *purpose != Purpose::Probe;
+        if let Some(quota) = quota.as_ref().filter(|_| counts && *purpose != Purpose::Command) {
+            quota.read()?;
+        }
+        let asked = requested_timeout(request);
+        if *kind == Kind::Call {
+            let full = || Refusal::Overloaded("calls");
+            let own = quota.filter(|_| counts).map(|quota| quota.call()).transpose()?;
+            let permit = counts.then(|| self.load.calls.take(1).ok_or_else(full)).transpose()?;
+            let permit = permit.map(|permit| (permit, own));
+            let time = asked.unwrap_or(Duration::MAX).min(self.call_timeout);
+            request.extensions_mut().insert(Deadline(Instant::now() + time));
+            request.extensions_mut().insert(caller);
+            return Ok(Some((permit, time)));
+        }
+        if counts {
+            let own = quota.map(|quota| quota.stream()).transpose()?;
+            let place = self.load.streams.take(1).ok_or(Refusal::Overloaded("streams"))?;
+            let permit = Arc::new(((place, own), self.load.tally.stream(method)));
+            let (caller, need) = (caller.clone(), purpose.need());
+            let (stopping, patrol, hang_up) = (self.stopping.clone(), self.patrol.clone(), link.hang_up);
+            request.extensions_mut().insert(StreamPermit { _permit: permit, caller, need, stopping, patrol, hang_up });
+        }
+        request.extensions_mut().insert(caller);
+        // Until it is open; then it is as long as both sides like.
+        Ok(asked.map(|time| (None, time)))
+    }
+
+    /// Refuses what is for another cluster or ledger.
+    fn check_meant(&self, headers: &http::HeaderMap) -> Result<(), Refusal> {
+        if headers.get(LEDGER_METADATA).is_some_and(|theirs| self.ledger.is_other(theirs)) {
+            return Err(Refusal::WrongLedger);
+        }
+        let Some(theirs) = headers.get(CLUSTER_METADATA) else { return Ok(()) };
+        if theirs.as_bytes().eq_ignore_ascii_case(self.cluster.as_bytes()) {
+            return Ok(());
+        }
+        let theirs = String::from_utf8_lossy(theirs.as_bytes()).into_owned();
+        Err(Refusal::WrongCluster { ours: self.cluster.clone(), theirs })
+    }
+}
+
+/// Whether the other end of a connection has shown a member's certificate.
+fn is_member(link: &Link) -> bool {
+    link.peer.identity().is_some_and(|identity| identity.is_member)
+}
+
+/// How a call ended, or whether a stream was opened: only a refusal has its status in the headers of the answer.
+fn code_of(response: &http::Response<Body>) -> Code {
+    response.headers().get(Status::GRPC_STATUS).map_or(Code::Ok, |code| Code::from_bytes(code.as_bytes()))
+}
+
+/// Gives the transport's own refusals the reason that every other one carries.
+fn with_reason(response: http::Response<Body>) -> http::Response<Body> {
+    if code_of(&response) == Code::Ok {
+        return response;
+    }
+    match Status::from_header_map(response.headers()).as_ref().and_then(of_transport) {
+        Some(refusal) => Status::from(refusal).into_http(),
+        None => response,
+    }
+}

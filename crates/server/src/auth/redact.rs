@@ -1,0 +1,298 @@
+//! What of an answer its caller may see: the one table that says it. An answer without a row does not compile where it
+//! is given.
+//!
+//! Of trades and books everything is shown but whose the orders are; of lists what the caller may read; and what is
+//! asked for by its number is, for who may not read it, not there.
+
+use crate::auth::authenticate::Caller;
+use crate::errors::Refusal;
+use counterfoil_core::event::Right;
+use counterfoil_core::types::{AccountId, Over, PlantId, PrincipalId, Role};
+use counterfoil_proto::v1 as pb;
+
+/// An answer that knows what not to show.
+pub trait Shown: Sized {
+    /// Takes out what the caller may not read, who may not read everything.
+    ///
+    /// # Errors
+    /// When nothing would be left.
+    fn shown_to(self, caller: &Caller) -> Result<Self, Refusal>;
+}
+
+/// The answer, as its caller may see it.
+///
+/// # Errors
+/// As [`Shown::shown_to`].
+pub fn shown<T: Shown>(answer: T, caller: &Caller) -> Result<T, Refusal> {
+    if caller.reads_in_part() { answer.shown_to(caller) } else { Ok(answer) }
+}
+
+/// What is asked for was checked, and the answer has nothing else.
+macro_rules! as_they_are {
+    ($($answer:ident)*) => {$(
+        impl Shown for pb::$answer {
+            fn shown_to(self, _: &Caller) -> Result<Self, Refusal> {
+                Ok(self)
+            }
+        }
+    )*};
+}
+
+as_they_are! {
+    GetAssetResponse ListAssetsResponse GetMarketResponse ListMarketsResponse GetAccountResponse ListBalancesResponse
+    GetPlantResponse GetItemResponse ListItemsResponse GetBomResponse ListBomsResponse
+    ListWhereUsedResponse ExplodeBomResponse RollUpCostResponse ListStockResponse ListReorderResponse ListStockPoliciesResponse ListLotsResponse
+    ListWorkOrdersResponse TraceLotResponse GetPromiseResponse GetRecallResponse ListExpiringLotsResponse ListStockValueResponse
+    GetProductionStateResponse ListPurchasesResponse GetBookResponse
+    StreamBookResponse GetStatisticsResponse StreamStatisticsResponse ListCandlesResponse StreamCandlesResponse
+    GetCallerResponse ListPrincipalsResponse ListTransfersResponse
+}
+
+macro_rules! in_part {
+    ($($answer:ident { $show:expr })*) => {$(
+        impl Shown for pb::$answer {
+            fn shown_to(self, caller: &Caller) -> Result<Self, Refusal> {
+                let show: fn(Self, &Caller) -> Result<Self, Refusal> = $show;
+                show(self, caller)
+            }
+        }
+    )*};
+}
+
+in_part! {
+    ListAccountsResponse { |mut it, caller| {
+        it.accounts.retain(|account| reads(caller, account.account_id));
+        Ok(it)
+    } }
+    ListPostingsResponse { |mut it, caller| {
+        for entry in &mut it.postings {
+            let account = entry.posting.as_ref().map_or(0, |posting| posting.account_id);
+            if !is_of(caller, entry.principal_id, account) {
+                // What comes from others does so by an order or a transfer of theirs.
+                entry.principal_id = 0;
+                entry.command_id.clear();
+            }
+            // With whom one has traded is nobody's to know.
+            entry.counterparty_ids.retain(|id| reads(caller, *id));
+        }
+        Ok(it)
+    } }
+    GetOrderResponse { |mut it, caller| {
+        let order = it.order.unwrap_or_default();
+        if !reads(caller, order.account_id) {
+            return Err(Refusal::NotFound { what: "order", key: order.order_id.to_string() });
+        }
+        it.order = Some(order);
+        it.fills.iter_mut().for_each(|fill| hide_others(fill, caller));
+        Ok(it)
+    } }
+    ListOrdersResponse { |mut it, caller| {
+        it.orders.retain(|order| reads(caller, order.account_id));
+        Ok(it)
+    } }
+    ListTradesResponse { |mut it, caller| {
+        it.trades.iter_mut().for_each(|trade| hide_others(trade, caller));
+        Ok(it)
+    } }
+    GetTransferResponse { |it, caller| {
+        let transfer = it.transfer.clone().unwrap_or_default();
+        // Of one that was refused there is nothing but that.
+        let is_shown = it.transfer.is_none() || reads(caller, transfer.debit_account_id) || reads(caller, transfer.credit_account_id);
+        let gone = || Refusal::NotFound { what: "transfer", key: hex(&it.transfer_id) };
+        if is_shown { Ok(it) } else { Err(gone()) }
+    } }
+    GetCommandResultResponse { |mut it, caller| {
+        // Whoever knows an id that somebody else has made learns nothing by it.
+        let id = it.result.as_ref().map(|result| hex(&result.id)).unwrap_or_default();
+        if it.principal_id == 0 || PrincipalId(it.principal_id) != caller.id() {
+            return Err(Refusal::NotFound { what: "command", key: id });
+        }
+        if let Some(result) = &mut it.result {
+            result.balances.retain(|balance| reads(caller, balance.account_id));
+        }
+        Ok(it)
+    } }
+    ListPlantsResponse { |mut it, caller| {
+        it.plants.retain(|plant| caller.reads_plant(PlantId(plant.plant_id)));
+        Ok(it)
+    } }
+    GetWorkOrderResponse { |it, caller| {
+        let order = it.work_order.as_ref().and_then(|it| it.work_order.as_ref());
+        let (plant, id) = order.map(|order| (order.plant_id, order.work_order_id)).unwrap_or_default();
+        of_plant(it, plant, ("work order", id), caller)
+    } }
+    GetPlanResponse { |it, caller| {
+        let (plant, id) = it.plan.as_ref().map(|plan| (plan.plant_id, plan.plan_id)).unwrap_or_default();
+        of_plant(it, plant, ("plan", id), caller)
+    } }
+    ListPlansResponse { |mut it, caller| {
+        it.plans.retain(|plan| caller.reads_plant(PlantId(plan.plant_id)));
+        Ok(it)
+    } }
+    GetPurchaseResponse { |it, caller| {
+        let (plant, id) = it.purchase.as_ref().map(|it| (it.plant_id, it.purchase_id)).unwrap_or_default();
+        of_plant(it, plant, ("purchase", id), caller)
+    } }
+    GetRequirementsResponse { |it, caller| {
+        let plant = it.plant_id;
+        of_plant(it, plant, ("plan", 0), caller)
+    } }
+    GetOrderBookResponse { |mut it, caller| {
+        it.bids.iter_mut().chain(&mut it.asks).for_each(|order| hide_owner(order, caller));
+        Ok(it)
+    } }
+    StreamOrderBookResponse { |mut it, caller| {
+        use pb::stream_order_book_response::Update;
+        match &mut it.update {
+            Some(Update::Snapshot(book)) => {
+                book.bids.iter_mut().chain(&mut book.asks).for_each(|order| hide_owner(order, caller));
+            }
+            Some(Update::Change(change)) => {
+                change.orders.iter_mut().filter_map(|it| it.order.as_mut()).for_each(|order| hide_owner(order, caller));
+            }
+            None => {}
+        }
+        Ok(it)
+    } }
+    StreamTradesResponse { |mut it, caller| {
+        it.trades.iter_mut().for_each(|trade| hide_others(trade, caller));
+        Ok(it)
+    } }
+    WatchResponse { |mut it, caller| {
+        it.records.retain_mut(|record| show_record(record, caller));
+        Ok(it)
+    } }
+}
+
+fn hex(id: &[u8]) -> String {
+    id.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+fn reads(caller: &Caller, account: u64) -> bool {
+    caller.reads(AccountId(account))
+}
+
+/// Whether somebody is the caller, or acts for an account as the caller does.
+fn is_of(caller: &Caller, principal: u32, account: u64) -> bool {
+    let principal = PrincipalId(principal);
+    let right = Right { role: Role::Trader, over: Over::Account(AccountId(account)) };
+    principal != PrincipalId(0) && (principal == caller.id() || caller.principals().may_by_id(principal, right))
+}
+
+fn of_plant<T>(answer: T, plant: u32, (what, id): (&'static str, u64), caller: &Caller) -> Result<T, Refusal> {
+    let gone = || Refusal::NotFound { what, key: id.to_string() };
+    if caller.reads_plant(PlantId(plant)) { Ok(answer) } else { Err(gone()) }
+}
+
+fn hide_owner(order: &mut pb::BookOrder, caller: &Caller) {
+    if !reads(caller, order.account_id) {
+        order.account_id = 0;
+    }
+}
+
+/// Leaves of a trade's sides what the caller may read: of the other one not even the order, which would be known again.
+fn hide_others(trade: &mut pb::Trade, caller: &Caller) {
+    if !reads(caller, trade.maker_account_id) {
+        (trade.maker_account_id, trade.maker_order_id, trade.maker_fee, trade.maker_open) = (0, 0, 0, 0);
+    }
+    if !reads(caller, trade.taker_account_id) {
+        (trade.taker_account_id, trade.taker_order_id, trade.taker_fee, trade.taker_open) = (0, 0, 0, 0);
+    }
+}
+
+/// Leaves of a record what the caller may read. Returns whether there is anything.
+fn show_record(record: &mut pb::Record, caller: &Caller) -> bool {
+    let by = record.principal_id;
+    let is_own = by != 0 && PrincipalId(by) == caller.id();
+    record.events.retain_mut(|event| show_event(event, is_own, caller));
+    let mut postings = record.events.iter().flat_map(|event| &event.postings);
+    if !is_own && !postings.any(|posting| is_of(caller, by, posting.account_id)) {
+        // Another's command, of which this is a consequence.
+        record.command_id.clear();
+        record.principal_id = 0;
+    }
+    !record.events.is_empty()
+}
+
+/// Leaves of an event what the caller may read. Returns whether there is anything.
+fn show_event(event: &mut pb::Event, is_own: bool, caller: &Caller) -> bool {
+    use pb::event::Body;
+    event.postings.retain(|posting| reads(caller, posting.account_id));
+    let plant = |id: u32| caller.reads_plant(PlantId(id));
+    let has_postings = !event.postings.is_empty();
+    match event.body.as_mut() {
+        None => has_postings,
+        // What was refused says neither of whom nor what.
+        Some(Body::Rejected(_) | Body::RightMissing(_)) => is_own,
+        Some(Body::AssetCreated(_) | Body::MarketPhaseSet(_) | Body::FeatureLevelRaised(_)) => true,
+        Some(Body::MarketCreated(_) | Body::MarketScheduleSet(_) | Body::PriceBandsSet(_)) => true,
+        Some(Body::AuctionEnded(_) | Body::AuctionCalled(_)) => true,
+        Some(Body::AccountCreated(it)) => reads(caller, it.account_id),
+        Some(Body::AccountStateSet(it)) => reads(caller, it.account_id),
+        Some(Body::TradingLimitsSet(it)) => reads(caller, it.account_id),
+        Some(Body::AccountAssetSet(it)) => reads(caller, it.account_id),
+        Some(Body::Transferred(it)) => {
+            let transfer = it.transfer.clone().unwrap_or_default();
+            reads(caller, transfer.debit_account_id) || reads(caller, transfer.credit_account_id)
+        }
+        Some(Body::TransferReversed(it)) => reads(caller, it.debit_account_id) || reads(caller, it.credit_account_id),
+        Some(Body::PendingPosted(_) | Body::PendingVoided(_) | Body::PendingExpired(_)) => has_postings,
+        Some(Body::OrderAccepted(it)) => it.order.as_ref().is_some_and(|order| reads(caller, order.account_id)),
+        Some(Body::Trade(trade)) => {
+            hide_others(trade, caller);
+            trade.maker_account_id != 0 || trade.taker_account_id != 0
+        }
+        Some(Body::OrderTermsSet(it)) => reads(caller, it.account_id),
+        Some(Body::OrderTriggered(it)) => reads(caller, it.account_id),
+        Some(Body::OrderDisplayed(it)) => reads(caller, it.account_id),
+        Some(Body::OrderReplaced(it)) => reads(caller, it.account_id),
+        Some(Body::OrderReduced(it)) => reads(caller, it.account_id),
+        Some(Body::OrderCancelled(it)) => reads(caller, it.account_id),
+        Some(Body::CancelAllSet(it)) => reads(caller, it.account_id),
+        Some(Body::MassCancelled(it)) => reads(caller, it.account_id),
+        Some(Body::PlantDefined(it)) => plant(it.plant_id),
+        Some(Body::CalendarSet(it)) => plant(it.plant_id),
+        Some(Body::StockPolicySet(it)) => plant(it.plant_id),
+        Some(Body::WorkCentreSet(it)) => plant(it.plant_id),
+        // Which plant these are of the event does not say. Its stock is read by the plant, its history by who may read all.
+        Some(Body::StockMoved(_) | Body::LotsMoved(_)) => has_postings,
+        Some(Body::WorkOrderCreated(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::WorkOrderReleased(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::WorkOrderChanged(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::MaterialsIssued(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::MaterialsReturned(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::OperationReported(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::WorkOrderCompleted(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::WorkOrderReplanned(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::MaterialsChanged(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::CompletionUndone(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::CustomerOrderPlaced(it)) => it.plan.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PurchaseOrdered(it)) => it.purchase.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PurchaseConfirmed(it)) => it.purchase.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PurchaseReturned(it)) => it.purchase.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PlanCreated(it)) => it.plan.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PlanFirmed(it)) => it.plan.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PlanClosed(it)) => it.plan.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PurchasePlanned(it)) => it.purchase.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PurchaseReceived(it)) => it.purchase.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PurchaseClosed(it)) => it.purchase.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(Body::PurchaseLinked(it)) => it.purchase.as_ref().is_some_and(|it| plant(it.plant_id)),
+        Some(
+            Body::ItemDefined(_)
+            | Body::BomDefined(_)
+            | Body::ItemDescribed(_)
+            | Body::LotSet(_)
+            | Body::LotExpired(_)
+            | Body::PlanLinesSet(_)
+            | Body::ReservationLost(_)
+            | Body::MaterialsMissing(_)
+            | Body::DemandDelivered(_)
+            | Body::RoleSet(_)
+            | Body::PrincipalSuspended(_)
+            | Body::TokenAdded(_)
+            | Body::TokenRemoved(_)
+            | Body::AccessSet(_)
+            | Body::AuditEntryAdded(_),
+        ) => false,
+    }
+}

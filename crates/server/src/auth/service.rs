@@ -1,0 +1,81 @@
+//! The access service: for whom the node takes a caller, and who may do what.
+
+use tonic::{Request, Response, Status};
+
+use crate::auth::authorized::Admitted;
+use crate::errors::Refusal;
+use crate::history::{History, Reading};
+use crate::query::{PageQuery, audit_trail};
+use crate::reads::Reads;
+use counterfoil_core::Ledger;
+use counterfoil_proto::convert::access::{to_principal, to_right};
+use counterfoil_proto::convert::request::Consistency;
+use counterfoil_proto::v1 as pb;
+
+/// The access service of one node. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct Access {
+    reads: Reads,
+    history: History,
+}
+
+impl Access {
+    /// The principals of this state, and what this history says of them.
+    #[must_use]
+    pub const fn new(reads: Reads, history: History) -> Self {
+        Self { reads, history }
+    }
+
+    async fn audit(&self, asked: pb::ListAuditTrailRequest) -> Result<pb::ListAuditTrailResponse, Refusal> {
+        let page = PageQuery::of(asked.page.as_ref(), "audit trail", &[])?;
+        let seen = self.reads.look(Consistency::Linearizable, |_| ()).await?;
+        let read = move |reading: &Reading| audit_trail(reading, &page, seen.sequence);
+        let (records, next_page_token) = self.history.read(read).await?;
+        Ok(pb::ListAuditTrailResponse { records, next_page_token, position: Some(seen.position) })
+    }
+
+    async fn list(&self, asked: pb::ListPrincipalsRequest) -> Result<pb::ListPrincipalsResponse, Refusal> {
+        let page = PageQuery::of(asked.page.as_ref(), "principals", &[])?;
+        let list = move |ledger: &Ledger| {
+            let (principals, token) = page.slice(ledger.access().principals());
+            (principals.into_iter().map(to_principal).collect(), token)
+        };
+        let seen = self.reads.look(Consistency::Linearizable, list).await?;
+        let (principals, next_page_token) = seen.value;
+        Ok(pb::ListPrincipalsResponse { principals, next_page_token, position: Some(seen.position) })
+    }
+}
+
+#[tonic::async_trait]
+impl pb::access_service_server::AccessService for Access {
+    async fn get_caller(
+        &self,
+        request: Request<pb::GetCallerRequest>,
+    ) -> Result<Response<pb::GetCallerResponse>, Status> {
+        let Admitted { caller, .. } = Admitted::of(request)?;
+        let entry = caller.name().and_then(|name| caller.principals().named(name));
+        Ok(Response::new(pb::GetCallerResponse {
+            principal: caller.name().map(|name| name.to_string()).unwrap_or_default(),
+            principal_id: caller.id().0,
+            enabled: caller.measure().asks,
+            rights: entry.iter().flat_map(|entry| entry.roles()).map(to_right).collect(),
+            suspended: entry.is_some_and(|entry| entry.principal.suspended),
+        }))
+    }
+
+    async fn list_principals(
+        &self,
+        request: Request<pb::ListPrincipalsRequest>,
+    ) -> Result<Response<pb::ListPrincipalsResponse>, Status> {
+        let Admitted { asked, .. } = Admitted::of(request)?;
+        Ok(Response::new(self.list(asked).await?))
+    }
+
+    async fn list_audit_trail(
+        &self,
+        request: Request<pb::ListAuditTrailRequest>,
+    ) -> Result<Response<pb::ListAuditTrailResponse>, Status> {
+        let Admitted { asked, .. } = Admitted::of(request)?;
+        Ok(Response::new(self.audit(asked).await?))
+    }
+}

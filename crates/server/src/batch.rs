@@ -1,0 +1,173 @@
+//! The commands of a request: checked one by one, with what their sender may do.
+
+use bytes::Bytes;
+
+use crate::auth::authenticate::Caller;
+use crate::errors::Refusal;
+use crate::sequencer::Batch;
+use counterfoil_core::Command;
+use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess};
+use counterfoil_core::digest::hash64;
+use counterfoil_core::types::{AccountId, PrincipalId};
+use counterfoil_proto::convert::command::command;
+use counterfoil_proto::convert::{Invalid, Reason};
+use counterfoil_proto::v1 as pb;
+
+/// What the answers to commands need that their records do not say.
+#[derive(Debug, Default)]
+pub struct Asked {
+    /// The commands, in order.
+    pub commands: Vec<AskedCommand>,
+    /// The orders that some of them replace or cancel, in order.
+    pub orders: Vec<NamedOrder>,
+    /// Who asked.
+    pub by: PrincipalId,
+    /// The fingerprint of each command, where a principal asked.
+    pub fingerprints: Vec<u64>,
+}
+
+/// What an answer takes of each command.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct AskedCommand {
+    /// Its id.
+    pub id: Bytes,
+    /// The tag of its kind.
+    pub kind: u8,
+}
+
+/// An order that a command names.
+#[derive(Debug, Clone, Copy)]
+pub struct NamedOrder {
+    /// The command's place in its request.
+    pub place: usize,
+    /// Whose order.
+    pub account: AccountId,
+    /// Which.
+    pub order: OrderRef,
+}
+
+impl Asked {
+    /// Notes a command, and adds it to its batch.
+    fn push(&mut self, id: Bytes, command: &Command, batch: &mut Batch) {
+        let start = batch.bytes().len();
+        batch.push(command);
+        if self.by != PrincipalId::default() {
+            self.fingerprints.push(hash64(&batch.bytes()[start..]));
+        }
+        let named = match &command.body {
+            Body::ReplaceOrder(replace) => Some((replace.account, replace.order)),
+            Body::CancelOrder(cancel) => Some((cancel.account, cancel.order)),
+            _ => None,
+        };
+        let place = self.commands.len();
+        self.orders.extend(named.map(|(account, order)| NamedOrder { place, account, order }));
+        self.commands.push(AskedCommand { id, kind: command.body.tag() });
+    }
+}
+
+/// The commands of a request, checked one by one, and what it takes to answer them.
+///
+/// # Errors
+/// The first command that has no meaning or that the caller may not give; then none is carried out.
+pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Result<(Batch, Asked), Refusal> {
+    if wire.is_empty() {
+        return Err(Invalid::missing("commands").into());
+    }
+    if wire.len() > commands_max {
+        let message = format!("has {} items, at most {commands_max} are allowed", wire.len());
+        return Err(Invalid::new("commands", Reason::TooMany, message).into());
+    }
+    caller.take(wire.len())?;
+    let level = caller.measure().level;
+    let mut asked = Asked { commands: Vec::with_capacity(wire.len()), by: caller.id(), ..Asked::default() };
+    let mut batch = Batch::of(asked.by, wire.len());
+    let last = wire.len() - 1;
+    let mut chained = false;
+    for (place, item) in wire.into_iter().enumerate() {
+        let in_list = |invalid: Invalid| invalid.within_item("commands", place);
+        let command = command(&item).map_err(in_list)?;
+        if chained && command.key().scope != Scope::Transfer {
+            let message = "stands in a chain, which is for transfers, posts and voids alone";
+            return Err(in_list(Invalid::not_allowed("body", message)).into());
+        }
+        chained = command.linked;
+        if command.linked && place == last {
+            let message = "links to the next command, and there is none";
+            return Err(in_list(Invalid::not_allowed("linked", message)).into());
+        }
+        check(&command, level, caller)?;
+        asked.push(item.id, &command, &mut batch);
+    }
+    Ok((batch, asked))
+}
+
+/// The one command of an `Execute`.
+///
+/// # Errors
+/// As [`batch`].
+pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, Asked), Refusal> {
+    let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
+    let command = command(&wire).map_err(|invalid| invalid.within("command"))?;
+    if command.linked {
+        return Err(Invalid::not_allowed("command.linked", "links to the next command, and there is none").into());
+    }
+    check(&command, caller.measure().level, caller)?;
+    caller.take(1)?;
+    let mut asked = Asked { by: caller.id(), ..Asked::default() };
+    let mut batch = Batch::of(asked.by, 1);
+    asked.push(wire.id, &command, &mut batch);
+    Ok((batch, asked))
+}
+
+/// Refuses what must not get into the log. What else a command takes is asked where it is carried out.
+fn check(command: &Command, level: u32, caller: &Caller) -> Result<(), Refusal> {
+    let needed = command.body.since();
+    if needed > level {
+        return Err(Refusal::LevelTooLow { needed, level });
+    }
+    if matches!(command.body, Body::SetAccess(SetAccess { enabled: true })) && !caller.administers() {
+        return Err(Refusal::NotAllowed(
+            "switch rights on, since nobody could switch them off: it takes the role administrator over everything, and a \
+             certificate or a token that shows who has it",
+        ));
+    }
+    if matches!(command.body, Body::AddAuditEntry(_)) && !caller.is_node() {
+        return Err(Refusal::NotAllowed("write the audit trail, which nodes do"));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_proto::v1::command::Body;
+
+    #[test]
+    fn a_batch_names_the_command_and_its_own_limits() {
+        let refused = |commands: Vec<pb::Command>, max| match batch(commands, max, &Caller::anybody()) {
+            Err(Refusal::Invalid(invalid)) => (invalid.field, invalid.reason),
+            other => panic!("{other:?}"),
+        };
+        let id = |number: u8| Bytes::copy_from_slice(&[number; 16]);
+        let of = |body| pb::Command { id: id(7), linked: false, body: Some(body) };
+        let transfer =
+            pb::Transfer { debit_account_id: 1, credit_account_id: 2, asset_id: 3, amount: 4, ..Default::default() };
+        let good = || of(Body::Transfer(transfer.clone()));
+        let bad = of(Body::Transfer(pb::Transfer { asset_id: 0, ..transfer.clone() }));
+        assert_eq!(refused(Vec::new(), 5), ("commands".to_owned(), Reason::Missing));
+        assert_eq!(refused(vec![good(); 6], 5), ("commands".to_owned(), Reason::TooMany));
+        let field = "commands[2].transfer.asset_id".to_owned();
+        assert_eq!(refused(vec![good(), good(), bad], 5), (field, Reason::Missing));
+        let dangling = pb::Command { linked: true, ..good() };
+        assert_eq!(refused(vec![good(), dangling.clone()], 5), ("commands[1].linked".to_owned(), Reason::NotAllowed));
+
+        let Err(Refusal::Invalid(invalid)) = single(Some(dangling), &Caller::anybody()) else { panic!("refused") };
+        assert_eq!(invalid.field, "command.linked");
+        let Err(Refusal::Invalid(invalid)) = single(None, &Caller::anybody()) else { panic!("refused") };
+        assert_eq!((invalid.field.as_str(), invalid.reason), ("command", Reason::Missing));
+
+        let (batch, asked) = batch(vec![good(), good()], 5, &Caller::anybody()).expect("a good batch");
+        let transfer = AskedCommand { id: id(7), kind: 10 };
+        assert_eq!((batch.len(), asked.commands), (2, vec![transfer.clone(), transfer]));
+    }
+}

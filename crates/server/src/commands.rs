@@ -1,0 +1,173 @@
+//! The command service: one command, a batch, or a pipelined session.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tonic::{Request, Response, Status, Streaming};
+
+use crate::admission::{Deadline, StreamPermit};
+use crate::auth::authenticate::Caller;
+use crate::batch::{Asked, batch, single};
+use crate::cancel_on_disconnect;
+use crate::errors::Refusal;
+use crate::forward::{Client, Forwarder};
+use crate::limits::ServerConfig;
+use crate::results::Answers;
+use crate::sequencer::{Batch, Sequencer};
+use crate::session::Session;
+use crate::stream::AnswerStream;
+use crate::trace::Tracer;
+use counterfoil_proto::convert::Invalid;
+use counterfoil_proto::convert::result::WithResults;
+use counterfoil_proto::{Encoded, v1 as pb};
+
+/// The command service of one node. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct Commands {
+    /// The leader's queue.
+    pub sequencer: Sequencer,
+    /// The way to the leader.
+    pub forwarder: Forwarder,
+    /// What traces the requests of sessions.
+    pub tracer: Tracer,
+    /// What makes answers.
+    pub answers: Answers,
+    /// The limits.
+    pub config: Arc<ServerConfig>,
+}
+
+type Answered<M> = Result<Response<Encoded<M>>, Status>;
+
+impl Commands {
+    async fn propose<M: WithResults + Default>(&self, (batch, asked): (Batch, Asked), caller: &Caller) -> Answered<M> {
+        let span = caller.span("commit", batch.len());
+        let parts = self.sequencer.submit(batch, None)?.await?;
+        drop(span);
+        Ok(Response::new(self.answers.answer(M::default(), &parts, asked, caller).await?))
+    }
+
+    // A node that does not lead may not know yet what the cluster takes.
+    async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> Answered<pb::ExecuteResponse> {
+        self.sequencer.check_serving()?;
+        check_calls(message.command.as_slice())?;
+        self.propose(single(message.command, caller)?, caller).await
+    }
+
+    /// Has whoever leads carry a command out, within this time. One that was forwarded already goes no further.
+    ///
+    /// # Errors
+    /// Why there is no answer.
+    pub async fn carry_out(
+        &self,
+        message: pb::ExecuteRequest,
+        caller: &Caller,
+        forwarded: bool,
+        time: Duration,
+    ) -> Answered<pb::ExecuteResponse> {
+        let mut tries = self.forwarder.tries(time);
+        loop {
+            let answer = if forwarded || self.forwarder.leads() {
+                self.execute_here(message.clone(), caller).await
+            } else {
+                let call = async |mut client: Client, request| client.execute(request).await;
+                self.forwarder
+                    .call(message.clone(), caller, tries.left(), call)
+                    .await
+                    .map(|answer| answer.map(Encoded::from))
+            };
+            match answer {
+                Err(refused) if !forwarded => tries.again(refused).await?,
+                answer => return answer,
+            }
+        }
+    }
+
+    async fn submit_here(&self, message: pb::SubmitRequest, caller: &Caller) -> Answered<pb::SubmitResponse> {
+        self.sequencer.check_serving()?;
+        check_calls(&message.commands)?;
+        self.propose(batch(message.commands, self.config.batch_commands_max, caller)?, caller).await
+    }
+
+    /// Whether the leader has to carry this request out, and this node may ask it to.
+    fn forwards<T>(&self, request: &Request<T>) -> bool {
+        !self.forwarder.leads() && !Forwarder::is_forwarded(request)
+    }
+
+    fn time_left<T>(&self, request: &Request<T>) -> Duration {
+        Deadline::of(request).map_or(self.config.call_timeout, Deadline::left)
+    }
+}
+
+/// Refuses commands that last as long as a session, where there is none.
+fn check_calls(commands: &[pb::Command]) -> Result<(), Refusal> {
+    if commands.iter().any(cancel_on_disconnect::asks) {
+        return Err(Invalid::not_allowed("cancel_all_after.while_connected", "is for sessions alone").into());
+    }
+    Ok(())
+}
+
+#[tonic::async_trait]
+impl pb::command_service_server::CommandService for Commands {
+    type SessionStream = AnswerStream<Encoded<pb::SessionResponse>>;
+
+    async fn execute(&self, request: Request<pb::ExecuteRequest>) -> Answered<pb::ExecuteResponse> {
+        let (caller, forwarded) = (Caller::of(&request)?, Forwarder::is_forwarded(&request));
+        let time = self.time_left(&request);
+        self.carry_out(request.into_inner(), &caller, forwarded, time).await
+    }
+
+    async fn submit(&self, request: Request<pb::SubmitRequest>) -> Answered<pb::SubmitResponse> {
+        let caller = Caller::of(&request)?;
+        let (forwards, mut tries) = (self.forwards(&request), self.forwarder.tries(self.time_left(&request)));
+        let message = request.into_inner();
+        if !forwards {
+            // A large batch is not copied for the rare case that leadership is handed over under it.
+            return self.submit_here(message, &caller).await;
+        }
+        loop {
+            let answer = if self.forwarder.leads() {
+                self.submit_here(message.clone(), &caller).await
+            } else {
+                let call = async |mut client: Client, request| client.submit(request).await;
+                self.forwarder
+                    .call(message.clone(), &caller, tries.left(), call)
+                    .await
+                    .map(|answer| answer.map(Encoded::from))
+            };
+            match answer {
+                Err(refused) => tries.again(refused).await?,
+                answer => return answer,
+            }
+        }
+    }
+
+    async fn session(
+        &self,
+        request: Request<Streaming<pb::SessionRequest>>,
+    ) -> Result<Response<Self::SessionStream>, Status> {
+        let caller = Caller::of(&request)?;
+        let place = StreamPermit::of(&request);
+        if self.forwards(&request) {
+            return self.pass_on(request.into_inner(), &caller, place).await;
+        }
+        let session = Session::new(request.into_inner(), self.clone(), caller);
+        Ok(Response::new(AnswerStream::new(session.answers(), place)))
+    }
+}
+
+impl Commands {
+    /// Passes a whole session on to the leader.
+    async fn pass_on(
+        &self,
+        requests: Streaming<pb::SessionRequest>,
+        caller: &Caller,
+        place: Option<StreamPermit>,
+    ) -> Result<Response<AnswerStream<Encoded<pb::SessionResponse>>>, Status> {
+        use futures::StreamExt;
+        // A request that cannot be decoded ends the session on both sides.
+        let requests =
+            requests.take_while(|request| std::future::ready(request.is_ok())).filter_map(async |it| it.ok());
+        let answers = self.forwarder.session(requests, caller).await?.map(|answer| answer.map(Encoded::from));
+        Ok(Response::new(AnswerStream::new(answers, place)))
+    }
+}

@@ -1,0 +1,486 @@
+//! What a market's trades came to, interval by interval.
+//!
+//! Candles are made a market's day at a time and by the minute; longer intervals are made of minutes. The store has the
+//! newest minutes ready, and older ones are made of the journal's trades. What was made is kept, so that a day that is asked
+//! for again costs its new minutes alone.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use crate::history::{EventReader, ReadFault, Reading};
+use crate::limits::{CANDLES_KEPT_MAX, LIST_EVENTS_MAX};
+use crate::query::{Cursor, PageQuery};
+use counterfoil_core::event::EventBody;
+use counterfoil_core::types::{MarketId, Sequence, Timestamp};
+use counterfoil_proto::convert::{Invalid, Reason};
+use counterfoil_proto::v1 as pb;
+use counterfoil_store::candles::{Behind, Candle};
+use counterfoil_store::index::{Direction, HistoryKey};
+
+const NANOSECONDS: u64 = 1_000_000_000;
+const MINUTE: u64 = 60;
+const DAY: u64 = 24 * 60 * MINUTE;
+
+/// Trades that are looked for in the index together.
+const STEP_TRADES: usize = 1_000;
+
+/// How long candles are, in seconds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Interval(u64);
+
+impl Interval {
+    /// A day.
+    pub const DAY: Self = Self(DAY);
+
+    /// Checks an interval that was asked for; a minute when none was.
+    pub fn of(seconds: u32, field: &str) -> Result<Self, Invalid> {
+        let seconds = if seconds == 0 { MINUTE } else { u64::from(seconds) };
+        let is_whole = seconds.is_multiple_of(MINUTE) && DAY.is_multiple_of(seconds);
+        let refusal =
+            || Invalid::new(field, Reason::OutOfRange, "must be whole minutes that divide a day, such as 3600");
+        if is_whole { Ok(Self(seconds)) } else { Err(refusal()) }
+    }
+
+    /// When the interval began that a time lies in.
+    pub const fn begin_of(self, time: Timestamp) -> Timestamp {
+        Timestamp(time.0 - time.0 % (self.0 * NANOSECONDS))
+    }
+}
+
+/// When a candle begins, in seconds.
+const fn begin(candle: &Candle) -> u64 {
+    candle.time.0 / NANOSECONDS
+}
+
+/// The candle as clients see it.
+pub fn to_wire(candle: &Candle) -> pb::Candle {
+    pb::Candle {
+        time: candle.time.0,
+        open: candle.open.0,
+        high: candle.high.0,
+        low: candle.low.0,
+        close: candle.close.0,
+        quantity: candle.quantity,
+        notional: candle.notional,
+        trades: candle.trades,
+        last_trade_id: candle.last.0,
+    }
+}
+
+/// Puts a candle behind others, or into the last one when both begin together.
+fn append(candles: &mut Vec<Candle>, next: Candle) {
+    if !candles.last_mut().is_some_and(|last| last.absorb(&next)) {
+        candles.push(next);
+    }
+}
+
+/// The same trades by longer intervals.
+fn merged<'a>(minutes: impl Iterator<Item = &'a Candle>, interval: Interval) -> Vec<Candle> {
+    let mut candles = Vec::new();
+    for minute in minutes {
+        append(&mut candles, Candle { time: interval.begin_of(minute.time), ..*minute });
+    }
+    candles
+}
+
+/// The trades of one market and day, by the minute.
+#[derive(Debug, Clone, Default)]
+struct Day {
+    minutes: Vec<Candle>,
+    /// All events up to this one have been looked at. When the day has ended, there is no more to look at.
+    through: Sequence,
+}
+
+impl Day {
+    /// Takes in complete candles, which reach up to the event `through`.
+    fn extend(&mut self, candles: Vec<Candle>, through: Sequence) {
+        candles.into_iter().for_each(|candle| append(&mut self.minutes, candle));
+        self.through = through;
+    }
+}
+
+const ENDED: Sequence = Sequence(u64::MAX);
+
+/// Whose day it is, and which, counted from 1970.
+type DayKey = (MarketId, u64);
+
+/// The days that were asked for last.
+#[derive(Debug, Default)]
+struct Kept {
+    /// Each with the number of the question that it answered last.
+    days: BTreeMap<DayKey, (u64, Arc<Day>)>,
+    candles: usize,
+    questions: u64,
+}
+
+impl Kept {
+    fn get(&mut self, key: DayKey) -> Option<Arc<Day>> {
+        self.questions += 1;
+        let (asked, day) = self.days.get_mut(&key)?;
+        *asked = self.questions;
+        Some(day.clone())
+    }
+
+    /// Keeps a day, unless another reader came further; and lets those go that nobody has asked for lately.
+    fn put(&mut self, key: DayKey, day: &Arc<Day>) {
+        let before = self.days.get(&key).map(|(_, known)| (known.through, known.minutes.len()));
+        if before.is_some_and(|(through, _)| through > day.through) {
+            return;
+        }
+        self.candles = self.candles + day.minutes.len() - before.map_or(0, |(_, count)| count);
+        self.days.insert(key, (self.questions, day.clone()));
+        while self.candles > CANDLES_KEPT_MAX
+            && let Some((&oldest, _)) = self.days.iter().min_by_key(|(_, (asked, _))| *asked)
+            && let Some((_, gone)) = self.days.remove(&oldest)
+        {
+            self.candles -= gone.minutes.len();
+        }
+    }
+}
+
+/// The candles of all markets. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct Candles {
+    kept: Arc<Mutex<Kept>>,
+    /// Events of the journal that one question reads of a day.
+    events_max: usize,
+}
+
+impl Default for Candles {
+    fn default() -> Self {
+        Self { kept: Arc::default(), events_max: LIST_EVENTS_MAX }
+    }
+}
+
+/// Which candles are asked for.
+#[derive(Debug, Clone, Copy)]
+pub struct Asked {
+    market: MarketId,
+    interval: Interval,
+    /// When the first one may begin, and when none may any more: multiples of the interval, in seconds.
+    from: u64,
+    until: u64,
+    last: Sequence,
+}
+
+impl Asked {
+    /// A market's candles that begin at `from` or later, and before `until`; of the trades up to the event `last` at least.
+    pub fn new(
+        market: MarketId,
+        interval: Interval,
+        (from, until): (Timestamp, Option<Timestamp>),
+        last: Sequence,
+    ) -> Self {
+        let next = |time: Timestamp| time.0.div_ceil(interval.0 * NANOSECONDS) * interval.0;
+        Self { market, interval, from: next(from), until: until.map_or(u64::MAX, next), last }
+    }
+}
+
+impl Candles {
+    fn kept(&self) -> std::sync::MutexGuard<'_, Kept> {
+        // Whoever panicked while it held the days left them whole: each is replaced at once.
+        self.kept.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// A page of candles. It can be short, and still have a next one. The keys of its cursors are seconds: where the next page
+    /// begins, or before which it ends.
+    pub fn page(&self, reading: &Reading, asked: Asked, page: &PageQuery) -> Result<(Vec<Candle>, String), ReadFault> {
+        let mut left = asked;
+        if let Some(after) = page.after {
+            let bound = if page.descending { &mut left.until } else { &mut left.from };
+            *bound = after.key.max(asked.from).min(asked.until);
+        }
+        let mut candles = Vec::new();
+        while let Some(date) = next_date(reading, &left, page.descending)? {
+            let (mut found, is_whole) = self.day(reading, &asked, date)?;
+            // Of a day that was read in part the last candle is not complete, and of those behind it nothing is known.
+            let cut = (!is_whole).then(|| found.pop().map_or(date * DAY, |candle| begin(&candle)));
+            found.retain(|candle| (left.from..left.until).contains(&begin(candle)));
+            if let Some(cut) = cut.filter(|cut| *cut < left.until) {
+                if page.descending {
+                    return Ok((candles, page.token(Cursor::at(left.until))));
+                }
+                candles.append(&mut found);
+                let end = candles.get(page.size).map_or(cut.max(left.from), begin);
+                candles.truncate(page.size);
+                return Ok((candles, page.token(Cursor::at(end))));
+            }
+            if page.descending {
+                found.reverse();
+                left.until = date * DAY;
+            } else {
+                left.from = (date + 1) * DAY;
+            }
+            candles.append(&mut found);
+            if candles.len() > page.size {
+                let end = begin(&candles[if page.descending { page.size - 1 } else { page.size }]);
+                candles.truncate(page.size);
+                return Ok((candles, page.token(Cursor::at(end))));
+            }
+        }
+        Ok((candles, String::new()))
+    }
+
+    /// A day's candles as far as one question may read, and whether that is all of them.
+    fn day(&self, reading: &Reading, asked: &Asked, date: u64) -> Result<(Vec<Candle>, bool), ReadFault> {
+        let key = (asked.market, date);
+        let known = self.kept().get(key);
+        let mut day = match known {
+            Some(day) => day,
+            None => {
+                let through = reading.last_before(Timestamp(date * DAY * NANOSECONDS), asked.last)?;
+                Arc::new(Day { minutes: Vec::new(), through })
+            }
+        };
+        let end = Timestamp(((date + 1) * DAY).saturating_mul(NANOSECONDS));
+        let (mut growing, mut is_whole) = (None, true);
+        while is_whole && day.through != ENDED {
+            match reading.candles().behind(asked.market, day.through, end) {
+                Behind::InJournal(last) => is_whole = self.read_on(reading, key, last, Arc::make_mut(&mut day))?,
+                Behind::Ended(complete) => Arc::make_mut(&mut day).extend(complete, ENDED),
+                Behind::Newest(mut complete) => {
+                    growing = complete.pop();
+                    if let Some(&Candle { last, .. }) = complete.last() {
+                        Arc::make_mut(&mut day).extend(complete, last);
+                    }
+                    break;
+                }
+            }
+        }
+        if !day.minutes.is_empty() {
+            self.kept().put(key, &day);
+        }
+        Ok((merged(day.minutes.iter().chain(&growing), asked.interval), is_whole))
+    }
+
+    /// Takes in the journal's trades that a day does not have yet, up to the event `last`. Answers whether these were all.
+    fn read_on(
+        &self,
+        reading: &Reading,
+        (market, date): DayKey,
+        last: Sequence,
+        day: &mut Day,
+    ) -> Result<bool, ReadFault> {
+        let mut events = EventReader::new(reading);
+        let key = HistoryKey::TradesIn(market);
+        loop {
+            let mut trades = reading.index().scan(key, day.through.plus(1), Direction::Forward, STEP_TRADES)?;
+            trades.retain(|trade| *trade <= last);
+            let is_last = trades.len() < STEP_TRADES;
+            for sequence in trades {
+                let (record, body, _) = events.event(sequence)?;
+                if record.stamp.time.0 / NANOSECONDS / DAY > date {
+                    day.through = ENDED;
+                    return Ok(true);
+                }
+                if let EventBody::Trade(trade) = body {
+                    append(&mut day.minutes, Candle::of(record.stamp.time, sequence, trade));
+                }
+                day.through = sequence;
+                if events.events_read() >= self.events_max {
+                    return Ok(false);
+                }
+            }
+            if is_last {
+                day.through = last;
+                return Ok(true);
+            }
+        }
+    }
+}
+
+/// The next day with trades between `from` and `until`, from either end.
+fn next_date(reading: &Reading, asked: &Asked, descending: bool) -> Result<Option<u64>, ReadFault> {
+    if asked.from >= asked.until {
+        return Ok(None);
+    }
+    let before = |seconds: u64| match seconds.checked_mul(NANOSECONDS) {
+        Some(time) => reading.last_before(Timestamp(time), asked.last),
+        None => Ok(asked.last),
+    };
+    let (from, direction) = match descending {
+        true => (before(asked.until)?, Direction::Backward),
+        false => (before(asked.from)?.plus(1), Direction::Forward),
+    };
+    let next = reading.index().scan(HistoryKey::TradesIn(asked.market), from, direction, 1)?;
+    let Some(trade) = next.first().copied().filter(|trade| *trade <= asked.last) else { return Ok(None) };
+    let seconds = EventReader::new(reading).record(trade)?.stamp.time.0 / NANOSECONDS;
+    let is_within = if descending { seconds >= asked.from } else { seconds < asked.until };
+    Ok(is_within.then_some(seconds / DAY))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::history::History;
+    use counterfoil_core::codec::Encode as _;
+    use counterfoil_core::command::{Body, Command, NewOrder, Proposal};
+    use counterfoil_core::event::Trade;
+    use counterfoil_core::types::{AccountId, CommandId, LogIndex, Price, Quantity, Side, Term};
+    use counterfoil_replication::FaultCell;
+    use counterfoil_rng::Rng;
+    use counterfoil_store::Position;
+    use counterfoil_store::engine::{Engine, EngineOptions, Payload};
+    use counterfoil_store::testing::workload::Workload;
+
+    const MARKET: MarketId = MarketId(1);
+
+    /// An engine to which trades come at times of the test's choice.
+    struct Trading {
+        engine: Engine,
+        index: u64,
+        /// Of each trade: its second, price, quantity and event.
+        trades: Vec<(u64, u64, u64, Sequence)>,
+    }
+
+    impl Trading {
+        fn new(folder: &std::path::Path) -> Self {
+            let (mut engine, _) = Engine::open(folder, EngineOptions::default()).expect("a new store");
+            for index in 0..2 {
+                let entry = Workload(1).entry(index);
+                engine.apply(entry.position, entry.payload()).expect("applied");
+            }
+            Self { engine, index: 1, trades: Vec::new() }
+        }
+
+        /// Two orders that meet.
+        fn trade(&mut self, seconds: u64, price: u64, quantity: u64) {
+            self.index += 1;
+            let position = Position { term: Term(1), index: LogIndex(self.index) };
+            let order = |account, side| {
+                Body::NewOrder(NewOrder::limit(AccountId(account), MARKET, side, Quantity(quantity), Price(price)))
+            };
+            let ids = u128::from(self.index) << 64..;
+            let commands = [order(1, Side::Sell), order(2, Side::Buy)].into_iter().zip(ids);
+            let commands = commands.map(|(body, id)| Command { id: CommandId(id), linked: false, body }).collect();
+            let proposal = Proposal::new(Timestamp(seconds * NANOSECONDS), commands).to_bytes();
+            let effects = self.engine.apply(position, Payload::Commands(&proposal)).expect("applied");
+            let events = effects.records().flat_map(|record| record.events().map(|(at, body, _)| (at, body.clone())));
+            let traded = events.filter(|(_, body)| matches!(body, EventBody::Trade(_)));
+            self.trades.extend(traded.map(|(at, _)| (seconds, price, quantity, at)));
+        }
+
+        /// What the trades come to, counted in another way.
+        fn expected(&self, interval: u64, from: u64, until: u64) -> Vec<pb::Candle> {
+            let mut by_interval = BTreeMap::<u64, Vec<_>>::new();
+            for trade in &self.trades {
+                by_interval.entry(trade.0 / interval * interval).or_default().push(trade);
+            }
+            let candle = |(begin, trades): (&u64, &Vec<&(u64, u64, u64, Sequence)>)| pb::Candle {
+                time: begin * NANOSECONDS,
+                open: trades[0].1,
+                high: trades.iter().map(|trade| trade.1).max().unwrap_or_default(),
+                low: trades.iter().map(|trade| trade.1).min().unwrap_or_default(),
+                close: trades[trades.len() - 1].1,
+                quantity: trades.iter().map(|trade| trade.2).sum(),
+                notional: trades.iter().map(|trade| trade.1 * trade.2).sum(),
+                trades: trades.len() as u64,
+                last_trade_id: trades[trades.len() - 1].3.0,
+            };
+            by_interval.range(from..until).map(candle).collect()
+        }
+    }
+
+    /// All pages, one behind the other. The second is of another node, which has read nothing yet.
+    fn all(candles: &Candles, reading: &Reading, asked: Asked, size: u32, descending: bool) -> Vec<pb::Candle> {
+        let (mut all, mut token, mut pages) = (Vec::new(), String::new(), 0);
+        let other = Candles { kept: Arc::default(), ..*candles };
+        loop {
+            pages += 1;
+            let candles = if pages == 2 { &other } else { candles };
+            let page = pb::Page { size, token, descending };
+            let page = PageQuery::of(Some(&page), "candles", &[]).expect("a page");
+            let (found, next) = candles.page(reading, asked, &page).expect("read");
+            assert!(found.len() <= size as usize);
+            all.extend(found.iter().map(to_wire));
+            if next.is_empty() {
+                return all;
+            }
+            token = next;
+        }
+    }
+
+    #[tokio::test]
+    async fn candles_are_what_the_trades_come_to() {
+        // Of the journal alone, of both, and of the store's recent ones alone.
+        for recent in [0, 1, 4, 25, 1_000] {
+            compare_with_the_trades(recent, LIST_EVENTS_MAX).await;
+            compare_with_the_trades(recent, 10).await;
+        }
+    }
+
+    async fn compare_with_the_trades(recent: usize, events_max: usize) {
+        let folder = tempfile::tempdir().expect("a folder");
+        let mut trading = Trading::new(folder.path());
+        trading.engine.readers().candles.keep(recent);
+        let history = History::new(trading.engine.readers(), 1, FaultCell::default());
+        let candles = Candles { events_max, ..Candles::default() };
+        let (mut random, mut seconds) = (Rng::new(7), 20_000 * DAY + 7 * MINUTE);
+        for round in 0..40 {
+            for _ in 0..10 {
+                // Some trades come at once, and now and then there is none for days.
+                seconds += [0, 1, 20, 90, 4_000, 30_000][random.below(6) as usize] * (1 + random.below(2));
+                trading.trade(seconds, 90 + random.below(20), 1 + random.below(5));
+            }
+            let length = [60, 300, 3_600, 14_400, 86_400][random.below(5) as usize];
+            let from = if random.below(3) == 0 { 0 } else { seconds - random.below(5 * DAY) };
+            let until = (random.below(3) > 0).then(|| from + random.below(5 * DAY));
+            let range = (Timestamp(from * NANOSECONDS), until.map(|until| Timestamp(until * NANOSECONDS)));
+            let asked = Asked::new(MARKET, Interval(length), range, trading.engine.applied().sequence);
+            let (size, descending, candles) = (1 + random.below(30) as u32, round % 2 == 1, candles.clone());
+            let found = history.read(move |reading| Ok(all(&candles, reading, asked, size, descending))).await;
+            let mut expected = trading.expected(length, from, until.unwrap_or(u64::MAX));
+            if descending {
+                expected.reverse();
+            }
+            assert_eq!(found, Ok(expected), "{recent} recent, {events_max} events, round {round}: {asked:?}");
+        }
+    }
+
+    #[test]
+    fn days_that_nobody_asks_for_go_and_the_furthest_stays() {
+        let day = |count: usize, through| {
+            let candle = Candle::of(Timestamp(0), Sequence(1), &trade());
+            Arc::new(Day { minutes: vec![candle; count], through: Sequence(through) })
+        };
+        let mut kept = Kept::default();
+        kept.put((MARKET, 1), &day(CANDLES_KEPT_MAX / 2, 5));
+        kept.put((MARKET, 1), &day(1, 4));
+        assert_eq!(kept.get((MARKET, 1)).map(|day| day.through), Some(Sequence(5)));
+        kept.get((MARKET, 2));
+        kept.put((MARKET, 2), &day(CANDLES_KEPT_MAX / 2, 5));
+        kept.get((MARKET, 1));
+        kept.put((MARKET, 3), &day(1, 5));
+        assert_eq!(kept.days.keys().map(|(_, date)| *date).collect::<Vec<_>>(), [1, 3]);
+        assert_eq!(kept.candles, CANDLES_KEPT_MAX / 2 + 1);
+    }
+
+    fn trade() -> Trade {
+        use counterfoil_core::types::{Amount, OrderId};
+        let (maker, taker) = (OrderId(1), OrderId(2));
+        let (account, nothing) = (AccountId(1), Amount(0));
+        Trade {
+            market: MARKET,
+            price: Price(1),
+            quantity: Quantity(1),
+            notional: Amount(1),
+            taker_side: Side::Buy,
+            maker,
+            maker_account: account,
+            taker,
+            taker_account: account,
+            maker_fee: nothing,
+            taker_fee: nothing,
+            maker_open: Quantity(0),
+            taker_open: Quantity(0),
+        }
+    }
+
+    #[test]
+    fn an_interval_divides_the_day_into_whole_minutes() {
+        for (seconds, is_taken) in [(0, true), (60, true), (86_400, true), (90, false), (420, false), (172_800, false)]
+        {
+            assert_eq!(Interval::of(seconds, "interval_seconds").is_ok(), is_taken, "{seconds}");
+        }
+    }
+}

@@ -1,0 +1,171 @@
+//! Market data: a book as a snapshot, then every change of it; trades, and what they came to.
+//!
+//! A stream is a snapshot of the live state at some sequence and a projection of the journal behind
+//! it, so that it has no gap and every node serves it alike.
+
+mod book;
+mod candles;
+mod statistics;
+mod streams;
+
+use std::sync::Arc;
+
+use tonic::{Request, Response, Status};
+
+use self::candles::Candles;
+use crate::auth::authorized::Admitted;
+use crate::auth::redact::shown;
+use crate::errors::Refusal;
+use crate::history::History;
+use crate::limits::{BOOK_DEPTH_DEFAULT, BOOK_DEPTH_MAX, BOOK_ORDERS_DEFAULT, BOOK_ORDERS_MAX, ServerConfig};
+use crate::reads::Reads;
+use crate::stream::AnswerStream;
+use counterfoil_core::Ledger;
+use counterfoil_core::ledger::records::Market;
+use counterfoil_core::trading::{BookLevel, BookView};
+use counterfoil_core::types::{MarketId, Side};
+use counterfoil_proto::convert::{request, state};
+use counterfoil_proto::v1 as pb;
+
+/// The market data service of one node. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct MarketData {
+    reads: Reads,
+    history: History,
+    candles: Candles,
+    config: Arc<ServerConfig>,
+}
+
+impl MarketData {
+    /// Market data of this state and its history.
+    #[must_use]
+    pub fn new(reads: Reads, history: History, config: Arc<ServerConfig>) -> Self {
+        Self { reads, history, candles: Candles::default(), config }
+    }
+
+    async fn book(&self, asked: pb::GetBookRequest) -> Result<pb::GetBookResponse, Refusal> {
+        let market = request::market_id(asked.market_id, "market_id")?;
+        let depth = request::size(asked.depth, "depth", BOOK_DEPTH_DEFAULT, BOOK_DEPTH_MAX)?;
+        let consistency = request::consistency(asked.consistency.as_ref())?;
+        let seen = self.reads.look(consistency, move |ledger| book_by_price(ledger, market, depth)).await?;
+        let book = seen.value.ok_or_else(|| no_market(market))?;
+        Ok(pb::GetBookResponse { position: Some(seen.position), ..book })
+    }
+
+    async fn order_book(&self, asked: pb::GetOrderBookRequest) -> Result<pb::GetOrderBookResponse, Refusal> {
+        let market = request::market_id(asked.market_id, "market_id")?;
+        let limit = request::size(asked.limit, "limit", BOOK_ORDERS_DEFAULT, BOOK_ORDERS_MAX)?;
+        let consistency = request::consistency(asked.consistency.as_ref())?;
+        let seen = self.reads.look(consistency, move |ledger| book_by_order(ledger, market, limit)).await?;
+        let book = seen.value.ok_or_else(|| no_market(market))?;
+        Ok(pb::GetOrderBookResponse { position: Some(seen.position), ..book })
+    }
+}
+
+/// The first levels of each side.
+fn book_by_price(ledger: &Ledger, market: MarketId, depth: usize) -> Option<pb::GetBookResponse> {
+    let book = ledger.book(market)?;
+    let Market { last_price, phase, .. } = *ledger.market(market)?;
+    let levels = |side| book.levels(side).take(depth).map(level).collect();
+    Some(pb::GetBookResponse {
+        bids: levels(Side::Buy),
+        asks: levels(Side::Sell),
+        last_price: last_price.map_or(0, |price| price.0),
+        phase: i32::from(phase.number()),
+        position: None,
+        continues: false,
+    })
+}
+
+/// The first orders of each side.
+fn book_by_order(ledger: &Ledger, market: MarketId, limit: usize) -> Option<pb::GetOrderBookResponse> {
+    let book: BookView<'_> = ledger.book(market)?;
+    let orders = |side| book.orders(side).take(limit).map(state::book_order).collect();
+    Some(pb::GetOrderBookResponse {
+        bids: orders(Side::Buy),
+        asks: orders(Side::Sell),
+        position: None,
+        continues: false,
+    })
+}
+
+fn level(level: BookLevel) -> pb::BookLevel {
+    pb::BookLevel { price: level.price.0, quantity: level.quantity.0, order_count: level.orders }
+}
+
+fn no_market(id: MarketId) -> Refusal {
+    Refusal::NotFound { what: "market", key: id.to_string() }
+}
+
+#[tonic::async_trait]
+impl pb::market_data_service_server::MarketDataService for MarketData {
+    type StreamBookStream = AnswerStream<pb::StreamBookResponse>;
+    type StreamOrderBookStream = AnswerStream<pb::StreamOrderBookResponse>;
+    type StreamTradesStream = AnswerStream<pb::StreamTradesResponse>;
+    type StreamStatisticsStream = AnswerStream<pb::StreamStatisticsResponse>;
+    type StreamCandlesStream = AnswerStream<pb::StreamCandlesResponse>;
+
+    async fn get_book(&self, request: Request<pb::GetBookRequest>) -> Result<Response<pb::GetBookResponse>, Status> {
+        let Admitted { asked, caller, .. } = Admitted::of(request)?;
+        Ok(Response::new(shown(self.book(asked).await?, &caller)?))
+    }
+
+    async fn get_order_book(
+        &self,
+        request: Request<pb::GetOrderBookRequest>,
+    ) -> Result<Response<pb::GetOrderBookResponse>, Status> {
+        let Admitted { asked, caller, .. } = Admitted::of(request)?;
+        Ok(Response::new(shown(self.order_book(asked).await?, &caller)?))
+    }
+
+    async fn stream_book(
+        &self,
+        request: Request<pb::StreamBookRequest>,
+    ) -> Result<Response<Self::StreamBookStream>, Status> {
+        Ok(Response::new(self.book_stream(Admitted::of(request)?).await?))
+    }
+
+    async fn stream_order_book(
+        &self,
+        request: Request<pb::StreamOrderBookRequest>,
+    ) -> Result<Response<Self::StreamOrderBookStream>, Status> {
+        Ok(Response::new(self.order_book_stream(Admitted::of(request)?).await?))
+    }
+
+    async fn stream_trades(
+        &self,
+        request: Request<pb::StreamTradesRequest>,
+    ) -> Result<Response<Self::StreamTradesStream>, Status> {
+        Ok(Response::new(self.trade_stream(Admitted::of(request)?).await?))
+    }
+
+    async fn get_statistics(
+        &self,
+        request: Request<pb::GetStatisticsRequest>,
+    ) -> Result<Response<pb::GetStatisticsResponse>, Status> {
+        let Admitted { asked, caller, .. } = Admitted::of(request)?;
+        Ok(Response::new(shown(self.statistics(asked).await?, &caller)?))
+    }
+
+    async fn stream_statistics(
+        &self,
+        request: Request<pb::StreamStatisticsRequest>,
+    ) -> Result<Response<Self::StreamStatisticsStream>, Status> {
+        Ok(Response::new(self.statistics_stream(Admitted::of(request)?).await?))
+    }
+
+    async fn list_candles(
+        &self,
+        request: Request<pb::ListCandlesRequest>,
+    ) -> Result<Response<pb::ListCandlesResponse>, Status> {
+        let Admitted { asked, caller, .. } = Admitted::of(request)?;
+        Ok(Response::new(shown(self.candle_page(asked).await?, &caller)?))
+    }
+
+    async fn stream_candles(
+        &self,
+        request: Request<pb::StreamCandlesRequest>,
+    ) -> Result<Response<Self::StreamCandlesStream>, Status> {
+        Ok(Response::new(self.candle_stream(Admitted::of(request)?).await?))
+    }
+}

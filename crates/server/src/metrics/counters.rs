@@ -1,0 +1,393 @@
+//! What a node counts while it serves: calls, and what became of commands.
+//!
+//! This is on the way of every command. So a count is one addition to a number that stands in its place from the start: no
+//! lock, no search, no allocation. A batch adds once for each run of commands of one kind with one result. Nothing is
+//! computed before somebody looks ([`RequestCounters::calls`] and the other reads).
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use tonic::Code;
+
+use crate::admission::{Kind, RPCS};
+use counterfoil_core::Rejection;
+use counterfoil_core::command::Body;
+use counterfoil_core::types::PrincipalId;
+use counterfoil_machine::Instant;
+
+/// The upper bounds of a histogram's buckets, in microseconds; one more bucket has what took longer.
+pub const BOUNDS_US: [u64; 16] = [
+    100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000, 2_000_000,
+    5_000_000, 10_000_000,
+];
+
+/// The method of sessions.
+pub const SESSION: &str = "/counterfoil.v1.CommandService/Session";
+
+/// Principals whose commands are counted apart, by their numbers; those of the others are counted together.
+const PRINCIPALS_MAX: usize = 1_000;
+
+/// The codes of gRPC, which are numbered from 0.
+const CODES: usize = 17;
+
+/// What became of a command, by its place among the counts of its kind. A rejection stands at its number, which is never 0.
+const ACCEPTED: usize = 0;
+const DUPLICATE: usize = u8::MAX as usize + 1;
+const RESULTS: usize = DUPLICATE + 1;
+
+/// One more than the largest tag of a command.
+const KINDS: usize = {
+    let (mut place, mut largest) = (0, 0);
+    while place < Body::VARIANTS.len() {
+        if Body::VARIANTS[place].0 > largest {
+            largest = Body::VARIANTS[place].0;
+        }
+        place += 1;
+    }
+    largest as usize + 1
+};
+
+#[derive(Debug, Default)]
+struct Count(AtomicU64);
+
+impl Count {
+    fn add(&self, more: u64) {
+        self.0.fetch_add(more, Ordering::Relaxed);
+    }
+
+    fn get(&self) -> u64 {
+        self.0.load(Ordering::Relaxed)
+    }
+}
+
+fn counts(length: usize) -> Box<[Count]> {
+    std::iter::repeat_with(Count::default).take(length).collect()
+}
+
+/// How often something took how long.
+#[derive(Debug, Default)]
+struct Histogram {
+    buckets: [Count; BOUNDS_US.len() + 1],
+    sum_us: Count,
+}
+
+impl Histogram {
+    /// Adds `times` that took as long.
+    fn add(&self, took: Duration, times: u64) {
+        let us = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
+        self.buckets[BOUNDS_US.partition_point(|bound| *bound < us)].add(times);
+        self.sum_us.add(us.saturating_mul(times));
+    }
+
+    fn read(&self) -> Times {
+        Times { buckets: self.buckets.each_ref().map(Count::get), sum: Duration::from_micros(self.sum_us.get()) }
+    }
+}
+
+/// How often something took how long, at one moment.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Times {
+    /// One for each of [`BOUNDS_US`], and one for what took longer.
+    pub buckets: [u64; BOUNDS_US.len() + 1],
+    /// All of it together.
+    pub sum: Duration,
+}
+
+impl Times {
+    /// How often.
+    #[must_use]
+    pub fn count(&self) -> u64 {
+        self.buckets.iter().sum()
+    }
+}
+
+#[derive(Debug)]
+struct Method {
+    codes: [Count; CODES],
+    times: Histogram,
+    /// Streams that were opened, and those of them that ended.
+    opened: Count,
+    closed: Count,
+}
+
+#[derive(Debug)]
+struct Counts {
+    /// In the order of [`RPCS`].
+    methods: Box<[Method]>,
+    /// For each kind what became of its commands.
+    commands: Box<[Count]>,
+    principals: Box<[Count]>,
+    waits: Histogram,
+}
+
+/// The counts of one node. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct RequestCounters(Arc<Counts>);
+
+impl Default for RequestCounters {
+    fn default() -> Self {
+        let method = || Method {
+            codes: Default::default(),
+            times: Histogram::default(),
+            opened: Count::default(),
+            closed: Count::default(),
+        };
+        Self(Arc::new(Counts {
+            methods: RPCS.iter().map(|_| method()).collect(),
+            commands: counts(KINDS * RESULTS),
+            principals: counts(PRINCIPALS_MAX + 1),
+            waits: Histogram::default(),
+        }))
+    }
+}
+
+/// A call that is counted when it ends: as cancelled where nobody waits for its answer any more.
+#[derive(Debug)]
+pub struct CountedCall {
+    tally: RequestCounters,
+    method: usize,
+    began: Instant,
+    code: Code,
+    is_timed: bool,
+}
+
+impl CountedCall {
+    /// How it ended.
+    pub fn end(mut self, code: Code) {
+        self.code = code;
+    }
+
+    /// How long it takes says nothing.
+    pub fn without_time(&mut self) {
+        self.is_timed = false;
+    }
+}
+
+impl Drop for CountedCall {
+    fn drop(&mut self) {
+        let method = &self.tally.0.methods[self.method];
+        method.codes[self.code as usize % CODES].add(1);
+        if self.is_timed {
+            method.times.add(self.began.elapsed(), 1);
+        }
+    }
+}
+
+/// A stream that counts as open until it is dropped.
+#[derive(Debug)]
+pub struct CountedStream {
+    tally: RequestCounters,
+    method: usize,
+}
+
+impl Drop for CountedStream {
+    fn drop(&mut self) {
+        self.tally.0.methods[self.method].closed.add(1);
+    }
+}
+
+/// What became of a command.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Became {
+    /// It was carried out.
+    Accepted,
+    /// The ledger refused it.
+    Rejected(Rejection),
+    /// It had been sent before, and got its first answer again.
+    Duplicate,
+}
+
+/// Counts the commands of one answer: those behind each other of which the same became with one addition.
+#[derive(Debug)]
+pub struct Run<'a> {
+    tally: &'a RequestCounters,
+    place: usize,
+    length: u64,
+}
+
+impl Run<'_> {
+    /// One command of the kind with this tag.
+    pub fn add(&mut self, kind: u8, result: Became) {
+        let result = match result {
+            Became::Accepted => ACCEPTED,
+            Became::Rejected(rejection) => usize::from(rejection.number()),
+            Became::Duplicate => DUPLICATE,
+        };
+        let place = usize::from(kind) * RESULTS + result;
+        if place != self.place {
+            self.flush();
+            self.place = place;
+        }
+        self.length += 1;
+    }
+
+    fn flush(&mut self) {
+        if self.length > 0 {
+            self.tally.0.commands[self.place].add(self.length);
+            self.length = 0;
+        }
+    }
+}
+
+impl Drop for Run<'_> {
+    fn drop(&mut self) {
+        self.flush();
+    }
+}
+
+impl RequestCounters {
+    /// A call of the method at this place of [`RPCS`] begins. Of a stream it is counted whether it was opened.
+    #[must_use]
+    pub fn call(&self, method: usize) -> CountedCall {
+        let is_timed = RPCS[method].2 == Kind::Call;
+        CountedCall { tally: self.clone(), method, began: Instant::now(), code: Code::Cancelled, is_timed }
+    }
+
+    /// A stream of this method is open.
+    #[must_use]
+    pub fn stream(&self, method: usize) -> CountedStream {
+        self.0.methods[method].opened.add(1);
+        CountedStream { tally: self.clone(), method }
+    }
+
+    /// The commands of an answer to somebody.
+    #[must_use]
+    pub fn run(&self, by: PrincipalId, commands: usize) -> Run<'_> {
+        if by != PrincipalId(0) {
+            self.0.principals[(by.0 as usize).min(PRINCIPALS_MAX)].add(commands as u64);
+        }
+        Run { tally: self, place: 0, length: 0 }
+    }
+
+    /// Commands had their outcome after so long.
+    pub fn waited(&self, time: Duration, commands: usize) {
+        self.0.waits.add(time, commands as u64);
+    }
+
+    /// How calls ended, by method and code: those that there were.
+    pub fn codes(&self) -> impl Iterator<Item = (&'static str, Code, u64)> {
+        let methods = RPCS.iter().zip(&self.0.methods);
+        methods.flat_map(|((path, ..), method)| {
+            let codes = (0..).map(Code::from_i32).zip(method.codes.iter().map(Count::get));
+            codes.filter(|(_, count)| *count > 0).map(|(code, count)| (*path, code, count))
+        })
+    }
+
+    /// How long calls took, by method: of those that were called.
+    pub fn calls(&self) -> impl Iterator<Item = (&'static str, Times)> {
+        let methods = RPCS.iter().zip(&self.0.methods);
+        methods.map(|((path, ..), method)| (*path, method.times.read())).filter(|(_, times)| times.count() > 0)
+    }
+
+    /// Streams that are open, by method: of those that were ever opened.
+    pub fn streams(&self) -> impl Iterator<Item = (&'static str, u64)> {
+        let methods = RPCS.iter().zip(&self.0.methods).filter(|(_, method)| method.opened.get() > 0);
+        // What ended is read first: so it is never more than what was opened.
+        methods.map(|((path, ..), method)| {
+            let closed = method.closed.get();
+            (*path, method.opened.get().saturating_sub(closed))
+        })
+    }
+
+    /// What became of commands, by the name of their kind: of those that there were.
+    pub fn commands(&self) -> impl Iterator<Item = (&'static str, Became, u64)> {
+        Body::VARIANTS.iter().flat_map(|(tag, name)| {
+            let counts = &self.0.commands[usize::from(*tag) * RESULTS..][..RESULTS];
+            let results = counts.iter().enumerate().filter(|(_, count)| count.get() > 0);
+            results.filter_map(|(place, count)| {
+                let result = match place {
+                    ACCEPTED => Became::Accepted,
+                    DUPLICATE => Became::Duplicate,
+                    number => Became::Rejected(Rejection::from_number(u8::try_from(number).ok()?)?),
+                };
+                Some((*name, result, count.get()))
+            })
+        })
+    }
+
+    /// Commands by who gave them: of those who gave any. `None` are all who have no count of their own.
+    pub fn principals(&self) -> impl Iterator<Item = (Option<PrincipalId>, u64)> {
+        let counts = (0..).zip(self.0.principals.iter().map(Count::get));
+        let of = |number: u32| (number < PRINCIPALS_MAX as u32).then_some(PrincipalId(number));
+        counts.filter(|(_, count)| *count > 0).map(move |(number, count)| (of(number), count))
+    }
+
+    /// How long commands waited for their outcome.
+    #[must_use]
+    pub fn waits(&self) -> Times {
+        self.0.waits.read()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_stands_in_the_first_bucket_that_holds_it() {
+        let histogram = Histogram::default();
+        for (us, times) in [(0, 1), (100, 1), (101, 2), (10_000_000, 1), (10_000_001, 3)] {
+            histogram.add(Duration::from_micros(us), times);
+        }
+        let times = histogram.read();
+        assert_eq!((times.buckets[0], times.buckets[1], times.buckets[15], times.buckets[16]), (2, 2, 1, 3));
+        assert_eq!((times.count(), times.sum.as_micros()), (8, 40_000_305));
+    }
+
+    #[test]
+    fn commands_are_counted_by_kind_and_result_and_by_who_gave_them() {
+        let tally = RequestCounters::default();
+        let (order, transfer) = (20, 10);
+        let frozen = Became::Rejected(Rejection::AccountFrozen);
+        let mut run = tally.run(PrincipalId(7), 4);
+        for (kind, result) in
+            [(order, Became::Accepted), (order, Became::Accepted), (transfer, frozen), (order, Became::Accepted)]
+        {
+            run.add(kind, result);
+        }
+        drop(run);
+        tally.run(PrincipalId(0), 1).add(transfer, Became::Duplicate);
+        drop(tally.run(PrincipalId(5_000_000), 3));
+        let commands: Vec<_> = tally.commands().collect();
+        assert_eq!(
+            commands,
+            [("Transfer", frozen, 1), ("Transfer", Became::Duplicate, 1), ("NewOrder", Became::Accepted, 3)]
+        );
+        assert_eq!(tally.principals().collect::<Vec<_>>(), [(Some(PrincipalId(7)), 4), (None, 3)]);
+    }
+
+    #[test]
+    fn a_call_that_nobody_waits_for_counts_as_cancelled_and_a_stream_as_long_as_it_lives() {
+        let tally = RequestCounters::default();
+        tally.call(3).end(Code::Ok);
+        drop(tally.call(3));
+        let (first, second) = (tally.stream(2), tally.stream(2));
+        drop(first);
+        let path = |place: usize| RPCS[place].0;
+        assert_eq!(tally.codes().collect::<Vec<_>>(), [(path(3), Code::Ok, 1), (path(3), Code::Cancelled, 1)]);
+        assert_eq!(tally.calls().map(|(method, times)| (method, times.count())).collect::<Vec<_>>(), [(path(3), 2)]);
+        assert_eq!(tally.streams().collect::<Vec<_>>(), [(path(2), 1)]);
+        drop(second);
+        assert_eq!(tally.streams().collect::<Vec<_>>(), [(path(2), 0)]);
+    }
+
+    #[test]
+    #[ignore = "it measures, which says something of an optimised build alone"]
+    fn what_counting_costs() {
+        const TIMES: u32 = 1_000_000;
+        let tally = RequestCounters::default();
+        let began = Instant::now();
+        (0..TIMES).for_each(|_| tally.call(0).end(Code::Ok));
+        let call = began.elapsed() / TIMES;
+        let began = Instant::now();
+        let mut run = tally.run(PrincipalId(1), TIMES as usize);
+        for number in 0..TIMES {
+            let refused = std::hint::black_box(number) % 50 == 0;
+            run.add(20, if refused { Became::Rejected(Rejection::AccountFrozen) } else { Became::Accepted });
+        }
+        drop(run);
+        println!("a call: {call:?}, a million commands of one batch: {:?}", began.elapsed());
+        assert_eq!(tally.commands().map(|(.., count)| count).sum::<u64>(), u64::from(TIMES));
+    }
+}

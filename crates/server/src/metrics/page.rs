@@ -1,0 +1,138 @@
+//! Figures of one moment as Prometheus text.
+
+use std::fmt;
+use std::time::Duration;
+
+use prometheus_client::encoding::{EncodeMetric, MetricEncoder, NoLabelSet};
+use prometheus_client::metrics::MetricType;
+use prometheus_client::registry::{Registry, Unit};
+
+use crate::metrics::counters::{BOUNDS_US, Times};
+
+/// What one figure of several with one name is about.
+pub type Labels = Vec<(&'static str, String)>;
+
+/// What a figure says.
+#[derive(Debug, Clone, Copy)]
+pub enum Value {
+    /// A whole number.
+    Whole(u64),
+    /// Any number.
+    Real(f64),
+    /// How often something took how long.
+    Times(Times),
+}
+
+/// Figures of one name.
+#[derive(Debug)]
+struct Rows {
+    kind: MetricType,
+    rows: Vec<(Labels, Value)>,
+}
+
+impl Rows {
+    fn encode_value(&self, value: Value, encoder: &mut MetricEncoder) -> fmt::Result {
+        match (self.kind, value) {
+            (MetricType::Counter, Value::Whole(value)) => encoder.encode_counter::<NoLabelSet, _, f64>(&value, None),
+            (MetricType::Counter, Value::Real(value)) => encoder.encode_counter::<NoLabelSet, _, f64>(&value, None),
+            (_, Value::Whole(value)) => encoder.encode_gauge(&value),
+            (_, Value::Real(value)) => encoder.encode_gauge(&value),
+            (_, Value::Times(times)) => {
+                let bounds = BOUNDS_US.iter().map(|bound| Duration::from_micros(*bound).as_secs_f64());
+                let buckets: Vec<_> = bounds.chain([f64::INFINITY]).zip(times.buckets).collect();
+                encoder.encode_histogram::<NoLabelSet>(times.sum.as_secs_f64(), times.count(), &buckets, None)
+            }
+        }
+    }
+}
+
+impl EncodeMetric for Rows {
+    fn encode(&self, mut encoder: MetricEncoder) -> fmt::Result {
+        for (labels, value) in &self.rows {
+            if labels.is_empty() {
+                self.encode_value(*value, &mut encoder)?;
+            } else {
+                self.encode_value(*value, &mut encoder.encode_family(labels)?)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn metric_type(&self) -> MetricType {
+        self.kind
+    }
+
+    fn is_empty(&self) -> bool {
+        self.rows.is_empty()
+    }
+}
+
+/// Collects figures of one moment.
+pub struct Page(Registry);
+
+impl Page {
+    /// A page of figures whose names begin alike.
+    pub fn new(prefix: &str) -> Self {
+        Self(Registry::with_prefix(prefix))
+    }
+
+    fn rows(&mut self, name: &str, help: &str, kind: MetricType, rows: impl IntoIterator<Item = (Labels, Value)>) {
+        let rows = Rows { kind, rows: rows.into_iter().collect() };
+        for (ending, unit) in [("_seconds", Unit::Seconds), ("_bytes", Unit::Bytes)] {
+            if let Some(name) = name.strip_suffix(ending) {
+                return self.0.register_with_unit(name, help, unit, rows);
+            }
+        }
+        self.0.register(name, help, rows);
+    }
+
+    /// What goes up and down, for each label.
+    pub fn gauges(&mut self, name: &str, help: &str, rows: impl IntoIterator<Item = (Labels, Value)>) {
+        self.rows(name, help, MetricType::Gauge, rows);
+    }
+
+    /// What goes up and down.
+    pub fn gauge(&mut self, name: &str, help: &str, value: u64) {
+        self.gauges(name, help, [(vec![], Value::Whole(value))]);
+    }
+
+    /// What only grows, for each label.
+    pub fn counts(&mut self, name: &str, help: &str, rows: impl IntoIterator<Item = (Labels, u64)>) {
+        let rows = rows.into_iter().map(|(labels, count)| (labels, Value::Whole(count)));
+        self.rows(name, help, MetricType::Counter, rows);
+    }
+
+    /// What only grows.
+    pub fn count(&mut self, name: &str, help: &str, value: u64) {
+        self.counts(name, help, [(vec![], value)]);
+    }
+
+    /// How long things took, for each label.
+    pub fn times(&mut self, name: &str, help: &str, rows: impl IntoIterator<Item = (Labels, Value)>) {
+        self.rows(name, help, MetricType::Histogram, rows);
+    }
+
+    /// A time.
+    pub fn seconds(&mut self, name: &str, help: &str, value: Duration) {
+        self.gauges(&format!("{name}_seconds"), help, [(vec![], Value::Real(value.as_secs_f64()))]);
+    }
+
+    /// A time that only grows.
+    pub fn seconds_total(&mut self, name: &str, help: &str, value: Duration) {
+        let row = (vec![], Value::Real(value.as_secs_f64()));
+        self.rows(&format!("{name}_seconds"), help, MetricType::Counter, [row]);
+    }
+
+    /// An amount of memory or disk.
+    pub fn bytes(&mut self, name: &str, help: &str, value: u64) {
+        self.gauge(&format!("{name}_bytes"), help, value);
+    }
+
+    /// The page.
+    pub fn text(&self) -> String {
+        let mut text = String::new();
+        // Writing into a string does not fail.
+        let _ = prometheus_client::encoding::text::encode(&mut text, &self.0);
+        text
+    }
+}

@@ -1,0 +1,200 @@
+//! Every figure is there, with its help; docs, alerts and the dashboard name what there is.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use super::*;
+use crate::ServerConfig;
+use crate::load::DiskSpace;
+use counterfoil_core::Rejection;
+use counterfoil_core::types::{LogIndex, PrincipalId, Sequence, Term};
+use counterfoil_replication::repair::log_repair::{RepairStatus, UnderRepair};
+use counterfoil_replication::{Absence, Absent, Life, Measured, Node, PeerStatus, Spans};
+use counterfoil_store::Disk;
+
+/// A leader that knows everything that a node can know.
+fn status() -> Status {
+    let spans = Spans { count: 2, last: Duration::from_millis(80), total: Duration::from_millis(300) };
+    let life = Life { silence: Duration::from_millis(40), phi: Some(0.25) };
+    let member =
+        PeerStatus { node: Node::at("h:1", "h:2"), voter: true, matched: Some(LogIndex(9)), under_repair: false };
+    Status {
+        node: 1,
+        role: Role::Leader,
+        term: Term(4),
+        leader: Some((1, Node::at("h:1", "h:2"))),
+        last: Some(LogIndex(10)),
+        committed: Some(LogIndex(9)),
+        applied: Some(LogIndex(9)),
+        snapshot: None,
+        purged: None,
+        sequence: Sequence(77),
+        members: BTreeMap::from([(2, member)]),
+        measured: Measured {
+            leaderless: spans,
+            copies_in_sync: Some(2),
+            copies_wanted: 3,
+            peers: BTreeMap::from([(2, life)]),
+            ..Measured::default()
+        },
+        repair: RepairStatus { count: 2, now: Some(UnderRepair::default()), last: None },
+        absent: BTreeMap::from([(4, Absent { node: Node::at("h:3", "h:4"), why: Absence::Lost })]),
+    }
+}
+
+/// The page of a node that has everything.
+fn page() -> String {
+    let load = Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), folder: std::env::temp_dir() });
+    load.tally.call(0).end(Code::Ok);
+    load.tally.waited(Duration::from_millis(3), 2);
+    let (order, with_terms) = (20, 25);
+    let mut run = load.tally.run(PrincipalId(4_000), 3);
+    run.add(order, Became::Accepted);
+    run.add(with_terms, Became::Accepted);
+    run.add(order, Became::Rejected(Rejection::AccountFrozen));
+    drop(run);
+    let place = load.connections.take(1);
+    let stream = load.tally.stream(2);
+    let backups = BackupStatus {
+        backups: 3,
+        newest_good: Some(("one".to_owned(), Duration::from_secs(90))),
+        recovery_rate: Some(1.0),
+        alarm: Some("overdue".to_owned()),
+        ..BackupStatus::default()
+    };
+    let text = render(&Moment {
+        status: &status(),
+        load: &load,
+        principals: &Principals::default(),
+        backups: Some(&backups),
+        certificates: &[("/etc/node.pem".into(), 1_800_000_000)],
+    });
+    drop((place, stream));
+    text
+}
+
+#[test]
+fn every_figure_is_told() {
+    let text = page();
+    for line in [
+        "counterfoil_sequence 77",
+        "counterfoil_is_leader 1",
+        "counterfoil_copies_in_sync 2",
+        "counterfoil_copies_wanted 3",
+        "counterfoil_absent_nodes 1",
+        "counterfoil_leaderless_total 2",
+        "counterfoil_leaderless_seconds_total 0.3",
+        "counterfoil_leaderless_last_seconds 0.08",
+        "counterfoil_peer_phi{node=\"2\"} 0.25",
+        "counterfoil_peer_silence_seconds{node=\"2\"} 0.04",
+        "counterfoil_peer_matched_index{node=\"2\"} 9",
+        "# HELP counterfoil_peer_phi ",
+        "counterfoil_repairs_total 2",
+        "counterfoil_under_repair 1",
+        "counterfoil_backups 3",
+        "counterfoil_backup_age_seconds 90.0",
+        "counterfoil_backup_recovery_rate 1.0",
+        "counterfoil_backup_alarm 1",
+        "counterfoil_backup_failed 0",
+        "counterfoil_certificate_expiry_timestamp_seconds{file=\"/etc/node.pem\"} 1800000000",
+        "counterfoil_calls_total{method=\"CommandService/Execute\",code=\"OK\"} 1",
+        "counterfoil_call_seconds_count{method=\"CommandService/Execute\"} 1",
+        "counterfoil_command_seconds_bucket{le=\"0.002\"} 0",
+        "counterfoil_command_seconds_bucket{le=\"0.005\"} 2",
+        "counterfoil_command_seconds_bucket{le=\"+Inf\"} 2",
+        "counterfoil_command_seconds_sum 0.006",
+        "counterfoil_commands_total{kind=\"new_order\",result=\"accepted\"} 2",
+        "counterfoil_commands_total{kind=\"new_order\",result=\"account_frozen\"} 1",
+        "counterfoil_principal_commands_total{principal=\"(others)\"} 3",
+        "counterfoil_in_use{of=\"connections\"} 1",
+        "counterfoil_in_use_max{of=\"connections\"} 1024",
+        "counterfoil_streams{method=\"CommandService/Session\"} 1",
+    ] {
+        assert!(text.contains(&format!("{line}\n")) || line.starts_with('#') && text.contains(line), "{line}\n{text}");
+    }
+    assert!(text.ends_with("# EOF\n"));
+    for released in include_str!("../../../../tests/released/shape/metrics.txt").lines() {
+        assert!(text.contains(&format!("# TYPE {released}\n")), "dashboards are made of {released}\n{text}");
+    }
+}
+
+#[test]
+fn who_does_not_know_says_nothing() {
+    let status = Status { role: Role::Follower, measured: Measured::default(), ..status() };
+    let load = Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), folder: "/nowhere/at/all".into() });
+    let principals = &Principals::default();
+    let moment = Moment { status: &status, load: &load, principals, backups: None, certificates: &[] };
+    let text = render(&moment);
+    for known_elsewhere in ["copies_in_sync", "backup", "certificate", "disk_free", "principal"] {
+        assert!(!text.contains(known_elsewhere), "{known_elsewhere}\n{text}");
+    }
+}
+
+#[test]
+fn the_manual_names_every_alert() {
+    let manual = include_str!("../../../../docs/operations/monitoring.md");
+    for rules in [
+        include_str!("../../../../config/prometheus/cluster.yml"),
+        include_str!("../../../../config/prometheus/backup.yml"),
+        include_str!("../../../../config/prometheus/certificates.yml"),
+    ] {
+        for alert in rules.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")) {
+            assert!(manual.contains(&format!("`{alert}`")), "{alert}");
+        }
+    }
+}
+
+/// What is said of a figure: its name as it is asked for, its type, its labels and its help.
+fn documented(text: &str) -> Vec<(String, String)> {
+    let mut rows = Vec::new();
+    let mut lines = text.lines().peekable();
+    while let Some(line) = lines.next() {
+        let Some((name, help)) = line.strip_prefix("# HELP ").and_then(|rest| rest.split_once(' ')) else { continue };
+        let kind = lines.next().and_then(|line| line.rsplit(' ').next()).expect("a type");
+        lines.next_if(|line| line.starts_with("# UNIT"));
+        let sample = lines.peek().expect("a sample");
+        let labels = sample.split_once('{').map_or("", |(_, labels)| labels.split('}').next().unwrap_or_default());
+        let labels =
+            labels.split("\",").filter_map(|label| label.split_once('=')).map(|(label, _)| format!("`{label}`"));
+        let name = if kind == "counter" { format!("{name}_total") } else { name.to_owned() };
+        let (labels, help) = (labels.collect::<Vec<_>>().join(", "), help.trim_end_matches('.'));
+        rows.push((name.clone(), format!("| `{name}` | {kind} | {labels} | {help} |\n")));
+    }
+    rows
+}
+
+#[test]
+fn the_manual_has_the_table_of_all_figures() {
+    let mut table = "| figure | type | labels | what it says |\n| --- | --- | --- | --- |\n".to_owned();
+    for (_, row) in documented(&page()) {
+        let _ = write!(table, "{row}");
+    }
+    let manual = include_str!("../../../../docs/operations/monitoring.md");
+    assert!(
+        manual.contains(&format!("\n\n{table}\n")),
+        "docs/operations/monitoring.md has another table than this:\n{table}"
+    );
+}
+
+#[test]
+fn alerts_and_the_dashboard_ask_for_figures_that_there_are() {
+    let text = page();
+    let known: BTreeSet<String> = documented(&text).into_iter().map(|(name, _)| name).collect();
+    for (file, asks) in [
+        ("cluster.yml", include_str!("../../../../config/prometheus/cluster.yml")),
+        ("backup.yml", include_str!("../../../../config/prometheus/backup.yml")),
+        ("certificates.yml", include_str!("../../../../config/prometheus/certificates.yml")),
+        ("counterfoil.json", include_str!("../../../../config/grafana/counterfoil.json")),
+    ] {
+        let is_name = |char: char| char.is_ascii_lowercase() || char == '_';
+        let names = asks.split(|char| !is_name(char)).filter(|word| word.starts_with("counterfoil_"));
+        let names: BTreeSet<&str> = names.collect();
+        assert!(!names.is_empty(), "{file}");
+        for name in names {
+            let of_times = ["_bucket", "_sum", "_count"].into_iter().find_map(|ending| name.strip_suffix(ending));
+            let is_known = known.contains(name) || of_times.is_some_and(|name| known.contains(name));
+            assert!(is_known, "{file} asks for {name}, which no node tells");
+        }
+    }
+}

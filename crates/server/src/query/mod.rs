@@ -1,0 +1,88 @@
+//! The query services. What is live comes from the state on the apply thread, what is past from
+//! journal and index; one answer shows one point, and says which.
+//!
+//! The files beside this one answer the query service, those under `production` the production service.
+
+mod audit;
+mod balances;
+mod ending;
+mod fold;
+mod orders;
+mod paging;
+mod postings;
+mod production;
+mod reference;
+mod trades;
+mod trail;
+mod transfers;
+
+pub use audit::audit_trail;
+pub use ending::ending;
+pub use paging::{Cursor, PageQuery};
+
+use std::sync::Arc;
+
+use tokio::sync::Semaphore;
+use tonic::{Request, Response, Status};
+
+use crate::auth::authenticate::{Caller, Need};
+use crate::auth::permissions::Needs;
+use crate::auth::redact::shown;
+use crate::errors::Refusal;
+use crate::history::History;
+use crate::limits::CALCULATIONS_MAX;
+use crate::reads::Reads;
+use counterfoil_core::Ledger;
+use counterfoil_proto::convert::request;
+use counterfoil_proto::v1 as pb;
+
+/// The query services of one node. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct Queries {
+    reads: Reads,
+    history: History,
+    /// Places for calculations of requirements.
+    calculations: Arc<Semaphore>,
+}
+
+impl Queries {
+    /// Queries of this state and its history.
+    #[must_use]
+    pub fn new(reads: Reads, history: History) -> Self {
+        Self { reads, history, calculations: Arc::new(Semaphore::new(CALCULATIONS_MAX)) }
+    }
+
+    /// Whether a request is about a location of a plant that its caller may read. Whose a location is only the ledger knows.
+    async fn is_of_own_plant(&self, asked: &(impl Needs + Sync), caller: &Caller) -> Result<bool, Refusal> {
+        let Some((location, consistency)) = asked.location().filter(|_| caller.check(Need::AnyPlant).is_ok()) else {
+            return Ok(false);
+        };
+        let find = move |ledger: &Ledger| {
+            ledger.plants().find(|plant| plant.locations.contains(&location)).map(|plant| plant.id)
+        };
+        let plant = self.reads.look(request::consistency(consistency)?, find).await?.value;
+        Ok(plant.is_some_and(|plant| caller.reads_plant(plant)))
+    }
+}
+
+/// Every RPC of a service is a function of the request in one of its files.
+macro_rules! answered_by {
+    ($service:path; $($(#[$doc:meta])* $rpc:ident($request:ident) -> $response:ident;)*) => {
+        #[tonic::async_trait]
+        impl $service for Queries {$(
+            async fn $rpc(&self, request: Request<pb::$request>) -> Result<Response<pb::$response>, Status> {
+                let caller = Caller::of(&request)?;
+                let asked = request.into_inner();
+                if let Err(refusal) = caller.check(asked.needs())
+                    && !self.is_of_own_plant(&asked, &caller).await?
+                {
+                    return Err(refusal.into());
+                }
+                Ok(Response::new(shown(Queries::$rpc(self, asked).await?, &caller)?))
+            }
+        )*}
+    };
+}
+
+counterfoil_proto::query_calls!(answered_by pb::query_service_server::QueryService);
+counterfoil_proto::production_calls!(answered_by pb::production_service_server::ProductionService);

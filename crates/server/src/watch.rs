@@ -1,0 +1,80 @@
+//! The event service: every record, from any of them on, on any node.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use tonic::{Request, Response, Status};
+
+use crate::auth::authenticate::Need;
+use crate::auth::authorized::Admitted;
+use crate::errors::Refusal;
+use crate::feed::Feed;
+use crate::filter::filter;
+use crate::history::History;
+use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig};
+use crate::progress::{Item, Progress, first_event};
+use crate::reads::Reads;
+use crate::stream::AnswerStream;
+use counterfoil_core::Record;
+use counterfoil_core::types::{Over, Sequence};
+use counterfoil_proto::convert::event;
+use counterfoil_proto::v1 as pb;
+
+/// The event service of one node. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct Events {
+    reads: Reads,
+    history: History,
+    config: Arc<ServerConfig>,
+}
+
+impl Events {
+    /// Events of this history.
+    #[must_use]
+    pub fn new(reads: Reads, history: History, config: Arc<ServerConfig>) -> Self {
+        Self { reads, history, config }
+    }
+
+    async fn watch(
+        &self,
+        mut admitted: Admitted<pb::WatchRequest>,
+    ) -> Result<AnswerStream<pb::WatchResponse>, Refusal> {
+        let filter = filter(admitted.asked.filter.take())?;
+        let from = first_event(&self.reads, Sequence(admitted.asked.from_sequence), "from_sequence").await?;
+        let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
+        // Whoever could ask which records are another's would learn whose orders are met.
+        for account in &filter.accounts {
+            admitted.caller.check(Need::to_read(Over::Account(*account)))?;
+        }
+        let caller = admitted.caller.clone();
+        let pick = move |record: &Record, items: &mut VecDeque<Item<pb::Record>>| {
+            if filter.passes(record) && filter.accounts.iter().all(|account| caller.reads(*account)) {
+                items.extend(parts(record, from));
+            }
+        };
+        let (answers, resume) = Progress::new(feed, pick)
+            .answers(|records, through| pb::WatchResponse { records, through_sequence: through.0 });
+        Ok(admitted.answer(answers).with_patience(self.config.slow_reader_timeout, resume))
+    }
+}
+
+#[tonic::async_trait]
+impl pb::event_service_server::EventService for Events {
+    type WatchStream = AnswerStream<pb::WatchResponse>;
+
+    async fn watch(&self, request: Request<pb::WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
+        Ok(Response::new(Events::watch(self, Admitted::of(request)?).await?))
+    }
+}
+
+/// A record from the event `from` on, in parts that fit a message.
+fn parts(record: &Record, from: Sequence) -> impl Iterator<Item = Item<pb::Record>> {
+    let parts = event::record_parts(record.view(), from, STREAM_MESSAGE_BYTES_MAX - FRAME_BYTES);
+    parts.into_iter().map(|(part, bytes)| {
+        let through = part.events.last().map_or(Sequence(0), |event| Sequence(event.sequence));
+        Item { value: part, bytes: bytes + FRAME_BYTES, through }
+    })
+}
+
+/// What a message adds to each of its records, at most.
+const FRAME_BYTES: usize = 16;

@@ -1,0 +1,561 @@
+//! The state machine on disk: applies committed log entries to the ledger, and keeps what follows.
+//!
+//! An [`Engine`] lives on the apply thread. It owns the ledger in memory and writes nothing itself:
+//! changed pages, full index tables and the journal's blocks go to the [`Persister`], on threads of
+//! their own, written behind the log. What was not written when the process ends is applied again
+//! from the log. Any error is final: the node has to stop, and recovers at the next start.
+
+use std::collections::VecDeque;
+use std::path::Path;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use bytes::Bytes;
+
+use crate::candles::RecentCandles;
+use crate::checkpoint::Checkpoint;
+use crate::digests::{Digests, Looks, Schedule};
+use crate::history::StoredHistory;
+use crate::image::PAGE_BYTES_MAX;
+use crate::index::{FROZEN_TABLES_MAX, IndexReader, IndexWriter};
+use crate::injected_bugs::own_time;
+use crate::journal::{Journal, JournalReader};
+pub use crate::options::EngineOptions;
+use crate::outgoing::Outgoing;
+use crate::persister::{Job, Persister};
+use crate::recovery::{Folders, Recovered, recover};
+use crate::snapshot::{ReceivedSnapshot, SnapshotJob, SnapshotMeta, Snapshots, Unverified};
+use crate::state_writer::{self, LastWrite, State, StateWriter};
+use crate::tracker::Tracker;
+use crate::worker_queue::Link;
+use crate::{Position, StoreError};
+use counterfoil_core::access::PrincipalEntry;
+use counterfoil_core::command::Proposal;
+use counterfoil_core::event::{Effects, Record};
+use counterfoil_core::injected_bugs::{self, Bug};
+use counterfoil_core::types::{LogIndex, Sequence, Stamp, Timestamp};
+use counterfoil_core::{Ledger, StateDigest};
+use counterfoil_machine::Instant;
+
+/// What one committed log entry holds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Payload<'a> {
+    /// Nothing: a new leader's first entry.
+    Blank,
+    /// An encoded [`Proposal`].
+    Commands(&'a [u8]),
+    /// A membership, whose bytes mean nothing to the store.
+    Membership(&'a [u8]),
+}
+
+/// How far the state has come.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Applied {
+    /// The last entry applied; `None` before the first.
+    pub position: Option<Position>,
+    /// The last membership applied, with the entry that set it.
+    pub membership: Option<(Position, Bytes)>,
+    /// The last event.
+    pub sequence: Sequence,
+}
+
+/// What history is read from, on any thread. Cheap handles.
+#[derive(Debug, Clone)]
+pub struct Readers {
+    /// Every record.
+    pub journal: JournalReader,
+    /// Where in the journal to look.
+    pub index: IndexReader,
+    /// What the last trades came to.
+    pub candles: RecentCandles,
+}
+
+/// Results handed out that are kept to be used again.
+const EFFECTS_KEPT: usize = 64;
+
+/// Journal blocks not written yet at which the persister is woken.
+const WRITE_OUT_BYTES: usize = 4 << 20;
+
+/// Changed records that are looked at at once when the state is to be written: a millisecond or two. When there are
+/// more, some are looked at with each entry first.
+const LOOKS_MAX: usize = 1 << 13;
+
+/// Parts of a state that wait to be written, at which no more are made.
+const PARTS_MAX: usize = 4;
+
+/// How long a thread with nothing to apply may rest before it calls [`Engine::idle`].
+const REST: Duration = Duration::from_millis(500);
+
+/// The same while a state is on its way.
+const REST_WRITING: Duration = Duration::from_millis(1);
+
+/// The ledger with its store. Lives on the apply thread.
+#[derive(Debug)]
+pub struct Engine {
+    ledger: Ledger,
+    tracker: Tracker,
+    position: Option<Position>,
+    membership: Option<(Position, Bytes)>,
+    journal: Journal,
+    index: IndexWriter,
+    candles: RecentCandles,
+    snapshots: Snapshots,
+    digests: Digests,
+    schedule: Schedule,
+    /// To who writes journal and index.
+    persister: Arc<Link<Job>>,
+    /// To who writes the state.
+    writer: Arc<Link<state_writer::Job>>,
+    last_write: Arc<LastWrite>,
+    options: EngineOptions,
+    folders: Folders,
+    /// When the last state began on its way to the disk, and what it is the state of.
+    handed_over: (Instant, Option<Position>),
+    outgoing: Option<Outgoing>,
+    /// Snapshots that are to be made of a state not older than this.
+    wanted: VecDeque<(Option<Position>, Arc<OnceLock<Unverified>>)>,
+    effects: VecDeque<Arc<Effects>>,
+    failed: Option<StoreError>,
+}
+
+impl Engine {
+    /// Opens the data folder `dir` and brings the state, journal and index to one point, from which the
+    /// log is to be applied again. [`Persister::run`] must be running before the first
+    /// [`Engine::apply`].
+    ///
+    /// # Errors
+    /// When the disk fails, or what is damaged cannot be rebuilt from the folder.
+    pub fn open(dir: &Path, options: EngineOptions) -> Result<(Self, Persister), StoreError> {
+        let folders = Folders::of(dir);
+        let Recovered { ledger, tracker, checkpoint, store, journal, index, files, snapshots, lock } =
+            recover(&folders, &options)?;
+        let silence_max = options.persister_silence_max;
+        let persister = Persister {
+            link: Arc::new(Link::new(folders.index.clone(), silence_max)),
+            index: files,
+            journal: journal.flusher(),
+            state: StateWriter {
+                link: Arc::new(Link::new(folders.state.clone(), silence_max)),
+                last: Arc::default(),
+                disk: options.disk.clone(),
+                folder: folders.state.clone(),
+                journal: journal.flusher(),
+                snapshots: snapshots.clone(),
+                stored: store.is_some().then(|| State {
+                    checkpoint: checkpoint.clone(),
+                    pages: tracker.page_count(),
+                    runs: index.runs(),
+                }),
+                store,
+                coming: Default::default(),
+                _lock: lock,
+            },
+        };
+        let fresh = persister.state.store.is_none();
+        let mut engine = Self {
+            candles: RecentCandles::new(ledger.sequence()),
+            ledger,
+            tracker,
+            position: checkpoint.position,
+            membership: checkpoint.membership,
+            journal,
+            index,
+            snapshots,
+            digests: Digests::default(),
+            schedule: Schedule::default(),
+            persister: Arc::clone(&persister.link),
+            writer: Arc::clone(&persister.state.link),
+            last_write: Arc::clone(&persister.state.last),
+            options,
+            folders,
+            handed_over: (Instant::now(), checkpoint.position),
+            outgoing: None,
+            wanted: VecDeque::new(),
+            effects: VecDeque::with_capacity(EFFECTS_KEPT),
+            failed: None,
+        };
+        if fresh {
+            engine.begin_write(true);
+        }
+        Ok((engine, persister))
+    }
+
+    /// The last entry applied; `None` before the first.
+    #[must_use]
+    pub fn position(&self) -> Option<Position> {
+        self.position
+    }
+
+    /// How far the state has come.
+    #[must_use]
+    pub fn applied(&self) -> Applied {
+        Applied { position: self.position, membership: self.membership.clone(), sequence: self.ledger.sequence() }
+    }
+
+    /// Applies the next committed entry. Waits while the persister is too far behind.
+    ///
+    /// # Errors
+    /// A fault of the disk, of the persister, or an entry that cannot be one. The node must stop;
+    /// every later call fails too.
+    pub fn apply(&mut self, position: Position, payload: Payload<'_>) -> Result<Arc<Effects>, StoreError> {
+        self.check()?;
+        let result = self.try_apply(position, payload);
+        self.keep_fault(result)
+    }
+
+    fn try_apply(&mut self, position: Position, payload: Payload<'_>) -> Result<Arc<Effects>, StoreError> {
+        if let Some(last) = self.position
+            && (position.index.0 != last.index.0 + 1 || position.term < last.term)
+        {
+            return Err(StoreError::BadEntry { position, reason: format!("the last one was {last}") });
+        }
+        let mut effects = self.take_effects();
+        let target = Arc::make_mut(&mut effects);
+        match payload {
+            Payload::Blank => {}
+            Payload::Commands(bytes) => {
+                let time = self.apply_proposal(position, bytes, target)?;
+                self.look(position.index, time);
+            }
+            Payload::Membership(bytes) => self.membership = Some((position, Bytes::copy_from_slice(bytes))),
+        }
+        self.position = Some(position);
+        self.keep_up()?;
+        if self.effects.len() >= EFFECTS_KEPT {
+            self.effects.pop_front();
+        }
+        self.effects.push_back(Arc::clone(&effects));
+        Ok(effects)
+    }
+
+    /// An empty one: the last one that nobody uses any more, whose memory is the nearest.
+    fn take_effects(&mut self) -> Arc<Effects> {
+        let unused = self.effects.iter_mut().rposition(|effects| Arc::get_mut(effects).is_some());
+        let mut taken = unused.and_then(|place| self.effects.remove(place)).unwrap_or_default();
+        Arc::make_mut(&mut taken).clear();
+        taken
+    }
+
+    /// Applies a proposal; answers its time.
+    fn apply_proposal(
+        &mut self,
+        position: Position,
+        bytes: &[u8],
+        effects: &mut Effects,
+    ) -> Result<Timestamp, StoreError> {
+        let (proposal, fingerprints) = Proposal::from_bytes_fingerprinted(bytes)
+            .map_err(|error| StoreError::BadEntry { position, reason: error.to_string() })?;
+        StoreError::check_level(proposal.level)?;
+        let time = if injected_bugs::is_active(Bug::OwnClock) { own_time() } else { proposal.time };
+        let stamp = Stamp { term: position.term, index: position.index, time };
+        let Some(stamp) = self.ledger.begin(stamp, &proposal, effects) else { return Ok(proposal.time) };
+        // Nobody waits for an answer about what ends by itself, and it may be more than fits the memory.
+        while self.ledger.end_due(stamp, effects) {
+            self.journal.append_all(effects.records());
+            let full = self.index.past().note(effects);
+            full.into_iter().for_each(|full| self.persister.push(Job::Table(full)));
+            self.candles.note(effects);
+            effects.clear();
+            self.bound_backlog()?;
+        }
+        let mut history = StoredHistory { index: self.index.past(), journal: &self.journal };
+        self.ledger.apply_commands(stamp, &proposal, &fingerprints, &mut history, effects);
+        let mut past = history.index;
+        past.check()?;
+        // Before the index is let go of: who finds a command there can read its record.
+        self.journal.append_all(effects.records());
+        if let Some(full) = past.note(effects) {
+            self.persister.push(Job::Table(full));
+        }
+        self.candles.note(effects);
+        Ok(proposal.time)
+    }
+
+    fn look(&mut self, index: LogIndex, time: Timestamp) {
+        match self.schedule.behind(time, self.ledger.change_count()) {
+            Looks::Digest => {
+                let digest = self.digest();
+                self.digests.note(index, digest);
+            }
+            Looks::Some(looks) => self.tracker.follow_some(&mut self.ledger, looks),
+        }
+    }
+
+    /// Hands over what is due.
+    fn keep_up(&mut self) -> Result<(), StoreError> {
+        self.bring_out_state();
+        self.bound_backlog()
+    }
+
+    /// Waits while too much of the journal or the index is unwritten.
+    fn bound_backlog(&self) -> Result<(), StoreError> {
+        let backlog = self.journal.backlog_bytes();
+        if backlog >= WRITE_OUT_BYTES {
+            self.persister.push_unless(Job::Blocks, |job| matches!(job, Job::Blocks));
+        }
+        let bounded = || {
+            self.journal.backlog_bytes() < self.options.journal_backlog_bytes_max
+                && self.index.frozen_count() < FROZEN_TABLES_MAX
+        };
+        if bounded() { Ok(()) } else { self.persister.wait_until(bounded) }
+    }
+
+    /// Hands over the next part of the state that is on its way, or begins with the next state when it is due.
+    fn bring_out_state(&mut self) {
+        if self.outgoing.is_some() {
+            self.hand_over_part();
+        } else if self.is_write_due() {
+            if self.ledger.change_count() > LOOKS_MAX {
+                self.tracker.follow_some(&mut self.ledger, LOOKS_MAX);
+            } else {
+                self.begin_write(false);
+            }
+        }
+    }
+
+    fn is_write_due(&self) -> bool {
+        let elapsed = self.handed_over.0.elapsed();
+        self.handed_over.1 != self.position
+            && (!self.wanted.is_empty()
+                || elapsed >= self.options.sync_interval
+                    && self.writer.is_idle()
+                    && elapsed >= self.options.pause_after(self.last_write.took()))
+    }
+
+    /// Takes the state as it is now, to be written: what changed, or all of it. None may be on its way.
+    pub(crate) fn begin_write(&mut self, whole: bool) {
+        assert!(self.outgoing.is_none(), "the state that is on its way comes first");
+        self.tracker.follow(&mut self.ledger);
+        let too_many = self.tracker.changed_count() * PAGE_BYTES_MAX > self.options.dirty_bytes_max;
+        let whole = whole || too_many || self.last_write.is_bloated();
+        let pages = if whole { self.tracker.take_all() } else { self.tracker.take_changed() };
+        let state = State { checkpoint: self.checkpoint(), pages: self.tracker.page_count(), runs: self.index.runs() };
+        self.outgoing = Some(Outgoing::begin(&mut self.ledger, whole, pages, state));
+        self.handed_over = (Instant::now(), self.position);
+        self.hand_over_part();
+    }
+
+    fn hand_over_part(&mut self) {
+        let Some(outgoing) = self.outgoing.as_mut().filter(|_| self.writer.waiting() < PARTS_MAX) else { return };
+        let part = outgoing.next(&mut self.ledger);
+        let was_last = part.state.is_some();
+        self.writer.push(state_writer::Job::Part(part));
+        if was_last {
+            self.outgoing = None;
+            self.hand_over_wanted();
+        }
+    }
+
+    /// Orders the snapshots for which the state that was handed over last is new enough.
+    fn hand_over_wanted(&mut self) {
+        while let Some((_, copy)) = self.wanted.pop_front_if(|(position, _)| *position <= self.handed_over.1) {
+            self.writer.push(state_writer::Job::Copy(copy));
+        }
+    }
+
+    /// Hands over all of the state that is on its way.
+    fn finish_write(&mut self) -> Result<(), StoreError> {
+        while self.outgoing.is_some() {
+            self.writer.wait_until(|| self.writer.waiting() < PARTS_MAX)?;
+            self.hand_over_part();
+        }
+        Ok(())
+    }
+
+    /// Of the ledger as it is, which was followed to here.
+    fn checkpoint(&self) -> Checkpoint {
+        debug_assert_eq!(self.ledger.change_count(), 0, "the digest is that of the pages");
+        let (digest, records) = self.tracker.sums();
+        Checkpoint {
+            position: self.position,
+            membership: self.membership.clone(),
+            sequence: self.ledger.sequence(),
+            digest,
+            records,
+        }
+    }
+
+    fn check(&self) -> Result<(), StoreError> {
+        match &self.failed {
+            Some(error) => Err(error.clone()),
+            None => self.persister.check().and_then(|()| self.writer.check()),
+        }
+    }
+
+    /// After a fault the memory may be ahead of what was told: nothing may go on from it.
+    fn keep_fault<T>(&mut self, result: Result<T, StoreError>) -> Result<T, StoreError> {
+        if let Err(error) = &result {
+            self.failed = Some(error.clone());
+        }
+        result
+    }
+
+    /// How long a thread that applies nothing may wait before it calls [`Self::idle`].
+    #[must_use]
+    pub fn rest(&self) -> Duration {
+        let is_writing = self.outgoing.is_some() || !self.wanted.is_empty();
+        let is_behind = self.ledger.change_count() > LOOKS_MAX && self.is_write_due();
+        if is_writing || is_behind { REST_WRITING } else { REST }
+    }
+
+    /// To be called while nothing is applied: writes what is due, and finds threads that failed.
+    ///
+    /// # Errors
+    /// As [`Engine::apply`].
+    pub fn idle(&mut self) -> Result<(), StoreError> {
+        self.check()?;
+        self.tracker.follow_some(&mut self.ledger, LOOKS_MAX);
+        let result = self.keep_up();
+        self.keep_fault(result)
+    }
+
+    /// Writes everything and ends the threads that write. Not needed for safety; the next start is faster. Who waits
+    /// for a snapshot that is not written yet hears that the engine is closed.
+    ///
+    /// # Errors
+    /// As [`Engine::apply`].
+    pub fn close(mut self) -> Result<(), StoreError> {
+        self.check()?;
+        self.writer.begin_closing();
+        self.finish_write()?;
+        if self.handed_over.1 != self.position {
+            self.begin_write(false);
+            self.finish_write()?;
+        }
+        self.persister.close();
+        self.writer.close();
+        self.writer.wait_until(|| self.writer.has_ended())?;
+        self.persister.wait_until(|| self.persister.has_ended())
+    }
+
+    /// The live state.
+    #[must_use]
+    pub fn ledger(&self) -> &Ledger {
+        &self.ledger
+    }
+
+    /// See [`Ledger::take_changed_principals`].
+    pub fn take_changed_principals(&mut self) -> Vec<PrincipalEntry> {
+        self.ledger.take_changed_principals()
+    }
+
+    /// The digest of the live state. Takes as long as what changed since it was last asked for.
+    #[must_use]
+    pub fn digest(&mut self) -> StateDigest {
+        self.sums().0
+    }
+
+    /// The same, and how many records the live state has.
+    #[must_use]
+    pub fn sums(&mut self) -> (StateDigest, u64) {
+        self.tracker.follow(&mut self.ledger);
+        self.tracker.sums()
+    }
+
+    /// The recent digests, to be compared with other nodes'.
+    #[must_use]
+    pub fn digests(&self) -> Digests {
+        self.digests.clone()
+    }
+
+    /// What history is read from.
+    #[must_use]
+    pub fn readers(&self) -> Readers {
+        Readers { journal: self.journal.reader(), index: self.index.reader(), candles: self.candles.clone() }
+    }
+
+    /// The snapshot files.
+    #[must_use]
+    pub fn snapshots(&self) -> Snapshots {
+        self.snapshots.clone()
+    }
+
+    /// Orders a snapshot of the state as it is now, or a little newer, for which [`SnapshotJob::run`] waits on another
+    /// thread while this one goes on. Only of use once an entry was applied.
+    #[must_use]
+    pub fn begin_snapshot(&mut self) -> SnapshotJob {
+        let job = SnapshotJob::new(&self.snapshots, &self.writer);
+        self.wanted.push_back((self.position, job.written()));
+        if self.outgoing.is_none() {
+            self.hand_over_wanted();
+            self.bring_out_state();
+        }
+        job
+    }
+
+    /// Writes a snapshot of the state as it is now, and waits for it.
+    ///
+    /// # Errors
+    /// As [`SnapshotJob::run`].
+    pub fn write_snapshot(&mut self) -> Result<SnapshotMeta, StoreError> {
+        self.finish_write()?;
+        self.tracker.follow(&mut self.ledger);
+        let job = self.begin_snapshot();
+        self.finish_write()?;
+        job.run()
+    }
+
+    /// Replaces the state by a received snapshot, and appends the journal records that came with it.
+    /// A crash at any moment leaves either the old state or the new one.
+    ///
+    /// # Errors
+    /// As [`Engine::apply`]; also when the snapshot is not newer than the state or does not fit
+    /// the journal.
+    pub fn install(&mut self, received: ReceivedSnapshot) -> Result<(), StoreError> {
+        self.check()?;
+        if received.checkpoint().position <= self.position {
+            return Err(StoreError::Malformed { reason: "the snapshot is not newer than the state".to_owned() });
+        }
+        let result = self.try_install(received);
+        self.keep_fault(result)
+    }
+
+    fn try_install(&mut self, received: ReceivedSnapshot) -> Result<(), StoreError> {
+        // It is the old state that is on its way.
+        self.finish_write()?;
+        let checkpoint = received.checkpoint();
+        // First the journal: records behind the old state's sequence are cut at a start, so a crash
+        // before the snapshot has its name leaves the old state.
+        received.for_each_record(|record| self.append_received(&record))?;
+        let (have, need) = (self.journal.last_sequence(), checkpoint.sequence);
+        if have != need {
+            return Err(StoreError::JournalShort { path: self.folders.journal.clone(), have, need });
+        }
+        self.journal.flusher().sync(need)?;
+        // With its name the snapshot is newer than the stored state: from now on a start takes it.
+        let (checkpoint, ledger, tracker) = received.adopt(&self.snapshots)?;
+        self.candles.begin_anew(need);
+        self.ledger = ledger;
+        self.tracker = tracker;
+        self.position = checkpoint.position;
+        if !injected_bugs::is_active(Bug::SnapshotMembershipForgotten) {
+            self.membership = checkpoint.membership;
+        }
+        self.begin_write(true);
+        Ok(())
+    }
+
+    fn append_received(&mut self, record: &Record) -> Result<(), StoreError> {
+        let expected = self.journal.last_sequence().plus(1);
+        if record.sequence < expected {
+            return Ok(());
+        }
+        if record.sequence > expected {
+            return Err(StoreError::RecordOutOfOrder { expected, found: record.sequence });
+        }
+        self.journal.append(record.view());
+        if !injected_bugs::is_active(Bug::SnapshotIdsForgotten)
+            && let Some(full) = self.index.note_record(record.view())
+        {
+            self.persister.push(Job::Table(full));
+        }
+        self.bound_backlog()
+    }
+}
+
+impl Drop for Engine {
+    fn drop(&mut self) {
+        self.persister.close();
+        self.writer.close();
+    }
+}

@@ -1,0 +1,559 @@
+//! The index: which commands were ever used, and where in the journal to look.
+//!
+//! All of it follows from the journal and can be rebuilt from it. New entries stand in memory
+//! ([`memtable`]); full tables become immutable sorted files ([`run`]), which are merged as they grow
+//! ([`files`]). One [`IndexWriter`] on the apply thread adds, one [`IndexFiles`] on the persister
+//! thread writes files, any number of [`IndexReader`]s read.
+
+mod block_reader;
+mod bloom;
+mod cursor;
+mod files;
+mod filter;
+mod footer;
+mod key;
+mod memtable;
+mod piece;
+mod run;
+mod run_writer;
+mod scan;
+
+use std::cell::{LazyCell, OnceCell};
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+
+pub use cursor::Cursor;
+pub use files::{IndexFiles, open_runs, salvage};
+#[cfg(any(test, feature = "testing"))]
+pub(crate) use footer::Footer;
+#[cfg(test)]
+pub(crate) use key::for_each_history;
+use key::{Entry, IdSpans, KeyBytes, Sought, sequence_of};
+pub use key::{HistoryKey, POSTINGS_APART};
+pub use memtable::Memtable;
+#[cfg(any(test, feature = "testing"))]
+pub(crate) use piece::seal as seal_piece;
+pub use run::{Run, RunName};
+
+use crate::StoreError;
+use counterfoil_core::command::CommandKey;
+use counterfoil_core::event::{Effects, RecordView};
+use counterfoil_core::types::Sequence;
+use counterfoil_core::{History, Used};
+
+/// Entries at which the table in memory is closed and written as a run: some 10 MB. Larger ones are merged less often,
+/// but what is looked up in them is farther from the processor; see docs/reference/performance.md.
+pub const MEMTABLE_ENTRIES: usize = 100_000;
+
+/// Closed tables not written yet at which the apply thread waits for the persister.
+pub const FROZEN_TABLES_MAX: usize = 4;
+
+/// Which way a history is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Direction {
+    /// From old to new.
+    Forward,
+    /// From new to old.
+    Backward,
+}
+
+/// The parts of the index, from new to old.
+#[derive(Debug)]
+struct Parts {
+    active: Memtable,
+    /// Closed tables, oldest first.
+    frozen: Vec<Arc<Memtable>>,
+    /// Runs, oldest first.
+    runs: Runs,
+    /// The ids of all runs: a fresh one that lies above them needs to ask none.
+    run_ids: IdSpans,
+}
+
+/// The runs at one moment, oldest first. As long as somebody has them, their files stay.
+pub type Runs = Arc<Vec<Arc<Run>>>;
+
+type SharedParts = Arc<RwLock<Parts>>;
+
+// A panic while the lock is held ends the process in release builds. In tests, where it does not, a proposal that was
+// being applied may have left commands without their histories: the engine is gone then, and no one goes on with them.
+fn read(shared: &SharedParts) -> RwLockReadGuard<'_, Parts> {
+    shared.read().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn write(shared: &SharedParts) -> RwLockWriteGuard<'_, Parts> {
+    shared.write().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Parts {
+    fn find_in_memory(&self, key: &CommandKey) -> Option<Used> {
+        let in_frozen = || self.frozen.iter().rev().find_map(|table| table.find(key));
+        self.active.find(key).or_else(in_frozen)
+    }
+
+    fn find(&self, key: &CommandKey) -> Result<Option<Used>, StoreError> {
+        match self.find_in_memory(key) {
+            None if !self.run_ids.span(key) => Ok(None),
+            None => find_in_runs(&self.runs, key),
+            found => Ok(found),
+        }
+    }
+
+    fn set_runs(&mut self, runs: Vec<Arc<Run>>) {
+        self.run_ids = IdSpans::default();
+        runs.iter().for_each(|run| self.run_ids.widen(run.ids()));
+        self.runs = Arc::new(runs);
+    }
+}
+
+/// The newest first: what is asked for again is mostly what was asked for lately.
+fn find_in_runs(runs: &[Arc<Run>], key: &CommandKey) -> Result<Option<Used>, StoreError> {
+    // A fresh id of a client whose ids rise lies in the span of no run, and needs no more than that.
+    let sought = LazyCell::new(|| Sought::from(key));
+    for run in runs.iter().rev().filter(|run| run.spans(key)) {
+        if let Some(used) = run.find(&sought)? {
+            return Ok(Some(used));
+        }
+    }
+    Ok(None)
+}
+
+/// Reads the index, on any thread. A cheap handle.
+#[derive(Debug, Clone)]
+pub struct IndexReader {
+    shared: SharedParts,
+}
+
+impl IndexReader {
+    /// The command that has this key.
+    ///
+    /// # Errors
+    /// When a file cannot be read or is damaged.
+    pub fn find(&self, key: &CommandKey) -> Result<Option<Used>, StoreError> {
+        // A reader does not wait for the disk with the lock in hand; the apply thread does, when a proposal asks runs.
+        let runs = {
+            let parts = read(&self.shared);
+            match parts.find_in_memory(key) {
+                None => Arc::clone(&parts.runs),
+                found => return Ok(found),
+            }
+        };
+        find_in_runs(&runs, key)
+    }
+
+    /// Up to `limit` events of a history, from the event `from` on, itself included, in the order of
+    /// the direction.
+    ///
+    /// # Errors
+    /// When a file cannot be read or is damaged.
+    pub fn scan(
+        &self,
+        key: HistoryKey,
+        from: Sequence,
+        direction: Direction,
+        limit: usize,
+    ) -> Result<Vec<Sequence>, StoreError> {
+        let forward = direction == Direction::Forward;
+        let (mut newest, runs) = {
+            let parts = read(&self.shared);
+            let mut newest = Vec::new();
+            let tables = parts.frozen.iter().map(Arc::as_ref).chain(std::iter::once(&parts.active));
+            // In the order of the direction, so that what is enough comes first.
+            let mut tables: Vec<&Memtable> = tables.collect();
+            if !forward {
+                tables.reverse();
+            }
+            for table in tables {
+                if newest.len() >= limit {
+                    break;
+                }
+                let start = newest.len();
+                let events = table.history_backward(key);
+                if forward {
+                    newest.extend(events.take_while(|event| *event >= from));
+                    newest[start..].reverse();
+                    newest.truncate(limit);
+                } else {
+                    newest.extend(events.skip_while(|event| *event > from).take(limit));
+                }
+            }
+            (newest, Arc::clone(&parts.runs))
+        };
+        let mut found = Vec::new();
+        if forward {
+            for run in runs.iter().filter(|run| run.name().last >= from) {
+                scan_run(run, key, from, direction, limit, &mut found)?;
+            }
+            found.append(&mut newest);
+        } else {
+            found.append(&mut newest);
+            for run in runs.iter().rev().filter(|run| run.name().first <= from) {
+                scan_run(run, key, from, direction, limit, &mut found)?;
+            }
+        }
+        found.truncate(limit);
+        Ok(found)
+    }
+}
+
+/// Adds the run's events of the history to `found`, until there are `limit`.
+fn scan_run(
+    run: &Run,
+    key: HistoryKey,
+    from: Sequence,
+    direction: Direction,
+    limit: usize,
+    found: &mut Vec<Sequence>,
+) -> Result<(), StoreError> {
+    if found.len() >= limit {
+        return Ok(());
+    }
+    let key = KeyBytes::from(key);
+    let bound = match direction {
+        Direction::Forward => from,
+        Direction::Backward => Sequence(from.0.saturating_add(1)),
+    };
+    let bound = Entry::event(&key, bound);
+    let mut cursor = Cursor::seek(run, key.as_slice(), bound.as_slice())?;
+    while found.len() < limit {
+        let entry = match direction {
+            Direction::Forward => cursor.forward()?,
+            Direction::Backward => cursor.backward()?,
+        };
+        let Some(sequence) = entry.and_then(|entry| sequence_of(entry.as_slice(), &key)) else { break };
+        found.push(sequence);
+    }
+    Ok(())
+}
+
+/// Adds to the index, on the apply thread.
+#[derive(Debug)]
+pub struct IndexWriter {
+    shared: SharedParts,
+    table_entries: usize,
+}
+
+impl IndexWriter {
+    /// An index of these runs, oldest first and without gaps; new entries follow them. A table in
+    /// memory is closed at `table_entries`.
+    #[must_use]
+    pub fn new(runs: Vec<Run>, table_entries: usize) -> Self {
+        let last = runs.last().map_or(Sequence(0), |run| run.name().last);
+        let mut parts = Parts {
+            active: Memtable::new(last),
+            frozen: Vec::new(),
+            runs: Arc::default(),
+            run_ids: IdSpans::default(),
+        };
+        parts.set_runs(runs.into_iter().map(Arc::new).collect());
+        Self { shared: Arc::new(RwLock::new(parts)), table_entries }
+    }
+
+    /// What reads it.
+    #[must_use]
+    pub fn reader(&self) -> IndexReader {
+        IndexReader { shared: Arc::clone(&self.shared) }
+    }
+
+    /// The last event that is indexed.
+    #[must_use]
+    pub fn last(&self) -> Sequence {
+        read(&self.shared).active.last()
+    }
+
+    /// The runs that count now.
+    #[must_use]
+    pub fn runs(&self) -> Runs {
+        Arc::clone(&read(&self.shared).runs)
+    }
+
+    /// How many closed tables wait to be written.
+    #[must_use]
+    pub fn frozen_count(&self) -> usize {
+        read(&self.shared).frozen.len()
+    }
+
+    /// What the ledger asks while it applies one proposal, and where it puts the commands it carried out. Their
+    /// records are to follow by [`Past::note`]. Who reads the index meanwhile waits.
+    pub fn past(&mut self) -> Past<'_> {
+        Past { parts: write(&self.shared), table_entries: self.table_entries, fault: OnceCell::new() }
+    }
+
+    /// Adds the entries of one record. Returns the table that became full by it, if one did: to be given to
+    /// [`IndexFiles::write_table`].
+    pub fn note_record(&mut self, record: RecordView<'_>) -> Option<Arc<Memtable>> {
+        let mut parts = write(&self.shared);
+        parts.active.note(std::iter::once(record));
+        parts.freeze_at(self.table_entries)
+    }
+}
+
+impl Parts {
+    fn freeze_at(&mut self, entries: usize) -> Option<Arc<Memtable>> {
+        if self.active.len() < entries {
+            return None;
+        }
+        let next = self.active.successor();
+        let full = Arc::new(std::mem::replace(&mut self.active, next));
+        self.frozen.push(Arc::clone(&full));
+        Some(full)
+    }
+}
+
+/// The index as the ledger asks it while it applies one proposal.
+#[derive(Debug)]
+pub struct Past<'a> {
+    parts: RwLockWriteGuard<'a, Parts>,
+    table_entries: usize,
+    fault: OnceCell<StoreError>,
+}
+
+impl Past<'_> {
+    /// Whether all that was asked was answered rightly: else nothing of the proposal counts, and the node must stop.
+    ///
+    /// # Errors
+    /// The first error that made an answer wrong.
+    pub fn check(&mut self) -> Result<(), StoreError> {
+        self.fault.take().map_or(Ok(()), Err)
+    }
+
+    /// What was found. An error is kept for [`Self::check`], since the ledger knows of none.
+    pub(crate) fn found<T>(&self, result: Result<Option<T>, StoreError>) -> Option<T> {
+        result.unwrap_or_else(|error| {
+            self.fault.get_or_init(|| error);
+            None
+        })
+    }
+
+    /// The last event of a history before this proposal.
+    pub(crate) fn last_of(&self, key: HistoryKey) -> Option<Sequence> {
+        let mut tables = std::iter::once(&self.parts.active).chain(self.parts.frozen.iter().rev().map(Arc::as_ref));
+        let mut last = Vec::from_iter(tables.find_map(|table| table.history_backward(key).next()));
+        let scan = |run: &Arc<Run>| scan_run(run, key, run.name().last, Direction::Backward, 1, &mut last);
+        let scanned = self.parts.runs.iter().rev().try_for_each(scan);
+        self.found(scanned.map(|()| last.pop()))
+    }
+
+    /// Adds the histories of what the proposal did; its commands stand here since they were remembered. Returns the
+    /// table that became full by it, if one did: to be given to [`IndexFiles::write_table`].
+    pub fn note(mut self, effects: &Effects) -> Option<Arc<Memtable>> {
+        self.parts.active.note_histories(effects.records());
+        self.parts.freeze_at(self.table_entries)
+    }
+}
+
+impl History for Past<'_> {
+    fn find(&self, key: &CommandKey) -> Option<Used> {
+        self.found(self.parts.find(key))
+    }
+
+    fn prefetch(&self, key: &CommandKey) {
+        self.parts.active.prefetch(key);
+    }
+
+    fn remember(&mut self, key: CommandKey, used: Used) {
+        self.parts.active.note_command(key, used);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::files::IndexFiles;
+    use super::*;
+    use crate::Disk;
+    use counterfoil_core::command::{Scope, Transfer, TransferMode};
+    use counterfoil_core::event::{Event, EventBody, Origin, Posting, Record, Transferred};
+    use counterfoil_core::types::{
+        AccountId, Amount, AssetId, CommandId, LogIndex, PrincipalId, Stamp, Term, Timestamp,
+    };
+
+    const ASSET: AssetId = AssetId(1);
+
+    fn key(number: u64) -> CommandKey {
+        CommandKey { scope: Scope::Transfer, account: AccountId(0), id: CommandId(u128::from(number) << 64 | 5) }
+    }
+
+    /// A transfer from account `number % 7 + 1` to account 9.
+    fn record(number: u64) -> Record {
+        let debit = AccountId(number % 7 + 1);
+        let transfer = Transfer {
+            debit,
+            credit: AccountId(9),
+            asset: ASSET,
+            amount: Amount(1),
+            mode: TransferMode::Immediate,
+            user_data: 0,
+            code: 0,
+        };
+        let posting = |account| Posting {
+            account,
+            asset: ASSET,
+            amount: Amount(1),
+            hold: Amount(0),
+            posted: Amount(0),
+            reserved: Amount(0),
+            // Each has an entry of its own.
+            number: POSTINGS_APART,
+            back: 0,
+        };
+        let body = EventBody::Transferred(Transferred { id: key(number).id, transfer });
+        Record {
+            sequence: Sequence(number),
+            stamp: Stamp { term: Term(1), index: LogIndex(number), time: Timestamp(number) },
+            origin: Some(Origin { key: key(number), fingerprint: number * 3, by: PrincipalId(0) }),
+            events: vec![Event { body, postings_end: 2 }],
+            postings: vec![posting(debit), posting(AccountId(9))],
+        }
+    }
+
+    /// 4,000 records in tables of 300 entries, the older ones merged.
+    fn filled(folder: &std::path::Path) -> (IndexWriter, IndexFiles) {
+        let mut writer = IndexWriter::new(Vec::new(), 300);
+        let mut files = IndexFiles::new(&Disk::real(), folder, &writer);
+        fill(&mut writer, &mut files, 1..=4_000);
+        (writer, files)
+    }
+
+    fn fill(writer: &mut IndexWriter, files: &mut IndexFiles, numbers: std::ops::RangeInclusive<u64>) {
+        numbers.for_each(|number| add(writer, files, &record(number)));
+    }
+
+    fn add(writer: &mut IndexWriter, files: &mut IndexFiles, record: &Record) {
+        if let Some(full) = writer.note_record(record.view()) {
+            files.write_table(&full).expect("written");
+            while files.merge_step(100).expect("merged") {}
+        }
+    }
+
+    fn names(writer: &IndexWriter) -> Vec<RunName> {
+        writer.runs().iter().map(|run| run.name()).collect()
+    }
+
+    fn check(reader: &IndexReader, count: u64) {
+        for number in 1..=count {
+            let used = Used { fingerprint: number * 3, sequence: Sequence(number) };
+            assert_eq!(reader.find(&key(number)).expect("readable"), Some(used), "{number}");
+        }
+        assert_eq!(reader.find(&key(count + 1)).expect("readable"), None);
+        let mine: Vec<Sequence> = (1..=count).filter(|number| number % 7 == 2).map(Sequence).collect();
+        let history = HistoryKey::PostingMarks(AccountId(3), ASSET);
+        let all = reader.scan(history, Sequence(0), Direction::Forward, usize::MAX).expect("readable");
+        assert_eq!(all, mine);
+        for (place, from) in mine.iter().enumerate().step_by(41) {
+            let page = reader.scan(history, *from, Direction::Forward, 5).expect("readable");
+            assert_eq!(page, mine[place..(place + 5).min(mine.len())]);
+            let page = reader.scan(history, *from, Direction::Backward, 5).expect("readable");
+            let before: Vec<_> = mine[..=place].iter().rev().take(5).copied().collect();
+            assert_eq!(page, before);
+        }
+        let other = HistoryKey::PostingMarks(AccountId(3), AssetId(2));
+        assert!(reader.scan(other, Sequence(u64::MAX), Direction::Backward, 9).expect("readable").is_empty());
+    }
+
+    #[test]
+    fn what_was_noted_is_found_in_memory_in_runs_and_after_merges() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let (writer, mut files) = filled(dir.path());
+        let names = names(&writer);
+        assert!(names.iter().any(|name| name.level > 0), "{names:?}");
+        assert!(names.len() < 16, "{names:?}");
+        check(&writer.reader(), 4_000);
+        files.merge_step(1).expect("removed");
+
+        let runs = files::open_runs(&Disk::real(), dir.path(), &names).expect("whole");
+        let mut reopened = IndexWriter::new(runs, 300);
+        for number in reopened.last().0 + 1..=4_000 {
+            reopened.note_record(record(number).view());
+        }
+        check(&reopened.reader(), 4_000);
+    }
+
+    #[test]
+    fn runs_are_merged_early_where_a_fresh_id_has_to_ask_them() {
+        let levels = |id: fn(u64) -> u128, tables: u64| {
+            let dir = tempfile::tempdir().expect("a folder");
+            let mut writer = IndexWriter::new(Vec::new(), 300);
+            let mut files = IndexFiles::new(&Disk::real(), dir.path(), &writer);
+            for number in 1..=tables * 100 {
+                let mut record = record(number);
+                record.origin.as_mut().expect("a command's").key.id = CommandId(id(number));
+                add(&mut writer, &mut files, &record);
+            }
+            names(&writer).iter().map(|name| name.level).collect::<Vec<u8>>()
+        };
+        let rising = |number| u128::from(number);
+        // Each run has some of the last one's.
+        let anyhow = |number| u128::from(number % 100) << 64 | u128::from(number);
+        assert_eq!(levels(anyhow, 7), [0; 7]);
+        assert_eq!(levels(anyhow, 8), [1]);
+        assert_eq!(levels(rising, 31), [0; 31]);
+        assert_eq!(levels(rising, 32), [1]);
+    }
+
+    #[test]
+    fn merged_runs_keep_their_files_as_long_as_somebody_has_them() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let mut writer = IndexWriter::new(Vec::new(), 300);
+        let mut files = IndexFiles::new(&Disk::real(), dir.path(), &writer);
+        fill(&mut writer, &mut files, 1..=300);
+        let state = writer.runs();
+        fill(&mut writer, &mut files, 301..=4_000);
+        let is_there = |run: &Arc<Run>| dir.path().join(run.name().file_name()).exists();
+        assert!(!state.is_empty() && state.iter().all(is_there));
+        let names: Vec<RunName> = state.iter().map(|run| run.name()).collect();
+        drop(state);
+        files.merge_step(1).expect("removed");
+        let is_gone = |name: &RunName| !dir.path().join(name.file_name()).exists();
+        assert!(names.iter().all(is_gone), "{names:?} were merged");
+    }
+
+    #[test]
+    fn a_lost_run_cuts_what_is_salvaged() {
+        let chain = |upto, harm: fn(&std::path::Path, &[RunName])| {
+            let dir = tempfile::tempdir().expect("a folder");
+            let (writer, mut files) = filled(dir.path());
+            files.merge_step(1).expect("removed");
+            let names = names(&writer);
+            harm(dir.path(), &names);
+            let runs = salvage(&Disk::real(), dir.path(), Sequence(upto)).expect("readable");
+            (runs.iter().map(Run::name).collect::<Vec<_>>(), names)
+        };
+        let (found, names) = chain(4_000, |_, _| ());
+        assert_eq!(found, names);
+        assert_eq!(chain(names[1].last.0 - 1, |_, _| ()).0, names[..1]);
+        let damage = |folder: &std::path::Path, names: &[RunName]| {
+            std::fs::write(folder.join(names[2].file_name()), b"damaged").expect("written");
+        };
+        assert_eq!(chain(4_000, damage).0, names[..2]);
+        let remove = |folder: &std::path::Path, names: &[RunName]| {
+            std::fs::remove_file(folder.join(names[0].file_name())).expect("removed");
+        };
+        assert_eq!(chain(4_000, remove).0, []);
+    }
+
+    #[test]
+    fn a_command_is_found_within_its_own_proposal() {
+        let mut writer = IndexWriter::new(Vec::new(), 300);
+        let mut past = writer.past();
+        assert_eq!(past.find(&key(1)), None);
+        let used = Used { fingerprint: 3, sequence: Sequence(1) };
+        past.remember(key(1), used);
+        assert_eq!(past.find(&key(1)), Some(used));
+        past.check().expect("no fault");
+        assert!(past.note(&Effects::default()).is_none());
+        assert_eq!(writer.reader().find(&key(1)).expect("readable"), Some(used), "and after it");
+    }
+
+    #[test]
+    fn a_damaged_run_is_a_fault_and_not_an_answer() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let (mut writer, _) = filled(dir.path());
+        let path = dir.path().join(names(&writer)[0].file_name());
+        let mut bytes = std::fs::read(&path).expect("readable");
+        bytes[500] ^= 1;
+        std::fs::write(&path, bytes).expect("written");
+        let mut past = writer.past();
+        let wrong = (1..=20).filter(|number| past.find(&key(*number)).is_none()).count();
+        assert!(wrong > 0);
+        assert!(past.check().is_err());
+        assert!(!path.exists(), "the next start does not take it for whole");
+    }
+}

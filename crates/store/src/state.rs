@@ -1,0 +1,529 @@
+//! The state's pages in sled, with the checkpoint they belong to.
+//!
+//! One tree: `table u8 ‖ page u32 (big-endian)` holds a page, `0 ‖ part u16` a part of the meta record
+//! (the [`Checkpoint`] and the index's run names). Every write is one atomic batch, so what is read
+//! back is always the state at one position. Around sled stands what it lacks (see
+//! [`sled_sync`](crate::sled_sync)): durable syncs, a checksum in every page, a count and a digest over all of
+//! them, and a caller that can rebuild everything from a snapshot and the log.
+//!
+//! A database that was written anew takes the place of the one before (see [`folder`]).
+
+mod folder;
+
+use std::ops::Deref;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
+
+use folder::{CURRENT, OPENING, current, database_path, next_number, note_attempt, remove_others};
+pub use folder::{copy_current, remove_unfinished, set_aside};
+
+use crate::checkpoint::Checkpoint;
+use crate::file::{Access, is_unreadable};
+use crate::image::{Image, PAGE_BYTES_MAX, Page, PageKey, PageSums};
+use crate::index::RunName;
+use crate::{Disk, StoreError, sled_sync};
+use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader, record};
+
+/// The version of the meta record.
+const META_FORMAT: u32 = 1;
+
+/// Bytes of one part of the meta record: well below the size at which sled makes blob files.
+const META_PART_BYTES: usize = 3 * 1024;
+
+/// sled's cache in bytes. Pages are read from here one behind the other, for a snapshot and at a start: what they say is
+/// in memory besides.
+const CACHE_BYTES: u64 = 16 << 20;
+
+/// How often sled cleans its segments, in milliseconds.
+const CLEAN_EVERY_MS: u64 = 1_000;
+
+/// Disk use, in multiples of the live size, at which the database is written anew.
+const REWRITE_FACTOR: u64 = 6;
+
+/// A database is not written anew below this size, in bytes.
+const REWRITE_BYTES_MIN: u64 = 256 << 20;
+
+/// First byte of the keys of the meta record's parts.
+const META_PREFIX: u8 = 0;
+
+/// The key that is written at start to see how sled syncs; no table has this number.
+const PROBE_PREFIX: u8 = u8::MAX;
+
+record! {
+    /// What is stored with the pages.
+    pub(crate) struct Meta {
+        format: u32,
+        checkpoint: Checkpoint,
+        runs: Vec<RunName>,
+    }
+}
+
+impl Meta {
+    pub(crate) fn new(checkpoint: Checkpoint, runs: Vec<RunName>) -> Self {
+        Self { format: META_FORMAT, checkpoint, runs }
+    }
+}
+
+/// The state as it was read.
+#[derive(Debug)]
+pub struct Opened {
+    /// The database.
+    pub store: StateStore,
+    /// Every page.
+    pub image: Image,
+    /// What the image is the state of.
+    pub checkpoint: Checkpoint,
+    /// The index's runs.
+    pub runs: Vec<RunName>,
+}
+
+/// The one owner of the database.
+#[derive(Debug)]
+pub struct StateStore {
+    disk: Disk,
+    /// The state folder, and the database's number in it.
+    folder: PathBuf,
+    number: u64,
+    database: PathBuf,
+    db: Database,
+}
+
+/// sled's database, which panics when a sync fails while it closes. Nothing that was promised depends on that one, and who
+/// closes it for an error tells of that.
+#[derive(Debug)]
+struct Database(Option<sled::Db>);
+
+impl Deref for Database {
+    type Target = sled::Db;
+
+    fn deref(&self) -> &sled::Db {
+        self.0.as_ref().expect("it is there until it is dropped")
+    }
+}
+
+impl Drop for Database {
+    fn drop(&mut self) {
+        let db = self.0.take();
+        if catch_unwind(AssertUnwindSafe(|| drop(db))).is_err() {
+            tracing::error!("the state's database could not be synced while it was closed");
+        }
+    }
+}
+
+impl StateStore {
+    /// Opens the current database in the state folder; `None` when there is none.
+    ///
+    /// # Errors
+    /// Whatever is wrong with it, a panic inside sled included: the caller sets it aside.
+    pub fn open(disk: &Disk, folder: &Path) -> Result<Option<Opened>, StoreError> {
+        let Some(number) = current(disk, folder)? else { return Ok(None) };
+        let database = database_path(folder, number);
+        if !disk.exists(&database)? {
+            return Err(StoreError::Missing { path: database, reason: "CURRENT names it" });
+        }
+        note_attempt(disk, folder, number)?;
+        let opened = guarded(&database, || Self::open_database(disk, folder, number)?.load())?;
+        disk.remove_file(&folder.join(OPENING))?;
+        remove_others(disk, folder, number)?;
+        Ok(Some(opened))
+    }
+
+    fn load(self) -> Result<Opened, StoreError> {
+        let damaged = |reason: String| StoreError::corrupt(&self.database, 0, reason);
+        let mut meta_bytes = Vec::new();
+        for part in self.db.scan_prefix([META_PREFIX]).values() {
+            meta_bytes.extend_from_slice(&part.map_err(|error| self.failed("read", &error))?);
+        }
+        let mut image = Image::default();
+        for page in self.pages() {
+            image.load(page?).map_err(|error| self.broken(&error.to_string()))?;
+        }
+        let meta = decode_meta(&meta_bytes).map_err(damaged)?;
+        let Meta { checkpoint, runs, .. } = meta;
+        checkpoint.check(image.sums()).map_err(damaged)?;
+        check_override(&self)?;
+        Ok(Opened { store: self, image, checkpoint, runs })
+    }
+
+    /// Every page, table by table.
+    pub fn pages(&self) -> impl Iterator<Item = Result<Page, StoreError>> {
+        self.db.range([META_PREFIX + 1]..[PROBE_PREFIX]).map(|item| {
+            let (key, value) = item.map_err(|error| self.failed("read", &error))?;
+            self.decode_page(&key, &value)
+        })
+    }
+
+    fn decode_page(&self, key: &[u8], value: &[u8]) -> Result<Page, StoreError> {
+        let page = Page::decode(value).map_err(|error| self.broken(&format!("page {key:02x?}: {error}")))?;
+        if page_key(page.key)[..] != *key {
+            return Err(self.broken(&format!("page {key:02x?} says it is {:?}", page.key)));
+        }
+        Ok(page)
+    }
+
+    /// A fresh database, which counts once it was filled and made the [current](Self::make_current) one.
+    ///
+    /// # Errors
+    /// A fault of the disk or of sled.
+    pub fn create(disk: &Disk, folder: &Path) -> Result<Self, StoreError> {
+        disk.create_folder(folder)?;
+        let number = next_number(disk, folder)?;
+        guarded(&database_path(folder, number), || {
+            let store = Self::open_database(disk, folder, number)?;
+            check_override(&store)?;
+            Ok(store)
+        })
+    }
+
+    fn open_database(disk: &Disk, folder: &Path, number: u64) -> Result<Self, StoreError> {
+        let database = database_path(folder, number);
+        let db = Database(Some(open_sled(disk, &database)?));
+        Ok(Self { disk: disk.clone(), folder: folder.to_owned(), number, database, db })
+    }
+
+    /// Writes some pages of a state into a fresh database, of which [`Self::commit`] writes the last ones: without
+    /// the meta record it is no state.
+    ///
+    /// # Errors
+    /// A fault of sled or the disk.
+    pub fn fill(&self, pages: &[Page]) -> Result<(), StoreError> {
+        self.write_pages(pages, None)
+    }
+
+    /// Reads back what a fresh database was given, of which `note` hears page by page, and makes it the one that counts.
+    ///
+    /// # Errors
+    /// A fault of the disk or of sled, or other content than was written.
+    pub fn make_current(&self, pages: usize, checkpoint: &Checkpoint, note: impl Fn()) -> Result<(), StoreError> {
+        let mut read = PageSums::default();
+        for page in self.pages() {
+            read.add(&page?).map_err(|error| self.broken(&error.to_string()))?;
+            note();
+        }
+        if read.page_count() != pages {
+            return Err(self.broken("other pages read back than were written"));
+        }
+        checkpoint.check(read.sums()).map_err(|reason| self.broken(&reason))?;
+        self.disk.replace_file(&self.folder.join(CURRENT), format!("{}\n", self.number).as_bytes())?;
+        remove_others(&self.disk, &self.folder, self.number)
+    }
+
+    /// Writes changed pages and the checkpoint that they belong to, as one; on return they are on disk.
+    ///
+    /// # Errors
+    /// A fault of sled or the disk; the node must stop.
+    pub fn commit(&self, pages: Vec<Page>, checkpoint: &Checkpoint, runs: &[RunName]) -> Result<(), StoreError> {
+        let meta = Meta::new(checkpoint.clone(), runs.to_vec());
+        self.write_pages(&pages, Some(&meta))?;
+        drop(pages);
+        self.db.flush().map_err(|error| self.failed("flush", &error))?;
+        self.sync_files()
+    }
+
+    fn write_pages(&self, pages: &[Page], meta: Option<&Meta>) -> Result<(), StoreError> {
+        let mut batch = sled::Batch::default();
+        let mut bytes = Vec::with_capacity(PAGE_BYTES_MAX);
+        for page in pages {
+            bytes.clear();
+            page.encode(&mut bytes);
+            assert!(bytes.len() <= PAGE_BYTES_MAX, "a page fits a plain value");
+            batch.insert(&page_key(page.key), bytes.as_slice());
+        }
+        if let Some(meta) = meta {
+            // Parts of a longer record before are left behind: the record knows its length.
+            for (chunk, part) in encode_meta(meta).chunks(META_PART_BYTES).zip(0_u16..) {
+                let [high, low] = part.to_be_bytes();
+                batch.insert(&[META_PREFIX, high, low], chunk);
+            }
+        }
+        self.db.apply_batch(batch).map_err(|error| self.failed("write", &error))
+    }
+
+    /// What sled's own sync leaves open: its files' metadata and the folder's names.
+    fn sync_files(&self) -> Result<(), StoreError> {
+        for name in self.disk.list(&self.database)? {
+            if name == "blobs" {
+                if !self.disk.list(&self.database.join(name))?.is_empty() {
+                    return Err(self.broken("sled made blob files, which it does not sync"));
+                }
+            } else if name == "db" {
+                self.disk.open(&self.database.join(name), Access::Read)?.sync()?;
+            }
+        }
+        self.disk.sync_folder(&self.database)
+    }
+
+    /// Whether the database should be written anew, since sled's file has outgrown what it holds.
+    ///
+    /// # Errors
+    /// When the file cannot be measured.
+    pub fn is_bloated(&self, live_pages: usize) -> Result<bool, StoreError> {
+        let used = self.disk.open(&self.database.join("db"), Access::Read)?.len()?;
+        Ok(used > REWRITE_BYTES_MIN && used > REWRITE_FACTOR * (live_pages * PAGE_BYTES_MAX) as u64)
+    }
+
+    fn failed(&self, what: &'static str, error: &sled::Error) -> StoreError {
+        match error {
+            sled::Error::Io(error) if is_unreadable(error) => self.broken(&error.to_string()),
+            sled::Error::Io(error) => {
+                StoreError::io(what, &self.database, std::io::Error::new(error.kind(), error.to_string()))
+            }
+            other => self.broken(&format!("cannot {what}: {other}")),
+        }
+    }
+
+    fn broken(&self, reason: &str) -> StoreError {
+        StoreError::corrupt(&self.database, 0, reason)
+    }
+}
+
+fn open_sled(disk: &Disk, database: &Path) -> Result<sled::Db, StoreError> {
+    if disk.exists(database)? {
+        // Left behind by an open on a full disk; sled takes it for corruption.
+        for name in disk.list(database)?.iter().filter(|name| name.ends_with(".generating")) {
+            disk.remove_file(&database.join(name))?;
+        }
+    }
+    let config = sled::Config::new()
+        .path(database)
+        .cache_capacity(CACHE_BYTES)
+        .flush_every_ms(Some(CLEAN_EVERY_MS))
+        .mode(sled::Mode::HighThroughput);
+    let db = config.open().map_err(|error| match error {
+        // sled says so in words alone.
+        sled::Error::Io(error) if error.to_string().contains("acquire lock") => {
+            StoreError::Locked { path: database.to_owned() }
+        }
+        sled::Error::Io(error) if !is_unreadable(&error) => StoreError::io("open", database, error),
+        other => StoreError::corrupt(database, 0, other.to_string()),
+    })?;
+    disk.sync_folder(database)?;
+    if let Some(parent) = database.parent() {
+        disk.sync_folder(parent)?;
+    }
+    Ok(db)
+}
+
+/// Turns a panic inside sled into an error, where panics unwind.
+fn guarded<T>(database: &Path, work: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
+    catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|panic| {
+        let text = panic.downcast_ref::<String>().map(String::as_str);
+        let text = text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("no message");
+        Err(StoreError::corrupt(database, 0, format!("sled panicked: {text}")))
+    })
+}
+
+/// Flushes after which sled must have synced once. One that finds the log's tip at the end of a
+/// segment writes nothing.
+const PROBES_MAX: u64 = 8;
+
+/// Refuses to go on when sled's syncs do not come through our own function. The probe gets another
+/// value each time: sled does not write one that is there already.
+fn check_override(store: &StateStore) -> Result<(), StoreError> {
+    let last = store.db.get([PROBE_PREFIX]).map_err(|error| store.failed("read", &error))?;
+    let last = last.and_then(|value| Some(u64::from_le_bytes(value.as_ref().try_into().ok()?))).unwrap_or(0);
+    let before = sled_sync::calls();
+    for probe in 1..=PROBES_MAX {
+        let next = last.wrapping_add(probe).to_le_bytes();
+        store.db.insert([PROBE_PREFIX], next.as_slice()).map_err(|error| store.failed("write", &error))?;
+        store.db.flush().map_err(|error| store.failed("flush", &error))?;
+        if sled_sync::calls() > before {
+            return Ok(());
+        }
+    }
+    // Not damage: the database is as good as any, the program is wrong.
+    let reason = "sled does not sync through this program's sync_file_range: it was linked in the wrong order";
+    Err(StoreError::io("sync", &store.database, std::io::Error::new(std::io::ErrorKind::Unsupported, reason)))
+}
+
+fn page_key(key: PageKey) -> [u8; 5] {
+    let mut bytes = [key.table.number(), 0, 0, 0, 0];
+    bytes[1..].copy_from_slice(&key.page.to_be_bytes());
+    bytes
+}
+
+/// The record behind its length and before its checksum.
+pub(crate) fn encode_meta(meta: &Meta) -> Vec<u8> {
+    let body = meta.to_bytes();
+    let mut bytes = (body.len() as u32).to_bytes();
+    bytes.extend_from_slice(&body);
+    crc32c::crc32c(&bytes).encode(&mut bytes);
+    bytes
+}
+
+pub(crate) fn decode_meta(bytes: &[u8]) -> Result<Meta, String> {
+    let decode = |bytes: &[u8]| -> Result<(Vec<u8>, u32, u32), DecodeError> {
+        let mut input = Reader::new(bytes);
+        let len = u32::decode(&mut input)? as usize;
+        let body = input.take(len, "meta record")?.to_vec();
+        Ok((body, crc32c::crc32c(&bytes[..4 + len]), u32::decode(&mut input)?))
+    };
+    let (body, found, expected) = decode(bytes).map_err(|error| format!("meta record: {error}"))?;
+    if found != expected {
+        return Err("the meta record's checksum differs".to_owned());
+    }
+    let meta = Meta::from_bytes(&body).map_err(|error| format!("meta record: {error}"))?;
+    if meta.format != META_FORMAT {
+        return Err(format!("meta record of format {}", meta.format));
+    }
+    Ok(meta)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::folder::OPEN_ATTEMPTS_MAX;
+    use super::*;
+    use crate::Position;
+    use crate::image::made_up;
+    use crate::tests::wait_for_databases;
+    use counterfoil_core::Table;
+    use counterfoil_core::types::{LogIndex, Sequence, Term};
+
+    fn checkpoint(image: &Image, index: u64) -> Checkpoint {
+        Checkpoint {
+            position: Some(Position { term: Term(2), index: LogIndex(index) }),
+            membership: Some((Position::default(), bytes::Bytes::from(vec![7; 5_000]))),
+            sequence: Sequence(index * 3),
+            digest: image.sums().0,
+            records: image.sums().1,
+        }
+    }
+
+    fn reopen(folder: &Path) -> Result<Option<Opened>, StoreError> {
+        wait_for_databases(folder);
+        StateStore::open(&Disk::real(), folder)
+    }
+
+    fn image_of(pages: &[Page]) -> Image {
+        let mut image = Image::default();
+        pages.iter().for_each(|page| image.load(page.clone()).expect("the next page"));
+        image
+    }
+
+    /// Writes a whole state, in two parts.
+    fn create(folder: &Path, pages: &[Page], checkpoint: &Checkpoint) -> StateStore {
+        let store = StateStore::create(&Disk::real(), folder).expect("created");
+        let (first, last) = pages.split_at(pages.len() / 2);
+        store.fill(first).expect("written");
+        store.commit(last.to_vec(), checkpoint, &[]).expect("written");
+        store.make_current(pages.len(), checkpoint, || ()).expect("it reads back");
+        store
+    }
+
+    /// A state folder with two commits of different content, closed.
+    fn written(folder: &Path) -> (Vec<Page>, Checkpoint) {
+        let mut pages: Vec<Page> = (0..40).map(|page| made_up(Table::Balance, page, 7)).collect();
+        let first = checkpoint(&image_of(&pages), 10);
+        let store = create(folder, &pages, &first);
+        let changed = [3, 17, 39].map(|page| made_up(Table::Balance, page, 99));
+        let new = (0..8).map(|page| made_up(Table::Order, page, 5));
+        changed.iter().for_each(|page| pages[page.key.page as usize] = page.clone());
+        let committed: Vec<Page> = changed.iter().cloned().chain(new.clone()).collect();
+        pages.extend(new);
+        let second = checkpoint(&image_of(&pages), 20);
+        let run = RunName { first: Sequence(1), last: Sequence(50), level: 0 };
+        store.commit(committed, &second, &[run]).expect("committed");
+        (pages, second)
+    }
+
+    #[test]
+    fn a_state_reads_back_as_it_was_committed() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let (pages, checkpoint) = written(dir.path());
+        let opened = reopen(dir.path()).expect("undamaged").expect("there");
+        assert_eq!(opened.checkpoint, checkpoint);
+        assert_eq!(opened.runs.len(), 1);
+        assert!(opened.image.pages().eq(&pages));
+        assert!(sled_sync::calls() > 0);
+    }
+
+    #[test]
+    fn every_start_sees_how_sled_syncs() {
+        let dir = tempfile::tempdir().expect("a folder");
+        written(dir.path());
+        for _ in 0..3 {
+            let before = sled_sync::calls();
+            let opened = reopen(dir.path()).expect("undamaged").expect("there");
+            check_override(&opened.store).expect("asked again at once");
+            assert!(sled_sync::calls() > before + 1);
+        }
+    }
+
+    #[test]
+    fn a_rewritten_state_takes_the_place_of_the_old_one() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let (pages, checkpoint) = written(dir.path());
+        let opened = reopen(dir.path()).expect("undamaged").expect("there");
+        drop(opened.store);
+        drop(create(dir.path(), &pages, &checkpoint));
+        assert!(!dir.path().join("000001").exists());
+        let opened = reopen(dir.path()).expect("undamaged").expect("there");
+        assert_eq!((opened.checkpoint, opened.runs.len()), (checkpoint, 0));
+    }
+
+    #[test]
+    fn damage_is_an_error_or_an_older_state_and_never_a_wrong_one() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let (_, newest) = written(dir.path());
+        let file = dir.path().join("000001/db");
+        let good = std::fs::read(&file).expect("readable");
+        let (mut errors, mut older, mut unharmed) = (0, 0, 0);
+        let mut try_bytes = |bytes: &[u8]| {
+            let copy = tempfile::tempdir().expect("a folder");
+            let to = copy.path().join("000001");
+            std::fs::create_dir(&to).expect("created");
+            std::fs::write(copy.path().join(CURRENT), "1\n").expect("written");
+            for entry in std::fs::read_dir(dir.path().join("000001")).expect("listed") {
+                let entry = entry.expect("an entry");
+                if entry.file_type().expect("known").is_file() {
+                    std::fs::copy(entry.path(), to.join(entry.file_name())).expect("copied");
+                }
+            }
+            std::fs::write(to.join("db"), bytes).expect("written");
+            match reopen(copy.path()) {
+                Err(_) | Ok(None) => errors += 1,
+                Ok(Some(opened)) => {
+                    let Opened { image, checkpoint, .. } = &opened;
+                    checkpoint.check(image.sums()).expect("what is served adds up");
+                    if opened.checkpoint == newest { unharmed += 1 } else { older += 1 }
+                }
+            }
+        };
+        for place in 0..40 {
+            let mut bad = good.clone();
+            let at = place * good.len() / 40 + place * 13 % 512;
+            bad[at.min(good.len() - 1)] ^= 1 << (place % 8);
+            try_bytes(&bad);
+        }
+        for place in 0..10 {
+            try_bytes(&good[..place * good.len() / 10]);
+        }
+        assert!(errors > 0, "{errors} errors, {older} older, {unharmed} unharmed");
+    }
+
+    #[test]
+    fn opens_that_never_ended_condemn_a_database() {
+        let dir = tempfile::tempdir().expect("a folder");
+        written(dir.path());
+        for _ in 0..OPEN_ATTEMPTS_MAX {
+            note_attempt(&Disk::real(), dir.path(), 1).expect("counted");
+        }
+        assert!(matches!(reopen(dir.path()), Err(StoreError::Corrupt { .. })));
+        let aside = set_aside(&Disk::real(), dir.path()).expect("moved").expect("there was one");
+        assert!(aside.ends_with("damaged-1"));
+        assert!(reopen(dir.path()).expect("readable").is_none());
+    }
+
+    #[test]
+    fn a_current_file_that_names_nothing_costs_no_database() {
+        let dir = tempfile::tempdir().expect("a folder");
+        written(dir.path());
+        std::fs::write(dir.path().join(CURRENT), "none").expect("written");
+        remove_unfinished(&Disk::real(), dir.path()).expect("nothing to remove");
+        assert!(matches!(reopen(dir.path()), Err(StoreError::Corrupt { .. })));
+        let aside = set_aside(&Disk::real(), dir.path()).expect("moved").expect("there was one");
+        assert!(aside.ends_with("damaged-1"));
+        assert!(aside.join("db").exists(), "what could be looked into is gone");
+        assert!(reopen(dir.path()).expect("readable").is_none());
+    }
+}

@@ -1,0 +1,223 @@
+//! What of the ledger is to be written, and the digest of all of it.
+//!
+//! The ledger names the records that it changed. From time to time they are looked at, all that changed since: a
+//! record that many commands changed costs as much as one. What each record takes part in the digest is kept, so that
+//! the bytes it had before are not needed; pages are made from the ledger when they are written.
+
+use crate::image::{Page, PageError, PageKey, PerTable, place_of, slots_per_page};
+use crate::injected_bugs::is_lost;
+use counterfoil_core::digest::RecordDigest;
+use counterfoil_core::injected_bugs::{self, Bug};
+use counterfoil_core::{Ledger, RecordKey, StateDigest, Table};
+
+/// Follows the changes of one ledger.
+#[derive(Debug, Default)]
+pub struct Tracker {
+    tables: PerTable<Tracked>,
+    /// The pages that are to be written.
+    changed: Vec<PageKey>,
+    digest: StateDigest,
+    records: u64,
+    /// Empty between two calls.
+    keys: Vec<RecordKey>,
+    /// The bytes of one record, between two calls those of the last.
+    record: Vec<u8>,
+}
+
+/// One table, in whole pages.
+#[derive(Debug, Default)]
+struct Tracked {
+    /// By slot.
+    digests: Vec<RecordDigest>,
+    /// Of each page: whether it is among those that changed.
+    changed: Vec<bool>,
+}
+
+impl Tracked {
+    /// Makes room for one more page; answers its number.
+    fn add_page(&mut self, table: Table) -> u32 {
+        self.changed.push(false);
+        self.digests.resize(self.changed.len() * slots_per_page(table), RecordDigest::NONE);
+        (self.changed.len() - 1) as u32
+    }
+}
+
+impl Tracker {
+    /// Adds the next page of a state that was read, from which the ledger is restored; it counts as written.
+    ///
+    /// # Errors
+    /// When it is not the next page of its table.
+    pub fn load(&mut self, page: &Page) -> Result<(), PageError> {
+        let tracked = &mut self.tables[place_of(page.key.table)];
+        if page.key.page as usize != tracked.changed.len() {
+            return Err(PageError::OutOfOrder(page.key));
+        }
+        tracked.add_page(page.key.table);
+        for (key, record) in page.records() {
+            self.note(key, record);
+        }
+        Ok(())
+    }
+
+    /// Looks at all that the ledger changed since the last time.
+    pub fn follow(&mut self, ledger: &mut Ledger) {
+        self.follow_some(ledger, usize::MAX);
+    }
+
+    /// Looks at about so many records that the ledger changed, those first that waited longest.
+    pub fn follow_some(&mut self, ledger: &mut Ledger, enough: usize) {
+        let (mut keys, mut record) = (std::mem::take(&mut self.keys), std::mem::take(&mut self.record));
+        ledger.take_changes(&mut keys, enough);
+        for key in keys.drain(..) {
+            if injected_bugs::is_active(Bug::DigestsNotCompared) && is_lost() {
+                continue;
+            }
+            record.clear();
+            ledger.encode_record(key, &mut record);
+            self.make_room(key);
+            if self.note(key, &record) {
+                self.mark(PageKey { table: key.table, page: key.slot / slots_per_page(key.table) as u32 });
+            }
+        }
+        (self.keys, self.record) = (keys, record);
+    }
+
+    /// New pages are written whatever is in them, so that there is no gap between those on disk.
+    fn make_room(&mut self, key: RecordKey) {
+        while key.slot as usize >= self.tables[place_of(key.table)].digests.len() {
+            let page = self.tables[place_of(key.table)].add_page(key.table);
+            self.mark(PageKey { table: key.table, page });
+        }
+    }
+
+    fn mark(&mut self, page: PageKey) {
+        let is_marked = &mut self.tables[place_of(page.table)].changed[page.page as usize];
+        if !std::mem::replace(is_marked, true) {
+            self.changed.push(page);
+        }
+    }
+
+    /// Notes the bytes of a record, all zeroes when the slot is empty. Answers whether they are others than before.
+    fn note(&mut self, key: RecordKey, record: &[u8]) -> bool {
+        let is_there = record[0] != 0;
+        let after = if is_there { RecordDigest::of(key.table.number(), record) } else { RecordDigest::NONE };
+        let known = &mut self.tables[place_of(key.table)].digests[key.slot as usize];
+        let before = std::mem::replace(known, after);
+        if before == after {
+            return false;
+        }
+        self.digest.replace(before, after);
+        self.records = self.records + u64::from(is_there) - u64::from(before != RecordDigest::NONE);
+        true
+    }
+
+    /// The digest and the count of all records, as they were looked at last.
+    #[must_use]
+    pub fn sums(&self) -> (StateDigest, u64) {
+        (self.digest, self.records)
+    }
+
+    /// How many pages there are.
+    #[must_use]
+    pub fn page_count(&self) -> usize {
+        self.tables.iter().map(|tracked| tracked.changed.len()).sum()
+    }
+
+    /// How many of them are to be written.
+    #[must_use]
+    pub fn changed_count(&self) -> usize {
+        self.changed.len()
+    }
+
+    /// The pages that are to be written, in order. They count as written from now on.
+    pub fn take_changed(&mut self) -> Vec<PageKey> {
+        let mut changed = std::mem::take(&mut self.changed);
+        changed.sort_unstable();
+        for page in &changed {
+            self.tables[place_of(page.table)].changed[page.page as usize] = false;
+        }
+        changed
+    }
+
+    /// All pages there are, in order. They count as written from now on.
+    pub fn take_all(&mut self) -> Vec<PageKey> {
+        self.take_changed();
+        let pages = |table: &Table| {
+            let (table, count) = (*table, self.tables[place_of(*table)].changed.len() as u32);
+            (0..count).map(move |page| PageKey { table, page })
+        };
+        Table::ALL.iter().flat_map(pages).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+    use crate::engine::Payload;
+    use crate::image::{Image, PageSums};
+    use crate::testing::workload::Workload;
+    use counterfoil_core::command::{CommandKey, Proposal};
+    use counterfoil_core::event::Effects;
+    use counterfoil_core::types::Stamp;
+    use counterfoil_core::{Decode as _, History, Used};
+
+    struct NothingUsed;
+
+    impl History for NothingUsed {
+        fn find(&self, _: &CommandKey) -> Option<Used> {
+            None
+        }
+        fn remember(&mut self, _: CommandKey, _: Used) {}
+    }
+
+    #[test]
+    fn what_is_written_bit_by_bit_is_the_whole_state() {
+        let (mut ledger, mut tracker) = (Ledger::new(), Tracker::default());
+        let mut stored = BTreeMap::new();
+        for index in 1..2_000 {
+            let entry = Workload(3).entry(index);
+            if let Payload::Commands(bytes) = entry.payload() {
+                let proposal = Proposal::from_bytes(bytes).expect("a proposal");
+                let stamp = Stamp { term: entry.position.term, index: entry.position.index, time: proposal.time };
+                ledger.apply(stamp, &proposal, &mut NothingUsed, &mut Effects::default());
+            }
+            if index % 7 == 0 {
+                tracker.follow(&mut ledger);
+            }
+            if index % 70 == 0 {
+                stored.extend(tracker.take_changed().into_iter().map(|key| (key, Page::of(&ledger, key))));
+                assert_eq!(tracker.changed_count(), 0);
+            }
+        }
+        tracker.follow(&mut ledger);
+        stored.extend(tracker.take_changed().into_iter().map(|key| (key, Page::of(&ledger, key))));
+        let all: Vec<Page> = tracker.take_all().into_iter().map(|key| Page::of(&ledger, key)).collect();
+        assert!(stored.values().eq(&all));
+
+        let (mut image, mut sums) = (Image::default(), PageSums::default());
+        for page in stored.into_values() {
+            sums.add(&page).expect("no gap");
+            image.load(page).expect("no gap");
+        }
+        assert_eq!((image.sums(), sums.sums()), (tracker.sums(), tracker.sums()));
+        assert_eq!(image.records().count() as u64, tracker.sums().1);
+        assert_eq!(image.into_tracker().page_count(), tracker.page_count());
+    }
+
+    #[test]
+    fn a_record_that_is_as_it_was_is_not_written() {
+        let key = |slot| RecordKey { table: Table::Order, slot };
+        let (empty, order) = ([0; Table::Order.record_len()], [1; Table::Order.record_len()]);
+        let mut tracker = Tracker::default();
+        tracker.make_room(key(60));
+        assert_eq!((tracker.page_count(), tracker.changed_count()), (3, 3), "new pages are written, also empty ones");
+        assert!(!tracker.note(key(60), &empty));
+        assert!(tracker.note(key(60), &order));
+        assert!(!tracker.note(key(60), &order));
+        assert_eq!(tracker.sums().1, 1);
+        assert!(tracker.note(key(60), &empty));
+        assert_eq!(tracker.sums(), Tracker::default().sums());
+    }
+}

@@ -1,0 +1,6 @@
+//! Clusters of real processes, client traffic and a mock S3 server.
+
+pub mod cluster;
+pub mod ports;
+pub mod s3;
+pub mod traffic;
