@@ -3,7 +3,6 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Instant;
 
 use clap::Subcommand;
 use serde_json::json;
@@ -13,12 +12,12 @@ use super::args::Output;
 use super::table::{Column, table, time};
 use crate::machine;
 use crate::node::cluster_id_of;
-use crate::store::Disk;
-use crate::store::backup::check::{Scratch, check_parts, survey, trial};
+use crate::store::backup::check::survey;
 use crate::store::backup::encryption::SealKey;
 use crate::store::backup::objects::{Options, open_vault};
 use crate::store::backup::plan::Catalogue;
 use crate::store::backup::vault::Vault;
+use crate::store::backup::verify::{Verification, verify_backups};
 use crate::store::backup::{BackupError, Control, Manifest, mark_text, read_catalogue};
 
 /// Backups, without a cluster: `ctl backup` asks one
@@ -78,7 +77,7 @@ pub struct Target {
 }
 
 /// What went wrong with a backup, for people.
-pub(super) fn failed(error: BackupError) -> CliError {
+fn failed(error: BackupError) -> CliError {
     CliError::Check(error.to_string())
 }
 
@@ -178,50 +177,18 @@ fn backups(backups: &[Manifest]) -> String {
     table(&columns, rows)
 }
 
-/// What was found of one backup.
-struct Verified<'a> {
-    manifest: &'a Manifest,
-    problem: Option<BackupError>,
-    seconds: f64,
-}
-
 /// Checks every backup of a target, or one.
 pub(super) fn verify(args: &VerifyArgs) -> Result<(), CliError> {
     let vault = args.target.open()?;
     let (catalogue, problems) = args.target.catalogue(vault.as_ref())?;
-    let control = Control::default();
-    let mut found = Vec::new();
-    for manifest in catalogue.backups.iter().filter(|manifest| args.backup.as_ref().is_none_or(|id| *id == manifest.id))
-    {
-        let begun = Instant::now();
-        let checked = check_parts(vault.as_ref(), manifest, &control);
-        let checked =
-            checked.and_then(|()| if args.trial { try_out(vault.as_ref(), &catalogue, manifest) } else { Ok(()) });
-        let problem = match checked {
-            Ok(()) => None,
-            Err(error) if error.is_damage() || matches!(error, BackupError::NotRestorable { .. }) => Some(error),
-            Err(error) => return Err(failed(error)),
-        };
-        found.push(Verified { manifest, problem, seconds: begun.elapsed().as_secs_f64() });
-    }
-    if let Some(id) = args.backup.as_ref().filter(|_| found.is_empty()) {
-        return Err(failed(BackupError::Unknown { id: id.clone() }));
-    }
-    let newest = survey(vault.as_ref(), &catalogue, &control).map_err(failed)?.newest;
+    let found = verify_backups(vault.as_ref(), &catalogue, args.backup.as_deref(), args.trial).map_err(failed)?;
+    let newest = survey(vault.as_ref(), &catalogue, &Control::default()).map_err(failed)?.newest;
     report(&args.target.from, &found, &problems, &mark_text(newest.as_ref()), args.output)
-}
-
-fn try_out(vault: &dyn Vault, catalogue: &Catalogue, manifest: &Manifest) -> Result<(), BackupError> {
-    let scratch = tempfile::tempdir()
-        .map_err(|error| crate::store::StoreError::io("create a folder in", &std::env::temp_dir(), error))?;
-    let folder = scratch.path().join("trial");
-    let scratch = Scratch { folder: &folder, disk: &Disk::real(), state_bytes_max: u64::MAX };
-    trial(vault, catalogue, &manifest.id, scratch, &Control::default()).map(drop)
 }
 
 fn report(
     target: &str,
-    found: &[Verified<'_>],
+    found: &[Verification<'_>],
     manifests: &[BackupError],
     newest: &str,
     output: Output,
@@ -230,7 +197,7 @@ fn report(
     let bad = found.iter().filter(|verified| verified.problem.is_some()).count() + manifests.len();
     let text = |problem: &BackupError| problem.to_string();
     if output == Output::Json {
-        let one = |verified: &Verified<'_>| {
+        let one = |verified: &Verification<'_>| {
             json!({
                 "backup": verified.manifest.id,
                 "kind": verified.manifest.kind,
@@ -248,7 +215,7 @@ fn report(
     } else {
         let columns =
             [Column::Text("backup"), Column::Number("bytes"), Column::Number("seconds"), Column::Text("found")];
-        let rows = found.iter().map(|Verified { manifest, problem, seconds }| {
+        let rows = found.iter().map(|Verification { manifest, problem, seconds }| {
             let found = problem.as_ref().map_or_else(|| "good".to_owned(), text);
             vec![manifest.id.clone(), manifest.bytes().to_string(), format!("{seconds:.1}"), found]
         });

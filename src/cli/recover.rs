@@ -8,10 +8,8 @@ use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::certs::way_back_in;
 use crate::config::Config;
-use crate::node::{adopt_stored_id, cluster_id};
-use crate::replication::Node;
+use crate::node::restore::Recovery;
 use crate::replication::membership::recover::Survivor;
-use crate::store::Disk;
 use crate::store::identity::ClusterId;
 
 /// The last resort when a majority of the voters is gone for ever: makes the folder of one node that
@@ -35,22 +33,17 @@ pub struct Args {
 
 pub fn run(args: &Args) -> Result<(), CliError> {
     let mut config = args.source.load()?;
-    adopt_stored_id(&mut config, &Disk::real()).map_err(|error| CliError::Check(error.to_string()))?;
-    let node = this_node(&config)?;
-    let fault = |fault: crate::replication::Fault| CliError::Check(fault.to_string());
-    let survivor = Survivor::open(&config.node.data_dir, config.store.log_segment_mib << 20).map_err(fault)?;
-    let new = cluster_id(&config);
-    check(&config, &survivor, new)?;
+    let recovery = Recovery::open(&mut config)?;
     let mut out = std::io::stdout().lock();
     match args.output {
-        Output::Table => writeln!(out, "{}", words(&config, &survivor))?,
-        Output::Json => writeln!(out, "{:#}", facts(&survivor, new, args.i_accept_data_loss))?,
+        Output::Table => writeln!(out, "{}", words(&config, &recovery.survivor))?,
+        Output::Json => writeln!(out, "{:#}", facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss))?,
     }
     out.flush()?;
     if !args.i_accept_data_loss {
         return Ok(());
     }
-    survivor.found(new, node).map_err(fault)?;
+    recovery.run()?;
     if args.output == Output::Table {
         writeln!(
             out,
@@ -63,29 +56,6 @@ pub fn run(args: &Args) -> Result<(), CliError> {
             config.cluster.name,
             way_back_in(&config, "NAME")
         )?;
-    }
-    Ok(())
-}
-
-/// Where this node will be reached, by its own entry among the members.
-fn this_node(config: &Config) -> Result<Node, CliError> {
-    let member = config.this_member().ok_or(CliError::Usage {
-        option: "cluster.members",
-        reason: format!("this node, {}, is not among them: it needs its own addresses", config.node.id),
-    })?;
-    Ok(Node::at(&member.raft_endpoint, &member.client_endpoint))
-}
-
-fn check(config: &Config, survivor: &Survivor, new: ClusterId) -> Result<(), CliError> {
-    let identity = &survivor.identity;
-    if identity.node.0 != config.node.id {
-        let reason = format!("the folder is node {}'s, the configuration is node {}'s", identity.node, config.node.id);
-        return Err(CliError::Usage { option: "node.data_dir", reason });
-    }
-    // Under the old name the old nodes would take this one back, with what it acknowledged since.
-    if identity.cluster == new && survivor.broken_off != Some(new) {
-        let reason = "the folder is of this cluster already; a recovery needs a new name".to_owned();
-        return Err(CliError::Usage { option: "cluster.name", reason });
     }
     Ok(())
 }

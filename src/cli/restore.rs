@@ -7,23 +7,16 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
 
 use super::args::{ConfigSource, Output};
-use super::backup::{Target, failed};
+use super::backup::Target;
 use super::certs::way_back_in;
 use super::table::{list, time};
 use super::{CliError, dates};
 use crate::config::Config;
 use crate::core::types::{Sequence, Timestamp};
 use crate::node::cluster_id;
-use crate::replication::{Node, backup::restore::found};
-use crate::store::Disk;
-use crate::store::backup::check::survey;
-use crate::store::backup::fallback::{restore_by_any_way, without_known_damage};
-use crate::store::backup::plan::{Catalogue, Goal, Plan};
-use crate::store::backup::point;
-use crate::store::backup::restore::{RestoreOptions, Restored};
-use crate::store::backup::vault::Vault;
-use crate::store::backup::{BackupError, Control, Manifest, mark_text, parse_time};
-use crate::store::identity::{ClusterId, NodeId};
+use crate::node::restore::{Restore, RestoreError, RestoreReport};
+use crate::store::backup::plan::Goal;
+use crate::store::backup::{BackupError, Control, parse_time};
 
 /// Restores a backup, whole or to a point, as the first node of a new cluster. The configuration is the
 /// new node's: a new `cluster.name`, so that old and new can never be mixed up, and a data folder that
@@ -74,83 +67,29 @@ impl Point {
     }
 }
 
+impl From<RestoreError> for CliError {
+    fn from(error: RestoreError) -> Self {
+        match error {
+            RestoreError::Setting { key, reason } => Self::Usage { option: key, reason },
+            other => Self::Check(other.to_string()),
+        }
+    }
+}
+
 pub fn run(args: &Args) -> Result<(), CliError> {
     let config = args.source.load()?;
-    let member = config.this_member().ok_or(CliError::Usage {
-        option: "cluster.members",
-        reason: format!("this node, {}, is not among them: it needs its own addresses", config.node.id),
-    })?;
-    let node = (NodeId(config.node.id), Node::at(&member.raft_endpoint, &member.client_endpoint));
     let vault = args.target.open()?;
     let (catalogue, problems) = args.target.catalogue(vault.as_ref())?;
     for problem in &problems {
         eprintln!("counterfoil: {problem}");
     }
-    let cluster = cluster_id(&config);
-    check_name(&catalogue, cluster)?;
-    let goal = args.point.goal()?;
-    if let (Goal::Newest, Some(problem)) = (&goal, problems.first()) {
-        let newest = mark_text(catalogue.newest_restorable().as_ref());
-        return Err(CliError::Check(format!(
-            "{problem}; nothing was restored; the newest restorable point is {newest}: ask for it by --to-sequence or --backup"
-        )));
-    }
-    if args.dry_run {
-        let sound = without_known_damage(vault.as_ref(), &catalogue, &goal).map_err(failed)?;
-        let plan = sound.plan_among(&catalogue, &goal).map_err(failed)?;
-        let reached = point::of_plan(vault.as_ref(), &plan).map_err(failed)?;
-        return print(args.output, &plan, Outcome::Planned(reached), &config);
-    }
-    let restored = restore_with_progress(vault.as_ref(), &catalogue, &goal, cluster, &config);
-    let (sound, restored) = restored.map_err(|error| with_newest(vault.as_ref(), &catalogue, error))?;
-    let plan = sound.plan_among(&catalogue, &goal).map_err(failed)?;
-    found(&config.node.data_dir, &restored, cluster, node, config.store.log_segment_mib << 20)
-        .map_err(|fault| CliError::Check(fault.to_string()))?;
-    print(args.output, &plan, Outcome::Restored(restored), &config)
+    let restore = Restore::new(&config, vault.as_ref(), catalogue, &problems, args.point.goal()?)?;
+    let report = if args.dry_run { restore.dry_run()? } else { restore_with_progress(&restore)? };
+    print(args.output, report, &config)
 }
 
-/// What came of it.
-#[derive(Debug, Clone, Copy)]
-enum Outcome {
-    /// Nothing was done; it would lead there.
-    Planned(point::Point),
-    Restored(Restored),
-}
-
-/// Under the old name the old nodes would take this one for one of theirs.
-fn check_name(catalogue: &Catalogue, cluster: ClusterId) -> Result<(), CliError> {
-    match catalogue.backups.iter().any(|manifest| manifest.cluster() == Some(cluster)) {
-        true => Err(CliError::Usage {
-            option: "cluster.name",
-            reason: "the backup is of a cluster of this name; the restored one needs a new one".to_owned(),
-        }),
-        false => Ok(()),
-    }
-}
-
-/// Says besides what is wrong what can be had in spite of it.
-fn with_newest(vault: &dyn Vault, catalogue: &Catalogue, error: BackupError) -> CliError {
-    if !error.is_damage() {
-        return failed(error);
-    }
-    match survey(vault, catalogue, &Control::default()) {
-        Ok(survey) => {
-            let newest = mark_text(survey.newest.as_ref());
-            CliError::Check(format!("{error}; nothing was restored; the newest restorable point is {newest}"))
-        }
-        Err(_) => failed(error),
-    }
-}
-
-fn restore_with_progress(
-    vault: &dyn Vault,
-    catalogue: &Catalogue,
-    goal: &Goal,
-    cluster: ClusterId,
-    config: &Config,
-) -> Result<(Catalogue, Restored), BackupError> {
+fn restore_with_progress(restore: &Restore<'_>) -> Result<RestoreReport, RestoreError> {
     const LOOK_EVERY: Duration = Duration::from_millis(200);
-    let options = RestoreOptions { disk: Disk::real(), cluster };
     let control = Control::default();
     let bar = ProgressBar::no_length();
     if let Ok(style) = ProgressStyle::with_template("{spinner} {bytes} restored in {elapsed}") {
@@ -169,23 +108,14 @@ fn restore_with_progress(
         let passed = |problem: &BackupError| {
             bar.suspend(|| eprintln!("counterfoil: {problem}; another backup has what it was to hold"));
         };
-        let folder = &config.node.data_dir;
-        let restored = restore_by_any_way(vault, catalogue, goal, (folder, &options, control), &passed);
+        let restored = restore.run(control, &passed);
         drop(sender);
         restored
     })
 }
 
-fn print(output: Output, plan: &Plan<'_>, outcome: Outcome, config: &Config) -> Result<(), CliError> {
-    let names =
-        |manifests: &[&Manifest]| -> Vec<String> { manifests.iter().map(|manifest| manifest.id.clone()).collect() };
-    let (image, start) = (plan.image.map(|manifest| manifest.id.clone()), plan.start());
-    let (reached, restored) = match outcome {
-        Outcome::Planned(reached) => (reached, None),
-        Outcome::Restored(restored) => {
-            (point::Point { sequence: restored.sequence, time: restored.time }, Some(restored))
-        }
-    };
+fn print(output: Output, report: RestoreReport, config: &Config) -> Result<(), CliError> {
+    let RestoreReport { image, image_sequence, journal, log, point: reached, restored } = report;
     let mut out = std::io::stdout().lock();
     if output == Output::Json {
         let restored = restored.map(|restored| {
@@ -201,9 +131,9 @@ fn print(output: Output, plan: &Plan<'_>, outcome: Outcome, config: &Config) -> 
         });
         let all = json!({
             "image": image,
-            "image_sequence": start.sequence,
-            "journal": names(&plan.journal),
-            "log": names(&plan.log),
+            "image_sequence": image_sequence,
+            "journal": journal,
+            "log": log,
             "cluster_id": format!("{:032x}", cluster_id(config).0),
             "data_dir": config.node.data_dir,
             "point": { "sequence": reached.sequence.0, "time": reached.time.0 },
@@ -214,7 +144,7 @@ fn print(output: Output, plan: &Plan<'_>, outcome: Outcome, config: &Config) -> 
     }
     let mut facts = vec![
         ("image", image.unwrap_or_else(|| "none: from the first command on".to_owned())),
-        ("log from", names(&plan.log).join(", ")),
+        ("log from", log.join(", ")),
         ("data folder", config.node.data_dir.display().to_string()),
         ("event", reached.sequence.to_string()),
         ("time", time(reached.time.0)),

@@ -1,11 +1,9 @@
-//! The line that tells what happens, on standard error.
+//! Shows the progress of a chaos test on standard error.
 
 use std::time::Duration;
 
+use counterfoil_chaos::{Inflicted, Progress};
 use indicatif::{ProgressBar, ProgressStyle};
-
-use super::outcome::Inflicted;
-use super::recorder::Recorder;
 
 /// How often the line changes.
 const PERIOD: Duration = Duration::from_millis(250);
@@ -27,21 +25,25 @@ impl Live {
         Self { bar }
     }
 
-    /// Tells what is being done.
-    pub fn stage(&self, what: &str) {
+    /// Takes the line away.
+    pub fn finish(&self) {
+        self.bar.finish_and_clear();
+    }
+}
+
+impl Progress for Live {
+    fn stage(&self, what: &str) {
         self.bar.set_prefix(what.to_owned());
         if self.bar.is_hidden() {
             eprintln!("{what}");
         }
     }
 
-    /// Tells a fault that begins.
-    pub fn fault(&self, fault: &str, nodes: &[u64]) {
+    fn fault(&self, fault: &str, nodes: &[u64]) {
         self.bar.set_prefix(format!("{fault} {}", list(nodes)));
     }
 
-    /// Tells a fault that is over.
-    pub fn done(&self, done: &Inflicted) {
+    fn done(&self, done: &Inflicted) {
         self.bar.set_prefix("calm");
         let line = format!(
             "{:7.1} s  {:16} node {:7} led {}  pause {:5} ms  back in sync {:5} ms, pause {:5} ms",
@@ -57,21 +59,13 @@ impl Live {
         self.bar.suspend(|| eprintln!("{line}"));
     }
 
-    /// Counts, until it is dropped.
-    pub async fn count(self, recorder: Recorder) {
-        let mut last = 0;
-        loop {
-            tokio::time::sleep(PERIOD).await;
-            let acknowledged = recorder.acknowledged();
-            let rate = (acknowledged - last) * 1_000 / PERIOD.as_millis() as u64;
-            last = acknowledged;
-            self.bar.set_message(format!("{acknowledged} acknowledged, {rate}/s"));
-        }
+    fn throughput(&self, acknowledged: u64, per_second: u64) {
+        self.bar.set_message(format!("{acknowledged} acknowledged, {per_second}/s"));
     }
 
-    /// Takes the line away.
-    pub fn finish(&self) {
-        self.bar.finish_and_clear();
+    fn logs(&self, logs: &str) {
+        self.finish();
+        eprintln!("{logs}");
     }
 }
 

@@ -1,52 +1,100 @@
-//! `counterfoil chaos`: kills, pauses and cuts off nodes while clients trade, and says whether
-//! anything was lost.
-//!
-//! The drill is done to a cluster of its own, to a running `dev`, to a docker-compose project, or to
-//! nodes anywhere by commands of the user's (`target`). `load` makes the traffic and writes down what
-//! clients saw; `drill` inflicts the faults; `closing` waits until all is quiet and lets the checker
-//! judge; `outcome` prints the verdict. Every drill needs a cluster that nobody else uses meanwhile.
+//! `counterfoil chaos`: injects faults into a cluster under load and prints whether anything was lost.
 
-mod callers;
-mod closing;
-mod drill;
-mod fixture;
 mod live;
-mod load;
-mod nodes;
-mod outcome;
-mod proxy;
-mod recorder;
-mod scenario;
-mod target;
+mod report;
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::time::Duration;
+
+use clap::ValueEnum;
+use counterfoil_chaos::{ChaosError, Options, Outcome, OwnOptions, Pace, TargetOptions, Templates, Until};
 
 use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::process::Ending;
-use crate::checker::Demands;
-use crate::client::{Client, ClientOptions};
-use closing::Closing;
-use counterfoil_rng::Rng;
-use drill::{Drill, Pace, Until};
 use live::Live;
-use load::{Load, LoadOptions, Workload};
-use nodes::Nodes;
-use outcome::Outcome;
-use recorder::Recorder;
-use scenario::{Fault, Scenario};
-use target::{Commands, Compose, DevFolder, OwnCluster, OwnOptions, Target, Templates};
 
 /// Threads of the clients, and of the proxies where there are some.
 const THREADS: usize = 2;
-/// How long a cluster may take to be ready.
-const READY_TIMEOUT: Duration = Duration::from_secs(60);
-/// Commands a second below which a run is void.
-const RATE_MIN: u64 = 10;
-/// Answered reads below which it is.
-const READS_MIN: u64 = 100;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Scenario {
+    /// SIGKILL of the leader
+    KillLeader,
+    /// SIGKILL of a follower
+    KillFollower,
+    /// SIGKILL of any node
+    KillAny,
+    /// SIGKILL of all nodes at once
+    KillAll,
+    /// SIGTERM of the leader, which hands its leadership over first
+    TerminateLeader,
+    /// SIGTERM and start of each node in turn
+    RollingRestart,
+    /// The leader stands still for five seconds
+    Pause,
+    /// The leader, then any node, is cut off from the others
+    Partition,
+    /// The leader is heard and hears nothing, or hears and is not heard
+    OneWay,
+    /// A node is cut off and joined again every second
+    Flap,
+    /// Everything between nodes takes longer
+    Delay,
+    /// The leader sends slowly
+    Slow,
+    /// Connections between nodes break again and again
+    Break,
+    /// Each node in turn goes from --old-binary to this build, back, and to this build again; then the feature level
+    /// is raised, and all nodes are killed
+    Upgrade,
+    /// Every fault that the target allows, in any order
+    All,
+}
+
+impl From<Scenario> for counterfoil_chaos::Scenario {
+    fn from(value: Scenario) -> Self {
+        match value {
+            Scenario::KillLeader => Self::KillLeader,
+            Scenario::KillFollower => Self::KillFollower,
+            Scenario::KillAny => Self::KillAny,
+            Scenario::KillAll => Self::KillAll,
+            Scenario::TerminateLeader => Self::TerminateLeader,
+            Scenario::RollingRestart => Self::RollingRestart,
+            Scenario::Pause => Self::Pause,
+            Scenario::Partition => Self::Partition,
+            Scenario::OneWay => Self::OneWay,
+            Scenario::Flap => Self::Flap,
+            Scenario::Delay => Self::Delay,
+            Scenario::Slow => Self::Slow,
+            Scenario::Break => Self::Break,
+            Scenario::Upgrade => Self::Upgrade,
+            Scenario::All => Self::All,
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Workload {
+    /// Orders, pending transfers and chains
+    Trading,
+    /// Stock and work orders, and sales of what they make
+    Inventory,
+    /// Both at once
+    All,
+}
+
+impl From<Workload> for counterfoil_chaos::Workload {
+    fn from(value: Workload) -> Self {
+        match value {
+            Workload::Trading => Self::Trading,
+            Workload::Inventory => Self::Inventory,
+            Workload::All => Self::All,
+        }
+    }
+}
+
 #[derive(Debug, Clone, clap::Args)]
 pub struct Args {
     /// What is done to the nodes
@@ -101,157 +149,113 @@ pub struct Args {
     #[arg(long, value_delimiter = ',', value_name = "URL")]
     endpoint: Vec<String>,
     #[command(flatten)]
-    templates: Templates,
+    commands: NodeCommands,
     /// How the result is printed
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
 
-pub fn run(args: &Args) -> Result<(), CliError> {
-    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(THREADS).enable_all().build();
-    let outcome = runtime.map_err(CliError::Start)?.block_on(chaos(args))?;
-    outcome.print(args.output)?;
-    outcome.judge()
+#[derive(Debug, Clone, clap::Args)]
+struct NodeCommands {
+    /// Kills a node at once, such as "ssh {node} sudo systemctl kill -s SIGKILL counterfoil"
+    #[arg(long, value_name = "COMMAND")]
+    kill_command: Option<String>,
+    /// Stops a node as an operator does, such as "ssh {node} sudo systemctl stop counterfoil"
+    #[arg(long, value_name = "COMMAND")]
+    stop_command: Option<String>,
+    /// Starts a node again; must leave one alone that runs
+    #[arg(long, value_name = "COMMAND")]
+    start_command: Option<String>,
+    /// Makes a node stand still, such as "ssh {node} sudo pkill -STOP counterfoil"
+    #[arg(long, value_name = "COMMAND")]
+    pause_command: Option<String>,
+    /// Makes a paused node go on
+    #[arg(long, value_name = "COMMAND")]
+    resume_command: Option<String>,
+    /// Cuts a node off from the others
+    #[arg(long, value_name = "COMMAND")]
+    cut_command: Option<String>,
+    /// Joins a node that was cut off to the others again; must leave one alone that is joined
+    #[arg(long, value_name = "COMMAND")]
+    heal_command: Option<String>,
+    /// What {node} is for each endpoint, in order: host names, for instance [default: 1, 2, 3 …]
+    #[arg(long, value_delimiter = ',', value_name = "NAME")]
+    node_names: Vec<String>,
 }
 
-async fn chaos(args: &Args) -> Result<Outcome, CliError> {
-    let mut ending = Ending::listen()?;
-    let live = Live::start();
-    live.stage("starting");
-    let mut target = open(args).await?;
-    let faults = faults(args, &target)?;
-    let told = tokio::select! {
-        told = drill(args, &mut target, &faults, &live) => told,
-        () = ending.told() => Err(CliError::Check("interrupted; nothing was checked".to_owned())),
-    };
-    if told.is_err() {
-        Drill::mend_all(&mut target).await;
-        if let Some(logs) = target.logs() {
-            live.finish();
-            eprintln!("{logs}");
+impl From<NodeCommands> for Templates {
+    fn from(commands: NodeCommands) -> Self {
+        Self {
+            kill_command: commands.kill_command,
+            stop_command: commands.stop_command,
+            start_command: commands.start_command,
+            pause_command: commands.pause_command,
+            resume_command: commands.resume_command,
+            cut_command: commands.cut_command,
+            heal_command: commands.heal_command,
+            node_names: commands.node_names,
         }
     }
-    target.stop().await;
-    live.finish();
-    told
 }
 
-async fn open(args: &Args) -> Result<Target, CliError> {
+impl From<ChaosError> for CliError {
+    fn from(error: ChaosError) -> Self {
+        match error {
+            ChaosError::Client(error) => Self::Client(error),
+            ChaosError::Rejected(reason) => Self::Rejected(reason),
+            ChaosError::Cluster(error) => error.into(),
+            ChaosError::Usage { option, reason } => Self::Usage { option, reason },
+            other => Self::Failed(Box::new(other)),
+        }
+    }
+}
+
+pub fn run(args: &Args) -> Result<(), CliError> {
+    let options = Options {
+        target: target(args)?,
+        scenario: args.scenario.into(),
+        until: args.kills.map_or(Until::Elapsed(Duration::from_secs(args.seconds)), Until::Faults),
+        pace: Pace { calm: Duration::from_millis(args.calm_ms), hold: Duration::from_millis(args.hold_ms) },
+        seed: args.seed,
+        workload: args.workload.into(),
+        writers: args.writers,
+        rate: args.rate,
+        attempt: Duration::from_millis(args.attempt_ms),
+    };
+    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(THREADS).enable_all().build();
+    let outcome = runtime.map_err(CliError::Start)?.block_on(chaos(&options))?;
+    let scenario = args.scenario.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default();
+    report::print(&outcome, &scenario, args.output)?;
+    Ok(outcome.judge()?)
+}
+
+async fn chaos(options: &Options) -> Result<Outcome, CliError> {
+    let mut ending = Ending::listen()?;
+    let live = Live::start();
+    let outcome = counterfoil_chaos::run(options, ending.told(), Arc::new(live.clone())).await;
+    live.finish();
+    Ok(outcome?)
+}
+
+fn target(args: &Args) -> Result<TargetOptions, CliError> {
     if let Some(dir) = &args.dev {
-        return Ok(Target::Dev(DevFolder::open(dir)?));
+        return Ok(TargetOptions::Dev(dir.clone()));
     }
     if let Some(project) = &args.compose {
-        return Ok(Target::Compose(Compose::open(project).await?));
+        return Ok(TargetOptions::Compose(project.clone()));
     }
+    let templates = Templates::from(args.commands.clone());
     if !args.endpoint.is_empty() {
-        return Ok(Target::Commands(Commands::new(&args.endpoint, args.templates.clone())?));
+        return Ok(TargetOptions::Commands(args.endpoint.clone(), Box::new(templates)));
     }
-    if args.templates.is_given() {
-        let reason = "needs --endpoint, to know the nodes".to_owned();
+    if templates.is_given() {
+        let reason = "requires --endpoint to identify the nodes".to_owned();
         return Err(CliError::Usage { option: "--kill-command", reason });
     }
-    let options = OwnOptions {
+    Ok(TargetOptions::Own(Box::new(OwnOptions {
         nodes: args.nodes,
         dir: args.dir.clone(),
-        source: args.source.clone(),
-        is_proxied: args.scenario.needs_network(),
+        config: args.source.load()?,
         old_binary: args.old_binary.clone(),
-    };
-    Ok(Target::Own(OwnCluster::start(&options).await?))
-}
-
-/// The kinds of fault of the drill, all of which the target allows.
-fn faults(args: &Args, target: &Target) -> Result<Vec<Fault>, CliError> {
-    let faults = args.scenario.faults(target);
-    let refuse = |reason| Err(CliError::Usage { option: "--scenario", reason });
-    if faults.is_empty() {
-        return refuse("nothing can be done to these nodes: name commands for it".to_owned());
-    }
-    match faults.iter().find(|fault| !target.can(fault.act()) || !target.can(fault.mend())) {
-        Some(Fault::Upgrade) => refuse("upgrade needs nodes of the drill's own, and --old-binary".to_owned()),
-        Some(fault) => refuse(format!("{} cannot be done to this target", fault.name())),
-        None => Ok(faults),
-    }
-}
-
-async fn drill(args: &Args, target: &mut Target, faults: &[Fault], live: &Live) -> Result<Outcome, CliError> {
-    let members = target.members().to_vec();
-    let endpoints: Vec<String> = members.iter().map(|member| member.endpoint.clone()).collect();
-    let nodes = Nodes::new(&members)?;
-    let everybody: Vec<usize> = (0..members.len()).collect();
-    nodes.in_sync(&everybody).await?;
-    let patience = ClientOptions { deadline: READY_TIMEOUT, ..ClientOptions::default() };
-    let client = Client::new(&endpoints, patience)?;
-    fixture::prepare(&client).await?;
-    let level = nodes.leader().await?.1.feature_level;
-
-    let recorder = Recorder::new();
-    let mut watchers = tokio::task::JoinSet::new();
-    watchers.spawn(nodes.clone().watch());
-    watchers.spawn(live.clone().count(recorder.clone()));
-    let attempt = Duration::from_millis(args.attempt_ms);
-    let (workload, writers, rate) = (args.workload, args.writers, args.rate);
-    let load = Load::start(&endpoints, &recorder, LoadOptions { workload, writers, rate, attempt, level })?;
-    live.stage("calm");
-    let until = args.kills.map_or(Until::Elapsed(Duration::from_secs(args.seconds)), Until::Faults);
-    let mut drill = Drill {
-        target,
-        nodes: &nodes,
-        client: &client,
-        recorder: &recorder,
-        live,
-        random: args.seed.map_or_else(|| Rng::new(crate::client::random_id().0 as u64), Rng::new),
-        pace: Pace { calm: Duration::from_millis(args.calm_ms), hold: Duration::from_millis(args.hold_ms) },
-        began: Instant::now(),
-        inflicted: Vec::new(),
-    };
-    match args.scenario {
-        Scenario::Upgrade => drill.run_in_order(faults).await?,
-        _ => drill.run(faults, until).await?,
-    }
-    let Drill { began, inflicted, target, .. } = drill;
-    let elapsed = began.elapsed();
-    live.stage("stopping");
-    load.stop().await?;
-    drop(watchers);
-    live.stage("checking");
-    let closing = closing::close(&members, &nodes, &recorder, level).await?;
-
-    let mut counts: BTreeMap<String, u64> = BTreeMap::new();
-    for one in inflicted.iter().filter(|one| one.felt) {
-        *counts.entry(one.fault.to_owned()).or_default() += 1;
-    }
-    let demands = demands(faults, args.workload, elapsed);
-    let leader_changes = nodes.leader_changes();
-    let seen = closing::seen(&closing, counts.clone(), leader_changes);
-    let too_quiet = demands.unmet(&closing.report, &seen);
-    Ok(Outcome::new(
-        args,
-        target.name(),
-        members.len(),
-        elapsed,
-        Findings { closing, inflicted, counts, leader_changes, failures: recorder.failures(), too_quiet },
-    ))
-}
-
-/// Everything that a drill has to tell.
-struct Findings {
-    closing: Closing,
-    inflicted: Vec<outcome::Inflicted>,
-    counts: BTreeMap<String, u64>,
-    leader_changes: u64,
-    failures: BTreeMap<String, u64>,
-    too_quiet: Vec<String>,
-}
-
-/// What a run of these faults must show, or it proves nothing.
-fn demands(faults: &[Fault], workload: Workload, elapsed: Duration) -> Demands {
-    let changes = faults.iter().filter(|fault| fault.changes_leader()).count();
-    Demands {
-        acknowledged: elapsed.as_secs() * RATE_MIN,
-        reads: READS_MIN,
-        events: std::iter::once("transferred").chain(workload.events()).collect(),
-        faults: faults.iter().map(|fault| (fault.name().to_owned(), 1)).collect(),
-        leader_changes: u64::from(changes > 0),
-    }
+    })))
 }

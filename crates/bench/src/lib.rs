@@ -1,0 +1,392 @@
+//! A load generator that measures a cluster's throughput and latency.
+//!
+//! In a closed loop, each client keeps a fixed number of requests in flight and sends the next request when it receives a
+//! response. In an open loop ([`Options::rate`]), requests are due at fixed times, however fast the cluster responds.
+//! Each client has its own connections. Measurement starts after the warm-up.
+
+mod accounts;
+mod cost;
+mod drive;
+mod ids;
+mod planner;
+mod spawn;
+mod workload;
+
+use std::cell::RefCell;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use counterfoil_client::{Client, ClientError, ClientOptions, api};
+use counterfoil_devcluster::ClusterError;
+use counterfoil_machine as machine;
+use counterfoil_server::ServerConfig;
+use serde::Serialize;
+
+use accounts::Accounts;
+pub use cost::NodeCost;
+use drive::{Measured, Pace, Plan};
+pub use planner::Planned;
+use spawn::Spawned;
+pub use workload::AnswerCounts;
+use workload::Fixture;
+
+/// The kind of load.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Workload {
+    /// Transfers between random accounts.
+    Transfers,
+    /// 45% resting orders, 35% cancels, 10% replacements and 10% orders that trade.
+    Orders,
+    /// 50% transfers and 50% orders.
+    Mixed,
+    /// Work orders that are created, released, completed with backflushing, and closed.
+    Production,
+    /// Linearizable reads of balances, one per call.
+    Reads,
+    /// Linearizable reads of an account's last 100 postings, one per call.
+    Postings,
+}
+
+impl Workload {
+    /// Returns whether the workload sends orders.
+    pub const fn trades(self) -> bool {
+        matches!(self, Self::Orders | Self::Mixed)
+    }
+
+    const fn reads(self) -> bool {
+        matches!(self, Self::Reads | Self::Postings)
+    }
+}
+
+/// The nodes that serve the read workloads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ReadFrom {
+    /// The node that is the leader when the run starts.
+    Leader,
+    /// The other nodes, assigned to clients round-robin.
+    Followers,
+    /// All nodes, assigned to clients round-robin.
+    All,
+}
+
+/// The options of a run. The field names are the keys of the JSON output.
+#[derive(Debug, Clone, Copy, Serialize)]
+pub struct Options {
+    /// The kind of load.
+    pub workload: Workload,
+    /// The number of clients.
+    pub clients: u32,
+    /// The number of requests that each client keeps in flight; with `rate`, the maximum.
+    pub in_flight: u32,
+    /// The number of commands per request. Unary calls and reads always use 1.
+    pub batch: u32,
+    /// Whether each command is sent in its own call instead of a session.
+    pub unary: bool,
+    /// The nodes that serve the read workloads.
+    pub read_from: ReadFrom,
+    /// The commands or reads per second of all clients in an open loop; `None` for a closed loop.
+    pub rate: Option<u64>,
+    /// The number of accounts, at least 2.
+    pub accounts: u64,
+    /// The Zipf exponent of the account distribution, at least 0 (uniform) and below 1.
+    pub zipf: f64,
+    /// The number of markets, if the workload sends orders.
+    pub markets: u32,
+    /// The number of resting orders that are placed before the run and never trade.
+    pub open_orders: u64,
+    /// The number of demand lines for which requirements are calculated concurrently with the load.
+    pub plan_lines: Option<u32>,
+    /// Whether [`run_spawned`] enables mutual TLS and access control.
+    pub secure: bool,
+    /// The duration of the measurement.
+    pub seconds: u64,
+    /// The duration of the warm-up, in seconds.
+    pub warm_up: u64,
+}
+
+impl Options {
+    /// Returns the options with the batch size that is actually used.
+    fn effective(&self) -> Self {
+        Self { batch: if self.unary || self.workload.reads() { 1 } else { self.batch }, ..*self }
+    }
+}
+
+/// The phase that a run has entered.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Phase {
+    /// Creating the accounts and other fixture data.
+    Preparing,
+    /// Warming up and measuring.
+    Running,
+}
+
+/// Latency percentiles, in microseconds.
+#[derive(Debug, Clone, Copy, Serialize)]
+pub struct Latency {
+    /// The median.
+    pub p50: u64,
+    /// The 90th percentile.
+    pub p90: u64,
+    /// The 99th percentile.
+    pub p99: u64,
+    /// The 99.9th percentile.
+    pub p999: u64,
+    /// The maximum.
+    pub max: u64,
+}
+
+/// The result of a run. The field names are the keys of the JSON output.
+#[derive(Debug, Serialize)]
+pub struct Report {
+    /// The effective options.
+    #[serde(flatten)]
+    pub load: Options,
+    /// The number of commands or reads that completed during the measurement.
+    pub commands: u64,
+    /// The average throughput.
+    pub commands_per_second: f64,
+    /// The rejections and trades among the results.
+    #[serde(flatten)]
+    pub told: AnswerCounts,
+    /// The number of commands that were due during the measurement but never sent, because the cluster could not sustain
+    /// the rate.
+    pub unsent: u64,
+    /// The latency of the commands that were due during the measurement.
+    pub latency_us: Latency,
+    /// The concurrent requirements calculations.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub requirements: Option<Planned>,
+    /// The resource usage of spawned nodes, including the warm-up.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub nodes: Vec<NodeCost>,
+}
+
+/// An error from a run.
+#[derive(Debug, thiserror::Error)]
+pub enum BenchError {
+    /// A request failed.
+    #[error(transparent)]
+    Client(#[from] ClientError),
+    /// The ledger rejected a setup command.
+    #[error("rejected: {0}")]
+    Rejected(String),
+    /// Starting local nodes or loading the fixture data failed.
+    #[error(transparent)]
+    Cluster(#[from] ClusterError),
+    /// An option has an invalid value.
+    #[error("{option}: {reason}")]
+    Usage {
+        /// The option's name on the command line.
+        option: &'static str,
+        /// Why the value is invalid.
+        reason: String,
+    },
+    /// A file or directory could not be read or written.
+    #[error("{path}: {source}")]
+    File {
+        /// The file or directory.
+        path: PathBuf,
+        /// The cause.
+        source: std::io::Error,
+    },
+    /// The run could not be completed.
+    #[error("{0}")]
+    Run(String),
+}
+
+/// Measures an existing cluster.
+///
+/// `client` loads the fixture data. `connect` creates a further client with its own connections, either for the given
+/// endpoint alone or, given `None`, for the whole cluster.
+///
+/// # Errors
+/// Returns an error if the fixture data cannot be loaded or a request fails.
+pub async fn run(
+    options: &Options,
+    client: &Client,
+    connect: impl Fn(Option<&str>) -> Result<Client, BenchError> + Clone + Send + 'static,
+    progress: &dyn Fn(Phase),
+) -> Result<Report, BenchError> {
+    // Each client has its own connections.
+    machine::raise_open_files_limit();
+    measure(&options.effective(), client, connect, &[], progress).await
+}
+
+/// Starts three nodes in a temporary directory under `parent`, measures them, and stops them.
+///
+/// # Errors
+/// As [`run`]. Also returns an error if the load would overflow a node's queue, a node exits, or `shutdown` completes first.
+pub async fn run_spawned(
+    options: &Options,
+    parent: &Path,
+    shutdown: impl Future<Output = ()>,
+    progress: &dyn Fn(Phase),
+) -> Result<Report, BenchError> {
+    let options = &options.effective();
+    refuse_overload(options)?;
+    machine::raise_open_files_limit();
+    let (mut spawned, client, layout) = Spawned::start(parent, options.secure).await?;
+    let pids = spawned.pids();
+    let connect = move |node: Option<&str>| -> Result<Client, BenchError> {
+        let endpoints = node.map_or_else(|| layout.endpoints(), |node| vec![node.to_owned()]);
+        Ok(layout.client(&endpoints, ClientOptions::default())?)
+    };
+    let report = tokio::select! {
+        report = measure(options, &client, connect, &pids, progress) => report,
+        error = spawned.ended() => Err(error),
+        () = shutdown => Err(BenchError::Run("interrupted before the measurement finished".to_owned())),
+    };
+    spawned.stop().await;
+    report
+}
+
+/// What a node does not queue it refuses, and clients send it again: that would be measured, and not the commands.
+fn refuse_overload(options: &Options) -> Result<(), BenchError> {
+    if options.workload.reads() || options.rate.is_some() {
+        return Ok(());
+    }
+    let under_way = u64::from(options.clients) * u64::from(options.in_flight) * u64::from(options.batch);
+    let queued = ServerConfig::default().sequencer.queue_commands_max;
+    if under_way <= queued as u64 {
+        return Ok(());
+    }
+    let reason = format!("with --clients and --in-flight makes {under_way} commands under way; a node queues {queued}");
+    Err(BenchError::Usage { option: "--batch", reason })
+}
+
+/// Runs the load, and measures the resource usage of the nodes whose process ids are in `pids`.
+async fn measure(
+    options: &Options,
+    client: &Client,
+    connect: impl Fn(Option<&str>) -> Result<Client, BenchError> + Clone + Send + 'static,
+    pids: &[(u16, u32)],
+    progress: &dyn Fn(Phase),
+) -> Result<Report, BenchError> {
+    let fresh = {
+        let connect = connect.clone();
+        move || connect(None)
+    };
+    progress(Phase::Preparing);
+    let accounts = Accounts::new(options.accounts, options.zipf);
+    let fixture = Fixture::prepare(client, options.workload, options.markets, accounts, options.open_orders).await?;
+    if let Some(lines) = options.plan_lines {
+        planner::prepare(&fresh()?, lines).await?;
+    }
+    let clients = match options.workload.reads() {
+        true => readers(client, options, connect).await?,
+        false => writers(client, options.clients, &fresh).await?,
+    };
+    progress(Phase::Running);
+    let costs = || pids.iter().map(|(id, pid)| NodeCost::of(*id, *pid));
+    let before: Vec<NodeCost> = costs().collect();
+    let now = Instant::now();
+    let start = now + Duration::from_secs(options.warm_up);
+    let end = start + Duration::from_secs(options.seconds);
+    let plan = Plan { start, end, in_flight: options.in_flight, batch: options.batch };
+    let pace = |number: u32| match options.rate {
+        // The clients take turns.
+        Some(rate) => {
+            let interval = Duration::from_secs_f64(f64::from(options.batch) / rate as f64);
+            Pace::open(&plan, now + interval * number, interval * options.clients)
+        }
+        None => Pace::Closed,
+    };
+    let paces = (0..options.clients).map(pace).collect();
+    let planned = async {
+        match options.plan_lines {
+            Some(lines) => planner::run(fresh, lines, start, end).await.map(Some),
+            None => Ok(None),
+        }
+    };
+    let measured = RefCell::new(Measured::new()?);
+    let ((), requirements) = futures::try_join!(load(options, &fixture, &clients, plan, paces, &measured), planned)?;
+    let nodes = costs().zip(&before).map(|(after, before)| after.since(before)).collect();
+    let mut total = measured.into_inner();
+    let mut unsent = 0;
+    if let Some(rate) = options.rate {
+        let due = rate * (options.warm_up + options.seconds);
+        unsent = due.saturating_sub(total.sent).min(rate * options.seconds);
+        total.add_unsent(unsent, Duration::from_secs_f64(unsent as f64 / rate as f64));
+    }
+    let at = |quantile| total.latencies.value_at_quantile(quantile);
+    Ok(Report {
+        load: *options,
+        commands: total.commands,
+        commands_per_second: total.commands as f64 / options.seconds as f64,
+        told: total.told,
+        unsent,
+        latency_us: Latency { p50: at(0.5), p90: at(0.9), p99: at(0.99), p999: at(0.999), max: total.latencies.max() },
+        requirements,
+        nodes,
+    })
+}
+
+/// All clients at once, each at its pace, until the end.
+async fn load(
+    options: &Options,
+    fixture: &Fixture,
+    clients: &[Client],
+    plan: Plan,
+    paces: Vec<Pace>,
+    measured: &RefCell<Measured>,
+) -> Result<(), BenchError> {
+    let clients = clients.iter().zip(paces);
+    if !options.unary && !options.workload.reads() {
+        let sessions = clients.map(|(client, pace)| drive::session(client, plan, pace, fixture.traffic(), measured));
+        return futures::future::try_join_all(sessions).await.map(drop);
+    }
+    let callers = clients.flat_map(|caller| (0..options.in_flight).map(move |_| caller.clone()));
+    let calls = callers.map(|(client, pace)| {
+        let mut traffic = fixture.traffic();
+        drive::calls(plan, pace, measured, async move || {
+            // A read that says nothing else is linearizable.
+            match options.workload {
+                Workload::Reads => client.list_balances(traffic.balances()).await.map(|_| AnswerCounts::default()),
+                Workload::Postings => client.list_postings(traffic.postings()).await.map(|_| AnswerCounts::default()),
+                _ => {
+                    let result = client.execute(traffic.command()).await?;
+                    Ok(traffic.learn(&[result]))
+                }
+            }
+        })
+    });
+    futures::future::try_join_all(calls).await.map(drop)
+}
+
+/// Clients that ask the leader: any other node would hand each command on to it.
+async fn writers(
+    client: &Client,
+    count: u32,
+    fresh: impl Fn() -> Result<Client, BenchError>,
+) -> Result<Vec<Client>, BenchError> {
+    let status = client.get_status(api::GetStatusRequest {}).await?;
+    let leader = status.members.iter().find(|member| member.node_id == status.leader_id);
+    let one = |_| {
+        let client = fresh()?;
+        leader.inspect(|leader| client.follow(&leader.client_endpoint));
+        Ok(client)
+    };
+    (0..count).map(one).collect()
+}
+
+/// Clients that ask one node each.
+async fn readers(
+    client: &Client,
+    options: &Options,
+    connect: impl Fn(Option<&str>) -> Result<Client, BenchError>,
+) -> Result<Vec<Client>, BenchError> {
+    let status = client.get_status(api::GetStatusRequest {}).await?;
+    let asked = |member: &&api::Member| match options.read_from {
+        ReadFrom::Leader => member.node_id == status.leader_id,
+        ReadFrom::Followers => member.node_id != status.leader_id,
+        ReadFrom::All => true,
+    };
+    let nodes: Vec<&api::Member> = status.members.iter().filter(asked).collect();
+    if nodes.is_empty() {
+        return Err(BenchError::Run("no node to read from".to_owned()));
+    }
+    let of = |node: &&api::Member| connect(Some(node.client_endpoint.as_str()));
+    nodes.iter().cycle().take(options.clients as usize).map(of).collect()
+}

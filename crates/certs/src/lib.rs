@@ -1,0 +1,297 @@
+//! Issues and renews TLS certificates for nodes and clients.
+//!
+//! A certificate directory holds two certificate authorities (CAs), one for nodes and one for clients, the certificates
+//! that they issued, and an index of those certificates that is used for renewal. Anyone with a CA's key can impersonate
+//! any node or client. Only issuing requires that key; running nodes and clients do not.
+
+use std::fs::Permissions;
+use std::io::Write as _;
+use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _, fchown};
+use std::path::{Path, PathBuf};
+use std::time::UNIX_EPOCH;
+
+use chrono::{DateTime, Datelike as _, Days, Utc};
+use counterfoil_core::types::PrincipalName;
+use counterfoil_machine as machine;
+use rcgen::{
+    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
+    KeyUsagePurpose, date_time_ymd,
+};
+use serde::{Deserialize, Serialize};
+
+/// For how long an authority is valid, in days.
+pub const AUTHORITY_DAYS: u64 = 3_650;
+/// The list of what was issued.
+const LIST: &str = "certificates.toml";
+
+/// An error from a certificate directory.
+#[derive(Debug, thiserror::Error)]
+pub enum CertError {
+    /// The certificate's name is invalid or already in use.
+    #[error("{0}")]
+    Name(String),
+    /// A key or certificate could not be generated.
+    #[error("failed to generate a certificate: {0}")]
+    Generate(rcgen::Error),
+    /// The index of issued certificates could not be parsed or serialized.
+    #[error("invalid certificate index: {0}")]
+    Index(String),
+    /// A file or directory could not be read or written.
+    #[error("{path}: {source}")]
+    File {
+        /// The file or directory.
+        path: PathBuf,
+        /// The cause.
+        source: std::io::Error,
+    },
+}
+
+/// Whom a certificate is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Kind {
+    /// A node, which the others and clients reach by its hosts.
+    Node,
+    /// A client, which rights are granted to by its name.
+    Client,
+}
+
+impl Kind {
+    /// Returns `node` or `client`.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Node => "node",
+            Self::Client => "client",
+        }
+    }
+
+    /// The authority's certificate, but for its key.
+    fn authority(self) -> CertificateParams {
+        let mut params = CertificateParams::default();
+        params.distinguished_name = named(&format!("Counterfoil's authority for {}s", self.word()));
+        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+        params
+    }
+}
+
+/// What was issued.
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Issued {
+    #[serde(default)]
+    certificate: Vec<Entry>,
+}
+
+/// The index entry of an issued certificate.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Entry {
+    /// The certificate's common name, which is also the stem of its file names.
+    pub name: String,
+    /// Whether the certificate is for a node or a client.
+    pub kind: Kind,
+    /// The expiry date, such as `2027-01-31`.
+    pub valid_until: String,
+    /// The host names and IP addresses of a node.
+    #[serde(default)]
+    pub hosts: Vec<String>,
+}
+
+/// Where a certificate and its key are.
+#[derive(Debug, Clone)]
+pub struct Files {
+    /// The certificate, in PEM format.
+    pub certificate: PathBuf,
+    /// The private key, in PEM format.
+    pub key: PathBuf,
+}
+
+/// A folder of certificates.
+#[derive(Debug, Clone)]
+pub struct Folder(PathBuf);
+
+impl Folder {
+    /// The folder at this path.
+    pub fn at(path: &Path) -> Self {
+        Self(path.to_owned())
+    }
+
+    /// Makes the folder and both authorities, unless they are there. Returns whether one was missing.
+    pub fn prepare(&self) -> Result<bool, CertError> {
+        let mut made = false;
+        std::fs::create_dir_all(&self.0).map_err(|source| CertError::File { path: self.0.clone(), source })?;
+        for kind in [Kind::Node, Kind::Client] {
+            let files = self.files_of(kind);
+            if !files.certificate.exists() {
+                let key = KeyPair::generate().map_err(CertError::Generate)?;
+                let params = until(kind.authority(), AUTHORITY_DAYS);
+                let certificate = params.self_signed(&key).map_err(CertError::Generate)?;
+                write_secret(&files.key, &key.serialize_pem())?;
+                write(&files.certificate, &certificate.pem())?;
+                made = true;
+            }
+        }
+        Ok(made)
+    }
+
+    /// An authority.
+    pub fn files_of(&self, kind: Kind) -> Files {
+        self.files(&format!("{}-ca", kind.word()))
+    }
+
+    /// A certificate by its name.
+    pub fn files(&self, name: &str) -> Files {
+        Files { certificate: self.0.join(format!("{name}.pem")), key: self.0.join(format!("{name}-key.pem")) }
+    }
+
+    /// Makes a certificate of a name that has none.
+    pub fn issue_new(&self, kind: Kind, name: &str, hosts: &[String], days: u64) -> Result<Files, CertError> {
+        let files = self.files(name);
+        if files.certificate.exists() || files.key.exists() {
+            let path = files.certificate.display();
+            let reason =
+                format!("{path} is there already: `certs renew` makes it anew, and another one takes another name");
+            return Err(CertError::Name(reason));
+        }
+        self.issue(kind, name, hosts, days)
+    }
+
+    /// Makes a certificate, in the place of one of the same name.
+    pub fn issue(&self, kind: Kind, name: &str, hosts: &[String], days: u64) -> Result<Files, CertError> {
+        let is_file =
+            name.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_.@".contains(&it)) && !name.starts_with('.');
+        if !is_file || name.ends_with("-ca") || PrincipalName::new(name).is_none() {
+            let reason = format!("{name:?} has to be 1 to 64 letters, digits, - _ . and @, and no authority's");
+            return Err(CertError::Name(reason));
+        }
+        let mut params = until(CertificateParams::new(hosts).map_err(CertError::Generate)?, days);
+        params.distinguished_name = named(name);
+        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+        // Nodes are clients of one another.
+        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
+        params.extended_key_usages.extend((kind == Kind::Node).then_some(ExtendedKeyUsagePurpose::ServerAuth));
+        let (authority, files) = (self.files_of(kind), self.files(name));
+        let key = std::fs::read_to_string(&authority.key);
+        let key = key.map_err(|source| CertError::File { path: authority.key.clone(), source })?;
+        let issuer = Issuer::new(kind.authority(), KeyPair::from_pem(&key).map_err(CertError::Generate)?);
+        let key = KeyPair::generate().map_err(CertError::Generate)?;
+        let certificate = params.signed_by(&key, &issuer).map_err(CertError::Generate)?;
+        write_secret(&files.key, &key.serialize_pem())?;
+        write(&files.certificate, &certificate.pem())?;
+        let mut issued = self.read_index()?;
+        issued.certificate.retain(|entry| entry.name != name);
+        let (name, hosts) = (name.to_owned(), hosts.to_vec());
+        issued.certificate.push(Entry { name, kind, valid_until: day(days), hosts });
+        let text = toml::to_string(&issued).map_err(|error| CertError::Index(error.to_string()))?;
+        write(&self.0.join(LIST), &text)?;
+        Ok(files)
+    }
+
+    /// Returns the issued certificates.
+    pub fn list(&self) -> Result<Vec<Entry>, CertError> {
+        Ok(self.read_index()?.certificate)
+    }
+
+    /// Returns the issued certificates that expire in less than `days` days.
+    pub fn expiring(&self, days: u64) -> Result<Vec<Entry>, CertError> {
+        let limit = day(days);
+        Ok(self.list()?.into_iter().filter(|entry| entry.valid_until < limit).collect())
+    }
+
+    fn read_index(&self) -> Result<Issued, CertError> {
+        let path = self.0.join(LIST);
+        if !path.exists() {
+            return Ok(Issued::default());
+        }
+        let text = std::fs::read_to_string(&path).map_err(|source| CertError::File { path: path.clone(), source })?;
+        toml::from_str(&text).map_err(|error| CertError::Index(format!("{}: {error}", path.display())))
+    }
+}
+
+fn named(name: &str) -> DistinguishedName {
+    let mut distinguished = DistinguishedName::new();
+    distinguished.push(DnType::CommonName, name);
+    distinguished
+}
+
+/// A day from now on, in so many days.
+fn date(days: u64) -> DateTime<Utc> {
+    let now = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+    let now = DateTime::from_timestamp(now.cast_signed(), 0).unwrap_or_default();
+    now.checked_add_days(Days::new(days)).unwrap_or(now)
+}
+
+fn day(days: u64) -> String {
+    date(days).date_naive().to_string()
+}
+
+/// Valid from yesterday, for those whose clocks are behind, until so many days from now.
+fn until(mut params: CertificateParams, days: u64) -> CertificateParams {
+    let at = |date: DateTime<Utc>| date_time_ymd(date.year(), date.month() as u8, date.day() as u8);
+    params.not_before = at(date(0).checked_sub_days(Days::new(1)).unwrap_or_default());
+    params.not_after = at(date(days));
+    params
+}
+
+fn write(path: &Path, text: &str) -> Result<(), CertError> {
+    std::fs::write(path, text).map_err(|source| CertError::File { path: path.to_owned(), source })
+}
+
+/// Writes what nobody else may read. In the place of another one it is for the same user and group: a node that could read
+/// its key can read the new one.
+fn write_secret(path: &Path, text: &str) -> Result<(), CertError> {
+    let wrong = |source| CertError::File { path: path.to_owned(), source };
+    let before = std::fs::metadata(path).ok();
+    // Written over, one that everybody may read would stay so.
+    match std::fs::remove_file(path) {
+        Err(error) if error.kind() != std::io::ErrorKind::NotFound => return Err(wrong(error)),
+        _ => {}
+    }
+    let file = std::fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(path);
+    let mut file = file.map_err(wrong)?;
+    // Who may not give it away keeps it alone.
+    if let Some(before) = before.filter(|before| fchown(&file, Some(before.uid()), Some(before.gid())).is_ok()) {
+        file.set_permissions(Permissions::from_mode(0o600 | (before.mode() & 0o040))).map_err(wrong)?;
+    }
+    file.write_all(text.as_bytes()).map_err(wrong)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_net::tls::{Credentials, TlsFiles};
+
+    #[test]
+    fn a_renewed_key_is_for_its_group_as_before_and_never_for_everybody() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("key.pem");
+        let written = || {
+            write_secret(&path, "secret").expect("written");
+            std::fs::metadata(&path).expect("it is there").mode() & 0o777
+        };
+        assert_eq!(written(), 0o600);
+        std::fs::set_permissions(&path, Permissions::from_mode(0o666)).expect("changed");
+        assert_eq!(written(), 0o640);
+    }
+
+    #[test]
+    fn what_is_issued_is_accepted_and_renewed() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let folder = Folder::at(dir.path());
+        folder.prepare().expect("made");
+        let issue = |days| folder.issue(Kind::Node, "node1", &["127.0.0.1".to_owned()], days).expect("issued");
+        let Files { certificate, key } = issue(1);
+        let authorities = vec![folder.files_of(Kind::Node).certificate];
+        let hosts = vec!["127.0.0.1".to_owned()];
+        let credentials = Credentials::load(TlsFiles { certificate, key, authorities, hosts, ..TlsFiles::default() });
+        let credentials = credentials.expect("they fit each other");
+        assert_eq!(credentials.fault(), None);
+        issue(100);
+        assert_eq!(credentials.renew(), Ok(true));
+        assert_eq!(credentials.fault(), None);
+        assert_eq!(folder.list().expect("a list").len(), 1);
+        assert!(folder.issue_new(Kind::Client, "node1", &[], 1).is_err(), "a node's is not replaced by a client's");
+        for bad in ["", "../x", "node-ca", ".x", "a b"] {
+            assert!(folder.issue(Kind::Client, bad, &[], 1).is_err(), "{bad:?}");
+        }
+    }
+}

@@ -1,0 +1,154 @@
+//! The result of a chaos test.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use counterfoil_checker::Verdict;
+use serde::Serialize;
+
+use crate::{ChaosError, Findings, Scenario};
+
+/// One fault that was inflicted.
+#[derive(Debug, Clone, Serialize)]
+pub struct Inflicted {
+    /// Which kind.
+    pub fault: &'static str,
+    /// Seconds since the drill began.
+    pub at_seconds: f64,
+    /// The nodes it met.
+    pub nodes: Vec<u64>,
+    /// Whether these were seen to be gone, where the fault makes them so; one that was not does not count.
+    pub felt: bool,
+    /// Who led before.
+    pub leader: u64,
+    /// The longest time without an answer to a steady writer, from the fault on.
+    pub gap_ms: u64,
+    /// The longest such time from the mending on.
+    pub mend_gap_ms: u64,
+    /// From the mending until the nodes had what the leader had committed.
+    pub rejoin_ms: u64,
+}
+
+/// The median and maximum of a set of measurements.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct Spread {
+    /// The median.
+    pub median: u64,
+    /// The maximum.
+    pub max: u64,
+}
+
+impl Spread {
+    /// Summarizes `values`. Both fields are 0 if there are no values.
+    pub fn of(values: impl Iterator<Item = u64>) -> Self {
+        let mut values: Vec<u64> = values.collect();
+        values.sort_unstable();
+        let median = values.get(values.len() / 2).copied().unwrap_or_default();
+        Self { median, max: values.last().copied().unwrap_or_default() }
+    }
+}
+
+/// The result of a chaos test. The field names are the keys of the JSON output.
+#[derive(Debug, Serialize)]
+pub struct Outcome {
+    /// The scenario that was run.
+    pub scenario: Scenario,
+    /// The kind of target: `own`, `dev`, `compose` or `commands`.
+    pub target: &'static str,
+    /// The number of nodes.
+    pub nodes: usize,
+    /// The duration of the fault injection.
+    pub seconds: f64,
+    /// The number of commands whose result a client received.
+    pub acknowledged: u64,
+    /// The number of commands whose result no client received.
+    pub unknown: u64,
+    /// The number of `unknown` commands that took effect.
+    pub unknown_done: u64,
+    /// The number of successful reads.
+    pub reads: u64,
+    /// The number of acknowledged commands that are missing from the journal.
+    pub lost: u64,
+    /// The number of commands that were applied more than once.
+    pub duplicated: u64,
+    /// The number of reads that returned an incorrect result.
+    pub misread: u64,
+    /// Whether the whole history was checked and found linearizable.
+    pub linearizable: bool,
+    /// The number of injected faults that took effect, by kind.
+    pub faults: BTreeMap<String, u64>,
+    /// The number of observed leader changes.
+    pub leader_changes: u64,
+    /// The spread of [`Inflicted::gap_ms`] over all faults.
+    pub gap_ms: Spread,
+    /// The spread of [`Inflicted::mend_gap_ms`] over all faults.
+    pub mend_gap_ms: Spread,
+    /// The spread of [`Inflicted::rejoin_ms`] over all faults.
+    pub rejoin_ms: Spread,
+    /// The number of calls that a client gave up on, by reason.
+    pub failed_calls: BTreeMap<String, u64>,
+    /// The number of events in the journal, by kind.
+    pub events: BTreeMap<&'static str, u64>,
+    /// The injected faults, in order.
+    pub inflicted: Vec<Inflicted>,
+    /// The first violations that the checks found.
+    pub violations: Vec<String>,
+    /// The coverage requirements that the run did not meet.
+    pub void: Vec<String>,
+    /// The verdict: `ok` if the cluster passed, `void` if the run is inconclusive, and otherwise a failure.
+    pub verdict: String,
+}
+
+impl Outcome {
+    /// Puts together what was told.
+    pub(super) fn new(
+        scenario: Scenario,
+        target: &'static str,
+        nodes: usize,
+        elapsed: Duration,
+        told: Findings,
+    ) -> Self {
+        let Findings { closing, inflicted, counts, leader_changes, failures, too_quiet } = told;
+        let report = closing.report;
+        let mut violations: Vec<String> = report.kept.iter().map(ToString::to_string).collect();
+        violations.extend(closing.journals_differ.iter().map(|node| format!("node {node} has another journal")));
+        let verdict = match violations.is_empty() {
+            true => report.verdict(&too_quiet),
+            false => Verdict::Failed,
+        };
+        Self {
+            scenario,
+            target,
+            nodes,
+            seconds: (elapsed.as_secs_f64() * 10.0).round() / 10.0,
+            acknowledged: report.acknowledged,
+            unknown: report.unknown,
+            unknown_done: report.unknown_done,
+            reads: report.reads,
+            lost: report.lost,
+            duplicated: report.doubled,
+            misread: report.misread,
+            linearizable: report.holds() && report.complete,
+            faults: counts,
+            leader_changes,
+            gap_ms: Spread::of(inflicted.iter().map(|one| one.gap_ms)),
+            mend_gap_ms: Spread::of(inflicted.iter().map(|one| one.mend_gap_ms)),
+            rejoin_ms: Spread::of(inflicted.iter().map(|one| one.rejoin_ms)),
+            failed_calls: failures,
+            events: report.seen,
+            inflicted,
+            violations,
+            void: too_quiet,
+            verdict: verdict.to_string(),
+        }
+    }
+
+    /// Success only when all held and enough happened.
+    pub fn judge(&self) -> Result<(), ChaosError> {
+        match self.verdict.as_str() {
+            "ok" => Ok(()),
+            "void" => Err(ChaosError::Check(format!("the run was too quiet to count: {}", self.void.join("; ")))),
+            _ => Err(ChaosError::Check("the cluster did not keep its promises".to_owned())),
+        }
+    }
+}

@@ -1,0 +1,55 @@
+//! Waits until a local cluster is ready for clients.
+
+use std::time::{Duration, Instant};
+
+use counterfoil_client::{Client, ClientError, ClientOptions, api, id_to_bytes, random_id};
+
+use crate::{ClusterError, Layout};
+
+/// How long a cluster may take to be ready.
+const READY_TIMEOUT: Duration = Duration::from_secs(60);
+/// How often it is asked whether it is.
+const READY_POLL: Duration = Duration::from_millis(100);
+
+/// Waits until every node answers and they agree on a leader. Returns a client, and the leader's id. The client may do
+/// everything.
+pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterError> {
+    let started = Instant::now();
+    let endpoints = &layout.endpoints();
+    let patience = ClientOptions { deadline: Duration::from_secs(1), attempt: Duration::from_secs(1) };
+    for endpoint in endpoints {
+        let node = layout.client(&[endpoint], patience)?;
+        loop {
+            let answer = node.get_status(api::GetStatusRequest {}).await;
+            match answer {
+                Ok(status) if status.leader_id != 0 => break,
+                // A new cluster knows its administrator in a moment.
+                Err(ClientError::Refused(refusal)) if !layout.secure => {
+                    return Err(ClientError::Refused(refusal).into());
+                }
+                _ if started.elapsed() > READY_TIMEOUT => {
+                    return Err(ClusterError::Node(format!("{endpoint} was not ready within {READY_TIMEOUT:?}")));
+                }
+                _ => tokio::time::sleep(READY_POLL).await,
+            }
+        }
+    }
+    let options = ClientOptions { deadline: READY_TIMEOUT, ..ClientOptions::default() };
+    let client = layout.client(endpoints, options)?;
+    if layout.secure {
+        take_every_role(&client).await?;
+    }
+    let leader = client.get_status(api::GetStatusRequest {}).await?.leader_id;
+    Ok((client, leader))
+}
+
+/// An administrator says who may do what, and may do nothing else without saying so.
+async fn take_every_role(client: &Client) -> Result<(), ClusterError> {
+    let principal = client.get_caller(api::GetCallerRequest {}).await?.principal;
+    for role in [api::Role::Trader, api::Role::Planner, api::Role::Operator] {
+        let right = Some(api::Right { role: role.into(), over: Some(api::right::Over::Everything(true)) });
+        let body = api::command::Body::SetRole(api::SetRole { principal: principal.clone(), right, granted: true });
+        client.execute(api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) }).await?;
+    }
+    Ok(())
+}

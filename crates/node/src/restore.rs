@@ -1,0 +1,214 @@
+//! Creates the first node of a new cluster offline: from a backup ([`Restore`]), or from the data directory of a
+//! surviving node after a quorum was lost ([`Recovery`]).
+
+use counterfoil_replication::backup::restore::found;
+use counterfoil_replication::membership::recover::Survivor;
+use counterfoil_replication::{Fault, Node};
+use counterfoil_store::backup::check::survey;
+use counterfoil_store::backup::fallback::{restore_by_any_way, without_known_damage};
+use counterfoil_store::backup::plan::{Catalogue, Goal, Plan};
+use counterfoil_store::backup::point::{self, Point};
+use counterfoil_store::backup::restore::{RestoreOptions, Restored};
+use counterfoil_store::backup::vault::Vault;
+use counterfoil_store::backup::{BackupError, Control, Manifest, mark_text};
+use counterfoil_store::identity::{ClusterId, NodeId};
+use counterfoil_store::{Disk, StoreError};
+
+use crate::config::Config;
+use crate::{adopt_stored_id, cluster_id};
+
+/// An error from a restore or a recovery.
+#[derive(Debug, thiserror::Error)]
+pub enum RestoreError {
+    /// The configuration is not suitable for the new cluster.
+    #[error("{key}: {reason}")]
+    Setting {
+        /// The configuration key.
+        key: &'static str,
+        /// Why its value is not suitable.
+        reason: String,
+    },
+    /// A manifest is unreadable, so the newest point is unknown.
+    #[error(
+        "{problem}; nothing was restored; the newest restorable point is {newest}: select it with --to-sequence or --backup"
+    )]
+    NewestUnknown {
+        /// The problem with the manifest.
+        problem: String,
+        /// The newest point that can be restored from the other backups.
+        newest: String,
+    },
+    /// A backup that the restore requires is corrupt.
+    #[error("{problem}; nothing was restored; the newest restorable point is {newest}")]
+    Corrupt {
+        /// The problem with the backup.
+        problem: String,
+        /// The newest point that can be restored from the other backups.
+        newest: String,
+    },
+    /// The backups could not be read or restored.
+    #[error(transparent)]
+    Backup(#[from] BackupError),
+    /// The data directory could not be read.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    /// The data directory could not be opened or converted for the new cluster.
+    #[error(transparent)]
+    Fault(#[from] Fault),
+}
+
+/// A validated restore that has not written anything yet.
+pub struct Restore<'a> {
+    config: &'a Config,
+    vault: &'a dyn Vault,
+    catalogue: Catalogue,
+    goal: Goal,
+    node: Node,
+}
+
+/// The backups that a restore reads, and the point that it reaches.
+#[derive(Debug, Clone)]
+pub struct RestoreReport {
+    /// The id of the backup that supplies the state image; `None` if the restore starts at the first command.
+    pub image: Option<String>,
+    /// The sequence of the image's last event.
+    pub image_sequence: u64,
+    /// The ids of the backups that supply the journal up to the image.
+    pub journal: Vec<String>,
+    /// The ids of the backups that supply the log after the image.
+    pub log: Vec<String>,
+    /// The point that the restore reaches.
+    pub point: Point,
+    /// The restored state; `None` after a dry run.
+    pub restored: Option<Restored>,
+}
+
+impl RestoreReport {
+    fn new(plan: &Plan<'_>, point: Point, restored: Option<Restored>) -> Self {
+        let ids =
+            |manifests: &[&Manifest]| -> Vec<String> { manifests.iter().map(|manifest| manifest.id.clone()).collect() };
+        Self {
+            image: plan.image.map(|manifest| manifest.id.clone()),
+            image_sequence: plan.start().sequence,
+            journal: ids(&plan.journal),
+            log: ids(&plan.log),
+            point,
+            restored,
+        }
+    }
+}
+
+impl<'a> Restore<'a> {
+    /// Prepares a restore to `goal` for the node that `config` describes. `problems` are the errors from reading the
+    /// catalogue's manifests.
+    ///
+    /// # Errors
+    /// Returns an error if the node is not in `cluster.members`, if `cluster.name` is the name of the cluster that made the
+    /// backups, or if the goal is the newest point and a manifest is unreadable.
+    pub fn new(
+        config: &'a Config,
+        vault: &'a dyn Vault,
+        catalogue: Catalogue,
+        problems: &[BackupError],
+        goal: Goal,
+    ) -> Result<Self, RestoreError> {
+        let node = own_addresses(config)?;
+        // With the old name, the old nodes would accept this node as a member of their cluster.
+        let cluster = cluster_id(config);
+        if catalogue.backups.iter().any(|manifest| manifest.cluster() == Some(cluster)) {
+            let reason = "the backup was made by a cluster with this name; the restored cluster needs a new one";
+            return Err(RestoreError::Setting { key: "cluster.name", reason: reason.to_owned() });
+        }
+        if let (Goal::Newest, Some(problem)) = (&goal, problems.first()) {
+            let newest = mark_text(catalogue.newest_restorable().as_ref());
+            return Err(RestoreError::NewestUnknown { problem: problem.to_string(), newest });
+        }
+        Ok(Self { config, vault, catalogue, goal, node })
+    }
+
+    /// Reports what [`Self::run`] would read and reach, without writing anything.
+    ///
+    /// # Errors
+    /// Returns an error if the backups cannot be read or do not cover the goal.
+    pub fn dry_run(&self) -> Result<RestoreReport, RestoreError> {
+        let usable = without_known_damage(self.vault, &self.catalogue, &self.goal)?;
+        let plan = usable.plan_among(&self.catalogue, &self.goal)?;
+        Ok(RestoreReport::new(&plan, point::of_plan(self.vault, &plan)?, None))
+    }
+
+    /// Restores into `node.data_dir` and makes the node the only voter of the new cluster. `control` counts the bytes
+    /// restored. `skipped` is called for each corrupt backup that another backup replaces.
+    ///
+    /// # Errors
+    /// Returns an error if no intact backups cover the goal, or if the data directory cannot be written.
+    pub fn run(&self, control: &Control, skipped: &dyn Fn(&BackupError)) -> Result<RestoreReport, RestoreError> {
+        let (config, cluster) = (self.config, cluster_id(self.config));
+        let (dir, options) = (config.node.data_dir.as_path(), RestoreOptions { disk: Disk::real(), cluster });
+        let result = restore_by_any_way(self.vault, &self.catalogue, &self.goal, (dir, &options, control), skipped);
+        let (used, restored) = result.map_err(|error| self.with_newest(error))?;
+        let plan = used.plan_among(&self.catalogue, &self.goal)?;
+        let node = (NodeId(config.node.id), self.node.clone());
+        found(dir, &restored, cluster, node, config.store.log_segment_mib << 20)?;
+        Ok(RestoreReport::new(&plan, Point { sequence: restored.sequence, time: restored.time }, Some(restored)))
+    }
+
+    /// Adds the newest restorable point to an error that reports corruption.
+    fn with_newest(&self, error: BackupError) -> RestoreError {
+        if error.is_damage()
+            && let Ok(result) = survey(self.vault, &self.catalogue, &Control::default())
+        {
+            return RestoreError::Corrupt { problem: error.to_string(), newest: mark_text(result.newest.as_ref()) };
+        }
+        RestoreError::Backup(error)
+    }
+}
+
+/// A validated recovery that has not changed the data directory yet.
+pub struct Recovery {
+    /// The contents of the surviving node's data directory.
+    pub survivor: Survivor,
+    /// The id of the new cluster.
+    pub cluster: ClusterId,
+    node: Node,
+}
+
+impl Recovery {
+    /// Opens `node.data_dir`. If the node is identified by its host, sets `node.id` to the stored id.
+    ///
+    /// # Errors
+    /// Returns an error if the node is not in `cluster.members`, if the directory cannot be opened or belongs to another
+    /// node, or if `cluster.name` has not been changed.
+    pub fn open(config: &mut Config) -> Result<Self, RestoreError> {
+        adopt_stored_id(config, &Disk::real())?;
+        let node = own_addresses(config)?;
+        let survivor = Survivor::open(&config.node.data_dir, config.store.log_segment_mib << 20)?;
+        let (identity, cluster) = (&survivor.identity, cluster_id(config));
+        if identity.node.0 != config.node.id {
+            let reason = format!("the directory belongs to node {}, but node.id is {}", identity.node, config.node.id);
+            return Err(RestoreError::Setting { key: "node.data_dir", reason });
+        }
+        // With the old name, the old nodes would take this node back, including what it acknowledges from now on.
+        if identity.cluster == cluster && survivor.broken_off != Some(cluster) {
+            let reason = "the data directory already belongs to this cluster; a recovery needs a new name".to_owned();
+            return Err(RestoreError::Setting { key: "cluster.name", reason });
+        }
+        Ok(Self { survivor, cluster, node })
+    }
+
+    /// Makes the node the only voter of the new cluster. This cannot be undone.
+    ///
+    /// # Errors
+    /// Returns an error if the data directory cannot be written.
+    pub fn run(self) -> Result<(), RestoreError> {
+        Ok(self.survivor.found(self.cluster, self.node)?)
+    }
+}
+
+/// Returns this node's addresses from its entry in `cluster.members`.
+fn own_addresses(config: &Config) -> Result<Node, RestoreError> {
+    let member = config.this_member().ok_or_else(|| RestoreError::Setting {
+        key: "cluster.members",
+        reason: format!("node {} is not listed; add an entry with this node's addresses", config.node.id),
+    })?;
+    Ok(Node::at(&member.raft_endpoint, &member.client_endpoint))
+}

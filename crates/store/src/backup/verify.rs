@@ -1,0 +1,58 @@
+//! Verifies the backups in a target on request, without a running cluster.
+
+use counterfoil_machine::Instant;
+
+use super::check::{Scratch, check_parts, trial};
+use super::plan::Catalogue;
+use super::vault::Vault;
+use super::{BackupError, Control, Manifest};
+use crate::{Disk, StoreError};
+
+/// The result of verifying one backup.
+#[derive(Debug)]
+pub struct Verification<'a> {
+    /// The backup.
+    pub manifest: &'a Manifest,
+    /// Why the backup is corrupt or cannot be restored; `None` if it is intact.
+    pub problem: Option<BackupError>,
+    /// The duration of the verification.
+    pub seconds: f64,
+}
+
+/// Checks every part of the backup `id`, or of all backups if `id` is `None`. With `test_restore`, also restores each
+/// backup into a temporary directory.
+///
+/// # Errors
+/// Returns an error if there is no backup `id`, or if a check fails for a reason other than the backup's contents.
+pub fn verify_backups<'a>(
+    vault: &dyn Vault,
+    catalogue: &'a Catalogue,
+    id: Option<&str>,
+    test_restore: bool,
+) -> Result<Vec<Verification<'a>>, BackupError> {
+    let control = Control::default();
+    let mut results = Vec::new();
+    for manifest in catalogue.backups.iter().filter(|manifest| id.is_none_or(|id| id == manifest.id)) {
+        let started = Instant::now();
+        let checked = check_parts(vault, manifest, &control)
+            .and_then(|()| if test_restore { restore_to_temp_dir(vault, catalogue, manifest) } else { Ok(()) });
+        let problem = match checked {
+            Ok(()) => None,
+            Err(error) if error.is_damage() || matches!(error, BackupError::NotRestorable { .. }) => Some(error),
+            Err(error) => return Err(error),
+        };
+        results.push(Verification { manifest, problem, seconds: started.elapsed().as_secs_f64() });
+    }
+    match id {
+        Some(id) if results.is_empty() => Err(BackupError::Unknown { id: id.to_owned() }),
+        _ => Ok(results),
+    }
+}
+
+fn restore_to_temp_dir(vault: &dyn Vault, catalogue: &Catalogue, manifest: &Manifest) -> Result<(), BackupError> {
+    let temp =
+        tempfile::tempdir().map_err(|error| StoreError::io("create a directory in", &std::env::temp_dir(), error))?;
+    let dir = temp.path().join("trial");
+    let scratch = Scratch { folder: &dir, disk: &Disk::real(), state_bytes_max: u64::MAX };
+    trial(vault, catalogue, &manifest.id, scratch, &Control::default()).map(drop)
+}

@@ -1,0 +1,147 @@
+//! `counterfoil replay`: replays a recorded trading day into a market and prints the result.
+
+use std::io::Write as _;
+use std::path::PathBuf;
+
+use clap::ValueEnum;
+use counterfoil_replay::check::Tally;
+use counterfoil_replay::lobster::Day;
+use counterfoil_replay::{Options, ReplayError, Report};
+use indicatif::{ProgressBar, ProgressStyle};
+
+use super::args::{Connection, Output};
+use super::table::list;
+use super::{CliError, block_on};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// A zip of LOBSTER's message and order book files
+    Lobster,
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Args {
+    #[command(flatten)]
+    connection: Connection,
+    /// What the file is
+    #[arg(long, value_enum)]
+    format: Format,
+    /// Compare the book after each event, and the maker of each execution, with the record
+    #[arg(long)]
+    check: bool,
+    /// Add stop orders, iceberg orders and price bands, drawn from this number. The market then goes another way than the
+    /// record, and --check looks at the ledger's invariants instead
+    #[arg(long, value_name = "SEED")]
+    random_orders: Option<u32>,
+    /// The symbol of the market to create and play into [default: TICKER.LOBSTER, or TICKER.R and the seed]
+    #[arg(long, value_name = "SYMBOL")]
+    market: Option<String>,
+    /// How many times faster than the market was, or max
+    #[arg(long, default_value = "max", value_parser = speed)]
+    speed: Speed,
+    /// How the result is printed
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+    /// The recorded day
+    file: PathBuf,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Speed(Option<u32>);
+
+fn speed(text: &str) -> Result<Speed, String> {
+    match text {
+        "max" => Ok(Speed(None)),
+        _ => match text.parse() {
+            Ok(times @ 1..) => Ok(Speed(Some(times))),
+            _ => Err("neither max nor a whole number above 0".to_owned()),
+        },
+    }
+}
+
+impl From<ReplayError> for CliError {
+    fn from(error: ReplayError) -> Self {
+        match error {
+            ReplayError::Client(error) => Self::Client(error),
+            ReplayError::Rejected(reason) => Self::Rejected(reason),
+            ReplayError::Check(reason) => Self::Check(reason),
+        }
+    }
+}
+
+pub(super) fn run(args: &Args) -> Result<(), CliError> {
+    let Format::Lobster = args.format;
+    let day = Day::open(&args.file)
+        .map_err(|error| CliError::Check(format!("failed to read {}: {error}", args.file.display())))?;
+    let report = block_on(replay(args, &day))?;
+    print(args, &report)?;
+    Ok(report.check()?)
+}
+
+async fn replay(args: &Args, day: &Day) -> Result<Report, CliError> {
+    let client = args.connection.client()?;
+    let options = Options {
+        check: args.check,
+        random_orders: args.random_orders,
+        market: args.market.clone(),
+        speed: args.speed.0,
+    };
+    let bar = progress_bar(day);
+    let report = counterfoil_replay::run(&client, day, &options, &|events| bar.set_position(events)).await;
+    bar.finish_and_clear();
+    Ok(report?)
+}
+
+/// Creates a progress bar on standard error. The bar is hidden if that is not a terminal.
+fn progress_bar(day: &Day) -> ProgressBar {
+    let bar = ProgressBar::new(day.messages.len() as u64);
+    let style = ProgressStyle::with_template("{prefix} {wide_bar} {pos}/{len} events {per_sec} {eta} {msg}");
+    if let Ok(style) = style {
+        bar.set_style(style);
+    }
+    bar.with_prefix(day.ticker.clone())
+}
+
+fn print(args: &Args, report: &Report) -> Result<(), CliError> {
+    let mut out = std::io::stdout().lock();
+    if args.output == Output::Json {
+        writeln!(out, "{:#}", serde_json::to_value(report).unwrap_or_default())?;
+        return Ok(());
+    }
+    let Tally { events, commands, duplicates, rejected, seeds, .. } = report.tally;
+    let mut rows = vec![
+        ("market", report.market.clone()),
+        ("events", events.to_string()),
+        ("commands", format!("{commands}, of these answered before {duplicates}, refused {rejected}")),
+        ("seeds", seeds.to_string()),
+        ("time", format!("{:.1} s, {:.0} commands/s", report.seconds, report.commands_per_second)),
+    ];
+    if let Some(audit) = &report.audit {
+        rows.push(("trades", audit.trades.to_string()));
+        rows.push(("stop orders", format!("{}, of these triggered {}", audit.stops, audit.stops_triggered)));
+        rows.push(("iceberg orders", format!("{} in {} slices", audit.icebergs, audit.slices)));
+        rows.push(("price bands", format!("cancelled {}, called {} auctions", audit.band_cancels, audit.auctions)));
+        rows.push(("invariants kept", format!("{}, in {} records", word(audit.broken.is_none()), audit.records)));
+    } else if report.checked {
+        let tally = &report.tally;
+        rows.push(("sides equal", share(tally.sides_equal, tally.sides_total)));
+        rows.push(("makers equal", share(tally.makers_equal, tally.executions_known)));
+        rows.push(("makers differ", share(tally.makers_differ, tally.executions_known)));
+        rows.push(("executions of unknown orders", tally.executions_unknown.to_string()));
+    }
+    if report.checked {
+        rows.push(("foreign records", report.tally.foreign_records.to_string()));
+        rows.push(("book as queried", word(report.book_equal.unwrap_or_default())));
+    }
+    rows.push(("assets sum to zero", word(report.assets_sum_to_zero)));
+    writeln!(out, "{}", list(rows))?;
+    Ok(())
+}
+
+fn word(good: bool) -> String {
+    if good { "yes" } else { "NO" }.to_owned()
+}
+
+fn share(part: u64, whole: u64) -> String {
+    format!("{part} of {whole} ({:.3} %)", part as f64 * 100.0 / whole.max(1) as f64)
+}
