@@ -3,6 +3,8 @@
 //! Each node is a separate process of this executable, so you can kill any node to watch a failover. A node that exits is
 //! restarted after a short delay.
 
+mod hints;
+
 use std::io::Write as _;
 use std::path::PathBuf;
 
@@ -65,7 +67,11 @@ async fn dev(args: Args) -> Result<(), CliError> {
 
 /// Makes the cluster ready, says so, and then never ends.
 async fn prepare_and_wait(args: &Args, layout: &Layout, console: Option<&str>) -> Result<(), CliError> {
-    let endpoints = layout.endpoints();
+    let executable = std::env::current_exe().map_err(CliError::Start)?;
+    let program = hints::program(&executable, &std::env::var_os("PATH").unwrap_or_default());
+    let overridden =
+        ["COUNTERFOIL_ENDPOINT", "COUNTERFOIL_PROFILE"].iter().any(|name| std::env::var_os(name).is_some());
+    let ctl = hints::ctl(&program, layout, overridden);
     let (client, leader) = wait_until_ready(layout).await?;
     if !args.bare {
         demo::fill(&client).await?;
@@ -76,15 +82,15 @@ async fn prepare_and_wait(args: &Args, layout: &Layout, console: Option<&str>) -
     if !args.bare {
         writeln!(out, "demo:  {}", demo::SUMMARY)?;
     }
-    if let Some(AdminFiles { ca: authority, certificate, key }) = layout.admin_files() {
-        writeln!(out, "export COUNTERFOIL_CA_FILE={}", authority.display())?;
-        writeln!(out, "export COUNTERFOIL_CERTIFICATE_FILE={}", certificate.display())?;
-        writeln!(out, "export COUNTERFOIL_KEY_FILE={}", key.display())?;
+    if let Some(AdminFiles { ca, certificate, key }) = layout.admin_files() {
+        writeln!(out, "export COUNTERFOIL_CA_FILE={}", hints::quote(&ca))?;
+        writeln!(out, "export COUNTERFOIL_CERTIFICATE_FILE={}", hints::quote(&certificate))?;
+        writeln!(out, "export COUNTERFOIL_KEY_FILE={}", hints::quote(&key))?;
     }
     for step in if args.bare { &["cluster status"][..] } else { &demo::FIRST_STEPS } {
-        writeln!(out, "try:   counterfoil ctl --endpoint {} {step}", endpoints[0])?;
+        writeln!(out, "try:   {ctl} {step}")?;
     }
-    writeln!(out, "ready: {}", endpoints.join(","))?;
+    writeln!(out, "ready: {}", layout.endpoints().join(","))?;
     if let Some(url) = console {
         writeln!(out, "http:  {url}")?;
     }
