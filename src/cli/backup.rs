@@ -1,4 +1,4 @@
-//! `counterfoil backup`: backups without a cluster: make a key, look at a target, check what is there.
+//! `counterfoil backup`: generates an encryption key, and lists and verifies backups without a running cluster.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -20,7 +20,7 @@ use crate::store::backup::vault::Vault;
 use crate::store::backup::verify::{Verification, verify_backups};
 use crate::store::backup::{BackupError, Control, Manifest, mark_text, read_catalogue};
 
-/// Backups, without a cluster: `ctl backup` asks one
+/// List and verify backups offline, or generate a key; for a running cluster, see `ctl backup`
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(subcommand)]
@@ -29,18 +29,18 @@ pub struct Args {
 
 #[derive(Debug, Subcommand)]
 enum Verb {
-    /// Print a fresh key, to be kept in a file that `backup.key_file` names. Without it what is sealed with
-    /// it is lost
+    /// Print a new encryption key to store in the file named by `backup.key_file`. Encrypted backups cannot be restored
+    /// without their key
     Key,
-    /// The complete backups in a target
+    /// List the complete backups in a target
     List {
         #[command(flatten)]
         target: Target,
-        /// How they are printed
+        /// Output format
         #[arg(long, value_enum, default_value_t)]
         output: Output,
     },
-    /// Check backups: every part, and with --trial a restore into a scratch folder
+    /// Verify every part of the backups; with --trial, also run a test restore
     Verify(VerifyArgs),
 }
 
@@ -48,41 +48,41 @@ enum Verb {
 pub struct VerifyArgs {
     #[command(flatten)]
     target: Target,
-    /// This one alone
+    /// Verify only this backup
     #[arg(long, value_name = "ID")]
     backup: Option<String>,
-    /// Restore each on trial, too
+    /// Also restore each backup into a temporary directory
     #[arg(long)]
     trial: bool,
-    /// How the report is printed
+    /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
 
-/// Where backups lie.
+/// The location of the backups.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Target {
-    /// The folder or URL that `backup.target` names
+    /// Directory or URL of the backups, as in `backup.target`
     #[arg(long, value_name = "TARGET")]
     pub from: String,
-    /// An option of the target, as in `backup.options`
+    /// Option for the target, as in `backup.options`
     #[arg(long = "option", value_name = "NAME=VALUE")]
     pub options: Vec<String>,
-    /// The key that the backups are sealed with
+    /// File with the key that the backups are encrypted with
     #[arg(long, value_name = "FILE")]
     pub key_file: Option<PathBuf>,
-    /// The cluster that made the backups, by its name; needed when several share the target
+    /// Name of the cluster that made the backups; required if several clusters share the target
     #[arg(long, value_name = "NAME")]
     pub of_cluster: Option<String>,
 }
 
-/// What went wrong with a backup, for people.
+/// Converts a backup error into a failure with exit code 1.
 fn failed(error: BackupError) -> CliError {
     CliError::Check(error.to_string())
 }
 
 impl Target {
-    /// A folder, and nothing else is known of it.
+    /// Returns the target for a local directory, without options or a key.
     pub(super) fn folder(path: &Path) -> Self {
         Self { from: path.display().to_string(), options: Vec::new(), key_file: None, of_cluster: None }
     }
@@ -104,7 +104,8 @@ impl Target {
         open_vault(&self.from, &options, self.key_file.as_deref(), machine::environment()).map_err(failed)
     }
 
-    /// The backups of the one cluster that is meant.
+    /// Reads the catalogue of the selected cluster, and returns it with the errors from unreadable manifests. Fails if
+    /// several clusters share the target and none is selected.
     pub(super) fn catalogue(&self, vault: &dyn Vault) -> Result<(Catalogue, Vec<BackupError>), CliError> {
         let cluster = self.of_cluster.as_deref().map(cluster_id_of);
         let (catalogue, problems) = read_catalogue(vault, cluster, &Catalogue::default()).map_err(failed)?;
@@ -112,7 +113,7 @@ impl Target {
         clusters.sort_unstable();
         clusters.dedup();
         if clusters.len() > 1 {
-            let reason = format!("there are backups of {} clusters here: say which", clusters.len());
+            let reason = format!("the target holds backups of {} clusters; specify one", clusters.len());
             return Err(CliError::Usage { option: "--of-cluster", reason });
         }
         Ok((catalogue, problems))
@@ -156,12 +157,12 @@ fn backups(backups: &[Manifest]) -> String {
     const NANOS_PER_MS: u64 = 1_000_000;
     let columns = [
         Column::Text("backup"),
-        Column::Text("goes on from"),
-        Column::Text("complete at"),
+        Column::Text("parent"),
+        Column::Text("completed at"),
         Column::Number("bytes"),
         Column::Number("from event"),
         Column::Number("to event"),
-        Column::Text("of the time"),
+        Column::Text("event time"),
     ];
     let rows = backups.iter().map(|manifest| {
         vec![
@@ -177,7 +178,7 @@ fn backups(backups: &[Manifest]) -> String {
     table(&columns, rows)
 }
 
-/// Checks every backup of a target, or one.
+/// Verifies all backups in a target, or the selected one, and prints the result.
 pub(super) fn verify(args: &VerifyArgs) -> Result<(), CliError> {
     let vault = args.target.open()?;
     let (catalogue, problems) = args.target.catalogue(vault.as_ref())?;
@@ -214,9 +215,9 @@ fn report(
         writeln!(out, "{all:#}")?;
     } else {
         let columns =
-            [Column::Text("backup"), Column::Number("bytes"), Column::Number("seconds"), Column::Text("found")];
+            [Column::Text("backup"), Column::Number("bytes"), Column::Number("seconds"), Column::Text("result")];
         let rows = found.iter().map(|Verification { manifest, problem, seconds }| {
-            let found = problem.as_ref().map_or_else(|| "good".to_owned(), text);
+            let found = problem.as_ref().map_or_else(|| "ok".to_owned(), text);
             vec![manifest.id.clone(), manifest.bytes().to_string(), format!("{seconds:.1}"), found]
         });
         writeln!(out, "{}", table(&columns, rows))?;
@@ -227,18 +228,18 @@ fn report(
     }
     out.flush()?;
     match bad {
-        0 if found.is_empty() => Err(CliError::Check(format!("{target}: there is no backup"))),
+        0 if found.is_empty() => Err(CliError::Check(format!("{target}: no backups found"))),
         0 => Ok(()),
-        count => Err(CliError::Check(format!("{target}: {count} backup(s) are not good"))),
+        count => Err(CliError::Check(format!("{target}: {count} backup(s) failed verification"))),
     }
 }
 
-/// Whether a folder holds backups.
+/// Returns whether a directory holds backups.
 pub(super) fn holds_backups(path: &Path) -> bool {
     path.join(crate::store::backup::vault::MANIFESTS).is_dir()
 }
 
-/// Checks every backup in a folder.
+/// Verifies all backups in a local directory.
 pub(super) fn verify_in(folder: &Path, output: Output) -> Result<(), CliError> {
     verify(&VerifyArgs { target: Target::folder(folder), backup: None, trial: false, output })
 }

@@ -14,22 +14,22 @@ use super::table::list;
 use super::{CliError, block_on};
 use crate::client::{Client, ClientOptions};
 
-/// A day.
+/// One day.
 const SECONDS_MAX: u64 = 86_400;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Workload {
-    /// Money moved between random accounts
+    /// Transfers between random accounts
     Transfers,
-    /// Of a hundred: 45 new orders that rest, 35 cancels, 10 replacements, 10 that trade
+    /// 45% resting orders, 35% cancels, 10% replacements and 10% orders that trade
     Orders,
-    /// Transfers and orders, half and half
+    /// 50% transfers and 50% orders
     Mixed,
-    /// Work orders: created, released, completed with what they took, closed
+    /// Work orders that are created, released, completed with backflushing, and closed
     Production,
-    /// Linearizable reads of balances, one call each
+    /// Linearizable reads of balances, one per call
     Reads,
-    /// Linearizable reads of an account's last 100 postings, one call each
+    /// Linearizable reads of an account's last 100 postings, one per call
     Postings,
 }
 
@@ -46,14 +46,14 @@ impl From<Workload> for counterfoil_bench::Workload {
     }
 }
 
-/// Which nodes are read from.
+/// The nodes that serve the read workloads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum ReadFrom {
-    /// The one that leads when it begins
+    /// The node that is the leader when the run starts
     Leader,
-    /// The others, in turn
+    /// The other nodes, round-robin
     Followers,
-    /// Each in turn
+    /// All nodes, round-robin
     All,
 }
 
@@ -71,65 +71,65 @@ impl From<ReadFrom> for counterfoil_bench::ReadFrom {
 pub struct Args {
     #[command(flatten)]
     connection: Connection,
-    /// What is asked of the cluster
+    /// Kind of load
     #[arg(long, value_enum, default_value = "transfers")]
     workload: Workload,
-    /// Clients, each with a session and connections of its own
+    /// Number of clients, each with its own session and connections
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=1_024))]
     clients: u32,
-    /// Requests that each client keeps under way; with --rate, the most that it may have under way
+    /// Requests that each client keeps in flight; with --rate, the maximum
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=4_096))]
     in_flight: u32,
-    /// Commands in a request
+    /// Commands per request
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=8_190))]
     batch: u32,
-    /// Send each command by a call of its own instead of in a session
+    /// Send each command in its own call instead of a session
     #[arg(long, conflicts_with = "batch")]
     unary: bool,
-    /// Which nodes answer, for the workloads reads and postings
+    /// Nodes that serve the reads and postings workloads
     #[arg(long, value_enum, value_name = "NODES", default_value = "leader")]
     read_from: ReadFrom,
-    /// Commands, or reads, that are due in a second, of all clients together: an open loop
+    /// Run an open loop at this many commands or reads per second, over all clients
     #[arg(long, value_name = "COMMANDS", value_parser = clap::value_parser!(u64).range(1..=100_000_000))]
     rate: Option<u64>,
-    /// Accounts
+    /// Number of accounts
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(2..=90_000_000))]
     accounts: u64,
-    /// Use some accounts more than others (Zipf): the n-th 1/n^EXPONENT times as often as the first; 0 is all alike
+    /// Skew the choice of accounts (Zipf): the n-th is used 1/n^EXPONENT times as often as the first; 0 is uniform
     #[arg(long, default_value_t = 0.0, value_name = "EXPONENT", value_parser = exponent)]
     zipf: f64,
-    /// Markets, when orders are sent
+    /// Number of markets, for workloads that send orders
     #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     markets: u32,
-    /// Orders that stand in the books before it begins, and stay there
+    /// Resting orders to place before the run; they stay in the books
     #[arg(long, default_value_t = 0, value_name = "ORDERS", value_parser = clap::value_parser!(u64).range(..=100_000_000))]
     open_orders: u64,
-    /// Calculate meanwhile, again and again, what plans of so many lines require of 5,000 items on ten levels
+    /// Repeatedly calculate requirements during the run, for plans with this many lines over 5,000 items on 10 levels
     #[arg(long, value_name = "LINES", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     plan_lines: Option<u32>,
-    /// Measure three nodes of its own instead of those at --endpoint, in a scratch folder that is removed afterwards
+    /// Start three nodes in a temporary directory and measure them instead of the nodes at --endpoint
     #[arg(long)]
     spawn: bool,
-    /// Where --spawn makes its scratch folder: on a disk, since nothing is learnt of syncs to memory
+    /// Parent of the temporary directory for --spawn; use a real disk, because fsync in memory is not representative
     #[arg(long, value_name = "DIR", default_value = "/var/tmp", requires = "spawn")]
     spawn_in: PathBuf,
-    /// Secure these nodes by certificates, and ask for rights
+    /// Enable mutual TLS and access control on the spawned nodes
     #[arg(long, requires = "spawn")]
     secure: bool,
-    /// Seconds to measure
+    /// Duration of the measurement, in seconds
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=SECONDS_MAX))]
     seconds: u64,
-    /// Seconds to run before measuring begins
+    /// Duration of the warm-up before the measurement, in seconds
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u64).range(..=SECONDS_MAX))]
     warm_up: u64,
-    /// How the result is printed
+    /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
 
 fn exponent(text: &str) -> Result<f64, String> {
     let value: f64 = text.parse().map_err(|_| "not a number".to_owned())?;
-    if (0.0..1.0).contains(&value) { Ok(value) } else { Err("not from 0 to below 1".to_owned()) }
+    if (0.0..1.0).contains(&value) { Ok(value) } else { Err("must be at least 0 and below 1".to_owned()) }
 }
 
 impl From<BenchError> for CliError {
@@ -193,7 +193,7 @@ async fn bench(args: &Args, bar: &ProgressBar) -> Result<Report, CliError> {
     Ok(counterfoil_bench::run(&options, &client, connect, &progress).await?)
 }
 
-/// A bar that runs with the clock, on standard error.
+/// Creates a spinner with the elapsed time on standard error.
 fn bar() -> ProgressBar {
     let bar = ProgressBar::new_spinner();
     if let Ok(style) = ProgressStyle::with_template("{spinner} {elapsed} {msg}") {
@@ -215,7 +215,7 @@ fn print(output: Output, report: &Report) -> Result<(), CliError> {
     let mut load =
         format!("{} clients × {} in flight × {} commands", options.clients, options.in_flight, options.batch);
     if let Some(rate) = options.rate {
-        load = format!("{load}, {rate} due a second");
+        load = format!("{load}, target rate {rate}/s");
     }
     let mut rows = vec![
         ("load", load),
@@ -231,16 +231,16 @@ fn print(output: Output, report: &Report) -> Result<(), CliError> {
         let AnswerCounts { trades, too_late, .. } = report.told;
         rows.insert(3, ("trades", format!("{trades}; {too_late} cancels and replacements came too late")));
     }
-    // A few may always be due in the very last moment.
+    // Ignore up to 1%: some commands are always due just before the end.
     if report.unsent > report.commands / 100 {
-        rows.push(("not sent", format!("{}: the cluster does less than --rate", report.unsent)));
+        rows.push(("not sent", format!("{}: the cluster cannot sustain --rate", report.unsent)));
     }
     if let Some(Planned { lines, calculations, longest_ms }) = report.requirements {
         rows.push(("plans", format!("{calculations} calculations of {lines} lines, the longest {longest_ms} ms")));
     }
     rows.extend(report.nodes.iter().map(|node| {
         let (written, memory) = (node.written_bytes >> 20, node.memory_bytes >> 20);
-        ("node", format!("{}: {:.2} s of a core, {written} MiB written, {memory} MiB held", node.id, node.cpu_seconds))
+        ("node", format!("{}: {:.2} s CPU, {written} MiB written, {memory} MiB resident", node.id, node.cpu_seconds))
     }));
     writeln!(out, "{}", list(rows))?;
     Ok(())

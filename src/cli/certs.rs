@@ -11,10 +11,10 @@ use crate::config::Config;
 
 #[derive(Debug, Clone, clap::Args)]
 pub struct Args {
-    /// Where they are; made when it is not there
+    /// Certificate directory; created if it does not exist
     #[arg(long, global = true, value_name = "DIR", default_value = "certificates")]
     dir: PathBuf,
-    /// For how long what is issued is valid, in days
+    /// Validity of issued certificates, in days
     #[arg(long, global = true, value_name = "DAYS", default_value_t = 365, value_parser = clap::value_parser!(u64).range(1..=AUTHORITY_DAYS))]
     days: u64,
     #[command(subcommand)]
@@ -23,26 +23,26 @@ pub struct Args {
 
 #[derive(Debug, Clone, clap::Subcommand)]
 enum Verb {
-    /// Make a node's certificate, for the hosts by which it is reached
+    /// Issue a certificate for a node
     Node {
-        /// What its files are called
+        /// Name of the certificate and its files
         name: String,
-        /// A host or an address; several times for more
+        /// Host name or IP address of the node; repeat the option for several
         #[arg(long, required = true, value_name = "HOST")]
         host: Vec<String>,
     },
-    /// Make a client's certificate, for the name to which rights are granted
+    /// Issue a certificate for a client
     Client {
-        /// The name, and what its files are called
+        /// Principal name to which roles are granted; also names the files
         name: String,
     },
-    /// Make those anew that expire soon
+    /// Renew the certificates that expire soon
     Renew {
-        /// How soon, in days
+        /// Renew certificates that expire within this many days
         #[arg(long, value_name = "DAYS", default_value_t = 30)]
         within: u64,
     },
-    /// Say what there is
+    /// List the issued certificates
     List,
 }
 
@@ -59,7 +59,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     let folder = Folder::at(&args.dir);
     let mut out = std::io::stdout().lock();
     if !matches!(args.verb, Verb::List) && folder.prepare()? {
-        writeln!(out, "authorities: made in {}", args.dir.display())?;
+        writeln!(out, "certificate authorities: created in {}", args.dir.display())?;
     }
     let mut tell = |issued: &Files| {
         writeln!(out, "certificate: {}\nkey:         {}", issued.certificate.display(), issued.key.display())
@@ -75,24 +75,25 @@ pub fn run(args: &Args) -> Result<(), CliError> {
         Verb::List => {
             let rows = folder.list()?.into_iter();
             let rows = rows.map(|it| vec![it.name, it.kind.word().to_owned(), it.valid_until, it.hosts.join(", ")]);
-            let columns = ["name", "of a", "valid until", "hosts"].map(Column::Text);
+            let columns = ["name", "kind", "valid until", "hosts"].map(Column::Text);
             writeln!(out, "{}", table(&columns, rows))?;
         }
     }
     Ok(())
 }
 
-/// How the administrator of this name gets into a cluster that was restored or recovered with this configuration.
+/// Returns instructions for the administrator `name` to regain access to a cluster that was restored or recovered with
+/// `config`.
 pub fn way_back_in(config: &Config, name: &str) -> String {
     let authority = match config.tls.is_on() {
-        true => format!("It has to be of an authority in {}", config.tls.client_ca_file.display()),
-        false => "This configuration has no [tls], without which nobody gets in".to_owned(),
+        true => format!("It must be issued by a CA in {}", config.tls.client_ca_file.display()),
+        false => "This configuration has no [tls] section, so no client can authenticate".to_owned(),
     };
     format!(
-        "`counterfoil certs client {name}` makes a certificate for this name. {authority}. Where the \
-         authority is lost, the same command makes a new one in an empty folder: name its client-ca.pem as \
-         tls.client_ca_file. cluster.administrator changes nothing here. Then look at `counterfoil ctl access list`: \
-         whatever was revoked or suspended behind this point counts again."
+        "`counterfoil certs client {name}` issues a certificate for this name. {authority}. If the CA \
+         is lost, run the same command in an empty directory to create a new CA, and set tls.client_ca_file to its \
+         client-ca.pem. Setting cluster.administrator has no effect here. Then review `counterfoil ctl access list`: \
+         access that was revoked or suspended after the restored point is valid again."
     )
 }
 
@@ -101,11 +102,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_way_back_in_names_what_the_configuration_lacks() {
+    fn access_instructions_reflect_the_tls_configuration() {
         let mut config = Config::default();
         assert!(way_back_in(&config, "ann").contains("has no [tls]"));
         (config.tls.certificate_file, config.tls.client_ca_file) = ("node.pem".into(), "clients.pem".into());
         let told = way_back_in(&config, "ann");
-        assert!(told.contains("authority in clients.pem") && told.contains("certs client ann"), "{told}");
+        assert!(told.contains("CA in clients.pem") && told.contains("certs client ann"), "{told}");
     }
 }

@@ -1,4 +1,4 @@
-//! `counterfoil completions`: what a shell needs to complete the command line.
+//! `counterfoil completions`: prints a shell completion script.
 
 use clap::CommandFactory as _;
 
@@ -6,7 +6,7 @@ use super::{Cli, CliError};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Which shell
+    /// Shell to generate the script for
     shell: clap_complete::Shell,
 }
 

@@ -1,4 +1,4 @@
-//! `counterfoil config`: checks or shows what a node would be told.
+//! `counterfoil config`: validates or prints a node's effective configuration.
 
 use std::io::Write as _;
 
@@ -8,9 +8,9 @@ use crate::node;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Args {
-    /// Say whether a new node could start with a configuration and the files that it names, or what is wrong
+    /// Check that a new node could start with the configuration and the files that it refers to
     Check(ConfigSource),
-    /// Print every key with the value that counts
+    /// Print every key with its effective value
     Show(ConfigSource),
 }
 
@@ -20,9 +20,9 @@ pub fn run(args: &Args) -> Result<(), CliError> {
         Args::Check(source) => {
             let config = source.load()?;
             if let Some(fault) = node::check(&config).map_err(|error| CliError::Check(error.to_string()))? {
-                eprintln!("counterfoil: a node would start, and be refused by the others: {fault}");
+                eprintln!("counterfoil: the node would start, but the other nodes would reject it: {fault}");
             }
-            writeln!(out, "the configuration is good")?;
+            writeln!(out, "the configuration is valid")?;
         }
         Args::Show(source) => write!(out, "{}", source.load()?.to_toml())?,
     }

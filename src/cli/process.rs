@@ -5,24 +5,24 @@ use tokio::signal::unix::{self, SignalKind};
 
 use super::CliError;
 
-/// Hears when this process is told to end: by Ctrl-C, by SIGTERM, or since its terminal is gone.
+/// A listener for shutdown signals: SIGINT (Ctrl-C), SIGTERM, and SIGHUP (the terminal was closed).
 #[derive(Debug)]
 pub struct Ending {
     terminate: unix::Signal,
     interrupt: unix::Signal,
-    /// None for a process that is to outlive its terminal.
+    /// `None` if the process is meant to outlive its terminal.
     hangup: Option<unix::Signal>,
 }
 
 impl Ending {
-    /// Listens from now on; what comes before [`Self::told`] is asked is not lost.
+    /// Starts listening. A signal that arrives before [`Self::told`] is called is not lost.
     pub fn listen() -> Result<Self, CliError> {
         let of = |kind| unix::signal(kind).map_err(CliError::Start);
         let hangup = if is_ignored(Signal::SIGHUP) { None } else { Some(of(SignalKind::hangup())?) };
         Ok(Self { terminate: of(SignalKind::terminate())?, interrupt: of(SignalKind::interrupt())?, hangup })
     }
 
-    /// Waits until it is told to.
+    /// Waits for a shutdown signal.
     pub async fn told(&mut self) {
         tokio::select! {
             _ = self.terminate.recv() => {}
@@ -32,7 +32,8 @@ impl Ending {
     }
 }
 
-/// Whether this process was begun with the signal ignored, as `nohup` does: to listen for it would undo that.
+/// Returns whether the process was started with `signal` ignored, as under `nohup`. Installing a handler would undo
+/// that.
 fn is_ignored(signal: Signal) -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));

@@ -1,4 +1,4 @@
-//! `counterfoil recover`: the last resort when a majority is gone for ever.
+//! `counterfoil recover`: the last resort after a quorum is permanently lost.
 
 use std::io::Write as _;
 
@@ -12,21 +12,23 @@ use crate::node::restore::Recovery;
 use crate::replication::membership::recover::Survivor;
 use crate::store::identity::ClusterId;
 
-/// The last resort when a majority of the voters is gone for ever: makes the folder of one node that
-/// is left the whole of a new cluster. What other nodes acknowledged and this one never received is
-/// lost. Run it on the node whose log goes furthest (`--dry-run` says how far), with a configuration
-/// that has a new `cluster.name`; then start the node with it, and add others anew.
+/// Create a new cluster from one surviving node's data directory
+///
+/// This is the last resort after a majority of the voters is permanently lost. Commands that the other nodes
+/// acknowledged but this node never received are lost. Run it on the node with the most recent log (`--dry-run` prints
+/// the last entry), with a configuration that has a new `cluster.name`. Then start the node with that configuration and
+/// add new nodes.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(flatten)]
     source: ConfigSource,
-    /// Only say what the folder has and what may be lost
+    /// Only print what the data directory contains and what may be lost
     #[arg(long)]
     dry_run: bool,
-    /// Do it, knowing that acknowledged commands may be lost
+    /// Run the recovery, accepting that acknowledged commands may be lost
     #[arg(long, conflicts_with = "dry_run", required_unless_present = "dry_run")]
     i_accept_data_loss: bool,
-    /// How the findings are printed
+    /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
@@ -47,11 +49,11 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     if args.output == Output::Table {
         writeln!(
             out,
-            "\ndone: node {} is the only voter of cluster \"{}\". Start it with this configuration, look at its books, \
-             then add nodes with new ids and empty folders (`counterfoil ctl cluster add`). Never start an old node's \
-             folder under the new name.\n\
+            "\ndone: node {} is the only voter of cluster \"{}\". Start it with this configuration, check its balances, \
+             then add nodes with new ids and empty data directories (`counterfoil ctl cluster add`). Never start an old \
+             node's data directory under the new name.\n\
              \n\
-             If the ledger asked for rights it still does, and whoever administered it gets in by the same NAME. {}",
+             If access control was enabled, it still is, and the administrator authenticates with the same NAME. {}",
             config.node.id,
             config.cluster.name,
             way_back_in(&config, "NAME")
@@ -64,30 +66,30 @@ fn words(config: &Config, survivor: &Survivor) -> String {
     let Survivor { voters, last, committed, identity, under_repair, .. } = survivor;
     let lacks = under_repair.as_ref().map_or_else(String::new, |damage| {
         format!(
-            "This folder was being repaired: its log lacks what it had acknowledged before ({damage}). Any other folder \
-             is to be preferred.\n"
+            "This node was being repaired: its log is missing entries that it had acknowledged ({damage}). Prefer any \
+             other node's data directory.\n"
         )
     });
     let voters: Vec<String> = voters.iter().map(u64::to_string).collect();
     let appears = if last > committed {
         format!(
-            "What may appear: commands behind entry {committed} are carried out, although their clients may never have \
-             been told; sent again, they get their first answer.\n"
+            "Unacknowledged commands may take effect: commands after log entry {committed} will be applied, although their \
+             clients may never have received a response. A retry with the same id returns the original result.\n"
         )
     } else {
         String::new()
     };
     format!(
-        "WARNING: this makes node {node} alone the cluster \"{name}\". It cannot be undone.\n\
+        "WARNING: this makes node {node} the only member of cluster \"{name}\". It cannot be undone.\n\
          \n\
-         folder     {dir}\n\
-         voters     {voters}: only when a majority of these is gone for ever is this the way\n\
-         log        ends at entry {last}, of which entry {committed} is the last known to be committed\n\
+         directory  {dir}\n\
+         voters     {voters} (continue only if a majority of them is permanently lost)\n\
+         log        ends at entry {last}; the last entry known to be committed is {committed}\n\
          \n\
-         What may be lost: every command that the other nodes acknowledged behind entry {last}, if there was any. \
-         Whoever was told of it holds a promise that this cluster will not keep: compare with what clients recorded.\n\
+         Possible data loss: any command that the other nodes acknowledged after log entry {last}. Clients saw those \
+         commands succeed, but the recovered cluster will not have them. Reconcile against client records.\n\
          {lacks}{appears}\
-         If another folder is left whose log goes further, recover that one instead.",
+         If another surviving node has a more recent log, recover that node instead.",
         node = identity.node,
         name = config.cluster.name,
         dir = config.node.data_dir.display(),

@@ -15,7 +15,7 @@ use super::{CliError, block_on};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
-    /// A zip of LOBSTER's message and order book files
+    /// A zip archive with LOBSTER message and order book files
     Lobster,
 }
 
@@ -23,26 +23,26 @@ enum Format {
 pub(super) struct Args {
     #[command(flatten)]
     connection: Connection,
-    /// What the file is
+    /// Format of the file
     #[arg(long, value_enum)]
     format: Format,
-    /// Compare the book after each event, and the maker of each execution, with the record
+    /// Compare the order book after each event, and the maker of each execution, with the recording
     #[arg(long)]
     check: bool,
-    /// Add stop orders, iceberg orders and price bands, drawn from this number. The market then goes another way than the
-    /// record, and --check looks at the ledger's invariants instead
+    /// Add random stop orders, iceberg orders and price bands from this seed. The market then diverges from the
+    /// recording, so --check verifies the ledger's invariants instead
     #[arg(long, value_name = "SEED")]
     random_orders: Option<u32>,
-    /// The symbol of the market to create and play into [default: TICKER.LOBSTER, or TICKER.R and the seed]
+    /// Symbol of the market to create and replay into [default: TICKER.LOBSTER, or TICKER.R followed by the seed]
     #[arg(long, value_name = "SYMBOL")]
     market: Option<String>,
-    /// How many times faster than the market was, or max
+    /// Speed as a multiple of real time, or max
     #[arg(long, default_value = "max", value_parser = speed)]
     speed: Speed,
-    /// How the result is printed
+    /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
-    /// The recorded day
+    /// File with the recorded trading day
     file: PathBuf,
 }
 
@@ -54,7 +54,7 @@ fn speed(text: &str) -> Result<Speed, String> {
         "max" => Ok(Speed(None)),
         _ => match text.parse() {
             Ok(times @ 1..) => Ok(Speed(Some(times))),
-            _ => Err("neither max nor a whole number above 0".to_owned()),
+            _ => Err("must be max or a positive integer".to_owned()),
         },
     }
 }
@@ -112,16 +112,19 @@ fn print(args: &Args, report: &Report) -> Result<(), CliError> {
     let mut rows = vec![
         ("market", report.market.clone()),
         ("events", events.to_string()),
-        ("commands", format!("{commands}, of these answered before {duplicates}, refused {rejected}")),
-        ("seeds", seeds.to_string()),
+        ("commands", format!("{commands} ({duplicates} duplicates, {rejected} rejected)")),
+        ("seed orders", seeds.to_string()),
         ("time", format!("{:.1} s, {:.0} commands/s", report.seconds, report.commands_per_second)),
     ];
     if let Some(audit) = &report.audit {
         rows.push(("trades", audit.trades.to_string()));
-        rows.push(("stop orders", format!("{}, of these triggered {}", audit.stops, audit.stops_triggered)));
+        rows.push(("stop orders", format!("{} ({} triggered)", audit.stops, audit.stops_triggered)));
         rows.push(("iceberg orders", format!("{} in {} slices", audit.icebergs, audit.slices)));
-        rows.push(("price bands", format!("cancelled {}, called {} auctions", audit.band_cancels, audit.auctions)));
-        rows.push(("invariants kept", format!("{}, in {} records", word(audit.broken.is_none()), audit.records)));
+        rows.push((
+            "price bands",
+            format!("{} orders cancelled, {} auctions called", audit.band_cancels, audit.auctions),
+        ));
+        rows.push(("invariants hold", format!("{}, in {} records", word(audit.broken.is_none()), audit.records)));
     } else if report.checked {
         let tally = &report.tally;
         rows.push(("sides equal", share(tally.sides_equal, tally.sides_total)));
@@ -131,7 +134,7 @@ fn print(args: &Args, report: &Report) -> Result<(), CliError> {
     }
     if report.checked {
         rows.push(("foreign records", report.tally.foreign_records.to_string()));
-        rows.push(("book as queried", word(report.book_equal.unwrap_or_default())));
+        rows.push(("queried book matches", word(report.book_equal.unwrap_or_default())));
     }
     rows.push(("assets sum to zero", word(report.assets_sum_to_zero)));
     writeln!(out, "{}", list(rows))?;

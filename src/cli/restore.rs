@@ -1,4 +1,4 @@
-//! `counterfoil restore`: a new cluster from a backup.
+//! `counterfoil restore`: creates a new cluster from a backup.
 
 use std::io::Write as _;
 use std::time::Duration;
@@ -106,7 +106,7 @@ fn restore_with_progress(restore: &Restore<'_>) -> Result<RestoreReport, Restore
             bar.finish_and_clear();
         });
         let passed = |problem: &BackupError| {
-            bar.suspend(|| eprintln!("counterfoil: {problem}; another backup has what it was to hold"));
+            bar.suspend(|| eprintln!("counterfoil: {problem}; using another backup that holds the same data"));
         };
         let restored = restore.run(control, &passed);
         drop(sender);
@@ -143,9 +143,9 @@ fn print(output: Output, report: RestoreReport, config: &Config) -> Result<(), C
         return Ok(out.flush()?);
     }
     let mut facts = vec![
-        ("image", image.unwrap_or_else(|| "none: from the first command on".to_owned())),
+        ("image", image.unwrap_or_else(|| "none; starting at the first command".to_owned())),
         ("log from", log.join(", ")),
-        ("data folder", config.node.data_dir.display().to_string()),
+        ("data directory", config.node.data_dir.display().to_string()),
         ("event", reached.sequence.to_string()),
         ("time", time(reached.time.0)),
     ];
@@ -157,14 +157,14 @@ fn print(output: Output, report: RestoreReport, config: &Config) -> Result<(), C
         let (node, name) = (config.node.id, &config.cluster.name);
         writeln!(
             out,
-            "\ndone: node {node} is the only voter of cluster \"{name}\". Start it with this configuration, look at its \
-             books, then add nodes with empty folders (`counterfoil ctl cluster add`)."
+            "\ndone: node {node} is the only voter of cluster \"{name}\". Start it with this configuration, check its \
+             balances, then add nodes with empty data directories (`counterfoil ctl cluster add`)."
         )?;
     }
     if let Some(name) = restored.and_then(|restored| restored.administrator) {
         writeln!(
             out,
-            "\nThe ledger asks for rights, and {name} administers it. {}",
+            "\nAccess control is enabled, and {name} is an administrator. {}",
             way_back_in(config, name.as_str())
         )?;
     }

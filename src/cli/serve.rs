@@ -1,4 +1,4 @@
-//! `counterfoil serve`: one node, until it is told to stop or stops on a fault.
+//! `counterfoil serve`: runs one node until it receives a shutdown signal or hits a fatal fault.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use crate::config::Config;
 use crate::node::Node;
 use crate::telemetry;
 
-/// How long a call that blocks, such as one to a backup target, may keep a node that has stopped from ending.
+/// How long a blocking call, for example to a backup target, may delay the exit of a stopped node.
 const LEAVE_AFTER: Duration = Duration::from_secs(5);
 
 #[derive(Debug, clap::Args)]
@@ -34,8 +34,9 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     served
 }
 
-/// A panic is a broken invariant: it must end the node, not the one task that found it. sled panics on
-/// some damaged files; that is caught where it is opened, and told as damage.
+/// Makes a panic abort the process. A panic means that an invariant is broken, so ending only the panicking task is not
+/// enough. The exception is sled, which panics on some corrupt files: those panics are caught where the database is
+/// opened and reported as corruption.
 fn end_on_panic() {
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
@@ -49,21 +50,21 @@ fn end_on_panic() {
 async fn serve(config: Config) -> Result<(), CliError> {
     let mut ending = Ending::listen()?;
     let node = Node::start(config).await.map_err(|error| CliError::Node(error.to_string()))?;
-    // Not only when there is a leader: that takes other nodes, whose start may wait for this one's.
+    // Do not wait for a leader: an election requires other nodes, whose start may be waiting for this node's.
     notify(NotifyState::Ready);
     tokio::select! {
         stopped = node.stopped() => return stopped.map_err(|error| CliError::Node(error.to_string())),
         () = ending.told() => {}
     }
-    tracing::info!("told to stop");
+    tracing::info!("received a shutdown signal");
     notify(NotifyState::Stopping);
     node.shutdown().await;
     Ok(())
 }
 
-/// Tells systemd, where that has started the node and listens (`Type=notify`).
+/// Notifies systemd if it started the node with `Type=notify`.
 fn notify(state: NotifyState<'_>) {
     if let Err(error) = sd_notify::notify(&[state]) {
-        tracing::warn!(%error, "the service manager cannot be reached at NOTIFY_SOCKET");
+        tracing::warn!(%error, "failed to notify the service manager at NOTIFY_SOCKET");
     }
 }

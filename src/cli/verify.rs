@@ -1,4 +1,4 @@
-//! `counterfoil verify`: the offline check of a data folder, or of a folder of backups.
+//! `counterfoil verify`: checks a data directory or a directory of backups offline.
 
 use std::io::Write as _;
 use std::path::PathBuf;
@@ -12,11 +12,10 @@ use crate::store::{Disk, verify};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The data folder of a node that is not running, or a folder that `backup.target` names; for backups
-    /// elsewhere there is `backup verify`
+    /// Data directory of a stopped node, or a local `backup.target` directory; for remote backups, use `backup verify`
     #[arg(value_name = "DIR")]
     folder: PathBuf,
-    /// How the report is printed
+    /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
@@ -43,7 +42,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     match report.problems.len() {
         0 => {
             if args.output == Output::Table {
-                writeln!(out, "{}: all is well", args.folder.display())?;
+                writeln!(out, "{}: no problems found", args.folder.display())?;
             }
             Ok(())
         }
@@ -59,7 +58,7 @@ fn problems(report: &VerifyReport) -> String {
     table(&[Column::Text("file"), Column::Number("byte"), Column::Text("problem")], rows)
 }
 
-/// What was found, part by part.
+/// Returns a summary row for each part of the data directory.
 fn facts(report: &VerifyReport) -> Vec<(&'static str, String)> {
     let none = || "none".to_owned();
     let state = |state: &StateFacts| {

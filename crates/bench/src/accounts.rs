@@ -1,8 +1,8 @@
-//! Which accounts a load uses: each as likely as any other, or a few of them much more than the rest.
+//! Picks the accounts for a load, with a uniform or a skewed (Zipf) distribution.
 
 use counterfoil_rng::Rng;
 
-/// So many accounts, numbered from zero.
+/// A distribution over the accounts `0..count`.
 #[derive(Debug)]
 pub struct Accounts {
     count: u64,
@@ -10,18 +10,18 @@ pub struct Accounts {
 }
 
 impl Accounts {
-    /// Accounts of which the n-th most used is used in proportion to `n^-exponent`: all alike for zero.
-    /// The exponent is below one.
+    /// Creates a distribution in which the n-th most used account is picked in proportion to `n^-exponent`. The
+    /// exponent must be below 1; 0 is uniform.
     pub fn new(count: u64, exponent: f64) -> Self {
         Self { count, skew: (exponent > 0.0).then(|| Zipf::new(count, exponent)) }
     }
 
-    /// How many there are.
+    /// Returns the number of accounts.
     pub const fn count(&self) -> u64 {
         self.count
     }
 
-    /// One of them.
+    /// Picks an account.
     pub fn one(&self, random: &mut Rng) -> u64 {
         match &self.skew {
             Some(skew) => skew.draw(random),
@@ -29,7 +29,7 @@ impl Accounts {
         }
     }
 
-    /// Two different ones.
+    /// Picks two different accounts.
     pub fn two(&self, random: &mut Rng) -> (u64, u64) {
         let first = self.one(random);
         let second = self.one(random);
@@ -37,8 +37,8 @@ impl Accounts {
     }
 }
 
-/// Zipf's distribution, drawn in constant time (Gray and others, "Quickly generating billion-record
-/// synthetic databases", 1994, section 3).
+/// A Zipf distribution, sampled in constant time (Gray et al., "Quickly generating billion-record synthetic databases",
+/// 1994, section 3).
 #[derive(Debug)]
 struct Zipf {
     count: f64,
@@ -58,7 +58,7 @@ impl Zipf {
     }
 
     fn draw(&self, random: &mut Rng) -> u64 {
-        // 53 bits are a number from zero to below one.
+        // Use 53 random bits for a uniform number in [0, 1).
         let even = (random.next() >> 11) as f64 / (1_u64 << 53) as f64;
         let scaled = even * self.zeta;
         if scaled < 1.0 {
@@ -76,21 +76,21 @@ impl Zipf {
 mod tests {
     use super::*;
 
-    fn tally(exponent: f64) -> Vec<u32> {
+    fn histogram(exponent: f64) -> Vec<u32> {
         let accounts = Accounts::new(100, exponent);
         let mut random = Rng::new(7);
-        let mut tally = vec![0; 100];
+        let mut histogram = vec![0; 100];
         for _ in 0..100_000 {
-            tally[accounts.one(&mut random) as usize] += 1;
+            histogram[accounts.one(&mut random) as usize] += 1;
         }
-        tally
+        histogram
     }
 
     #[test]
-    fn a_skewed_load_uses_a_few_accounts_much_more() {
-        let even = tally(0.0);
+    fn skewed_distribution_favors_the_first_accounts() {
+        let even = histogram(0.0);
         assert!(even.iter().all(|count| (800..1_200).contains(count)), "{even:?}");
-        let skewed = tally(0.99);
+        let skewed = histogram(0.99);
         // The sum of n^-0.99 for n up to 100 is 5.3.
         assert!((17_500..20_500).contains(&skewed[0]), "{skewed:?}");
         assert!((8_000..11_500).contains(&skewed[1]), "{skewed:?}");
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn two_accounts_are_two() {
+    fn two_picks_different_accounts() {
         let accounts = Accounts::new(2, 0.5);
         let mut random = Rng::new(3);
         assert!((0..1_000).map(|_| accounts.two(&mut random)).all(|(one, other)| one != other && one.max(other) < 2));

@@ -1,31 +1,31 @@
-//! What nodes on this machine cost, as the kernel tells it.
+//! Reads the resource usage of local node processes from `/proc`.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use serde::Serialize;
 
-/// Ticks of a second in `/proc`: the same on every Linux that there is.
+/// The clock ticks per second in `/proc` (`USER_HZ`), which Linux fixes at 100.
 const TICKS_PER_SECOND: f64 = 100.0;
 
-/// What one node cost while it was measured.
+/// The resource usage of one node during a run.
 #[derive(Debug, Clone, Serialize)]
 pub struct NodeCost {
-    /// The node.
+    /// The node's id.
     pub id: u16,
-    /// Seconds of one core.
+    /// The CPU time, user plus system.
     pub cpu_seconds: f64,
-    /// The same of its threads, by their names. Those that ended meanwhile are not among them.
+    /// The CPU time by thread name. Threads that have exited are not included.
     pub thread_cpu_seconds: BTreeMap<String, f64>,
-    /// Bytes that it wrote, to files and to connections. Not Linux's `write_bytes`, which counts for each record of the log
-    /// that is synced the whole piece of the page cache that it stands in: hundreds of kilobytes.
+    /// The bytes written to files and connections (`wchar`). Linux's `write_bytes` is not used: for every fsynced log
+    /// record it counts the whole page cache folio that holds the record, which can be hundreds of kilobytes.
     pub written_bytes: u64,
-    /// Its memory at the end, in bytes.
+    /// The resident memory at the end of the run.
     pub memory_bytes: u64,
 }
 
 impl NodeCost {
-    /// What the node with this process id cost since it began. Zeroes where the kernel does not tell.
+    /// Reads the usage of process `pid` since it started. Values that the kernel does not provide are 0.
     pub fn of(id: u16, pid: u32) -> Self {
         let process = Path::new("/proc").join(pid.to_string());
         let field = |file: &str, name: &str| -> u64 {
@@ -47,7 +47,7 @@ impl NodeCost {
         }
     }
 
-    /// What it cost since it cost `before`.
+    /// Returns the usage since the earlier reading `before`.
     pub fn since(self, before: &Self) -> Self {
         let seconds = |now: f64, before: f64| ((now - before) * TICKS_PER_SECOND).round() / TICKS_PER_SECOND;
         let of_thread = |name: &str| before.thread_cpu_seconds.get(name).copied().unwrap_or_default();
@@ -64,12 +64,12 @@ impl NodeCost {
     }
 }
 
-/// The name of a process or a thread, and the seconds of a core that it took.
+/// Returns the name and CPU seconds of the process or thread with this `/proc` directory.
 fn cpu(folder: &Path) -> Option<(String, f64)> {
     let stat = std::fs::read_to_string(folder.join("stat")).ok()?;
-    // A name stands in parentheses, and may hold some itself.
+    // The name is in parentheses and may itself contain parentheses.
     let (name, rest) = stat.split_once('(')?.1.rsplit_once(')')?;
-    // User and system time are the 14th and 15th field.
+    // User and system time are fields 14 and 15.
     let ticks: f64 = rest.split_whitespace().skip(11).take(2).filter_map(|ticks| ticks.parse::<f64>().ok()).sum();
     Some((name.to_owned(), ticks / TICKS_PER_SECOND))
 }

@@ -1,4 +1,4 @@
-//! One client of a load: when it asks, how, and what it measures.
+//! Drives one client: paces its requests, sends them and records their latency.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -13,45 +13,46 @@ use super::workload::{AnswerCounts, Traffic};
 use crate::BenchError;
 use counterfoil_client::{Client, ClientError, Session, SessionOptions};
 
-/// Latencies are kept from 1 µs on, with three digits, to two days: twice as long as anything is measured.
+/// The histogram covers 1 µs to two days, twice the longest measurement, with three significant digits.
 const LATENCY_US_MAX: u64 = 2 * 86_400 * 1_000_000;
 
-/// Latencies that stand for those of all commands that were not sent.
+/// The number of latency values that represent the commands that were never sent.
 const UNSENT_STEPS: u64 = 1_000;
 
-/// When is measured, and how much is asked at once.
+/// The measurement window and the size of the load.
 #[derive(Debug, Clone, Copy)]
 pub struct Plan {
-    /// Measuring begins.
+    /// The start of the measurement.
     pub start: Instant,
-    /// Measuring ends, and asking.
+    /// The end of the measurement and of sending.
     pub end: Instant,
-    /// Requests that one client keeps under way.
+    /// The number of requests that one client keeps in flight.
     pub in_flight: u32,
-    /// Commands of a request.
+    /// The number of commands per request.
     pub batch: u32,
 }
 
-/// When a client's next request is due.
+/// The schedule of a client's requests.
 #[derive(Debug, Clone)]
 pub enum Pace {
-    /// As soon as one is answered: a closed loop.
+    /// A closed loop: the next request is due as soon as a response arrives.
     Closed,
-    /// At fixed times, whether or not the ones before are answered: an open loop.
+    /// An open loop: requests are due at fixed times, whether or not earlier requests have completed.
     Open(Arc<Mutex<mpsc::Receiver<Instant>>>),
 }
 
 impl Pace {
-    /// That of a client for which a request is due every `interval` from `first` on.
+    /// Creates an open loop with a request due every `interval`, starting at `first`.
     ///
-    /// A thread sends the times: the runtime's timers are exact to a millisecond only, and a request may take less.
+    /// A dedicated thread sends the ticks, because tokio's timers have a resolution of 1 ms and a request may take
+    /// less.
     pub fn open(plan: &Plan, first: Instant, interval: Duration) -> Self {
         let (clock, due) = mpsc::channel(plan.in_flight as usize);
         let (mut next, end) = (first, plan.end);
         thread::spawn(move || {
             while next < end {
                 thread::sleep(next.saturating_duration_since(Instant::now()));
-                // The client has ended, at the end or by an error.
+                // Sending fails once the client has finished or failed.
                 if clock.blocking_send(next).is_err() {
                     return;
                 }
@@ -61,7 +62,7 @@ impl Pace {
         Self::Open(Arc::new(Mutex::new(due)))
     }
 
-    /// Waits until a request is due, and returns since when it is. None is once measuring has ended.
+    /// Waits until a request is due and returns its due time. Returns `None` after the end of the measurement.
     async fn next(&self, plan: &Plan) -> Option<Instant> {
         let due = match self {
             Self::Closed => Instant::now(),
@@ -71,29 +72,31 @@ impl Pace {
     }
 }
 
-/// What was measured, of all clients together.
+/// The measurements of all clients together.
 #[derive(Debug)]
 pub struct Measured {
-    /// One for each command that was due while it was measured, whenever it was answered. Each counts from when it was
-    /// due: in an open loop a stall delays all that were due meanwhile, and they all tell of it.
+    /// One latency for each command that was due during the measurement, whenever it completed. Latency counts from the
+    /// due time, so in an open loop a stall shows in every command that it delayed (no coordinated omission).
     pub latencies: Histogram<u64>,
-    /// Commands, or reads, that were answered while it was measured.
+    /// The number of commands or reads that completed during the measurement.
     pub commands: u64,
-    /// What their answers said.
+    /// The rejections and trades among their results.
     pub told: AnswerCounts,
-    /// Commands that were sent, warm-up included.
+    /// The number of commands sent, including the warm-up.
     pub sent: u64,
 }
 
 impl Measured {
-    /// Nothing yet.
+    /// Creates empty measurements.
     pub fn new() -> Result<Self, BenchError> {
         let latencies = Histogram::new_with_bounds(1, LATENCY_US_MAX, 3);
-        let latencies = latencies.map_err(|error| BenchError::Run(format!("no histogram: {error}")))?;
+        let latencies =
+            latencies.map_err(|error| BenchError::Run(format!("failed to create the latency histogram: {error}")))?;
         Ok(Self { latencies, commands: 0, told: AnswerCounts::default(), sent: 0 })
     }
 
-    /// Adds commands that were never sent. They were due evenly over the last `late`, and count as having waited until the end.
+    /// Records commands that were never sent. They are assumed to have been due evenly over the final `late` of the
+    /// run, and to have waited until its end.
     pub fn add_unsent(&mut self, commands: u64, late: Duration) {
         let steps = commands.min(UNSENT_STEPS);
         for step in 1..=steps {
@@ -116,7 +119,7 @@ impl Measured {
     }
 }
 
-/// Sends requests in a session, each when it is due.
+/// Sends batches through a session, each when it is due.
 pub async fn session(
     client: &Client,
     plan: Plan,
@@ -130,7 +133,7 @@ pub async fn session(
     let mut goes_on = true;
     while goes_on || !asked.is_empty() {
         tokio::select! {
-            // Sending never keeps answers waiting for long: what is under way is bounded.
+            // Preferring sends cannot starve the responses, because the number of requests in flight is bounded.
             biased;
             due = pace.next(&plan), if goes_on && asked.len() < options.in_flight => match due {
                 Some(due) => {
@@ -142,7 +145,7 @@ pub async fn session(
             },
             answer = receiver.next(), if !asked.is_empty() => {
                 let (answer, due) = answer?.zip(asked.pop_front()).ok_or(ClientError::SessionEnded)?;
-                let refused = |refusal| BenchError::Run(format!("a batch was refused: {refusal}"));
+                let refused = |refusal| BenchError::Run(format!("a batch failed: {refusal}"));
                 let results = answer.results.map_err(refused)?;
                 let told = traffic.learn(&results);
                 measured.borrow_mut().note(&plan, due, results.len() as u64, told);
@@ -152,7 +155,7 @@ pub async fn session(
     Ok(())
 }
 
-/// Makes one call after the other, each when it is due.
+/// Makes sequential unary calls, each when it is due.
 pub async fn calls(
     plan: Plan,
     pace: Pace,
@@ -178,7 +181,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_comes_late_is_told_since_when_a_request_is_due() {
+    async fn late_caller_gets_the_original_due_times() {
         let first = Instant::now();
         let plan = plan(first, first + 60_000 * MS);
         let pace = Pace::open(&plan, first, 5 * MS);
@@ -189,7 +192,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn nothing_is_due_behind_the_end() {
+    async fn nothing_is_due_after_the_end() {
         let now = Instant::now();
         let plan = plan(now - 2 * MS, now);
         assert_eq!(Pace::Closed.next(&plan).await, None);
@@ -197,20 +200,20 @@ mod tests {
     }
 
     #[test]
-    fn a_latency_counts_from_when_it_was_due_and_whenever_it_was_answered() {
+    fn latency_counts_from_the_due_time_even_after_the_end() {
         let now = Instant::now();
         let plan = plan(now - 40 * MS, now - 10 * MS);
         let mut measured = Measured::new().expect("a histogram");
         for due in [50, 30, 5] {
             measured.note(&plan, now - due * MS, 2, AnswerCounts::default());
         }
-        // The first was due before the start, the last behind the end, and none was answered between.
+        // The first was due before the start and the last after the end. None completed during the measurement.
         assert_eq!((measured.latencies.len(), measured.commands), (2, 0));
         assert!(measured.latencies.max() >= 30_000, "{}", measured.latencies.max());
     }
 
     #[test]
-    fn what_could_not_be_sent_has_waited_until_the_end() {
+    fn unsent_commands_count_as_waiting_until_the_end() {
         let mut measured = Measured::new().expect("a histogram");
         measured.add_unsent(0, Duration::ZERO);
         assert!(measured.latencies.is_empty());

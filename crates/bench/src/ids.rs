@@ -1,33 +1,33 @@
-//! Command ids that rise with time.
+//! Generates time-ordered command ids.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use counterfoil_core::types::CommandId;
 use counterfoil_rng::Rng;
 
-/// Bits behind the time.
+/// The number of random bits after the timestamp.
 const RANDOM_BITS: u32 = 80;
 
-/// Ids as ULID and UUID version 7 (RFC 9562) build them: milliseconds, then chance. A node tells at once
-/// that an id above all that it has was not used; chance keeps those of many clients apart.
+/// A generator of ids laid out like ULID and UUID version 7 (RFC 9562): milliseconds, then random bits. A node can tell
+/// immediately that an id above all known ids is unused, and the random bits prevent collisions between clients.
 #[derive(Debug)]
 pub struct Ids {
     last: u128,
 }
 
 impl Ids {
-    /// Ids that begin now.
+    /// Creates a generator.
     pub const fn fresh() -> Self {
         Self { last: 0 }
     }
 
-    /// The next id: above the one before, whatever the clock does.
+    /// Returns the next id. Ids increase even if the clock goes backwards.
     pub fn next(&mut self, random: &mut Rng) -> CommandId {
         let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_millis());
         if now > self.last >> RANDOM_BITS {
             self.last = now << RANDOM_BITS | random.nonzero_u128() >> (u128::BITS - RANDOM_BITS);
         } else {
-            // Within a millisecond they count on from where chance put the first.
+            // Within one millisecond, count up from the first random value.
             self.last += 1;
         }
         CommandId(self.last)
@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_rise_and_two_sources_do_not_meet() {
+    fn ids_increase_and_two_generators_do_not_collide() {
         let (mut random, mut other) = (Rng::new(1), Rng::new(2));
         let (mut ids, mut others) = (Ids::fresh(), Ids::fresh());
         let mine: Vec<CommandId> = (0..10_000).map(|_| ids.next(&mut random)).collect();

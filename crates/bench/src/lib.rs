@@ -242,7 +242,8 @@ pub async fn run_spawned(
     report
 }
 
-/// What a node does not queue it refuses, and clients send it again: that would be measured, and not the commands.
+/// Fails if the load would overflow a node's queue. The node would return errors and the clients would retry, so the
+/// run would measure retries instead of commands.
 fn refuse_overload(options: &Options) -> Result<(), BenchError> {
     if options.workload.reads() || options.rate.is_some() {
         return Ok(());
@@ -252,7 +253,8 @@ fn refuse_overload(options: &Options) -> Result<(), BenchError> {
     if under_way <= queued as u64 {
         return Ok(());
     }
-    let reason = format!("with --clients and --in-flight makes {under_way} commands under way; a node queues {queued}");
+    let reason =
+        format!("with --clients and --in-flight, {under_way} commands are in flight, but a node queues only {queued}");
     Err(BenchError::Usage { option: "--batch", reason })
 }
 
@@ -286,7 +288,7 @@ async fn measure(
     let end = start + Duration::from_secs(options.seconds);
     let plan = Plan { start, end, in_flight: options.in_flight, batch: options.batch };
     let pace = |number: u32| match options.rate {
-        // The clients take turns.
+        // Stagger the clients' schedules.
         Some(rate) => {
             let interval = Duration::from_secs_f64(f64::from(options.batch) / rate as f64);
             Pace::open(&plan, now + interval * number, interval * options.clients)
@@ -323,7 +325,7 @@ async fn measure(
     })
 }
 
-/// All clients at once, each at its pace, until the end.
+/// Runs all clients concurrently, each at its own pace, until the end of the measurement.
 async fn load(
     options: &Options,
     fixture: &Fixture,
@@ -341,7 +343,7 @@ async fn load(
     let calls = callers.map(|(client, pace)| {
         let mut traffic = fixture.traffic();
         drive::calls(plan, pace, measured, async move || {
-            // A read that says nothing else is linearizable.
+            // Reads are linearizable by default.
             match options.workload {
                 Workload::Reads => client.list_balances(traffic.balances()).await.map(|_| AnswerCounts::default()),
                 Workload::Postings => client.list_postings(traffic.postings()).await.map(|_| AnswerCounts::default()),
@@ -355,7 +357,7 @@ async fn load(
     futures::future::try_join_all(calls).await.map(drop)
 }
 
-/// Clients that ask the leader: any other node would hand each command on to it.
+/// Creates clients that connect to the leader, because any other node would forward every command.
 async fn writers(
     client: &Client,
     count: u32,
@@ -371,7 +373,7 @@ async fn writers(
     (0..count).map(one).collect()
 }
 
-/// Clients that ask one node each.
+/// Creates clients that each read from one node.
 async fn readers(
     client: &Client,
     options: &Options,
@@ -385,7 +387,7 @@ async fn readers(
     };
     let nodes: Vec<&api::Member> = status.members.iter().filter(asked).collect();
     if nodes.is_empty() {
-        return Err(BenchError::Run("no node to read from".to_owned()));
+        return Err(BenchError::Run("no node matches --read-from".to_owned()));
     }
     let of = |node: &&api::Member| connect(Some(node.client_endpoint.as_str()));
     nodes.iter().cycle().take(options.clients as usize).map(of).collect()

@@ -1,5 +1,5 @@
-//! A planner beside the load: a plant of thousands of items, whose requirements are calculated again and again.
-//! What that costs those who trade shows in their latencies.
+//! Repeatedly calculates material requirements for a plant with thousands of items, concurrently with the load. The
+//! effect on trading shows in the load's latencies.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -13,36 +13,36 @@ use api::command::Body;
 use counterfoil_client::{Client, api, derived_id, id_to_bytes};
 use counterfoil_rng::Rng;
 
-/// Items of the plant.
+/// The number of items in the plant.
 const ITEMS: u64 = 5_000;
-/// Levels of bills of materials below its products.
+/// The number of bill-of-materials levels below the products.
 const DEPTH: u64 = 10;
 const PER_LEVEL: u64 = ITEMS / (DEPTH + 1);
-/// The first item, of those that no other load has.
+/// The first item's id, in a range that no other workload uses.
 const FIRST_ITEM: u32 = 920_000;
 const PLANT: u32 = 900_002;
 const SHELF: u64 = 899_904;
 const WORKS: u64 = 899_905;
-/// Commands of one request.
+/// The number of commands per request.
 const BATCH: usize = 500;
-/// Lines of one command, and of one plan, the most that the API takes.
+/// The API's limits on the lines per command and per plan.
 const COMMAND_LINES: u32 = 1_000;
 const PLAN_LINES: u32 = 10_000;
-/// The days on which demand is due; the planning day is 0.
+/// The range of due days for demand. The planning day is 0.
 const DUE: std::ops::Range<u64> = 20..365;
 
-/// What the planner met.
+/// The results of the concurrent requirements calculations.
 #[derive(Debug, Clone, Serialize)]
 pub struct Planned {
-    /// Lines of demand of each calculation.
+    /// The number of demand lines in each calculation.
     pub lines: u32,
-    /// Calculations that began while it was measured.
+    /// The number of calculations that started during the measurement.
     pub calculations: u32,
-    /// The longest, from asking to the whole answer, in milliseconds.
+    /// The longest calculation, from the request to the complete response, in milliseconds.
     pub longest_ms: u64,
 }
 
-/// Makes the plant with firmed plans of so many lines, or finds them made.
+/// Creates the plant and firmed plans with `lines` lines in total, unless they exist.
 pub async fn prepare(client: &Client, lines: u32) -> Result<(), BenchError> {
     define(client).await?;
     for (number, first) in (0_u32..).zip((0..lines).step_by(PLAN_LINES as usize)) {
@@ -51,8 +51,8 @@ pub async fn prepare(client: &Client, lines: u32) -> Result<(), BenchError> {
     Ok(())
 }
 
-/// Calculates everything that the plans require, again and again until then. It has a thread and a connection of its
-/// own: an answer is large, and the load would wait while it is read.
+/// Repeatedly calculates the requirements of all plans until `end`. Uses its own thread and connection, because reading
+/// the large responses would otherwise delay the load.
 pub async fn run(
     connect: impl FnOnce() -> Result<Client, BenchError> + Send + 'static,
     lines: u32,
@@ -68,7 +68,7 @@ pub async fn run(
         // The receiver is gone only if the run has already failed.
         let _ = done.send(result);
     });
-    told.await.unwrap_or_else(|_| Err(BenchError::Run("the planner has ended".to_owned())))
+    told.await.unwrap_or_else(|_| Err(BenchError::Run("the planner thread exited without a result".to_owned())))
 }
 
 async fn calculate(client: &Client, lines: u32, start: Instant, end: Instant) -> Result<Planned, BenchError> {
@@ -106,7 +106,7 @@ async fn define(client: &Client) -> Result<(), BenchError> {
         })
     }));
     bodies.extend((0..ITEMS).map(|number| Body::DefineItem(item(number, &mut random))));
-    // What is used is defined before what it is used in.
+    // Define the lowest level first, so that components precede their parents.
     let made = (0..PER_LEVEL * DEPTH).rev();
     bodies.extend(made.map(|number| Body::DefineBom(bom(number, &mut random))));
     let named: Vec<(String, Body)> =
@@ -117,7 +117,7 @@ async fn define(client: &Client) -> Result<(), BenchError> {
     Ok(())
 }
 
-/// One plan of these lines, of those that have `total` together.
+/// Creates and firms plan `number` with `lines` lines. `total` is the number of lines in all plans.
 async fn plan(client: &Client, number: u32, lines: u32, total: u32) -> Result<(), BenchError> {
     let name = |part: &str| format!("plan {number} of {total} {part}");
     let create = api::CreatePlan { plant_id: PLANT, name: format!("BENCH-{number}") };
@@ -130,12 +130,12 @@ async fn plan(client: &Client, number: u32, lines: u32, total: u32) -> Result<()
         let set = api::SetPlanLines { plan_id, set, remove_line_ids: Vec::new() };
         computed_at = send(client, &[(name(&first.to_string()), Body::SetPlanLines(set))]).await?;
     }
-    // Without any order: its demand counts from now on.
+    // Firm the plan without creating orders, so that its demand counts in calculations.
     let firm = api::FirmPlan { plan_id, computed_at, location_id: SHELF, ..Default::default() };
     send(client, &[(name("firm"), Body::FirmPlan(firm))]).await.map(drop)
 }
 
-/// Sends commands, each under an id of its name; returns the first one's sequence.
+/// Submits commands with ids derived from their names. Returns the first command's sequence.
 async fn send(client: &Client, named: &[(String, Body)]) -> Result<u64, BenchError> {
     let command = |(name, body): &(String, Body)| api::Command {
         id: id_to_bytes(derived_id(&[b"bench planner", name.as_bytes()])),
@@ -145,7 +145,7 @@ async fn send(client: &Client, named: &[(String, Body)]) -> Result<u64, BenchErr
     let commands = named.iter().map(command).collect();
     let answer = client.submit(api::SubmitRequest { commands }).await?;
     if let Some(result) = answer.results.iter().find(|result| result.rejection != 0) {
-        return Err(BenchError::Rejected(format!("preparing the plans: {}", result.rejection().as_str_name())));
+        return Err(BenchError::Rejected(format!("creating the plans: {}", result.rejection().as_str_name())));
     }
     let first = answer.results.first().and_then(|result| result.position);
     Ok(first.map_or(0, |position| position.sequence))
@@ -170,7 +170,8 @@ fn item(number: u64, random: &mut Rng) -> api::DefineItem {
     }
 }
 
-/// One component of the next level keeps the depth, the others come from anywhere below.
+/// Builds a bill of materials. One component is from the next level, to guarantee the depth; the others are from any
+/// lower level.
 fn bom(number: u64, random: &mut Rng) -> api::DefineBom {
     let next_level = (number / PER_LEVEL + 1) * PER_LEVEL;
     let mut lines = Vec::new();
@@ -196,7 +197,7 @@ fn bom(number: u64, random: &mut Rng) -> api::DefineBom {
     }
 }
 
-/// Of ten lines nine are for products, the others for spare parts.
+/// Builds a demand line: 90% are for products and 10% for spare parts.
 fn demand(line: u32, random: &mut Rng) -> api::DemandLine {
     let number = if random.below(10) < 9 { random.below(PER_LEVEL) } else { random.below(ITEMS) };
     let due = DUE.start + random.below(DUE.end - DUE.start);

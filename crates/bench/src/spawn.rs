@@ -1,4 +1,4 @@
-//! A cluster of the bench's own.
+//! A temporary cluster for one benchmark run.
 
 use std::fmt::Display;
 use std::path::Path;
@@ -10,17 +10,17 @@ use tempfile::TempDir;
 use crate::BenchError;
 
 const NODES: u16 = 3;
-/// The first port; far from those of `dev`, whose cluster may run beside it.
+/// The first client port. It is far from the ports of `dev`, whose cluster may be running at the same time.
 const PORT: u16 = 17_401;
 
-/// Three nodes in a scratch folder. They end, and the folder goes, when it is stopped.
+/// Three nodes in a temporary directory, which is removed when this value is dropped.
 pub struct Spawned {
     nodes: Nodes,
     folder: TempDir,
 }
 
 impl Spawned {
-    /// Starts them with a folder in `parent`, and waits until they are ready.
+    /// Starts the nodes in a new directory under `parent` and waits until they are ready.
     pub async fn start(parent: &Path, secure: bool) -> Result<(Self, Client, Layout), BenchError> {
         let folder = tempfile::Builder::new().prefix("counterfoil-bench-").tempdir_in(parent);
         let folder = folder.map_err(|source| BenchError::File { path: parent.to_owned(), source })?;
@@ -41,24 +41,24 @@ impl Spawned {
         }
     }
 
-    /// Waits until one of them ends, which none does by itself.
+    /// Waits until a node exits unexpectedly, and returns the error.
     pub async fn ended(&mut self) -> BenchError {
         let error = self.nodes.first_to_end().await;
         self.with_logs(error)
     }
 
-    /// Keeps the folder, so that the nodes' logs can say what happened.
+    /// Keeps the directory, so that the nodes' logs can be inspected, and adds its path to `error`.
     fn with_logs(&mut self, error: ClusterError) -> BenchError {
         self.folder.disable_cleanup(true);
         BenchError::Run(format!("{error}; the nodes' logs are in {}", self.folder.path().display()))
     }
 
-    /// Their process ids.
+    /// Returns the node id and process id of each node.
     pub fn pids(&self) -> Vec<(u16, u32)> {
         self.nodes.pids().collect()
     }
 
-    /// Ends them.
+    /// Stops the nodes.
     pub async fn stop(&mut self) {
         self.nodes.stop().await;
     }

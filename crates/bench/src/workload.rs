@@ -1,4 +1,4 @@
-//! What the load driver asks for.
+//! Generates the commands and queries of each workload.
 
 use std::collections::VecDeque;
 use std::ops::AddAssign;
@@ -15,12 +15,12 @@ use counterfoil_core::types::CommandId;
 use counterfoil_devcluster::{FixturePlant, fixture};
 use counterfoil_rng::Rng;
 
-/// The money of every load.
+/// The currency of all workloads.
 pub const MONEY_ASSET: u32 = 900_001;
-/// What the first market trades; the others trade what follows.
+/// The first market's base asset. The other markets' assets have the following ids.
 const SHARE_ASSET: u32 = 930_001;
 const MARKET: u32 = 900_001;
-/// What the production workload has.
+/// The plant of the production workload.
 const PLANT: FixturePlant = FixturePlant {
     purpose: "bench",
     plant: 900_001,
@@ -35,26 +35,27 @@ const PLANT: FixturePlant = FixturePlant {
     parts: FUNDS,
 };
 const ISSUER: u64 = 900_000;
-/// The first account of a load.
+/// The id of the first trading account.
 const FIRST_ACCOUNT: u64 = 1_000_000;
-/// What every account has, in its smallest unit. Of as many accounts as there may be the sum fits an amount.
+/// Each account's initial balance, in the smallest unit. The sum over the maximum number of accounts still fits in an
+/// amount.
 const FUNDS: u64 = 100_000_000_000;
-/// The price that orders are placed around.
+/// The mid price around which orders are placed.
 const PRICE: u64 = 10_000;
-/// How far from it orders rest.
+/// The maximum distance of a resting order from the mid price.
 const DEPTH: u64 = 50;
-/// How far beyond it an order goes that is to trade: so far that it mostly finds as much as it wants.
+/// How far an aggressive order crosses the mid price: far enough that it usually fills completely.
 const REACH: u64 = 10;
-/// Prices of each side at which orders stand that the load does not reach.
+/// The number of price levels per side for the standing orders, which the load never reaches.
 const STANDING_PRICES: u64 = 1_000;
-/// Open orders that one client keeps; beyond it, it cancels instead of entering.
+/// The maximum number of open orders per client. At the limit, the client cancels orders instead of placing them.
 const OPEN_ORDERS_MAX: usize = 20_000;
-/// Postings that are read at once.
+/// The number of postings per read.
 const POSTINGS: u32 = 100;
-/// What one work order makes.
+/// The quantity of each work order.
 const WORK_ORDER_UNITS: u64 = 4;
 
-/// The accounts, assets and markets that a load needs.
+/// The accounts, assets and markets that a workload uses.
 #[derive(Debug)]
 pub struct Fixture {
     workload: Workload,
@@ -63,7 +64,7 @@ pub struct Fixture {
 }
 
 impl Fixture {
-    /// Makes them, or finds them made, with so many orders that stand in the books.
+    /// Creates the fixture data and `open_orders` standing orders, unless they exist.
     pub async fn prepare(
         client: &Client,
         workload: Workload,
@@ -92,7 +93,7 @@ impl Fixture {
         Ok(Self { workload, markets, accounts: Arc::new(accounts) })
     }
 
-    /// The traffic of one client.
+    /// Creates the traffic generator for one client.
     pub fn traffic(&self) -> Traffic {
         Traffic {
             workload: self.workload,
@@ -107,14 +108,14 @@ impl Fixture {
     }
 }
 
-/// What answers said.
+/// Counts of the outcomes in command results.
 #[derive(Debug, Clone, Copy, Default, Serialize)]
 pub struct AnswerCounts {
-    /// Commands that were refused, but for those that came too late.
+    /// Rejected commands, excluding those in `too_late`.
     pub errors: u64,
-    /// Cancels and replacements of orders that were filled meanwhile.
+    /// Cancels and replacements that were rejected because the order had already been filled.
     pub too_late: u64,
-    /// Trades that orders met when they came.
+    /// Trades that incoming orders executed.
     pub trades: u64,
 }
 
@@ -126,7 +127,7 @@ impl AddAssign for AnswerCounts {
     }
 }
 
-/// One client's endless commands.
+/// An endless generator of one client's commands.
 #[derive(Debug)]
 pub struct Traffic {
     workload: Workload,
@@ -134,21 +135,21 @@ pub struct Traffic {
     accounts: Arc<Accounts>,
     random: Rng,
     ids: Ids,
-    /// The commands under way, in order: of each that may leave an open order, its account.
+    /// One entry per command in flight, in order: the account if the command may leave an open order.
     asked: VecDeque<Option<u64>>,
-    /// Orders that were left open: account, order id.
+    /// The account id and order id of each open order.
     open: Vec<(u64, u64)>,
-    /// Work orders that have not ended, and what they are by their last answer.
+    /// The id and last reported state of each work order that is not closed.
     works: VecDeque<(u64, api::WorkOrderState)>,
 }
 
 impl Traffic {
-    /// The next commands.
+    /// Returns the next `size` commands.
     pub fn batch(&mut self, size: u32) -> Vec<api::Command> {
         (0..size).map(|_| self.command()).collect()
     }
 
-    /// The next command.
+    /// Returns the next command.
     pub fn command(&mut self) -> api::Command {
         let body = match self.workload {
             Workload::Orders => self.order(),
@@ -175,7 +176,7 @@ impl Traffic {
         })
     }
 
-    /// Of a hundred, 45 enter an order that rests, 35 cancel one, 10 replace one, 10 trade.
+    /// Returns an order command: 45% resting orders, 35% cancels, 10% replacements and 10% orders that trade.
     fn order(&mut self) -> api::command::Body {
         match self.random.below(100) {
             0..45 if self.open.len() < OPEN_ORDERS_MAX => self.enter(false),
@@ -188,7 +189,7 @@ impl Traffic {
 
     fn enter(&mut self, trades: bool) -> api::command::Body {
         let side = if self.random.below(2) == 0 { api::Side::Buy } else { api::Side::Sell };
-        // Most orders rest near the price.
+        // Most orders rest near the mid price.
         let away = 1 + self.random.below(DEPTH).min(self.random.below(DEPTH));
         let price = match (side, trades) {
             (api::Side::Buy, false) => PRICE - away,
@@ -209,7 +210,7 @@ impl Traffic {
         })
     }
 
-    /// Takes out one of the open orders. It comes back when the answer says that it is still open.
+    /// Removes a random order from `open`. [`Self::learn`] adds it back if the result shows that it is still open.
     fn take(&mut self) -> (u64, Option<api::OrderReference>) {
         let place = self.random.below(self.open.len() as u64) as usize;
         let (account_id, order_id) = self.open.swap_remove(place);
@@ -227,7 +228,7 @@ impl Traffic {
         api::command::Body::ReplaceOrder(api::ReplaceOrder { account_id, order, quantity, limit_price: 0 })
     }
 
-    /// The next step of the oldest work order, or a new one.
+    /// Returns the next step of the oldest work order, or creates a work order.
     fn work(&mut self) -> api::command::Body {
         use api::WorkOrderState as State;
         use api::command::Body;
@@ -241,8 +242,8 @@ impl Traffic {
         }
     }
 
-    /// Takes in the answers, in order: keeps the orders that were left open, so that they are cancelled one
-    /// day, and the work orders that have not ended, for their next step.
+    /// Processes results in the order of their commands. Remembers open orders for later cancels and replacements, and
+    /// unfinished work orders for their next step.
     pub fn learn(&mut self, results: &[api::CommandResult]) -> AnswerCounts {
         let mut told = AnswerCounts::default();
         for result in results {
@@ -264,13 +265,13 @@ impl Traffic {
         told
     }
 
-    /// The balances of some account.
+    /// Returns a request for a random account's balances.
     pub fn balances(&mut self) -> api::ListBalancesRequest {
         let account_id = FIRST_ACCOUNT + self.accounts.one(&mut self.random);
         api::ListBalancesRequest { account_id, ..api::ListBalancesRequest::default() }
     }
 
-    /// The last postings of some account.
+    /// Returns a request for a random account's latest postings.
     pub fn postings(&mut self) -> api::ListPostingsRequest {
         let account_id = FIRST_ACCOUNT + self.accounts.one(&mut self.random);
         let page = Some(api::Page { size: POSTINGS, descending: true, ..api::Page::default() });
@@ -278,7 +279,7 @@ impl Traffic {
     }
 }
 
-/// An order beyond all that the load enters, which nothing trades with.
+/// Builds a standing order, priced outside the load's range so that it never trades.
 fn standing(number: u64, markets: u64, accounts: u64) -> api::Command {
     let (pair, is_sell) = (number / 2, number % 2 == 1);
     let away = DEPTH + 1 + pair / markets % STANDING_PRICES;
@@ -292,8 +293,8 @@ fn standing(number: u64, markets: u64, accounts: u64) -> api::Command {
         time_in_force: api::TimeInForce::GoodTillCancel.into(),
         ..api::NewOrder::default()
     };
-    // Ids rise from order to order, below all that hold a time. The same options give the same ids, so that a second run
-    // finds the orders made.
+    // The ids increase with `number` and stay below all time-based ids. The same options produce the same ids, so a
+    // second run does not place the orders again.
     let id = u128::from(number + 1) << 64 | u128::from(markets) << 32 | u128::from(accounts);
     fixture::command(CommandId(id), api::command::Body::NewOrder(order))
 }

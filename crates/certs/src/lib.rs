@@ -19,9 +19,9 @@ use rcgen::{
 };
 use serde::{Deserialize, Serialize};
 
-/// For how long an authority is valid, in days.
+/// The validity of a CA certificate, in days.
 pub const AUTHORITY_DAYS: u64 = 3_650;
-/// The list of what was issued.
+/// The name of the index file that lists the issued certificates.
 const LIST: &str = "certificates.toml";
 
 /// An error from a certificate directory.
@@ -46,13 +46,13 @@ pub enum CertError {
     },
 }
 
-/// Whom a certificate is for.
+/// The kind of holder that a certificate is issued to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
-    /// A node, which the others and clients reach by its hosts.
+    /// A node, identified by its host names and addresses.
     Node,
-    /// A client, which rights are granted to by its name.
+    /// A client, identified by its principal name.
     Client,
 }
 
@@ -65,7 +65,8 @@ impl Kind {
         }
     }
 
-    /// The authority's certificate, but for its key.
+    /// Returns the parameters of this kind's CA certificate. The name must not change: it is rebuilt here as the issuer
+    /// name whenever an existing CA signs a certificate.
     fn authority(self) -> CertificateParams {
         let mut params = CertificateParams::default();
         params.distinguished_name = named(&format!("Counterfoil's authority for {}s", self.word()));
@@ -75,7 +76,7 @@ impl Kind {
     }
 }
 
-/// What was issued.
+/// The contents of the index file.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct Issued {
     #[serde(default)]
@@ -96,7 +97,7 @@ pub struct Entry {
     pub hosts: Vec<String>,
 }
 
-/// Where a certificate and its key are.
+/// The paths of a certificate and its private key.
 #[derive(Debug, Clone)]
 pub struct Files {
     /// The certificate, in PEM format.
@@ -105,17 +106,17 @@ pub struct Files {
     pub key: PathBuf,
 }
 
-/// A folder of certificates.
+/// A certificate directory.
 #[derive(Debug, Clone)]
 pub struct Folder(PathBuf);
 
 impl Folder {
-    /// The folder at this path.
+    /// Refers to the directory at `path`, which need not exist yet.
     pub fn at(path: &Path) -> Self {
         Self(path.to_owned())
     }
 
-    /// Makes the folder and both authorities, unless they are there. Returns whether one was missing.
+    /// Creates the directory and both CAs unless they exist. Returns whether a CA was created.
     pub fn prepare(&self) -> Result<bool, CertError> {
         let mut made = false;
         std::fs::create_dir_all(&self.0).map_err(|source| CertError::File { path: self.0.clone(), source })?;
@@ -133,40 +134,40 @@ impl Folder {
         Ok(made)
     }
 
-    /// An authority.
+    /// Returns the files of the CA for `kind`.
     pub fn files_of(&self, kind: Kind) -> Files {
         self.files(&format!("{}-ca", kind.word()))
     }
 
-    /// A certificate by its name.
+    /// Returns the files of the certificate `name`.
     pub fn files(&self, name: &str) -> Files {
         Files { certificate: self.0.join(format!("{name}.pem")), key: self.0.join(format!("{name}-key.pem")) }
     }
 
-    /// Makes a certificate of a name that has none.
+    /// Issues a certificate. Fails if `name` already has one.
     pub fn issue_new(&self, kind: Kind, name: &str, hosts: &[String], days: u64) -> Result<Files, CertError> {
         let files = self.files(name);
         if files.certificate.exists() || files.key.exists() {
             let path = files.certificate.display();
-            let reason =
-                format!("{path} is there already: `certs renew` makes it anew, and another one takes another name");
+            let reason = format!("{path} already exists; renew it with `certs renew`, or choose another name");
             return Err(CertError::Name(reason));
         }
         self.issue(kind, name, hosts, days)
     }
 
-    /// Makes a certificate, in the place of one of the same name.
+    /// Issues a certificate, replacing any existing certificate with the same name.
     pub fn issue(&self, kind: Kind, name: &str, hosts: &[String], days: u64) -> Result<Files, CertError> {
         let is_file =
             name.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_.@".contains(&it)) && !name.starts_with('.');
         if !is_file || name.ends_with("-ca") || PrincipalName::new(name).is_none() {
-            let reason = format!("{name:?} has to be 1 to 64 letters, digits, - _ . and @, and no authority's");
+            let reason =
+                format!("{name:?} must be 1 to 64 letters, digits or -_.@, and must not start with . or end in -ca");
             return Err(CertError::Name(reason));
         }
         let mut params = until(CertificateParams::new(hosts).map_err(CertError::Generate)?, days);
         params.distinguished_name = named(name);
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        // Nodes are clients of one another.
+        // Nodes also connect to each other as TLS clients.
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
         params.extended_key_usages.extend((kind == Kind::Node).then_some(ExtendedKeyUsagePurpose::ServerAuth));
         let (authority, files) = (self.files_of(kind), self.files(name));
@@ -213,7 +214,7 @@ fn named(name: &str) -> DistinguishedName {
     distinguished
 }
 
-/// A day from now on, in so many days.
+/// Returns the time `days` days from now.
 fn date(days: u64) -> DateTime<Utc> {
     let now = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     let now = DateTime::from_timestamp(now.cast_signed(), 0).unwrap_or_default();
@@ -224,7 +225,7 @@ fn day(days: u64) -> String {
     date(days).date_naive().to_string()
 }
 
-/// Valid from yesterday, for those whose clocks are behind, until so many days from now.
+/// Sets the validity to start yesterday, to tolerate slow clocks, and to end in `days` days.
 fn until(mut params: CertificateParams, days: u64) -> CertificateParams {
     let at = |date: DateTime<Utc>| date_time_ymd(date.year(), date.month() as u8, date.day() as u8);
     params.not_before = at(date(0).checked_sub_days(Days::new(1)).unwrap_or_default());
@@ -236,19 +237,19 @@ fn write(path: &Path, text: &str) -> Result<(), CertError> {
     std::fs::write(path, text).map_err(|source| CertError::File { path: path.to_owned(), source })
 }
 
-/// Writes what nobody else may read. In the place of another one it is for the same user and group: a node that could read
-/// its key can read the new one.
+/// Writes a private key that other users cannot read. A replacement keeps the old file's owner, group and group read
+/// permission, so a node that could read the old key can read the new one.
 fn write_secret(path: &Path, text: &str) -> Result<(), CertError> {
     let wrong = |source| CertError::File { path: path.to_owned(), source };
     let before = std::fs::metadata(path).ok();
-    // Written over, one that everybody may read would stay so.
+    // Remove the old file first: overwriting a world-readable file would keep its mode.
     match std::fs::remove_file(path) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => return Err(wrong(error)),
         _ => {}
     }
     let file = std::fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(path);
     let mut file = file.map_err(wrong)?;
-    // Who may not give it away keeps it alone.
+    // If the old ownership cannot be restored, the file stays readable only by the current user.
     if let Some(before) = before.filter(|before| fchown(&file, Some(before.uid()), Some(before.gid())).is_ok()) {
         file.set_permissions(Permissions::from_mode(0o600 | (before.mode() & 0o040))).map_err(wrong)?;
     }
@@ -261,12 +262,12 @@ mod tests {
     use counterfoil_net::tls::{Credentials, TlsFiles};
 
     #[test]
-    fn a_renewed_key_is_for_its_group_as_before_and_never_for_everybody() {
-        let dir = tempfile::tempdir().expect("a folder");
+    fn renewed_key_stays_group_readable_but_not_world_readable() {
+        let dir = tempfile::tempdir().expect("a temporary directory");
         let path = dir.path().join("key.pem");
         let written = || {
             write_secret(&path, "secret").expect("written");
-            std::fs::metadata(&path).expect("it is there").mode() & 0o777
+            std::fs::metadata(&path).expect("the file exists").mode() & 0o777
         };
         assert_eq!(written(), 0o600);
         std::fs::set_permissions(&path, Permissions::from_mode(0o666)).expect("changed");
@@ -274,22 +275,25 @@ mod tests {
     }
 
     #[test]
-    fn what_is_issued_is_accepted_and_renewed() {
-        let dir = tempfile::tempdir().expect("a folder");
+    fn issued_certificate_loads_and_can_be_renewed() {
+        let dir = tempfile::tempdir().expect("a temporary directory");
         let folder = Folder::at(dir.path());
-        folder.prepare().expect("made");
+        folder.prepare().expect("the CAs are created");
         let issue = |days| folder.issue(Kind::Node, "node1", &["127.0.0.1".to_owned()], days).expect("issued");
         let Files { certificate, key } = issue(1);
         let authorities = vec![folder.files_of(Kind::Node).certificate];
         let hosts = vec!["127.0.0.1".to_owned()];
         let credentials = Credentials::load(TlsFiles { certificate, key, authorities, hosts, ..TlsFiles::default() });
-        let credentials = credentials.expect("they fit each other");
+        let credentials = credentials.expect("the key matches the certificate");
         assert_eq!(credentials.fault(), None);
         issue(100);
         assert_eq!(credentials.renew(), Ok(true));
         assert_eq!(credentials.fault(), None);
         assert_eq!(folder.list().expect("a list").len(), 1);
-        assert!(folder.issue_new(Kind::Client, "node1", &[], 1).is_err(), "a node's is not replaced by a client's");
+        assert!(
+            folder.issue_new(Kind::Client, "node1", &[], 1).is_err(),
+            "a client certificate must not replace a node's"
+        );
         for bad in ["", "../x", "node-ca", ".x", "a b"] {
             assert!(folder.issue(Kind::Client, bad, &[], 1).is_err(), "{bad:?}");
         }

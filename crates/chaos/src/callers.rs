@@ -1,8 +1,8 @@
-//! Which node has the other end of a connection, by the kernel's tables: a socket's inode leads to its process. Linux
-//! alone has these; elsewhere every connection is a client's.
+//! Identifies the node that opened a TCP connection, by mapping the socket's inode to a process through `/proc`. This
+//! works only on Linux; elsewhere every connection is attributed to a client.
 //!
-//! The table lists every socket of the machine, and one look takes many milliseconds. So all who ask while one goes on
-//! share the next one, and nobody's bytes wait for it.
+//! The kernel's table lists every socket on the machine, and one scan takes many milliseconds. Lookups that arrive
+//! during a scan therefore share the next scan, and established connections never wait for one.
 
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, SocketAddrV4};
@@ -10,13 +10,13 @@ use std::sync::{Mutex, PoisonError};
 
 use tokio::time::Instant;
 
-/// Who is not a node.
+/// The id for a caller that is not a node.
 const CLIENT: u64 = 0;
 
-/// A connection, from its caller's end.
+/// The local and remote address of a connection, as seen by the caller.
 type Ends = (SocketAddr, SocketAddr);
 
-/// The processes that nodes run in, and whose connections were seen.
+/// The nodes' process ids, and the result of the latest scan.
 #[derive(Debug, Default)]
 pub struct Callers {
     processes: Mutex<BTreeMap<u32, u64>>,
@@ -25,20 +25,20 @@ pub struct Callers {
 
 #[derive(Debug, Default)]
 struct Seen {
-    /// When the look began.
+    /// When the scan started.
     at: Option<Instant>,
     callers: BTreeMap<Ends, u64>,
 }
 
 impl Callers {
-    /// Notes which node runs in a process.
+    /// Records that `node` now runs as process `pid`.
     pub fn runs(&self, pid: u32, node: u64) {
         let mut processes = self.processes.lock().unwrap_or_else(PoisonError::into_inner);
         processes.retain(|_, known| *known != node);
         processes.insert(pid, node);
     }
 
-    /// The node whose process connected from `peer` to `here`.
+    /// Returns the node that connected from `peer` to `here`, or [`CLIENT`] if the caller is not a node.
     pub async fn who(&self, peer: SocketAddr, here: SocketAddr) -> u64 {
         let asked = Instant::now();
         let mut seen = self.seen.lock().await;
@@ -52,7 +52,7 @@ impl Callers {
     }
 }
 
-/// The connections of these processes.
+/// Scans `/proc` for the connections of `processes`, and maps each connection to its node.
 fn look(processes: &BTreeMap<u32, u64>) -> BTreeMap<Ends, u64> {
     let mut nodes = BTreeMap::new();
     for (pid, node) in processes {
@@ -70,15 +70,15 @@ fn look(processes: &BTreeMap<u32, u64>) -> BTreeMap<Ends, u64> {
     table.lines().filter_map(owned).collect()
 }
 
-/// A line of the table: both ends, and the inode.
+/// Parses a line of `/proc/net/tcp` into the addresses and the inode.
 fn parse(line: &str) -> Option<(Ends, u64)> {
     let mut columns = line.split_ascii_whitespace().skip(1);
     let ends = (address(columns.next()?)?, address(columns.next()?)?);
-    // State, queues, timer, retransmits, user and time-out stand between.
+    // Skip the state, queues, timer, retransmits, uid and timeout columns.
     Some((ends, columns.nth(6)?.parse().ok()?))
 }
 
-/// Addresses are hexadecimal, in the byte order of the machine; ports in that of people.
+/// Parses a hexadecimal address and port. The address is in native byte order; the port is a plain number.
 fn address(written: &str) -> Option<SocketAddr> {
     let (address, port) = written.split_once(':')?;
     let address = u32::from_str_radix(address, 16).ok()?.to_ne_bytes();
@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_process_is_known_by_its_connections() {
+    async fn connections_are_attributed_to_their_process() {
         let callers = Callers::default();
         callers.runs(std::process::id(), 1);
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
@@ -106,6 +106,6 @@ mod tests {
         let asked = open.iter().map(|(_, _, peer)| callers.who(*peer, here));
         assert_eq!(futures::future::join_all(asked).await, [1, 1, 1]);
         callers.runs(u32::MAX, 1);
-        assert_eq!(callers.who(open[0].2, here).await, CLIENT, "the process is another one now");
+        assert_eq!(callers.who(open[0].2, here).await, CLIENT, "the node now runs in another process");
     }
 }

@@ -1,5 +1,5 @@
-//! When all faults are over: the nodes become equal, everything is read once more, and the journal of
-//! every node is held against what the clients wrote down.
+//! The final checks after all faults are healed: waits for the nodes to converge, reads every account once more, and
+//! compares each node's journal with the clients' history.
 
 use std::time::{Duration, Instant};
 
@@ -15,21 +15,21 @@ use counterfoil_checker::{Checker, NodeState, ReadKind, ReadLevel, Report, Seen,
 use counterfoil_client::{Client, ClientOptions, api};
 use counterfoil_core::rules::LEVEL_FIRST;
 
-/// How long nothing must happen before all is quiet.
+/// How long the cluster must produce no events to count as idle.
 const SETTLE: Duration = PENDING_LIFE.saturating_add(Duration::from_millis(500));
 
-/// What the end of a run showed.
+/// The results of the final checks.
 #[derive(Debug)]
 pub struct Closing {
-    /// What the checker found.
+    /// The history checker's report.
     pub report: Report,
-    /// Every account was read on every node.
+    /// Whether every account was read successfully on every node.
     pub final_reads: bool,
-    /// Nodes whose journal is not that of the first one.
+    /// The nodes whose journal differs from the first node's.
     pub journals_differ: Vec<u64>,
 }
 
-/// Brings a run to its end. The clients have stopped. The cluster was at this feature level when they began.
+/// Runs the final checks. The clients must have stopped. `level` is the cluster's feature level when they started.
 pub async fn close(
     members: &[Member],
     nodes: &Nodes,
@@ -45,7 +45,8 @@ pub async fn close(
     let end = states.iter().map(|state| state.sequence.0).max().unwrap_or_default();
     let mut hashes = Vec::new();
     for client in &clients[1..] {
-        // The journals are equal, or it does not matter any more: here it is seen at which level they begin.
+        // Also find the feature level at which the journal starts. Any node's journal will do: if they differ, the test
+        // fails anyway.
         let first = |record: api::Record| level = raised_from(&record).map_or(level, |from| from.min(level));
         hashes.push(journal(client, end, first).await?);
     }
@@ -56,7 +57,7 @@ pub async fn close(
     Ok(Closing { report: checker.finish(&states), final_reads, journals_differ })
 }
 
-/// Waits until the nodes are equal and stay so: transfers and orders may still expire.
+/// Waits until the nodes have the same state and it stops changing. Pending transfers and orders may still expire.
 async fn quiet(nodes: &Nodes) -> Result<Vec<NodeState>, ChaosError> {
     let deadline = Instant::now() + RECOVERY_TIMEOUT;
     loop {
@@ -68,12 +69,13 @@ async fn quiet(nodes: &Nodes) -> Result<Vec<NodeState>, ChaosError> {
             return Ok(after);
         }
         if Instant::now() > deadline {
-            return Err(ChaosError::Check("others use the cluster: its events go on".to_owned()));
+            return Err(ChaosError::Check("the cluster keeps producing events; another client is using it".to_owned()));
         }
     }
 }
 
-/// Reads every account on every node, as it has it and linearizably; whether all were answered.
+/// Reads every account on every node, with both stale and linearizable consistency. Returns whether all reads
+/// succeeded.
 async fn read_all(clients: &[Client], recorder: &Recorder) -> bool {
     use api::consistency::Level;
     let mut complete = true;
@@ -94,7 +96,7 @@ async fn read_all(clients: &[Client], recorder: &Recorder) -> bool {
     complete
 }
 
-/// Every record of a node's journal through the event `end`, and a hash of them all.
+/// Passes every record of a node's journal up to sequence `end` to `each`. Returns a hash of the records.
 async fn journal(client: &Client, end: u64, mut each: impl FnMut(api::Record)) -> Result<blake3::Hash, ChaosError> {
     let mut hasher = blake3::Hasher::new();
     let mut watch = client.watch(1, None);
@@ -110,7 +112,7 @@ async fn journal(client: &Client, end: u64, mut each: impl FnMut(api::Record)) -
     Ok(hasher.finalize())
 }
 
-/// What the run showed besides what clients saw.
+/// Collects the observations of the run that are not part of the clients' history.
 pub fn seen(closing: &Closing, faults: std::collections::BTreeMap<String, u64>, leader_changes: u64) -> Seen {
     Seen { faults, leader_changes, final_reads: closing.final_reads }
 }

@@ -1,4 +1,4 @@
-//! The faults, one after the other, with what each did to the clients.
+//! Injects faults one after another and measures their effect on the clients.
 
 use std::time::{Duration, Instant};
 
@@ -14,32 +14,32 @@ use crate::ChaosError;
 use counterfoil_client::{Client, api};
 use counterfoil_rng::Rng;
 
-/// How long a node that was killed stays down at most.
+/// The maximum time that a killed or stopped node stays down.
 const DOWN_MAX: Duration = Duration::from_secs(2);
-/// How long a flapping node is away or there.
+/// How long a flapping node stays partitioned, and then connected.
 const FLAP: Duration = Duration::from_millis(500);
-/// Between two breaks of all connections.
+/// The interval at which the `Break` fault closes all connections.
 const BREAK_PERIOD: Duration = Duration::from_millis(300);
 
-/// How long things last.
+/// The timing of faults.
 #[derive(Debug, Clone, Copy)]
 pub struct Pace {
-    /// Steady writing before and after each fault.
+    /// The fault-free interval before and after each fault.
     pub calm: Duration,
-    /// How long a node stands still, is cut off, or flaps.
+    /// The duration of a pause or network fault. Flapping lasts twice as long.
     pub hold: Duration,
 }
 
-/// When the drill ends.
+/// The condition that ends a test.
 #[derive(Debug, Clone, Copy)]
 pub enum Until {
-    /// After so many faults.
+    /// After this many faults.
     Faults(u64),
-    /// When this long has passed.
+    /// After this duration, once each kind of fault has been injected.
     Elapsed(Duration),
 }
 
-/// A drill under way.
+/// The state of a running test.
 #[derive(Debug)]
 pub struct Drill<'a> {
     pub target: &'a mut Target,
@@ -54,8 +54,8 @@ pub struct Drill<'a> {
 }
 
 impl Drill<'_> {
-    /// Inflicts faults of these kinds until it is time. What lasts as long as it may lasts one whole
-    /// turn at least, so that each kind is seen.
+    /// Injects `faults` in random order, in repeated rounds, until `until` is met. A time-limited run completes at
+    /// least one round, so that each kind of fault occurs.
     pub async fn run(&mut self, faults: &[Fault], until: Until) -> Result<(), ChaosError> {
         sleep(self.pace.calm).await;
         let (mut left, mut is_first_turn) = (faults.to_vec(), true);
@@ -75,7 +75,7 @@ impl Drill<'_> {
         }
     }
 
-    /// Inflicts each of these once, in their order.
+    /// Injects each of `faults` once, in order.
     pub async fn run_in_order(&mut self, faults: &[Fault]) -> Result<(), ChaosError> {
         sleep(self.pace.calm).await;
         for fault in faults {
@@ -106,7 +106,7 @@ impl Drill<'_> {
         match fault.victim() {
             Victim::Leader => vec![leader],
             Victim::Follower => vec![one_of(&mut self.random, &others)],
-            // Half of the time it is the leader: a drill that spares it proves little.
+            // Pick the leader half of the time, because a test that spares the leader proves little.
             Victim::Any if self.random.below(2) == 0 => vec![leader],
             Victim::Any => vec![one_of(&mut self.random, &others)],
             Victim::All | Victim::EachInTurn => (0..count).collect(),
@@ -120,7 +120,7 @@ impl Drill<'_> {
         self.live.fault(fault.name(), &nodes);
         self.recorder.take_pause();
         let felt = self.hurt(fault, places).await?;
-        // With all of them down there is nothing to wait for.
+        // With all nodes down there is no failover to wait for, so the pause is measured after the restart.
         let all_down = fault == Fault::KillAll;
         let gap = if all_down { Duration::ZERO } else { self.recorder.take_pause() };
         for place in places {
@@ -146,8 +146,8 @@ impl Drill<'_> {
         Ok(())
     }
 
-    /// Does the harm, and waits as long as it shall last. Returns whether it was seen of the nodes that it silences
-    /// or cuts off.
+    /// Injects the fault and waits for its duration. Returns whether the fault was observed to take effect; faults that
+    /// cannot be observed always count.
     async fn hurt(&mut self, fault: Fault, places: &[usize]) -> Result<bool, ChaosError> {
         match fault {
             Fault::Flap => {
@@ -199,8 +199,8 @@ impl Drill<'_> {
         Ok(felt)
     }
 
-    /// Makes everything good that a drill which broke off may have left behind. What was not broken
-    /// cannot be mended, so that failures say nothing here.
+    /// Heals any faults that an aborted test may have left. Errors are ignored, because healing a fault that is not
+    /// active may fail.
     pub async fn mend_all(target: &mut Target) {
         for place in 0..target.members().len() {
             for act in [Act::Resume, Act::Heal, Act::Start] {

@@ -1,25 +1,25 @@
-//! The accounts, assets and market that the clients of a drill use. Their ids are fixed, so that a
-//! drill on the same cluster finds those of the one before.
+//! The accounts, assets and markets that a chaos test uses. The ids are fixed, so a later test on the same cluster
+//! reuses them.
 
 use crate::ChaosError;
 use counterfoil_client::{Client, api, derived_id, id_to_bytes};
 use counterfoil_devcluster::FixturePlant;
 use counterfoil_devcluster::fixture::Fixture;
 
-/// Money.
+/// The currency.
 pub const MONEY: u32 = 910_001;
-/// What is traded for it.
+/// The traded security.
 pub const SHARE: u32 = 910_002;
-/// Where.
+/// The market for the security.
 pub const MARKET: u32 = 910_001;
-/// How many accounts the bank has.
+/// The number of accounts that the steady writers transfer between.
 pub const BANK_ACCOUNTS: u64 = 32;
-/// How many traders there can be.
+/// The number of trader accounts.
 pub const TRADERS_MAX: u64 = 8;
 
-/// Where products are sold.
+/// The market for the plant's product.
 pub const PRODUCT_MARKET: u32 = 910_002;
-/// What the makers have.
+/// The plant of the inventory workload.
 pub const PLANT: FixturePlant = FixturePlant {
     purpose: "chaos",
     plant: 910_001,
@@ -38,34 +38,34 @@ const ISSUER: u64 = 910_000;
 const FEES: u64 = 910_001;
 const FIRST_BANK_ACCOUNT: u64 = 910_100;
 const FIRST_TRADER: u64 = 910_200;
-/// What everybody has of both assets.
+/// Each account's initial balance in both assets.
 const FUNDS: u64 = 1_000_000_000;
-/// One and two basis points.
+/// The maker fee is 1 basis point and the taker fee 2.
 const MAKER_FEE: i32 = 100;
 const TAKER_FEE: i32 = 200;
 
-/// An account of the bank.
+/// Returns the id of a transfer account. `number` wraps around.
 pub const fn bank_account(number: u64) -> u64 {
     FIRST_BANK_ACCOUNT + number % BANK_ACCOUNTS
 }
 
-/// A trader's account.
+/// Returns the id of a trader account. `number` wraps around.
 pub const fn trader(number: u64) -> u64 {
     FIRST_TRADER + number % TRADERS_MAX
 }
 
-/// The accounts that have something from the beginning.
+/// Returns the accounts that are funded initially.
 fn holders() -> impl DoubleEndedIterator<Item = u64> + Clone {
     (0..BANK_ACCOUNTS).map(bank_account).chain((0..TRADERS_MAX).map(trader))
 }
 
-/// Every account of the drill.
+/// Returns all accounts of the test.
 pub fn accounts() -> Vec<u64> {
     let works = [PLANT.issuer, PLANT.supplier, PLANT.shelf, PLANT.yard];
     [ISSUER, FEES].into_iter().chain(works).chain(holders()).collect()
 }
 
-/// Makes all of it, or finds it made.
+/// Creates the fixture data unless it already exists.
 pub async fn prepare(client: &Client) -> Result<(), ChaosError> {
     let fixture = Fixture {
         markets: 1,
@@ -100,6 +100,6 @@ pub async fn prepare(client: &Client) -> Result<(), ChaosError> {
     let made = client.execute(api::Command { id, linked: false, body }).await?;
     match made.rejection {
         0 => Ok(()),
-        _ => Err(ChaosError::Rejected(format!("preparing: {}", made.rejection().as_str_name()))),
+        _ => Err(ChaosError::Rejected(format!("creating the product market: {}", made.rejection().as_str_name()))),
     }
 }

@@ -40,11 +40,11 @@ pub use scenario::Scenario;
 use target::{Commands, Compose, DevFolder, OwnCluster, Target};
 pub use target::{OwnOptions, Templates};
 
-/// How long a cluster may take to be ready.
+/// The timeout for setup and administrative requests.
 const READY_TIMEOUT: Duration = Duration::from_secs(60);
-/// Commands a second below which a run is void.
+/// The minimum rate of acknowledged commands per second. A slower run is void.
 const RATE_MIN: u64 = 10;
-/// Answered reads below which it is.
+/// The minimum number of successful reads. A run with fewer is void.
 const READS_MIN: u64 = 100;
 /// The interval between calls to [`Progress::throughput`].
 const THROUGHPUT_PERIOD: Duration = Duration::from_millis(250);
@@ -137,16 +137,21 @@ async fn open(options: &Options) -> Result<Target, ChaosError> {
     })
 }
 
-/// The kinds of fault of the drill, all of which the target allows.
+/// Returns the scenario's kinds of fault. Fails unless the target supports all of them.
 fn faults(options: &Options, target: &Target) -> Result<Vec<Fault>, ChaosError> {
     let faults = options.scenario.faults(target);
     let refuse = |reason| Err(ChaosError::Usage { option: "--scenario", reason });
     if faults.is_empty() {
-        return refuse("nothing can be done to these nodes: name commands for it".to_owned());
+        return refuse(
+            "no fault can be injected into these nodes; specify commands such as --kill-command and --start-command"
+                .to_owned(),
+        );
     }
     match faults.iter().find(|fault| !target.can(fault.act()) || !target.can(fault.mend())) {
-        Some(Fault::Upgrade) => refuse("upgrade needs nodes of the drill's own, and --old-binary".to_owned()),
-        Some(fault) => refuse(format!("{} cannot be done to this target", fault.name())),
+        Some(Fault::Upgrade) => {
+            refuse("upgrade requires --old-binary and cannot run against an existing cluster".to_owned())
+        }
+        Some(fault) => refuse(format!("this target does not support the fault {}", fault.name())),
         None => Ok(faults),
     }
 }
@@ -225,7 +230,7 @@ async fn report_throughput(live: Arc<dyn Progress>, recorder: Recorder) {
     }
 }
 
-/// Everything that a drill has to tell.
+/// The raw results of a test, from which the [`Outcome`] is built.
 struct Findings {
     closing: Closing,
     inflicted: Vec<Inflicted>,
@@ -235,7 +240,7 @@ struct Findings {
     too_quiet: Vec<String>,
 }
 
-/// What a run of these faults must show, or it proves nothing.
+/// Returns the minimum activity that a run with these faults must show to be conclusive.
 fn demands(faults: &[Fault], workload: Workload, elapsed: Duration) -> Demands {
     let changes = faults.iter().filter(|fault| fault.changes_leader()).count();
     Demands {

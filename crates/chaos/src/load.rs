@@ -1,5 +1,5 @@
-//! The clients of a drill: steady writers, by whose answers pauses are measured, traders, makers, a
-//! pipelined session, and readers of every consistency on every node.
+//! The clients of a chaos test: steady writers, whose responses are used to measure pauses; traders; manufacturing
+//! clients; a pipelined session; and one reader per node that uses every consistency level.
 
 mod makers;
 
@@ -20,36 +20,36 @@ use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_core::types::CommandId;
 use counterfoil_rng::Rng;
 
-/// How long a client tries one command.
+/// How long a client retries one command.
 const DEADLINE: Duration = Duration::from_secs(60);
-/// How long a reader tries one node.
+/// How long a reader retries one read.
 const READ_DEADLINE: Duration = Duration::from_secs(2);
-/// Between two steps of a trader and of the session.
+/// The interval between steps of a trader, a manufacturing client or the session.
 const TRADE_PERIOD: Duration = Duration::from_millis(20);
-/// Between two reads of a reader.
+/// The interval between a reader's reads.
 const READ_PERIOD: Duration = Duration::from_millis(10);
-/// Of a hundred commands of a steady writer, those that are sent again after their answer.
+/// The percentage of a steady writer's commands that are sent a second time, to test deduplication.
 const RESENT_PERCENT: u64 = 2;
-/// How long a pending transfer lives that is not ended before.
+/// The time after which a pending transfer with an expiry expires.
 pub const PENDING_LIFE: Duration = Duration::from_secs(2);
-/// Requests of the session under way.
+/// The maximum number of session requests in flight.
 const SESSION_IN_FLIGHT: usize = 8;
-/// Levels of a book that is read.
+/// The number of price levels per book read.
 const BOOK_DEPTH: u32 = 50;
-/// How many makers there can be.
+/// The maximum number of manufacturing clients.
 const MAKERS_MAX: u64 = 8;
-/// The price that orders are placed around, and how far from it.
+/// Orders are priced within `SPREAD` of this mid price.
 const PRICE: u64 = 10_000;
 const SPREAD: u64 = 20;
 
-/// What clients do besides the steady transfers.
+/// The load in addition to the steady transfers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Workload {
-    /// Orders, pending transfers and chains
+    /// Orders, pending transfers and linked chains.
     Trading,
-    /// Stock and work orders, and sales of what they make
+    /// Stock movements, work orders and sales of the products.
     Inventory,
-    /// Both at once
+    /// Both trading and inventory.
     All,
 }
 
@@ -66,7 +66,7 @@ impl Workload {
         }
     }
 
-    /// Events that a run must have seen.
+    /// Returns the kinds of event that a run must produce to be conclusive.
     pub(crate) fn events(self) -> impl Iterator<Item = &'static str> {
         let trading = (self != Self::Inventory).then_some(TRADING_EVENTS).into_iter().flatten();
         let inventory = (self != Self::Trading).then_some(INVENTORY_EVENTS).into_iter().flatten();
@@ -87,18 +87,18 @@ const INVENTORY_EVENTS: [&str; 9] = [
     "trade",
 ];
 
-/// How much traffic there is.
+/// The kind and amount of traffic.
 #[derive(Debug, Clone, Copy)]
 pub struct LoadOptions {
-    /// What is done besides.
+    /// The load in addition to the steady transfers.
     pub workload: Workload,
-    /// Steady writers.
+    /// The number of steady writers.
     pub writers: u32,
-    /// Commands of all steady writers in a second; 0 is as many as are answered.
+    /// The commands per second of all steady writers; 0 is unlimited.
     pub rate: u32,
-    /// How long one node may take for a command before another is asked.
+    /// How long a client waits for one node before it tries another.
     pub attempt: Duration,
-    /// The feature level of the cluster: what it does not know is not sent.
+    /// The cluster's feature level. Commands that require a higher level are not sent.
     pub level: u32,
 }
 
@@ -109,7 +109,7 @@ pub struct Load {
     tasks: JoinSet<()>,
 }
 
-/// What each client has.
+/// The state of one client task.
 #[derive(Debug)]
 struct Trader {
     client: Client,
@@ -156,12 +156,12 @@ impl Load {
         Ok(Self { stop, tasks })
     }
 
-    /// Lets every client finish what it is at.
+    /// Stops the clients and waits for their requests in flight to finish.
     pub async fn stop(self) -> Result<(), ChaosError> {
         self.stop.store(true, Ordering::Relaxed);
         let mut tasks = self.tasks;
         while let Some(ended) = tasks.join_next().await {
-            ended.map_err(|error| ChaosError::Check(format!("a client of the drill: {error}")))?;
+            ended.map_err(|error| ChaosError::Check(format!("a client task failed: {error}")))?;
         }
         Ok(())
     }
@@ -172,7 +172,7 @@ fn pace(period: Duration) -> Option<Interval> {
         return None;
     }
     let mut interval = interval(period);
-    // After a pause there is no rush.
+    // Do not send a burst to catch up after a pause.
     interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
     Some(interval)
 }
@@ -198,7 +198,7 @@ impl Trader {
         })
     }
 
-    /// Sends one command at a time, again and again.
+    /// Sends one transfer at a time until the load is stopped.
     async fn write_steadily(mut self, period: Duration) {
         let mut pace = pace(period);
         while self.goes_on() {
@@ -235,7 +235,7 @@ impl Trader {
         }
     }
 
-    /// Orders, replaces, cancels; pending transfers, and chains of transfers.
+    /// Places, replaces and cancels orders, and sends pending transfers and linked chains, until the load is stopped.
     async fn trade(mut self, number: u64) {
         let account_id = fixture::trader(number);
         let mut reversible = None;
@@ -296,7 +296,7 @@ impl Trader {
         self.command(body)
     }
 
-    /// Now and then those of a stop order, a trailing one, one that cancels the other, or an iceberg.
+    /// Returns optional order terms: occasionally those of a stop, trailing stop, one-cancels-other or iceberg order.
     fn terms(&mut self) -> api::NewOrder {
         let stop_price = PRICE - SPREAD + self.random.below(2 * SPREAD + 1);
         let (some, none) = (1 + self.random.below(SPREAD), api::NewOrder::default());
@@ -309,7 +309,7 @@ impl Trader {
         }
     }
 
-    /// Reverses an earlier transfer, whose place the next one takes.
+    /// Returns a command that reverses the transfer in `earlier`, and stores `next` there for the next call.
     fn reversal(&mut self, earlier: &mut Option<api::Command>, next: &api::Command) -> Option<api::Command> {
         let original = earlier.replace(next.clone()).filter(|_| self.level > LEVEL_FIRST)?;
         let Some(Body::Transfer(mut back)) = original.body else { return None };
@@ -368,7 +368,7 @@ impl Trader {
         }
     }
 
-    /// Two transfers that happen both or not at all; one chain in four fails.
+    /// Builds an atomic chain of two transfers. One chain in four is made to fail.
     fn chain(&mut self) -> Vec<api::Command> {
         let bodies = [self.transfer(), self.transfer()];
         let mut commands: Vec<_> = bodies.into_iter().map(|body| self.command(body)).collect();
@@ -381,7 +381,7 @@ impl Trader {
         commands
     }
 
-    /// Batches of transfers in a pipeline, in order.
+    /// Sends ordered batches of transfers through a pipelined session.
     async fn pipeline(mut self) {
         while self.goes_on() {
             let options =
@@ -402,7 +402,7 @@ impl Trader {
                         continue;
                     }
                     answer = receiver.next(), if !under_way.is_empty() => answer,
-                    // Told to stop between two looks.
+                    // The load was stopped after the loop condition was checked.
                     else => break,
                 };
                 match (answer, under_way.pop_front()) {
@@ -420,7 +420,7 @@ impl Trader {
         }
     }
 
-    /// Reads accounts and the book from one node, at every consistency.
+    /// Reads accounts and the order book from one node, at every consistency level.
     async fn read(mut self) {
         use api::consistency::Level;
         while self.goes_on() {
@@ -443,7 +443,7 @@ impl Trader {
                 let account_id = accounts[self.random.below(accounts.len() as u64) as usize];
                 self.client.get_account(api::GetAccountRequest { account_id, consistency }).await.map(ReadKind::Account)
             };
-            // A read that fails proves nothing; nodes that are down or cut off cannot answer.
+            // Ignore failed reads: nodes that are down or partitioned cannot respond.
             if let Ok(saw) = saw {
                 self.recorder.read(level, sent, saw);
             }

@@ -1,4 +1,4 @@
-//! What the nodes say of themselves: who leads, how far each is, whether all are equal.
+//! Polls the nodes' status: which node is the leader, how far each has applied the log, and whether their states match.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -12,21 +12,22 @@ use counterfoil_checker::NodeState;
 use counterfoil_client::{Client, ClientOptions, api};
 use counterfoil_core::types::{LogIndex, Sequence};
 
-/// How long a node may take to answer.
+/// The timeout for a status request.
 const TIMEOUT: Duration = Duration::from_millis(500);
-/// Between two looks while something is waited for.
+/// The polling interval while waiting for a condition.
 const POLL: Duration = Duration::from_millis(20);
-/// Between two looks of the one who counts leaders.
+/// The polling interval for counting leader changes.
 const WATCH_PERIOD: Duration = Duration::from_millis(100);
-/// How long the cluster may take to become whole.
+/// The timeout for the cluster to recover.
 pub const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Between two looks whether a node that was hurt still answers: one that is started again at once is silent shortly.
+/// The polling interval for confirming that a fault took effect. It is short because a node that is restarted
+/// immediately is down only briefly.
 const SILENCE_POLL: Duration = Duration::from_millis(5);
-/// A leader that has heard nothing of a node for so long has lost it, in milliseconds.
+/// A node counts as unreachable if the leader's last contact with it is older than this, in milliseconds.
 const LOST_AFTER_MS: u64 = 300;
 
-/// A client of each node, and the leaders that were seen. Cheap to clone.
+/// One client per node, and the observed leaders by term. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Nodes {
     clients: Arc<Vec<Client>>,
@@ -36,14 +37,14 @@ pub struct Nodes {
 type Status = api::GetStatusResponse;
 
 impl Nodes {
-    /// Clients that ask each node for itself.
+    /// Creates one client per member.
     pub fn new(members: &[Member]) -> Result<Self, ChaosError> {
         let options = ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT };
         let clients = members.iter().map(|member| Client::new(&[&member.endpoint], options));
         Ok(Self { clients: Arc::new(clients.collect::<Result<_, _>>()?), leaders: Arc::default() })
     }
 
-    /// How each node sees the cluster; `None` for one that does not answer.
+    /// Returns each node's status, or `None` for a node that does not respond.
     pub async fn statuses(&self) -> Vec<Option<Status>> {
         let ask = |client: &Client| {
             let client = client.clone();
@@ -55,12 +56,12 @@ impl Nodes {
         statuses
     }
 
-    /// Whether each of these nodes was seen not to answer within this time.
+    /// Returns whether each of these nodes failed to respond at least once within the time limit.
     pub async fn fell_silent(&self, places: &[usize], within: Duration) -> bool {
         self.saw(places, within, |statuses, place| statuses[place].is_none()).await
     }
 
-    /// Whether each of these nodes was seen cut off from the others within this time, or not to answer.
+    /// Returns whether each of these nodes was observed to be partitioned or unresponsive within the time limit.
     pub async fn were_cut_off(&self, places: &[usize], within: Duration) -> bool {
         self.saw(places, within, is_cut_off).await
     }
@@ -78,7 +79,7 @@ impl Nodes {
         }
     }
 
-    /// Looks at the leaders all the while.
+    /// Polls the nodes to record leaders until the task is aborted.
     pub async fn watch(self) {
         loop {
             self.statuses().await;
@@ -86,25 +87,25 @@ impl Nodes {
         }
     }
 
-    /// How often another node has come to lead.
+    /// Returns the number of observed leader changes.
     pub fn leader_changes(&self) -> u64 {
         let leaders = self.leaders.lock().unwrap_or_else(PoisonError::into_inner);
         let nodes: Vec<u64> = leaders.iter().map(|(_, node)| *node).collect();
         nodes.windows(2).filter(|pair| pair[0] != pair[1]).count() as u64
     }
 
-    /// The place and the term of the node that leads, and says so itself.
+    /// Waits until a node reports itself as the leader. Returns its index and status.
     pub async fn leader(&self) -> Result<(usize, Status), ChaosError> {
         let deadline = Instant::now() + RECOVERY_TIMEOUT;
         loop {
             if let Some(found) = leader_of(self.statuses().await) {
                 return Ok(found);
             }
-            wait_until(deadline, "no node leads").await?;
+            wait_until(deadline, "no node is the leader").await?;
         }
     }
 
-    /// Waits until these nodes have applied what the leader has committed now; how long it took.
+    /// Waits until these nodes have applied everything that the leader has committed so far. Returns the time taken.
     pub async fn in_sync(&self, places: &[usize]) -> Result<Duration, ChaosError> {
         let started = Instant::now();
         let deadline = started + RECOVERY_TIMEOUT;
@@ -120,11 +121,12 @@ impl Nodes {
             }
             let behind = places.iter().filter(|place| !there(place)).map(|place| (place + 1).to_string());
             let behind = behind.collect::<Vec<_>>().join(", ");
-            wait_until(deadline, &format!("not in sync: node {behind}")).await?;
+            wait_until(deadline, &format!("node {behind} has not caught up")).await?;
         }
     }
 
-    /// Waits until all nodes answer and are equal; what each says then.
+    /// Waits until all nodes respond with the same state, and returns their states. After the timeout, returns the
+    /// differing states if all nodes respond.
     pub async fn equal(&self) -> Result<Vec<NodeState>, ChaosError> {
         let deadline = Instant::now() + RECOVERY_TIMEOUT;
         loop {
@@ -136,9 +138,9 @@ impl Nodes {
             if states.len() == self.clients.len() && states.windows(2).all(equal) {
                 return Ok(states);
             }
-            let said = format!("the nodes do not become equal: {states:?}");
+            let said = format!("the nodes' states have not converged: {states:?}");
             if wait_until(deadline, &said).await.is_err() {
-                // The checker says what it means.
+                // The checker reports differing states as a violation.
                 return if states.len() == self.clients.len() { Ok(states) } else { Err(ChaosError::Check(said)) };
             }
         }
@@ -154,13 +156,14 @@ fn state(status: &Status) -> NodeState {
     }
 }
 
-/// One that was cut off may still think that it leads: the highest term counts.
+/// Returns the leader with the highest term, because a partitioned node may still consider itself the leader.
 fn leader_of(statuses: Vec<Option<Status>>) -> Option<(usize, Status)> {
     let answered = statuses.into_iter().enumerate().filter_map(|(place, status)| Some((place, status?)));
     answered.filter(|(_, status)| status.leader_id == status.node_id).max_by_key(|(_, status)| status.term)
 }
 
-/// Whether a node does not answer, the leader among the others lost it, or it sees another leader than they do, or none.
+/// Returns whether a node appears partitioned: it does not respond, the leader has lost contact with it, or it
+/// disagrees with another node about who the leader is.
 fn is_cut_off(statuses: &[Option<Status>], place: usize) -> bool {
     let Some(of_it) = &statuses[place] else { return true };
     let mut others = statuses.iter().flatten().filter(|other| other.node_id != of_it.node_id);
@@ -173,7 +176,7 @@ fn is_cut_off(statuses: &[Option<Status>], place: usize) -> bool {
 
 async fn wait_until(deadline: Instant, what: &str) -> Result<(), ChaosError> {
     if Instant::now() >= deadline {
-        return Err(ChaosError::Check(format!("{what}, for {RECOVERY_TIMEOUT:?}")));
+        return Err(ChaosError::Check(format!("timed out after {RECOVERY_TIMEOUT:?}: {what}")));
     }
     tokio::time::sleep(POLL).await;
     Ok(())
@@ -184,7 +187,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_two_that_lead_the_later_term_counts() {
+    fn leader_with_the_highest_term_wins() {
         let status = |node_id, leader_id, term| Some(Status { node_id, leader_id, term, ..Status::default() });
         let found = leader_of(vec![status(1, 1, 4), None, status(3, 3, 5), status(4, 3, 5)]);
         assert_eq!(found.map(|(place, status)| (place, status.node_id)), Some((2, 3)));
@@ -192,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_the_leader_lost_is_cut_off() {
+    fn node_without_leader_contact_is_cut_off() {
         let status = |node_id, leader_id, silences: [u64; 3]| {
             let member = |(place, silence_ms): (usize, u64)| api::Member {
                 node_id: place as u64 + 1,
@@ -205,12 +208,15 @@ mod tests {
         let cut = |statuses: &[Option<Status>]| [0, 1, 2].map(|place| is_cut_off(statuses, place));
         let (fresh, follower) = ([0, 20, 40], [20, 5_000, 5_000]);
         let well = [status(1, 1, fresh), status(2, 1, follower), status(3, 1, follower)];
-        assert_eq!(cut(&well), [false; 3], "followers hear nothing of each other");
+        assert_eq!(cut(&well), [false; 3], "followers have no contact with each other");
         assert_eq!(
             cut(&[status(1, 1, [0, 20, 900]), status(2, 1, follower), status(3, 1, follower)]),
             [false, false, true]
         );
-        assert!(cut(&[status(1, 0, fresh), status(2, 2, follower), status(3, 2, follower)])[0], "another leads");
+        assert!(
+            cut(&[status(1, 0, fresh), status(2, 2, follower), status(3, 2, follower)])[0],
+            "another node is the leader"
+        );
         assert_eq!(cut(&[None, status(2, 0, follower), status(3, 0, follower)]), [true, false, false]);
     }
 }

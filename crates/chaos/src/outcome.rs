@@ -8,24 +8,25 @@ use serde::Serialize;
 
 use crate::{ChaosError, Findings, Scenario};
 
-/// One fault that was inflicted.
+/// One injected fault and its effect on the clients.
 #[derive(Debug, Clone, Serialize)]
 pub struct Inflicted {
-    /// Which kind.
+    /// The kind of fault.
     pub fault: &'static str,
-    /// Seconds since the drill began.
+    /// The time of the injection, in seconds since the test started.
     pub at_seconds: f64,
-    /// The nodes it met.
+    /// The affected nodes.
     pub nodes: Vec<u64>,
-    /// Whether these were seen to be gone, where the fault makes them so; one that was not does not count.
+    /// Whether the fault was observed to take effect, for faults that can be observed. Otherwise the fault does not
+    /// count.
     pub felt: bool,
-    /// Who led before.
+    /// The leader before the fault.
     pub leader: u64,
-    /// The longest time without an answer to a steady writer, from the fault on.
+    /// The longest interval without a response to a steady writer during the fault.
     pub gap_ms: u64,
-    /// The longest such time from the mending on.
+    /// The longest such interval after the fault was healed.
     pub mend_gap_ms: u64,
-    /// From the mending until the nodes had what the leader had committed.
+    /// The time from healing until the nodes had applied everything that the leader had committed.
     pub rejoin_ms: u64,
 }
 
@@ -100,7 +101,7 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// Puts together what was told.
+    /// Builds the outcome from the raw results.
     pub(super) fn new(
         scenario: Scenario,
         target: &'static str,
@@ -111,7 +112,7 @@ impl Outcome {
         let Findings { closing, inflicted, counts, leader_changes, failures, too_quiet } = told;
         let report = closing.report;
         let mut violations: Vec<String> = report.kept.iter().map(ToString::to_string).collect();
-        violations.extend(closing.journals_differ.iter().map(|node| format!("node {node} has another journal")));
+        violations.extend(closing.journals_differ.iter().map(|node| format!("node {node} has a different journal")));
         let verdict = match violations.is_empty() {
             true => report.verdict(&too_quiet),
             false => Verdict::Failed,
@@ -143,12 +144,18 @@ impl Outcome {
         }
     }
 
-    /// Success only when all held and enough happened.
+    /// Checks the verdict.
+    ///
+    /// # Errors
+    /// Returns [`ChaosError::Check`] if a guarantee was violated or the run had too little activity to be conclusive.
     pub fn judge(&self) -> Result<(), ChaosError> {
         match self.verdict.as_str() {
             "ok" => Ok(()),
-            "void" => Err(ChaosError::Check(format!("the run was too quiet to count: {}", self.void.join("; ")))),
-            _ => Err(ChaosError::Check("the cluster did not keep its promises".to_owned())),
+            "void" => Err(ChaosError::Check(format!(
+                "the run is inconclusive (too little activity): {}",
+                self.void.join("; ")
+            ))),
+            _ => Err(ChaosError::Check("the cluster violated its consistency guarantees".to_owned())),
         }
     }
 }

@@ -1,11 +1,11 @@
-//! A TCP proxy between nodes that can cut, delay, slow and break what passes, each direction of each
-//! pair of nodes for itself.
+//! A TCP proxy that blocks, delays, throttles or closes connections, separately for each direction of each pair of
+//! nodes.
 //!
-//! Every node is reached through a proxy of its own. Who has connected is found out by [`Callers`], since one
-//! address per node is all that a cluster knows.
+//! Every node is reached through its own proxy. A cluster knows only one address per node, so [`Callers`] identifies
+//! which node opened a connection.
 //!
-//! A cut holds bytes back, as a network without a route does: nothing is answered, nothing is refused,
-//! and what was on its way arrives when the cut is over. A break ends connections.
+//! A cut holds bytes back, like a network without a route: the sender gets neither a response nor an error, and the
+//! bytes are delivered when the cut is healed. A break closes the connections.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -20,28 +20,28 @@ use tokio::time::Instant;
 
 use super::callers::Callers;
 
-/// Bytes read at once.
+/// The size of one read.
 const CHUNK_BYTES: usize = 16 << 10;
-/// Chunks that are on their way in one direction of a connection.
+/// The maximum number of chunks buffered in one direction of a connection.
 const CHUNKS_MAX: usize = 256;
 
-/// What happens to bytes that go from one node to another.
+/// The faults applied to traffic from one node to another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Rule {
-    /// Nothing passes.
+    /// Whether all traffic is held back.
     pub cut: bool,
-    /// Everything takes this much longer.
+    /// The added latency.
     pub delay: Duration,
-    /// No more than this passes in a second.
+    /// The bandwidth limit.
     pub bytes_per_second: Option<u32>,
-    /// Connections are ended when this number changes.
+    /// A counter; changing it closes the existing connections.
     pub breaks: u64,
 }
 
-/// From whom, to whom.
+/// The rules by source node and destination node.
 type Rules = BTreeMap<(u64, u64), watch::Sender<Rule>>;
 
-/// The rules of all directions, and who runs in which process. Cheap to clone.
+/// The rules for all directions, and the nodes' process ids. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub struct Links {
     rules: Arc<Mutex<Rules>>,
@@ -49,18 +49,18 @@ pub struct Links {
 }
 
 impl Links {
-    /// Notes which node runs in a process.
+    /// Records that `node` now runs as process `pid`.
     pub fn runs(&self, pid: u32, node: u64) {
         self.callers.runs(pid, node);
     }
 
-    /// Changes the rule from one node to another.
+    /// Changes the rule for traffic from one node to another.
     pub fn change(&self, from: u64, to: u64, change: impl FnOnce(&mut Rule)) {
         let mut rules = self.rules.lock().unwrap_or_else(PoisonError::into_inner);
         rules.entry((from, to)).or_default().send_modify(change);
     }
 
-    /// Everything passes again.
+    /// Removes all faults.
     pub fn heal(&self) {
         let rules = self.rules.lock().unwrap_or_else(PoisonError::into_inner);
         for rule in rules.values() {
@@ -74,15 +74,14 @@ impl Links {
     }
 }
 
-/// Listens for those who want to reach `node`, which listens at `upstream` itself, until the task is
-/// ended.
+/// Accepts connections for `node` and relays them to its real address `upstream`, until the task is aborted.
 pub async fn serve(listener: TcpListener, node: u64, upstream: SocketAddr, links: Links) {
     let mut connections = tokio::task::JoinSet::new();
     loop {
         tokio::select! {
             accepted = listener.accept() => match accepted {
                 Ok((stream, peer)) => drop(connections.spawn(relay(stream, peer, node, upstream, links.clone()))),
-                // No file is left, for a moment.
+                // Probably out of file descriptors; retry shortly.
                 Err(_) => tokio::time::sleep(Duration::from_millis(10)).await,
             },
             Some(_) = connections.join_next() => {}
@@ -90,19 +89,19 @@ pub async fn serve(listener: TcpListener, node: u64, upstream: SocketAddr, links
     }
 }
 
-/// Carries one connection in both directions until one of them ends.
+/// Relays one connection in both directions until either direction ends.
 async fn relay(stream: TcpStream, peer: SocketAddr, node: u64, upstream: SocketAddr, links: Links) {
     let Ok(here) = stream.local_addr() else { return };
     let from = links.callers.who(peer, here).await;
     let (mut there, mut back) = (links.follow(from, node), links.follow(node, from));
-    // Connecting takes a way there and a way back.
+    // A TCP handshake requires both directions to be open.
     let open =
         async { there.wait_for(|rule| !rule.cut).await.is_ok() && back.wait_for(|rule| !rule.cut).await.is_ok() };
     if !open.await {
         return;
     }
     let Ok(server) = TcpStream::connect(upstream).await else { return };
-    // Without it the proxy alone would add delays; a connection works without it too.
+    // Nagle's algorithm would add latency in the proxy. The connection still works if disabling it fails.
     let _ = (stream.set_nodelay(true), server.set_nodelay(true));
     let (from_client, to_client) = stream.into_split();
     let (from_server, to_server) = server.into_split();
@@ -112,7 +111,7 @@ async fn relay(stream: TcpStream, peer: SocketAddr, node: u64, upstream: SocketA
     }
 }
 
-/// Carries one direction until it ends or is broken.
+/// Relays one direction until it is closed or broken.
 async fn carry(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, rule: watch::Receiver<Rule>) {
     let breaks = rule.borrow().breaks;
     let (sender, mut chunks) = mpsc::channel::<(Instant, Vec<u8>)>(CHUNKS_MAX);
@@ -154,7 +153,7 @@ async fn carry(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, rule: watch::Rec
 mod tests {
     use super::*;
 
-    /// A server that gives back what it gets, behind a proxy for node 2.
+    /// Starts an echo server behind a proxy for node 2, and returns the proxy's address.
     async fn echo_behind(links: &Links) -> SocketAddr {
         let echo = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let upstream = echo.local_addr().expect("an address");
@@ -179,16 +178,16 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn each_direction_is_cut_for_itself_and_nothing_is_lost_by_it() {
+    async fn directions_are_cut_independently_without_losing_bytes() {
         let links = Links::default();
         links.runs(std::process::id(), 1);
         let mut stream = TcpStream::connect(echo_behind(&links).await).await.expect("connected");
-        ask(&mut stream).await.expect("all is well");
+        ask(&mut stream).await.expect("no fault is active");
         for (from, to) in [(1, 2), (2, 1)] {
             links.change(from, to, |rule| rule.cut = true);
             ask(&mut stream).await.expect_err("one direction is cut");
             links.heal();
-            assert_eq!(stream.read_u8().await.expect("it arrives late"), b'x');
+            assert_eq!(stream.read_u8().await.expect("the byte arrives after healing"), b'x');
         }
         links.change(3, 2, |rule| rule.cut = true);
         ask(&mut stream).await.expect("another pair is cut");
@@ -200,13 +199,13 @@ mod tests {
         links.runs(std::process::id(), 1);
         let address = echo_behind(&links).await;
         let mut stream = TcpStream::connect(address).await.expect("connected");
-        ask(&mut stream).await.expect("all is well");
+        ask(&mut stream).await.expect("no fault is active");
         links.change(1, 2, |rule| rule.delay = Duration::from_millis(60));
         let asked = Instant::now();
-        ask(&mut stream).await.expect("late, but not too late");
+        ask(&mut stream).await.expect("the delay is below the timeout");
         assert!(asked.elapsed() >= Duration::from_millis(60));
         links.change(1, 2, |rule| rule.breaks += 1);
-        assert!(stream.read_u8().await.is_err(), "the connection is gone");
-        ask(&mut TcpStream::connect(address).await.expect("connected")).await.expect("a new one works");
+        assert!(stream.read_u8().await.is_err(), "the connection is closed");
+        ask(&mut TcpStream::connect(address).await.expect("connected")).await.expect("a new connection works");
     }
 }

@@ -1,4 +1,4 @@
-//! What the clients of a drill write down together: the history, and the longest pause.
+//! Records the clients' shared history and the longest pause in responses.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use counterfoil_checker::{History, Moment, OperationId, Read, ReadKind, ReadLevel};
 use counterfoil_client::{ClientError, api};
 
-/// One notebook for all clients. Cheap to clone.
+/// The recorder that all clients share. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Recorder {
     shared: Arc<RecorderInner>,
@@ -25,20 +25,20 @@ struct RecorderInner {
     failures: Mutex<BTreeMap<String, u64>>,
 }
 
-/// The longest time without an answer to a steady writer.
+/// Tracks the longest interval without a response to any steady writer.
 #[derive(Debug)]
 struct Pause {
     last: Instant,
     longest: Duration,
 }
 
-/// Nothing panics while it holds one of these, and what they guard is whole after every statement.
+/// Locks `mutex`, ignoring poisoning: no holder panics, and the data is consistent after every statement.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Recorder {
-    /// An empty notebook; time begins now.
+    /// Creates an empty recorder and starts its clock.
     pub fn new() -> Self {
         let began = Instant::now();
         let shared = RecorderInner {
@@ -53,19 +53,19 @@ impl Recorder {
         Self { shared: Arc::new(shared) }
     }
 
-    /// The time of the run.
+    /// Returns the time since the recorder was created.
     pub fn now(&self) -> Moment {
         Moment(u64::try_from(self.shared.began.elapsed().as_nanos()).unwrap_or(u64::MAX))
     }
 
-    /// Notes commands before they are sent.
+    /// Records commands. Call this before sending them.
     pub fn sent(&self, commands: &[api::Command]) -> Vec<OperationId> {
         let at = self.now();
         let mut history = lock(&self.shared.history);
         commands.iter().map(|command| history.sent(command, at)).collect()
     }
 
-    /// Notes their answers, after they came.
+    /// Records the results of commands. Call this after receiving them.
     pub fn answered(&self, operations: &[OperationId], results: &[api::CommandResult]) {
         let at = self.now();
         let mut history = lock(&self.shared.history);
@@ -77,7 +77,7 @@ impl Recorder {
         self.shared.acknowledged.fetch_add(results.len() as u64, Ordering::Relaxed);
     }
 
-    /// Notes that a call got no answer; its commands may have been carried out.
+    /// Records a failed call. Its commands may still have been applied.
     pub fn failed(&self, error: &ClientError) {
         let name = match error {
             ClientError::Refused(refusal) if refusal.reason.is_empty() => format!("{:?}", refusal.code),
@@ -88,14 +88,14 @@ impl Recorder {
         *lock(&self.shared.failures).entry(name).or_default() += 1;
     }
 
-    /// Notes a read.
+    /// Records a successful read.
     pub fn read(&self, level: ReadLevel, sent: Moment, saw: ReadKind) {
         let answered = self.now();
         lock(&self.shared.history).read(Read { level, sent, answered, saw });
         self.shared.reads.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// A steady writer was answered.
+    /// Records that a steady writer received a response.
     pub fn heartbeat(&self) {
         let now = Instant::now();
         let mut pause = lock(&self.shared.pause);
@@ -103,7 +103,7 @@ impl Recorder {
         pause.last = now;
     }
 
-    /// The longest pause since this was asked last, the one that lasts now among them.
+    /// Returns the longest pause since the previous call, including the current pause, and resets it.
     pub fn take_pause(&self) -> Duration {
         let mut pause = lock(&self.shared.pause);
         let longest = pause.longest.max(pause.last.elapsed());
@@ -111,22 +111,22 @@ impl Recorder {
         longest
     }
 
-    /// Commands answered so far.
+    /// Returns the number of commands acknowledged so far.
     pub fn acknowledged(&self) -> u64 {
         self.shared.acknowledged.load(Ordering::Relaxed)
     }
 
-    /// The last event that any client was told of.
+    /// Returns the highest sequence in any result so far.
     pub fn last_sequence(&self) -> u64 {
         self.shared.last_sequence.load(Ordering::Relaxed)
     }
 
-    /// Calls that got no answer, by reason.
+    /// Returns the number of failed calls, by reason.
     pub fn failures(&self) -> BTreeMap<String, u64> {
         lock(&self.shared.failures).clone()
     }
 
-    /// Everything that was written down; the notebook is empty then.
+    /// Returns the history and leaves it empty.
     pub fn take_history(&self) -> History {
         std::mem::take(&mut *lock(&self.shared.history))
     }

@@ -1,4 +1,4 @@
-//! What is done to the nodes, and what a run must have seen of it.
+//! The scenarios, and the faults that they consist of.
 
 use std::time::Duration;
 
@@ -6,49 +6,49 @@ use serde::Serialize;
 
 use super::target::{Act, Network, Target};
 
-/// How much later everything arrives.
+/// The latency that the `Delay` fault adds.
 const DELAY: Duration = Duration::from_millis(40);
-/// How many bytes a second a slow node sends.
+/// The bandwidth limit of the `Slow` fault.
 const SLOW_BYTES_PER_SECOND: u32 = 64 << 10;
 
-/// What the user asks for.
+/// A named set of faults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Scenario {
-    /// SIGKILL of the leader
+    /// Kill the leader with SIGKILL.
     KillLeader,
-    /// SIGKILL of a follower
+    /// Kill a follower with SIGKILL.
     KillFollower,
-    /// SIGKILL of any node
+    /// Kill any node with SIGKILL.
     KillAny,
-    /// SIGKILL of all nodes at once
+    /// Kill all nodes at once with SIGKILL.
     KillAll,
-    /// SIGTERM of the leader, which hands its leadership over first
+    /// Stop the leader with SIGTERM, which transfers leadership first.
     TerminateLeader,
-    /// SIGTERM and start of each node in turn
+    /// Stop each node in turn with SIGTERM and restart it.
     RollingRestart,
-    /// The leader stands still for five seconds
+    /// Pause the leader's process, for 5 seconds by default.
     Pause,
-    /// The leader, then any node, is cut off from the others
+    /// Partition the leader or another node from the rest.
     Partition,
-    /// The leader is heard and hears nothing, or hears and is not heard
+    /// Block only the leader's outgoing traffic, or only its incoming traffic.
     OneWay,
-    /// A node is cut off and joined again every second
+    /// Partition and reconnect a node every second.
     Flap,
-    /// Everything between nodes takes longer
+    /// Add latency between the nodes.
     Delay,
-    /// The leader sends slowly
+    /// Limit the leader's outgoing bandwidth.
     Slow,
-    /// Connections between nodes break again and again
+    /// Repeatedly close the connections between nodes.
     Break,
-    /// Each node in turn goes from --old-binary to this build, back, and to this build again; then the feature level
-    /// is raised, and all nodes are killed
+    /// Do a rolling upgrade from --old-binary to this build, a rollback and a second upgrade; then raise the feature
+    /// level and kill all nodes.
     Upgrade,
-    /// Every fault that the target allows, in any order
+    /// Inject every fault that the target supports, in random order.
     All,
 }
 
-/// One kind of fault.
+/// A kind of fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fault {
     KillLeader,
@@ -70,7 +70,7 @@ pub enum Fault {
     RaiseLevel,
 }
 
-/// Whom a fault meets.
+/// The nodes that a fault affects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Victim {
     Leader,
@@ -81,7 +81,7 @@ pub enum Victim {
 }
 
 impl Fault {
-    /// What the target may allow at any time.
+    /// The faults that can be injected in any order, which excludes the upgrade steps.
     const ALL: [Self; 14] = [
         Self::KillLeader,
         Self::KillFollower,
@@ -99,7 +99,7 @@ impl Fault {
         Self::Break,
     ];
 
-    /// Its name in reports.
+    /// Returns the fault's name in reports.
     pub fn name(self) -> &'static str {
         match self {
             Self::KillLeader => "kill-leader",
@@ -122,7 +122,7 @@ impl Fault {
         }
     }
 
-    /// Whom it meets.
+    /// Returns the nodes that the fault affects.
     pub fn victim(self) -> Victim {
         match self {
             Self::KillLeader | Self::TerminateLeader | Self::Pause | Self::Mute | Self::Deaf | Self::Slow => {
@@ -135,7 +135,7 @@ impl Fault {
         }
     }
 
-    /// What is done to each victim.
+    /// Returns the action that injects the fault into one node.
     pub fn act(self) -> Act {
         match self {
             Self::KillLeader | Self::KillFollower | Self::KillAny | Self::KillAll => Act::Kill,
@@ -147,12 +147,12 @@ impl Fault {
             Self::Delay => Act::Network(Network::Delayed(DELAY)),
             Self::Slow => Act::Network(Network::Slow(SLOW_BYTES_PER_SECOND)),
             Self::Break => Act::Network(Network::Broken),
-            // Nothing is done to a node that runs.
+            // Starting a running node has no effect.
             Self::RaiseLevel => Act::Start,
         }
     }
 
-    /// What makes it good again.
+    /// Returns the action that heals the fault.
     pub fn mend(self) -> Act {
         match self.act() {
             _ if self == Self::Upgrade => Act::StartAsNew,
@@ -163,7 +163,7 @@ impl Fault {
         }
     }
 
-    /// Whether it makes another node lead, by itself.
+    /// Returns whether the fault is expected to cause a leader change.
     pub fn changes_leader(self) -> bool {
         matches!(self, Self::KillLeader | Self::KillAll | Self::TerminateLeader | Self::Pause)
             || self.victim() == Victim::EachInTurn
@@ -171,7 +171,7 @@ impl Fault {
 }
 
 impl Scenario {
-    /// The kinds of fault it takes from, in turn. `All` takes what the target allows.
+    /// Returns the scenario's kinds of fault. `All` returns those that `target` supports.
     pub(crate) fn faults(self, target: &Target) -> Vec<Fault> {
         match self {
             Self::KillLeader => vec![Fault::KillLeader],
@@ -197,7 +197,7 @@ impl Scenario {
         }
     }
 
-    /// Whether a proxy must stand before the nodes.
+    /// Returns whether the scenario has network faults, which require a proxy in front of each node.
     pub(crate) fn needs_network(self) -> bool {
         matches!(self, Self::Partition | Self::OneWay | Self::Flap | Self::Delay | Self::Slow | Self::Break | Self::All)
     }

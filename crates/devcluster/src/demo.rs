@@ -1,13 +1,13 @@
-//! What a development cluster begins with. The command ids are fixed, so that a cluster that is
-//! picked up again answers as the first time.
+//! The demo data of a development cluster. The command ids are fixed, so loading the data again after a restart returns
+//! the original results and changes nothing.
 
 use crate::ClusterError;
 use counterfoil_client::{Client, api, derived_id, id_to_bytes};
 
-/// One line about it, for people.
+/// A one-line description of the demo data.
 pub const SUMMARY: &str = "USD, AAPL, AMZN; accounts 1001 and 1002 with money and shares; AAPL/USD (1), AMZN/USD (2)";
 
-/// Commands of `ctl` that lead to a filled order, and show what is left.
+/// Arguments of `ctl` commands that make a trade and then show the remaining order book.
 pub const FIRST_STEPS: [&str; 3] = [
     "order place --account 1002 --market AAPL/USD --side sell --quantity 10 --limit 187.23",
     "order place --account 1001 --market AAPL/USD --side buy --quantity 4 --limit 187.30",
@@ -22,13 +22,13 @@ const ISSUER: u64 = 1;
 const FEES: u64 = 2;
 const TRADERS: [u64; 2] = [1001, 1002];
 
-/// A million dollars in cents.
+/// One million dollars, in cents.
 const MONEY: u64 = 100_000_000;
 const SHARES: u64 = 10_000;
 const QUANTITY_MAX: u64 = 1_000_000;
-/// A hundred million dollars in cents.
+/// 100 million dollars, in cents.
 const NOTIONAL_MAX: u64 = 10_000_000_000;
-/// One and two basis points.
+/// The maker fee is 1 basis point and the taker fee 2.
 const MAKER_FEE: i32 = 100;
 const TAKER_FEE: i32 = 200;
 
@@ -81,7 +81,7 @@ fn bodies() -> Vec<api::command::Body> {
     bodies
 }
 
-/// Fills the ledger, or finds it filled.
+/// Loads the demo data unless it already exists.
 pub async fn fill(client: &Client) -> Result<(), ClusterError> {
     let command = |(place, body): (usize, api::command::Body)| {
         let id = id_to_bytes(derived_id(&[b"development cluster", &place.to_le_bytes()]));

@@ -1,5 +1,5 @@
-//! What commands that drive a cluster need in it: money, something to trade for it, accounts that have
-//! enough of all, and markets. The ids are fixed, so that a later run finds what an earlier one made.
+//! Fixture data for load generators: a currency, securities, funded accounts and markets. The ids are fixed, so a later
+//! run reuses the data of an earlier one.
 
 use crate::ClusterError;
 use counterfoil_client::api::Rejection;
@@ -7,36 +7,36 @@ use counterfoil_client::api::command::Body;
 use counterfoil_client::{Client, api, derived_id, id_to_bytes};
 use counterfoil_core::types::CommandId;
 
-/// Commands of one request.
+/// The number of commands per request.
 const BATCH: usize = 4_000;
 
-/// Everything but the accounts.
+/// The assets, markets and system accounts of a fixture. The trading accounts are passed to [`Fixture::prepare`].
 #[derive(Debug)]
 pub struct Fixture {
-    /// What it is for; names and command ids are made of it.
+    /// The name from which asset codes, market symbols and command ids are derived.
     pub purpose: &'static str,
-    /// The asset that is paid with.
+    /// The id of the quote asset.
     pub money: u32,
-    /// The asset that is traded in the first market; those of the others follow.
+    /// The id of the first market's base asset. The other markets' assets have the following ids.
     pub share: u32,
-    /// The first market; the others follow.
+    /// The id of the first market. The other markets have the following ids.
     pub market: u32,
-    /// How many markets.
+    /// The number of markets.
     pub markets: u32,
-    /// The account that all assets come from.
+    /// The account that issues all assets.
     pub issuer: u64,
-    /// The account that fees go to; it may be the issuer.
+    /// The account that receives fees; it may be the issuer.
     pub fees: u64,
-    /// In hundredths of a basis point.
+    /// The maker fee, in hundredths of a basis point.
     pub maker_fee: i32,
-    /// In hundredths of a basis point.
+    /// The taker fee, in hundredths of a basis point.
     pub taker_fee: i32,
-    /// What every account gets of each asset, in the smallest unit.
+    /// The amount of each asset that every account receives, in the asset's smallest unit.
     pub funds: u64,
 }
 
 impl Fixture {
-    /// Makes it, with these accounts, or finds it made.
+    /// Creates the fixture with `accounts`, unless it already exists.
     pub async fn prepare(
         &self,
         client: &Client,
@@ -46,19 +46,20 @@ impl Fixture {
             Some(last) => self.has_funds(client, last).await,
             None => true,
         };
-        // Commands are made as they are sent: there may be millions of accounts.
+        // Generate the commands lazily, because there may be millions of accounts.
         let accounts = accounts.take_while(|_| !is_made).flat_map(|account| self.account(account));
         prepare(client, self.assets().chain(accounts).chain(self.markets())).await
     }
 
-    /// Whether the account is there with all its funds. Then those before it are, too.
+    /// Returns whether the account exists and has a balance in every asset. Accounts are created in order, so all
+    /// earlier accounts then do too.
     async fn has_funds(&self, client: &Client, account_id: u64) -> bool {
         let request = api::ListBalancesRequest { account_id, ..api::ListBalancesRequest::default() };
         let found = client.list_balances(request).await.map_or_else(|_| Vec::new(), |answer| answer.balances);
         self.funded().all(|asset| found.iter().any(|balance| balance.asset_id == asset))
     }
 
-    /// The assets that every account has.
+    /// Returns the ids of the assets that every account is funded with.
     fn funded(&self) -> impl Iterator<Item = u32> {
         std::iter::once(self.money).chain(self.share..self.share + self.markets)
     }
@@ -67,14 +68,14 @@ impl Fixture {
         command(derived_id(&[self.purpose.as_bytes(), name.as_bytes()]), body)
     }
 
-    /// Of an account, and of its funds of an asset. These ids rise from account to account, below all that hold a time: a
-    /// node tells soon that they were not used.
+    /// Returns the id of the command that creates `account` (if `asset` is 0) or funds it with `asset`. The ids
+    /// increase with the account and stay below all time-based ids, so a node can tell quickly that they are unused.
     fn account_id(&self, account: u64, asset: u32) -> CommandId {
         let purpose = derived_id(&[self.purpose.as_bytes()]).0 as u32;
         CommandId(u128::from(account) << 64 | u128::from(asset) << 32 | u128::from(purpose))
     }
 
-    /// The assets, and the accounts that they come from and fees go to.
+    /// Returns the commands that create the assets, the issuer account and the fee account.
     fn assets(&self) -> impl Iterator<Item = api::Command> {
         let asset = |asset_id, code: String, kind: api::AssetKind| {
             let name = format!("asset {code}");
@@ -96,7 +97,7 @@ impl Fixture {
         command(self.account_id(account_id, 0), Body::CreateAccount(account))
     }
 
-    /// An account and its funds.
+    /// Returns the commands that create and fund an account.
     fn account(&self, account_id: u64) -> impl Iterator<Item = api::Command> {
         let funds = self.funded().map(move |asset_id| {
             let transfer = api::Transfer {
@@ -132,7 +133,7 @@ impl Fixture {
     }
 }
 
-/// Carries out what a load needs, or finds it done: the commands have the same ids each time.
+/// Submits setup commands in batches. Their ids must be the same in every run, so that repeating them has no effect.
 pub async fn prepare(client: &Client, mut commands: impl Iterator<Item = api::Command>) -> Result<(), ClusterError> {
     loop {
         let commands: Vec<api::Command> = commands.by_ref().take(BATCH).collect();
@@ -140,22 +141,26 @@ pub async fn prepare(client: &Client, mut commands: impl Iterator<Item = api::Co
             return Ok(());
         }
         let answer = client.submit(api::SubmitRequest { commands }).await?;
-        // An account may have been made under another id, by an earlier version.
+        // An earlier version may have created the account with a different command id.
         let is_there = |result: &api::CommandResult| {
             [Rejection::Unspecified, Rejection::AccountExists].contains(&result.rejection())
         };
         if let Some(result) = answer.results.iter().find(|result| !is_there(result)) {
-            return Err(ClusterError::Rejected(format!("preparing: {}", result.rejection().as_str_name())));
+            return Err(ClusterError::Rejected(format!(
+                "creating the fixture data: {}",
+                result.rejection().as_str_name()
+            )));
         }
     }
 }
 
-/// A command that stands alone.
+/// Builds an unlinked command.
 pub fn command(id: CommandId, body: Body) -> api::Command {
     api::Command { id: id_to_bytes(id), linked: false, body: Some(body) }
 }
 
-/// The first market's names have no number: they are those of a cluster that has but one.
+/// Appends the market's index to `name`. The first market has no suffix, so its names are the same as in a fixture with
+/// one market.
 fn numbered(name: &str, place: u32) -> String {
     if place == 0 { name.to_owned() } else { format!("{name}-{place}") }
 }

@@ -1,4 +1,4 @@
-//! The processes of a development cluster: their configurations, their lives, their ends.
+//! Configures, starts, supervises and stops the node processes of a local cluster.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -16,31 +16,31 @@ use crate::process::{signal_child, start_node};
 
 /// The offset of a node's Raft port from its client port.
 const RAFT_PORT_OFFSET: u16 = 100;
-/// The metrics' ports come this far above the clients'.
+/// The offset of a node's metrics port from its client port.
 const METRICS_PORT_OFFSET: u16 = 200;
-/// The ports for HTTP come this far above the clients'.
+/// The offset of a node's HTTP port from its client port.
 const CONSOLE_PORT_OFFSET: u16 = 300;
-/// How long a node that died stays down.
+/// The delay before a node that exited is restarted.
 const RESTART_DELAY: Duration = Duration::from_millis(500);
-/// A node that ends sooner than this after its start has something that a restart does not mend.
+/// A node that exits sooner than this after starting probably has a problem that a restart does not fix.
 const SHORT_LIFE: Duration = Duration::from_secs(2);
-/// Short lives in a row after which a node is given up.
+/// The number of consecutive early exits after which supervision fails.
 const SHORT_LIVES_MAX: u32 = 5;
-/// How long a node may take to stop before it is killed.
+/// The timeout for a graceful shutdown, after which a node is killed.
 const STOP_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// Where everything is.
+/// The directory, size and ports of a local cluster.
 #[derive(Debug, Clone)]
 pub struct Layout {
-    /// Holds everything.
+    /// The directory for configuration files, certificates, logs and data.
     pub dir: PathBuf,
-    /// How many nodes.
+    /// The number of nodes.
     pub nodes: u16,
     /// The first node's client port.
     pub client_port: u16,
-    /// By certificate, and with rights.
+    /// Whether mutual TLS and access control are enabled.
     pub secure: bool,
-    /// With HTTP for whoever has no gRPC.
+    /// Whether the nodes serve the HTTP API and the console.
     pub console: bool,
 }
 
@@ -55,11 +55,11 @@ pub struct AdminFiles {
     pub key: PathBuf,
 }
 
-/// Who administers a secure cluster.
+/// The principal that administers a secure cluster.
 const ADMINISTRATOR: &str = "admin";
-/// Whose certificate the nodes show, all of them on this machine.
+/// The name of the certificate that all nodes share, since they run on one host.
 const NODE: &str = "node";
-/// For how long these are valid, in days.
+/// The validity of the node and administrator certificates, in days.
 const CERTIFICATE_DAYS: u64 = 365;
 
 impl Layout {
@@ -109,7 +109,8 @@ impl Layout {
         config
     }
 
-    /// Where the first node serves HTTP, if it does: its configuration may have been there before, and without it.
+    /// Returns the first node's HTTP URL, or `None` if HTTP is disabled. Reads the configuration file, because an
+    /// existing file may not enable HTTP.
     pub fn console_url(&self) -> Result<Option<String>, ClusterError> {
         let config = Config::load(Some(&self.config_file(1)), [], &[])?;
         let scheme = if self.secure { "https" } else { "http" };
@@ -141,7 +142,7 @@ impl Layout {
         Ok(Client::over(dial_tls(Credentials::load(files)?), endpoints, options)?)
     }
 
-    /// Makes the certificates that are not there.
+    /// Issues any certificates that are missing.
     fn certify(&self) -> Result<(), ClusterError> {
         let folder = self.certificates();
         folder.prepare()?;
@@ -154,8 +155,8 @@ impl Layout {
         Ok(())
     }
 
-    /// Writes the configurations of nodes that have none. Those that are there are kept, so that
-    /// they can be edited; a folder of a cluster of another shape is refused.
+    /// Writes the missing configuration files. Existing files are kept, so that users can edit them. Fails if the
+    /// directory holds a cluster with different nodes, ports or security.
     pub fn prepare(&self) -> Result<(), ClusterError> {
         let at = |path: &Path| {
             let path = path.to_owned();
@@ -165,7 +166,7 @@ impl Layout {
         if self.config_file(self.nodes + 1).exists() {
             return Err(ClusterError::Usage {
                 option: "--nodes",
-                reason: format!("{} holds a cluster of more nodes", self.dir.display()),
+                reason: format!("{} holds a cluster with more nodes", self.dir.display()),
             });
         }
         if self.secure {
@@ -179,12 +180,16 @@ impl Layout {
             }
             let kept = Config::load(Some(&path), [], &[])?;
             if kept.tls.is_on() != self.secure {
-                let reason = format!("{} holds a cluster that was made otherwise", self.dir.display());
+                let reason =
+                    format!("{} holds a cluster that was created with the opposite setting", self.dir.display());
                 return Err(ClusterError::Usage { option: "--secure", reason });
             }
             if kept.cluster.members != config.cluster.members {
-                let reason =
-                    format!("{} holds a cluster of other nodes or ports: {}", self.dir.display(), path.display());
+                let reason = format!(
+                    "{} holds a cluster with different nodes or ports; see {}",
+                    self.dir.display(),
+                    path.display()
+                );
                 return Err(ClusterError::Usage { option: "--dir", reason });
             }
         }
@@ -199,10 +204,10 @@ struct Node {
     short_lives: u32,
 }
 
-/// Where is said what happens to the nodes.
+/// A callback that receives a line of text when a node starts, exits or stops.
 type Say = fn(&dyn std::fmt::Display);
 
-/// The running nodes.
+/// The running node processes. Dropping this value kills them.
 pub struct Nodes {
     layout: Layout,
     say: Say,
@@ -210,7 +215,7 @@ pub struct Nodes {
 }
 
 impl Nodes {
-    /// Starts every node.
+    /// Starts every node, and reports starts and exits to `say`.
     pub fn start(layout: Layout, say: Say) -> Result<Self, ClusterError> {
         let mut nodes = Self { nodes: Vec::new(), layout, say };
         for id in 1..=nodes.layout.nodes {
@@ -220,7 +225,7 @@ impl Nodes {
         Ok(nodes)
     }
 
-    /// The nodes' process ids.
+    /// Returns the node id and process id of each running node.
     pub fn pids(&self) -> impl Iterator<Item = (u16, u32)> {
         self.nodes.iter().filter_map(|node| Some((node.id, node.child.id()?)))
     }
@@ -234,14 +239,14 @@ impl Nodes {
         Ok(child)
     }
 
-    /// Waits until a node ends, and says which, and why.
+    /// Waits until a node exits. Returns an error with the node's id, exit status and last log line.
     pub async fn first_to_end(&mut self) -> ClusterError {
         let (place, how) = first_to_end(&mut self.nodes).await;
         let id = self.nodes[place].id;
         ClusterError::Node(format!("node {id} ended ({how}): {}", last_line(&self.layout.log_file(id))))
     }
 
-    /// Starts nodes again that died. Ends only when one cannot be kept alive.
+    /// Restarts nodes that exit. Returns only if a node cannot be started or keeps exiting early.
     pub async fn supervise(&mut self) -> Result<(), ClusterError> {
         loop {
             let (place, how) = first_to_end(&mut self.nodes).await;
@@ -250,7 +255,10 @@ impl Nodes {
             node.short_lives = if node.started.elapsed() < SHORT_LIFE { node.short_lives + 1 } else { 0 };
             if node.short_lives >= SHORT_LIVES_MAX {
                 let log = self.layout.log_file(id);
-                return Err(ClusterError::Node(format!("node {id} does not stay up ({how}): {}", last_line(&log))));
+                return Err(ClusterError::Node(format!(
+                    "node {id} keeps exiting after it starts ({how}): {}",
+                    last_line(&log)
+                )));
             }
             (self.say)(&format_args!("node {id}: ended ({how}), starting it again"));
             tokio::time::sleep(RESTART_DELAY).await;
@@ -260,7 +268,7 @@ impl Nodes {
         }
     }
 
-    /// Tells every node to stop, and waits until it has; kills one that takes too long.
+    /// Sends SIGTERM to every node and waits for it to exit. Kills nodes that exceed the timeout.
     pub async fn stop(&mut self) {
         for node in &self.nodes {
             signal_child(&node.child, Signal::SIGTERM);
@@ -272,7 +280,7 @@ impl Nodes {
                 Ok(_) => (self.say)(&format_args!("node {id}: stopped")),
                 Err(_) => {
                     (self.say)(&format_args!("node {id}: did not stop within {STOP_TIMEOUT:?}, killing it"));
-                    // It is a child of ours and not waited for yet, so that it can be killed.
+                    // The child has not been reaped yet, so its process id is still valid.
                     let _ = node.child.kill().await;
                 }
             }
@@ -280,7 +288,7 @@ impl Nodes {
     }
 }
 
-/// Waits until one of the nodes ends: its place, and how it ended.
+/// Waits until one of the nodes exits. Returns its index and exit status.
 async fn first_to_end(nodes: &mut [Node]) -> (usize, String) {
     let ends = nodes.iter_mut().enumerate().map(|(place, node)| {
         Box::pin(async move {
@@ -293,10 +301,10 @@ async fn first_to_end(nodes: &mut [Node]) -> (usize, String) {
     futures::future::select_all(ends).await.0
 }
 
-/// What a node said last, for the one who wonders why it died.
+/// Returns the last line of a node's log and the log's path, to explain why the node exited.
 fn last_line(log: &Path) -> String {
     let text = std::fs::read_to_string(log).unwrap_or_default();
-    let line = text.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("it said nothing");
+    let line = text.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("the log is empty");
     format!("{line} ({})", log.display())
 }
 
@@ -309,14 +317,14 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_is_picked_up_again_but_not_as_another_cluster() {
-        let dir = tempfile::tempdir().expect("a folder");
+    fn directory_is_reused_only_for_the_same_cluster() {
+        let dir = tempfile::tempdir().expect("a temporary directory");
         layout(dir.path(), 3).prepare().expect("prepared");
-        let config = Config::load(Some(&dir.path().join("node-2.toml")), [], &[]).expect("a good configuration");
+        let config = Config::load(Some(&dir.path().join("node-2.toml")), [], &[]).expect("a valid configuration");
         assert_eq!(config.node.raft_listen.port(), 7502);
         assert_eq!(config.cluster.members.len(), 3);
         assert_eq!(layout(dir.path(), 3).console_url().expect("read").as_deref(), Some("http://127.0.0.1:7701"));
-        layout(dir.path(), 3).prepare().expect("picked up again");
+        layout(dir.path(), 3).prepare().expect("the directory is reused");
         for other in
             [layout(dir.path(), 1), layout(dir.path(), 5), Layout { client_port: 8000, ..layout(dir.path(), 3) }]
         {

@@ -1,39 +1,39 @@
-//! A small plant for commands that drive a cluster: two parts, a product made of them, two locations. The
-//! ids are fixed, so that a later run finds what an earlier one made.
+//! A small manufacturing plant for load generators: two parts, one product made from them, and two locations. The ids
+//! are fixed, so a later run reuses the data of an earlier one.
 
 use crate::ClusterError;
 use api::command::Body;
 use counterfoil_client::{Client, api, derived_id, id_to_bytes};
 
-/// The plant, its items and its accounts.
+/// The ids of the plant, its items and its accounts.
 #[derive(Debug, Clone, Copy)]
 pub struct FixturePlant {
-    /// What it is for; names and command ids are made of it.
+    /// The name from which asset codes and command ids are derived.
     pub purpose: &'static str,
-    /// The plant.
+    /// The plant's id.
     pub plant: u32,
-    /// What costs are counted in.
+    /// The currency of the standard costs.
     pub money: u32,
-    /// A part whose units are followed by lot number; two go into a product.
+    /// A lot-tracked part. Each product requires 2 units.
     pub tracked: u32,
-    /// A part whose units are not; three and a loss of 10 % go into a product.
+    /// A part without lot tracking. Each product requires 3 units plus 10% attrition.
     pub plain: u32,
-    /// What is made, followed by lot number.
+    /// The lot-tracked product.
     pub product: u32,
-    /// The issuer of production, scrap and differences.
+    /// The issuer account for production, scrap and adjustments.
     pub issuer: u64,
-    /// The issuer that parts come from.
+    /// The issuer account that supplies the parts.
     pub supplier: u64,
-    /// Where parts are.
+    /// The location that stores the parts.
     pub shelf: u64,
-    /// Where products go.
+    /// The location that receives the products.
     pub yard: u64,
-    /// How much of both parts there is at the beginning.
+    /// The initial stock of each part.
     pub parts: u64,
 }
 
 impl FixturePlant {
-    /// Makes it, or finds it made. The currency has to be there.
+    /// Creates the plant unless it already exists. The currency must exist.
     pub async fn prepare(&self, client: &Client) -> Result<(), ClusterError> {
         let command = |(name, body): (&str, Body)| {
             let id = id_to_bytes(derived_id(&[b"works", self.purpose.as_bytes(), name.as_bytes()]));
@@ -43,7 +43,7 @@ impl FixturePlant {
         let answer = client.submit(api::SubmitRequest { commands }).await?;
         match answer.results.iter().find(|result| result.rejection != 0) {
             Some(result) => {
-                Err(ClusterError::Rejected(format!("preparing the plant: {}", result.rejection().as_str_name())))
+                Err(ClusterError::Rejected(format!("creating the plant: {}", result.rejection().as_str_name())))
             }
             None => Ok(()),
         }
@@ -107,13 +107,13 @@ impl FixturePlant {
         ]
     }
 
-    /// Parts come in.
+    /// Builds a command that receives parts from the supplier.
     pub fn receive(&self, asset_id: u32, quantity: u64) -> Body {
         let (location_id, from_account_id, lot) = (self.shelf, self.supplier, String::new());
         Body::ReceiveStock(api::ReceiveStock { location_id, asset_id, quantity, from_account_id, lot })
     }
 
-    /// A work order, from the shelf into the yard.
+    /// Builds a command that creates a work order, with parts from `shelf` and output to `yard`.
     pub fn create(&self, quantity: u64, backflush: bool) -> Body {
         Body::CreateWorkOrder(api::CreateWorkOrder {
             plant_id: self.plant,
@@ -128,12 +128,12 @@ impl FixturePlant {
         })
     }
 
-    /// Good units of a work order.
+    /// Builds a command that reports `good` finished units of a work order.
     pub fn complete(work_order_id: u64, good: u64) -> Body {
         Body::CompleteWorkOrder(api::CompleteWorkOrder { work_order_id, good, ..api::CompleteWorkOrder::default() })
     }
 
-    /// A work order held, ended and the like.
+    /// Builds a command that holds, resumes, cancels or closes a work order.
     pub fn set(work_order_id: u64, change: api::WorkOrderChange) -> Body {
         Body::SetWorkOrder(api::SetWorkOrder { work_order_id, change: change.into() })
     }

@@ -9,13 +9,14 @@ use tokio::process::{Child, Command};
 
 use crate::ClusterError;
 
-/// Starts a node of this binary with this configuration; its log lines are added to a file.
+/// Starts the current executable as a node with the configuration file `config`. Appends the node's log to the file
+/// `log`.
 pub fn start_node(config: &Path, log: &Path) -> Result<Child, ClusterError> {
     start_node_of(&std::env::current_exe().map_err(ClusterError::Start)?, config, log)
 }
 
-/// The same of another binary. It is a process of its own group, so that a Ctrl-C in the terminal reaches this one
-/// alone, which then stops its nodes.
+/// Like [`start_node`], but runs `program`. The node gets its own process group, so Ctrl-C in the terminal reaches only
+/// the parent process, which then stops its nodes.
 pub fn start_node_of(program: &Path, config: &Path, log: &Path) -> Result<Child, ClusterError> {
     let file = std::fs::OpenOptions::new().create(true).append(true).open(log);
     let file = file.map_err(|source| ClusterError::File { path: log.to_owned(), source })?;
@@ -25,10 +26,10 @@ pub fn start_node_of(program: &Path, config: &Path, log: &Path) -> Result<Child,
     command.spawn().map_err(ClusterError::Start)
 }
 
-/// Sends a signal to a child that has not been waited for; nothing when it has ended.
+/// Sends a signal to a child process. Does nothing if the child has already exited.
 pub fn signal_child(child: &Child, signal: Signal) {
     if let Some(pid) = child.id().and_then(|pid| i32::try_from(pid).ok()) {
-        // A process that has ended by itself needs no telling.
+        // This fails only if the process has already exited.
         let _ = kill(Pid::from_raw(pid), signal);
     }
 }

@@ -6,13 +6,12 @@ use counterfoil_client::{Client, ClientError, ClientOptions, api, id_to_bytes, r
 
 use crate::{ClusterError, Layout};
 
-/// How long a cluster may take to be ready.
+/// The timeout for the cluster to become ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(60);
-/// How often it is asked whether it is.
+/// The interval between readiness checks.
 const READY_POLL: Duration = Duration::from_millis(100);
 
-/// Waits until every node answers and they agree on a leader. Returns a client, and the leader's id. The client may do
-/// everything.
+/// Waits until every node responds and knows a leader. Returns a client that has all permissions, and the leader's id.
 pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterError> {
     let started = Instant::now();
     let endpoints = &layout.endpoints();
@@ -23,7 +22,8 @@ pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterE
             let answer = node.get_status(api::GetStatusRequest {}).await;
             match answer {
                 Ok(status) if status.leader_id != 0 => break,
-                // A new cluster knows its administrator in a moment.
+                // A new secure cluster denies requests until it has registered its administrator, so only an insecure
+                // cluster's errors are final.
                 Err(ClientError::Refused(refusal)) if !layout.secure => {
                     return Err(ClientError::Refused(refusal).into());
                 }
@@ -43,7 +43,7 @@ pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterE
     Ok((client, leader))
 }
 
-/// An administrator says who may do what, and may do nothing else without saying so.
+/// Grants the administrator all other roles. By itself, the administrator role only permits managing access.
 async fn take_every_role(client: &Client) -> Result<(), ClusterError> {
     let principal = client.get_caller(api::GetCallerRequest {}).await?.principal;
     for role in [api::Role::Trader, api::Role::Planner, api::Role::Operator] {

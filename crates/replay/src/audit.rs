@@ -1,8 +1,11 @@
-//! The invariants of a day with random orders, checked record by record without the ledger's code.
+//! Checks the ledger's invariants record by record during a replay with random orders, independently of the ledger's
+//! code.
 //!
-//! The postings of an event sum to zero in each asset, and follow those before them. An account holds exactly what its open
-//! orders could cost; the market has no fees. A trade is within the prices of both orders and takes its quantity from both.
-//! An iceberg order shows no more than it may. No book is crossed outside of an auction.
+//! - The postings of an event sum to zero per asset, and each continues from the previous posting of its balance.
+//! - An account reserves exactly what its open orders could cost. The market has no fees.
+//! - A trade is within the limit prices of both orders and reduces both by its quantity.
+//! - An iceberg order displays no more than its display quantity.
+//! - The book is never crossed outside an auction.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -14,38 +17,38 @@ use api::event::Body;
 use counterfoil_client::api;
 use counterfoil_core::types::Side;
 
-/// What an audit has seen.
+/// The counts and the result of an audit.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct Findings {
-    /// Records that were checked.
+    /// The number of records checked.
     pub records: u64,
-    /// Trades.
+    /// The number of trades.
     pub trades: u64,
-    /// Orders with a stop price or a trail.
+    /// The number of orders with a stop price or a trailing offset.
     pub stops: u64,
-    /// Of these, those that were triggered.
+    /// The number of stop orders that were triggered.
     pub stops_triggered: u64,
-    /// Iceberg orders.
+    /// The number of iceberg orders.
     pub icebergs: u64,
-    /// Slices of these that came into the book.
+    /// The number of iceberg slices that entered the book.
     pub slices: u64,
-    /// Orders whose rest a price band cancelled.
+    /// The number of orders whose remainder a price band cancelled.
     pub band_cancels: u64,
-    /// Auctions that a price band called.
+    /// The number of auctions that a price band triggered.
     pub auctions: u64,
-    /// The first invariant that did not hold, and where.
+    /// The first violated invariant, with its sequence.
     pub broken: Option<String>,
 }
 
-/// An open order, in the book or not.
+/// An open order, which may be in the book or waiting for its trigger.
 #[derive(Debug, Clone, Copy)]
 struct Order {
     account_id: u64,
     side: Side,
     price: u64,
-    /// Of its stop leg; 0 without one.
+    /// The price of the order's stop leg, or 0 if it has none.
     leg_price: u64,
-    /// Of an iceberg order; 0 otherwise.
+    /// The display quantity of an iceberg order, or 0 for other orders.
     display: u64,
     open: u64,
 }
@@ -61,25 +64,25 @@ impl Order {
     }
 }
 
-/// What an account has of an asset.
+/// An account's balance in one asset.
 #[derive(Debug, Clone, Copy, Default)]
 struct Balance {
     /// The last posting.
     last: Option<api::Posting>,
-    /// What its open orders could cost.
+    /// The maximum cost of the account's open orders in this asset.
     cost: i128,
 }
 
-/// Follows the records of one market.
+/// An auditor for the records of one market.
 #[derive(Debug)]
 pub struct Audit {
     stage: Stage,
     orders: HashMap<u64, Order>,
     balances: BTreeMap<(u64, u32), Balance>,
     collects: bool,
-    /// The event at hand.
+    /// The sequence of the current event.
     sequence: u64,
-    /// What was seen so far.
+    /// The findings so far.
     pub findings: Findings,
 }
 
@@ -89,7 +92,7 @@ impl Audit {
         Self { stage: stage.clone(), orders, balances, collects: false, sequence: 0, findings }
     }
 
-    /// Checks a record, which has led to this book.
+    /// Checks a record. `book` is the order book after that record.
     pub(super) fn follow(&mut self, record: &api::Record, book: &Book) {
         self.findings.records += 1;
         for event in &record.events {
@@ -104,16 +107,16 @@ impl Audit {
         self.expect(self.collects || !book.is_crossed(), "the book is crossed outside of an auction");
     }
 
-    /// The accounts that have traded.
+    /// Returns the accounts that appeared in the records.
     pub(super) fn account_ids(&self) -> BTreeSet<u64> {
         self.balances.keys().map(|(account_id, _)| *account_id).collect()
     }
 
-    /// Checks what a query says of a balance after the last record.
+    /// Compares a queried balance with the last posting in the records.
     pub(super) fn compare(&mut self, balance: &api::Balance) {
         let last = self.balances.get(&(balance.account_id, balance.asset_id)).and_then(|it| it.last);
         let is_equal = last.is_none_or(|last| (last.posted, last.reserved) == (balance.posted, balance.reserved));
-        self.expect(is_equal, "a balance that a query shows is not the one that its postings make");
+        self.expect(is_equal, "a queried balance differs from its last posting");
     }
 
     fn expect(&mut self, holds: bool, otherwise: &str) {
@@ -133,7 +136,7 @@ impl Audit {
                     == (Some(posting.posted), Some(posting.reserved))
                     && before.number.checked_add(1) == Some(posting.number)
             });
-            self.expect(follows, "a posting does not follow the one before it");
+            self.expect(follows, "a posting does not continue from the previous one");
         }
         self.expect(sums.values().all(|sum| *sum == 0), "the postings of an event do not sum to zero");
     }
@@ -150,7 +153,10 @@ impl Audit {
             Body::OrderTriggered(it) => {
                 self.findings.stops_triggered += 1;
                 let before = self.change(it.order_id, |order| Order { price: it.price, leg_price: 0, ..order });
-                self.expect(before.is_some_and(|order| order.open == it.open), "a stop enters with another quantity");
+                self.expect(
+                    before.is_some_and(|order| order.open == it.open),
+                    "a triggered stop has a different quantity",
+                );
             }
             Body::OrderDisplayed(it) => {
                 self.findings.slices += u64::from(it.queued);
@@ -193,17 +199,17 @@ impl Audit {
         }
     }
 
-    /// Takes a quantity off an order, of which the event says that so much is open then.
+    /// Reduces an order by `quantity`, and checks that the remainder equals the `open` quantity in the event.
     fn take_off(&mut self, order_id: u64, quantity: u64, open: u64) {
         let before = self.change(order_id, |order| Order { open, ..order });
         let left = before.and_then(|order| order.open.checked_sub(quantity));
         self.expect(left == Some(open), "an order's quantities do not add up");
     }
 
-    /// Changes an open order, and what its account has to hold. Returns what it was.
+    /// Changes an open order and updates its account's expected reservation. Returns the order before the change.
     fn change(&mut self, order_id: u64, change: impl FnOnce(Order) -> Order) -> Option<Order> {
         let before = self.orders.remove(&order_id);
-        self.expect(before.is_some(), "an event names an order that is not open");
+        self.expect(before.is_some(), "an event refers to an order that is not open");
         let (before, after) = before.map(|before| (before, change(before)))?;
         let balance = self.balances.entry((before.account_id, self.stage.held_asset_id(before.side))).or_default();
         balance.cost = balance.cost.saturating_sub(before.cost()).saturating_add(after.cost());

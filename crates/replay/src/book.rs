@@ -1,4 +1,4 @@
-//! The cluster's book, rebuilt from the records it sends: what it did, not what it should have done.
+//! The cluster's order book, rebuilt from its records. It reflects what the cluster did, not what the plan expected.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -6,18 +6,18 @@ use super::lobster::{Level, Row};
 use counterfoil_client::api;
 use counterfoil_core::types::{Price, Quantity, Side};
 
-/// An order as the records left it.
+/// An open order according to the records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Open {
     side: Side,
     price: u64,
-    /// What the book shows of it.
+    /// The displayed quantity.
     open: u64,
-    /// What an iceberg order has open besides.
+    /// The hidden remainder of an iceberg order.
     hidden: u64,
 }
 
-/// A book of one market.
+/// The order book of one market.
 #[derive(Debug, Default)]
 pub struct Book {
     orders: HashMap<u64, Open>,
@@ -26,8 +26,7 @@ pub struct Book {
 }
 
 impl Book {
-    /// Applies all that one command did. An order may stand in the book within a record, and be
-    /// gone at its end.
+    /// Applies the events of one command. An order may enter and leave the book within one record.
     pub fn follow(&mut self, record: &api::Record) {
         use api::event::Body;
         for event in &record.events {
@@ -68,14 +67,14 @@ impl Book {
         self.enter(order_id, side_of(order.side), price, order.quantity);
     }
 
-    /// Lets an order in; one that stood in the book leaves its place.
+    /// Adds an order, first removing it from its old level if it is already in the book.
     fn enter(&mut self, order_id: u64, side: Side, price: u64, open: u64) {
         self.set(order_id, None, 0);
         self.orders.insert(order_id, Open { side, price, open: 0, hidden: 0 });
         self.set(order_id, None, open);
     }
 
-    /// Sets what an order has open in all, and its price where that changes too.
+    /// Sets an order's total open quantity and, if given, its price.
     fn set(&mut self, order_id: u64, price: Option<u64>, open: u64) {
         let Some(order) = self.orders.get_mut(&order_id) else { return };
         let levels = match order.side {
@@ -96,12 +95,12 @@ impl Book {
         }
     }
 
-    /// Whether a buyer offers what a seller asks for.
+    /// Returns whether the best bid is at or above the best ask.
     pub(super) fn is_crossed(&self) -> bool {
         self.bids.keys().next_back().zip(self.asks.keys().next()).is_some_and(|(bid, ask)| bid >= ask)
     }
 
-    /// Whether the best levels of a side are those of the recorded book.
+    /// Returns whether the top `depth` levels of a side equal those of the recorded book.
     #[must_use]
     pub fn equals(&self, side: Side, row: &Row, depth: usize) -> bool {
         let recorded = row.side(side);
@@ -111,7 +110,7 @@ impl Book {
         }
     }
 
-    /// Whether these are exactly the orders that are open.
+    /// Returns whether `orders` are exactly the open orders.
     #[must_use]
     pub fn holds(&self, orders: &[api::BookOrder]) -> bool {
         orders.len() == self.orders.len()
@@ -121,7 +120,7 @@ impl Book {
             })
     }
 
-    /// Open orders.
+    /// Returns the number of open orders.
     #[must_use]
     pub fn order_count(&self) -> usize {
         self.orders.len()
@@ -132,7 +131,7 @@ pub(super) fn side_of(number: i32) -> Side {
     if number == i32::from(api::Side::Sell) { Side::Sell } else { Side::Buy }
 }
 
-/// Whether an order with these terms stands in no book until it is triggered.
+/// Returns whether an order with these terms stays out of the book until it is triggered.
 fn waits_unseen(terms: &api::OrderTermsSet) -> bool {
     (terms.stop_price > 0 || terms.trail > 0) && terms.stop_limit_price == 0 && terms.stop_worst_price == 0
 }

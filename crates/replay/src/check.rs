@@ -1,8 +1,8 @@
-//! Compares what the cluster did with what the file recorded.
+//! Compares the cluster's behavior with the recording.
 //!
-//! Two independent checks: after each event the top levels of the cluster's book, rebuilt from its
-//! records, equal the recorded row; and at an execution the maker that the cluster matched is the
-//! order that Nasdaq executed, where the file showed how that order was entered.
+//! There are two independent checks. After each event, the top levels of the cluster's book, rebuilt from its records,
+//! must equal the recorded row. For each execution of an order whose entry was recorded, the cluster must match the
+//! same maker as Nasdaq did.
 
 use std::collections::HashMap;
 

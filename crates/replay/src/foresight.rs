@@ -1,30 +1,29 @@
-//! What a file tells of an order only later: that it is still there, or that it was there before.
+//! Looks ahead in the recording to infer which orders exist outside the visible price levels.
 //!
-//! What happens outside of a file's window is never shown. But an order that a later message names
-//! was alive until then, and one that no message names any more has gone when its level comes back
-//! into sight changed. Nasdaq numbers orders as they come, so that the number of an order that was
-//! never shown entering tells its age.
+//! A recording shows only the top levels of the book. However, an order that a later message refers to must be open
+//! until then. An order that no later message refers to is assumed to be cancelled when its level becomes visible
+//! again. Nasdaq assigns increasing order ids, so the id reveals the age of an order whose entry was not recorded.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use super::lobster::{Day, Kind, NasdaqOrder};
 use counterfoil_core::types::{Price, Side};
 
-/// What later messages take off an order: event and size.
+/// The event index and size of each message that reduces an order.
 type Mentions = Vec<(u32, u64)>;
 
-/// See the module.
+/// An index of the messages that refer to each order.
 #[derive(Debug)]
 pub struct Foresight {
     last_mention: HashMap<NasdaqOrder, u32>,
-    /// The orders of each level that the file never shows entering, oldest first.
+    /// For each level, the orders whose entry is not recorded, oldest first.
     unseen: HashMap<(Side, Price), BTreeMap<NasdaqOrder, Mentions>>,
-    /// The first number given after the file begins.
+    /// The first order id assigned after the recording starts.
     first_new: NasdaqOrder,
 }
 
 impl Foresight {
-    /// Reads the day to its end.
+    /// Indexes all messages of `day`.
     #[must_use]
     pub fn new(day: &Day) -> Self {
         let entering = || day.messages.iter().filter(|message| message.kind == Kind::Enter);
@@ -38,26 +37,26 @@ impl Foresight {
                 level.entry(message.order).or_default().push((event, message.size.0));
             }
         }
-        // At its first instant a file shows orders of any age.
+        // Orders entered at the recording's first timestamp may be of any age.
         let opening = entering().next().map(|message| message.time);
         let first_new = entering().find(|message| Some(message.time) != opening);
         Self { last_mention, unseen, first_new: first_new.map_or(NasdaqOrder(0), |message| message.order) }
     }
 
-    /// The first number given after the file begins: orders with lower ones are older than it.
+    /// Returns the first order id assigned after the recording starts. Orders with lower ids predate the recording.
     #[must_use]
     pub fn first_new(&self) -> NasdaqOrder {
         self.first_new
     }
 
-    /// Whether a message after `event` names the order.
+    /// Returns whether a message after `event` refers to the order.
     #[must_use]
     pub fn is_mentioned_after(&self, order: NasdaqOrder, event: u32) -> bool {
         self.last_mention.get(&order).is_some_and(|&last| last > event)
     }
 
-    /// The orders of a level that are older than `newest`, are never shown entering, and are named
-    /// after `event`; oldest first, with what the messages after `event` take off them.
+    /// Returns the orders at a level that are older than `newest`, have no recorded entry, and are referred to after
+    /// `event`. They are ordered oldest first, each with the total size that those later messages remove.
     pub fn unseen(
         &self,
         side: Side,

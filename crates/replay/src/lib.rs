@@ -26,9 +26,9 @@ use check::{Checker, Tally};
 use lobster::Day;
 use stage::Stage;
 
-/// The most orders of a side that the book is asked for at the end.
+/// The maximum number of orders per side in the final order book query.
 const BOOK_ORDERS_MAX: u32 = 10_000;
-/// Entries of a page of accounts.
+/// The page size for listing accounts.
 const PAGE_SIZE: u32 = 1_000;
 
 /// The options of a replay.
@@ -99,7 +99,7 @@ impl Report {
         }
         if self.book_equal == Some(false) && self.tally.foreign_records == 0 {
             return Err(ReplayError::Check(
-                "the book that a query shows is not the one that the records make".to_owned(),
+                "the queried order book differs from the one rebuilt from the records".to_owned(),
             ));
         }
         Ok(())
@@ -138,7 +138,7 @@ pub async fn run(client: &Client, day: &Day, options: &Options, progress: &dyn F
     })
 }
 
-/// Ends an audit with the balances that the cluster answers.
+/// Completes an audit by comparing its balances with those that the cluster returns.
 async fn findings(client: &Client, mut audit: Audit) -> Result<Findings, ReplayError> {
     for account_id in audit.account_ids() {
         let balances = client.list_balances(api::ListBalancesRequest { account_id, ..Default::default() }).await?;
@@ -147,7 +147,7 @@ async fn findings(client: &Client, mut audit: Audit) -> Result<Findings, ReplayE
     Ok(audit.findings)
 }
 
-/// Whether the cluster's answer to a query shows the book that its records make.
+/// Returns whether the queried order book equals the one rebuilt from the cluster's records.
 async fn book_equal(client: &Client, stage: &Stage, checker: &Checker<'_>) -> Result<bool, ReplayError> {
     let request = api::GetOrderBookRequest { market_id: stage.market_id(), limit: BOOK_ORDERS_MAX, consistency: None };
     let mut answer = client.get_order_book(request).await?;
@@ -155,7 +155,7 @@ async fn book_equal(client: &Client, stage: &Stage, checker: &Checker<'_>) -> Re
     Ok(checker.book.holds(&answer.bids))
 }
 
-/// Whether every asset sums to zero over all accounts, at a quiet moment.
+/// Returns whether every asset sums to zero over all accounts. The cluster must be idle.
 async fn assets_sum_to_zero(client: &Client) -> Result<bool, ReplayError> {
     let mut sums = BTreeMap::<u32, i128>::new();
     let mut page = api::Page { size: PAGE_SIZE, ..api::Page::default() };

@@ -1,22 +1,22 @@
-//! LOBSTER files: a day of one stock on Nasdaq, order by order.
+//! Reads LOBSTER files: one day of order-level data for one Nasdaq stock.
 //!
-//! A zip holds two CSV files without headers. A row of `…message…` is an event: seconds after
-//! midnight, type, order id, size, price × 10,000, direction of the resting order (1 buy, -1 sell).
-//! The row of the same number in `…orderbook…` is the book after it: ask price 1, ask size 1, bid
-//! price 1, bid size 1, ask price 2 …
+//! The zip archive holds two CSV files without headers. Each row of `…message…` is an event: seconds after midnight,
+//! type, order id, size, price × 10,000, and direction of the resting order (1 buy, -1 sell). The row with the same
+//! number in `…orderbook…` is the book after that event: ask price 1, ask size 1, bid price 1, bid size 1, ask price 2
+//! and so on.
 
 use std::io::{Read, Seek};
 use std::path::Path;
 
 use counterfoil_core::types::{Price, Quantity, Side};
 
-/// Decimal places of a price in the files.
+/// The number of decimal places of a price in the files.
 pub const PRICE_SCALE: u32 = 4;
 
-/// No file inside is unpacked beyond this, in bytes: some ten times the busiest day of ten levels.
+/// The maximum uncompressed size of a file in the archive, in bytes: about 10 times the busiest day with 10 levels.
 const MEMBER_BYTES_MAX: u64 = 1 << 30;
 
-/// What a message says happened.
+/// The type of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// Type 1: a limit order entered the book.
@@ -27,51 +27,51 @@ pub enum Kind {
     Delete,
     /// Type 4: a visible order was executed.
     Execute,
-    /// Type 5, an execution that was not in the book, type 6, a cross, and all others.
+    /// Type 5 (execution of a hidden order), type 6 (a cross), or any other type that does not affect the book.
     Outside,
 }
 
-/// Nasdaq's number of an order. Unique within a file.
+/// Nasdaq's order id, which is unique within a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NasdaqOrder(pub u64);
 
-/// One event of the file.
+/// One event of the recording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Message {
-    /// When, in nanoseconds after midnight.
+    /// The time, in nanoseconds after midnight.
     pub time: u64,
-    /// What happened.
+    /// The type of event.
     pub kind: Kind,
-    /// To which order.
+    /// The affected order.
     pub order: NasdaqOrder,
-    /// How much was entered, taken off or executed.
+    /// The quantity that was entered, cancelled or executed.
     pub size: Quantity,
-    /// The order's price, of [`PRICE_SCALE`].
+    /// The order's price, with [`PRICE_SCALE`] decimal places.
     pub price: Price,
     /// The order's side.
     pub side: Side,
 }
 
-/// One price of a recorded book.
+/// One price level of a recorded book.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Level {
     /// The price.
     pub price: Price,
-    /// The size of all its orders.
+    /// The total size of the level's orders.
     pub size: Quantity,
 }
 
-/// A recorded book: best price first, the levels that hold something alone.
+/// A recorded book. Each side lists its non-empty levels, best price first.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Row {
-    /// The buyers.
+    /// The buy side.
     pub bids: Vec<Level>,
-    /// The sellers.
+    /// The sell side.
     pub asks: Vec<Level>,
 }
 
 impl Row {
-    /// One side.
+    /// Returns the levels of one side.
     #[must_use]
     pub fn side(&self, side: Side) -> &[Level] {
         match side {
@@ -81,14 +81,14 @@ impl Row {
     }
 }
 
-/// A whole day.
+/// A recorded trading day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Day {
-    /// The stock's ticker, from the file's name.
+    /// The stock's ticker, taken from the message file's name.
     pub ticker: String,
-    /// A digest of the messages: names the commands that are made of them.
+    /// A digest of the message file, from which command ids are derived.
     pub digest: [u8; 32],
-    /// Levels per side of a recorded book.
+    /// The number of levels per side in the recorded books.
     pub depth: usize,
     /// The events, in order.
     pub messages: Vec<Message>,
@@ -96,59 +96,59 @@ pub struct Day {
     pub rows: Vec<Row>,
 }
 
-/// Why a file is not a LOBSTER day.
+/// An error from reading a LOBSTER archive.
 #[derive(Debug, thiserror::Error)]
 pub enum LobsterError {
-    /// It cannot be read.
+    /// The file could not be read.
     #[error("{0}")]
     Io(#[from] std::io::Error),
-    /// It is not a zip.
+    /// The file is not a valid zip archive.
     #[error("not a zip file: {0}")]
     Zip(#[from] zip::result::ZipError),
-    /// A CSV file is missing inside.
+    /// One of the CSV files is missing from the archive.
     #[error("the zip holds no file with {0:?} in its name")]
     Missing(&'static str),
-    /// A CSV file inside is larger than any day.
+    /// A CSV file in the archive exceeds the size limit.
     #[error("{0} unpacks to more than {max} bytes", max = MEMBER_BYTES_MAX)]
     TooLarge(String),
-    /// A line is not CSV.
+    /// A line is not valid CSV.
     #[error("{0}")]
     Csv(#[from] csv::Error),
-    /// A field is not what it should be.
+    /// A field has an invalid value.
     #[error("{file} line {line}: {field} is {value:?}")]
     Field {
-        /// Which of the two files.
+        /// The file: `messages` or `books`.
         file: &'static str,
-        /// The line, from 1.
+        /// The line number, starting at 1.
         line: usize,
         /// The field's name.
         field: &'static str,
-        /// What it holds.
+        /// The invalid value.
         value: String,
     },
-    /// The two files do not belong together.
+    /// The two files have different numbers of lines.
     #[error("{messages} messages, but {rows} books")]
     Uneven {
-        /// Lines of the message file.
+        /// The number of lines in the message file.
         messages: usize,
-        /// Lines of the order book file.
+        /// The number of lines in the order book file.
         rows: usize,
     },
 }
 
 impl Day {
-    /// Reads the zip at `path`.
+    /// Reads the zip archive at `path`.
     ///
     /// # Errors
-    /// See [`LobsterError`].
+    /// Returns an error if the file cannot be read or is not a valid LOBSTER archive.
     pub fn open(path: &Path) -> Result<Self, LobsterError> {
         Self::read(std::fs::File::open(path)?)
     }
 
-    /// Reads a zip.
+    /// Reads a zip archive.
     ///
     /// # Errors
-    /// See [`LobsterError`].
+    /// Returns an error if the input cannot be read or is not a valid LOBSTER archive.
     pub fn read(zip: impl Read + Seek) -> Result<Self, LobsterError> {
         let mut archive = zip::ZipArchive::new(zip)?;
         let (name, messages) = member(&mut archive, "message")?;
@@ -165,7 +165,7 @@ impl Day {
     }
 }
 
-/// The name and content of the file inside whose name contains `part`.
+/// Returns the name and contents of the CSV file in the archive whose name contains `part`.
 fn member<R: Read + Seek>(
     archive: &mut zip::ZipArchive<R>,
     part: &'static str,
@@ -186,7 +186,7 @@ fn member<R: Read + Seek>(
     Ok((name, bytes))
 }
 
-/// The fields of one line, with where they stand for messages.
+/// The fields of one line, with the file name and line number for error messages.
 struct Fields<'a> {
     file: &'static str,
     line: usize,
@@ -204,7 +204,7 @@ impl Fields<'_> {
         u64::try_from(number).map_err(|_| self.wrong(field, &number.to_string()))
     }
 
-    /// Decimal seconds.
+    /// Parses decimal seconds into nanoseconds.
     fn nanoseconds(&self, place: usize, field: &'static str) -> Result<u64, LobsterError> {
         let text = self.record.get(place).unwrap_or("").trim();
         let (whole, part) = text.split_once('.').unwrap_or((text, ""));
@@ -238,7 +238,8 @@ fn read_messages(bytes: &[u8]) -> Result<Vec<Message>, LobsterError> {
             other if kind != Kind::Outside => return Err(fields.wrong("direction", &other.to_string())),
             _ => Side::Buy,
         };
-        // What is outside of the book need not name an order or a price: a cross has the id -1, and a halt the price -1.
+        // Events that do not affect the book may have no order or price: a cross has order id -1, and a halt has price
+        // -1.
         let of_order = |place, field| match kind {
             Kind::Outside => Ok(u64::try_from(fields.number(place, field)?).unwrap_or(0)),
             _ => fields.natural(place, field),
@@ -265,7 +266,7 @@ fn read_rows(bytes: &[u8]) -> Result<(usize, Vec<Row>), LobsterError> {
             for (start, side) in [(level * 4, &mut row.asks), (level * 4 + 2, &mut row.bids)] {
                 let price = fields.number(start, "price")?;
                 let size = fields.natural(start + 1, "size")?;
-                // An absent level has the size 0 and a price that no order can have.
+                // An empty level has size 0 and a placeholder price.
                 if let (Ok(price), 1..) = (u64::try_from(price), size) {
                     side.push(Level { price: Price(price), size: Quantity(size) });
                 }

@@ -1,11 +1,10 @@
-//! Which commands replay a day: decided from the file and a copy of the book that the commands make,
-//! without waiting for a single answer.
+//! Plans the commands that replay a day. The plan depends only on the recording and on a local model of the book, so it
+//! never waits for a response.
 //!
-//! The file shows a window of a few levels. Inside it every change of the book is an event of the
-//! file, and becomes a command of the same meaning. What happened outside of it, or before the file
-//! begins, shows only when the window moves: a level that comes into sight is taken from the
-//! recording, by seed orders for what is missing, and by cancels for what has gone meanwhile. Nothing
-//! else is ever corrected: a level that stays in sight is what the events made of it.
+//! The recording shows a window of the top price levels. Every change inside the window is a recorded event and becomes
+//! an equivalent command. Changes outside the window, or before the recording starts, show only when the window moves.
+//! A level that becomes visible is reconciled with the recording: seed orders add missing quantity, and cancels remove
+//! excess. Nothing else is corrected, so a level that stays visible is purely the result of the replayed events.
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -15,55 +14,54 @@ use super::lobster::{Day, Kind, Level, Message, NasdaqOrder, Row};
 use super::shadow::{Resting, Shadow};
 use counterfoil_core::types::{Price, Quantity, Side};
 
-/// A command's place in the plan: the event it belongs to, from 0, and its number within that event.
-/// An order is known by the command that entered it.
+/// A command's position in the plan. An order is identified by the step that entered it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Step {
-    /// The event's place in the file, from 0.
+    /// The event's index in the recording, starting at 0.
     pub event: u32,
-    /// The command's number within the event's commands, from 0.
+    /// The command's index among the event's commands, starting at 0.
     pub number: u32,
 }
 
-/// What a command of the plan does.
+/// The action of a planned command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Action {
     /// Enters a good-till-cancel limit order.
     Enter {
-        /// Its side.
+        /// The order's side.
         side: Side,
-        /// Its limit.
+        /// The limit price.
         price: Price,
-        /// Its quantity.
+        /// The quantity.
         quantity: Quantity,
-        /// Whether it stands for what the file does not show entering.
+        /// Whether this is a seed order, which substitutes for orders whose entry was not recorded.
         seed: bool,
     },
-    /// Lowers an order to this total quantity, what is filled included.
+    /// Reduces an order's quantity.
     Reduce {
-        /// The command that entered it.
+        /// The step that entered the order.
         order: Step,
-        /// Its side.
+        /// The order's side.
         side: Side,
-        /// Its new total.
+        /// The new total quantity, including the filled part.
         total: Quantity,
     },
     /// Cancels an order.
     Cancel {
-        /// The command that entered it.
+        /// The step that entered the order.
         order: Step,
-        /// Its side.
+        /// The order's side.
         side: Side,
     },
-    /// An immediate-or-cancel order against a resting one.
+    /// Sends an immediate-or-cancel order against a resting order.
     Take {
         /// The incoming order's side.
         side: Side,
-        /// Its limit.
+        /// The limit price.
         price: Price,
-        /// Its quantity.
+        /// The quantity.
         quantity: Quantity,
-        /// The order that Nasdaq executed, when the file showed it entering.
+        /// The order that Nasdaq executed, if its entry was recorded.
         maker: Option<Step>,
     },
 }
@@ -71,28 +69,28 @@ pub enum Action {
 /// One command of the plan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Planned {
-    /// Its place.
+    /// The command's position in the plan.
     pub step: Step,
-    /// What it does.
+    /// The command's action.
     pub action: Action,
 }
 
-/// Makes the plan, event by event.
+/// Generates the plan one event at a time.
 #[derive(Debug)]
 pub struct Planner<'a> {
     day: &'a Day,
     foresight: Foresight,
     book: Shadow,
-    /// The commands that entered the file's orders.
+    /// The step that entered each recorded order.
     entered: HashMap<NasdaqOrder, Step>,
-    /// The highest order number so far: what has a lower one is older than now.
+    /// The highest order id so far. Orders with lower ids were entered before the current event.
     newest: NasdaqOrder,
     event: u32,
     plan: Vec<Planned>,
 }
 
 impl<'a> Planner<'a> {
-    /// Starts before the first event of `day`.
+    /// Creates a planner positioned before the first event of `day`.
     #[must_use]
     pub fn new(day: &'a Day) -> Self {
         let foresight = Foresight::new(day);
@@ -107,7 +105,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// The commands of the next event, which may be none; `None` behind the last event.
+    /// Returns the next event's commands, which may be empty, or `None` after the last event.
     pub fn next_event(&mut self) -> Option<&[Planned]> {
         let place = self.event as usize;
         let (message, row) = (*self.day.messages.get(place)?, self.day.rows.get(place)?);
@@ -128,7 +126,7 @@ impl<'a> Planner<'a> {
         Some(&self.plan)
     }
 
-    /// The event itself.
+    /// Plans the commands for the recorded event itself.
     fn play(&mut self, message: &Message) {
         let Message { kind, order, size, price, side, .. } = *message;
         match kind {
@@ -148,7 +146,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Enters an order, which trades first where the book has drifted so far that it can.
+    /// Enters an order. If the model has drifted so far that the order crosses the book, it trades first.
     fn enter(&mut self, side: Side, price: Price, quantity: Quantity, nasdaq: Option<NasdaqOrder>, seed: bool) -> Step {
         let step = self.push(Action::Enter { side, price, quantity, seed });
         let filled = self.book.take(side.opposite(), price, quantity.0);
@@ -158,7 +156,8 @@ impl<'a> Planner<'a> {
         step
     }
 
-    /// A cancel, in part or whole. What the named order does not have (any more) belongs to another.
+    /// Plans a partial or full cancel. Any quantity that the named order does not have is removed from other orders at
+    /// the level.
     fn lower(&mut self, message: &Message) {
         let Message { order, size, side, price, .. } = *message;
         let mut left = size.0;
@@ -170,7 +169,7 @@ impl<'a> Planner<'a> {
         self.trim(side, price, left);
     }
 
-    /// Takes what came into sight between two recorded books from the second one.
+    /// Reconciles the levels that are visible in `after` but were not in `before`.
     fn follow_window(&mut self, before: Option<&Row>, after: &Row) {
         for side in [Side::Buy, Side::Sell] {
             let sees = |row: &Row, price: Price| in_sight(row.side(side), self.day.depth, side, price);
@@ -189,8 +188,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Enters what a level holds of orders that the file never shows entering: by name those that a
-    /// later message names, oldest first, and the rest as one.
+    /// Adds `missing` quantity to a level as seed orders: individual orders for those that a later message refers to,
+    /// oldest first, and one order for the rest.
     fn seed(&mut self, side: Side, price: Price, missing: u64) {
         let mut left = missing;
         let unseen: Vec<_> = self.foresight.unseen(side, price, self.newest, self.event).collect();
@@ -206,7 +205,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Moves the seeds of a level that are younger than `order` behind it.
+    /// Moves the level's seed orders that are newer than `order` to the back of the queue.
     fn requeue_younger(&mut self, side: Side, price: Price, order: NasdaqOrder) {
         let younger = |resting: &&Resting| resting.seed && resting.nasdaq.is_some_and(|other| other > order);
         let younger: Vec<Resting> = self.book.level(side, price).filter(younger).copied().collect();
@@ -216,7 +215,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Cancels the orders of a level that the file does not name again: they went out of sight.
+    /// Cancels the level's orders that no later message refers to. They are assumed to have been cancelled while the
+    /// level was not visible.
     fn forget(&mut self, side: Side, price: Price) {
         let gone = |resting: &&Resting| resting.nasdaq.is_some_and(|order| !self.is_named_again(order));
         let gone: Vec<Resting> = self.book.level(side, price).filter(gone).copied().collect();
@@ -225,8 +225,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Takes `excess` off a level: from seeds that the file tells nothing of, then from orders that it
-    /// does not name again, then from the newest.
+    /// Removes `excess` quantity from a level: first from anonymous seed orders, then from orders that no later message
+    /// refers to, then from the newest orders.
     fn trim(&mut self, side: Side, price: Price, excess: u64) {
         let mut left = excess;
         while left > 0 {
@@ -245,7 +245,7 @@ impl<'a> Planner<'a> {
         self.foresight.is_mentioned_after(order, self.event)
     }
 
-    /// Takes `size` off an order, by a replace, or by a cancel when nothing is left.
+    /// Reduces an order by `size`, with a replace, or with a cancel if nothing remains.
     fn cut(&mut self, side: Side, price: Price, order: Step, size: u64) {
         match self.book.cut(side, price, order, size) {
             Some(Resting { open: 0, .. }) => {
@@ -259,15 +259,15 @@ impl<'a> Planner<'a> {
     }
 
     fn push(&mut self, action: Action) -> Step {
-        // The plan of one event is far shorter than 2^32 commands.
+        // One event has far fewer than 2^32 commands.
         let step = Step { event: self.event, number: self.plan.len() as u32 };
         self.plan.push(Planned { step, action });
         step
     }
 }
 
-/// Whether a recorded side of a window of `depth` levels shows this price. With fewer levels than the
-/// window has, the whole side is in sight.
+/// Returns whether `price` is inside the recorded window of `depth` levels. If a side has fewer than `depth` levels,
+/// all of its prices are visible.
 fn in_sight(levels: &[Level], depth: usize, side: Side, price: Price) -> bool {
     match levels.last() {
         Some(worst) if levels.len() == depth => match side {
@@ -278,7 +278,7 @@ fn in_sight(levels: &[Level], depth: usize, side: Side, price: Price) -> bool {
     }
 }
 
-/// The book before the first event, as far as the book after it tells.
+/// Reconstructs the book before the first event, as far as possible, from the book after it.
 fn before_first(after: &Row, message: &Message) -> Row {
     let mut row = after.clone();
     let levels = match message.side {

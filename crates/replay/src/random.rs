@@ -1,7 +1,7 @@
-//! What is added to a recorded day at random: stop orders of every kind, iceberg orders, and price bands.
+//! Generates random additions to a recorded day: all kinds of stop orders, iceberg orders and price bands.
 //!
-//! All of it follows from the seed and the file, so that a second run repeats the same commands. Prices are near those of the
-//! recorded book, where the recorded orders meet them.
+//! The commands are determined by the seed and the recording, so a second run repeats them. Their prices are close to
+//! the recorded book, so they trade with the recorded orders.
 
 use std::collections::VecDeque;
 
@@ -14,26 +14,27 @@ use counterfoil_core::command::PriceBands;
 use counterfoil_core::types::Side;
 use counterfoil_rng::Rng;
 
-/// One event of so many is followed by a command.
+/// On average, one in this many events is followed by a random command.
 const EVENTS_EACH: u64 = 10;
-/// Orders that may be open: beyond that the oldest is cancelled.
+/// The maximum number of tracked orders. At the limit, the oldest is cancelled.
 const ORDERS_MAX: usize = 64;
-/// The most shares of an order.
+/// The maximum quantity of an order.
 const QUANTITY_MAX: u64 = 200;
-/// The most slices of an iceberg order.
+/// The maximum number of slices of an iceberg order.
 const SLICES_MAX: u64 = 8;
-/// How many ticks a price may be from the best one, besides the spread.
+/// The maximum distance from the best price, in ticks, in addition to the spread.
 const TICKS_MAX: u64 = 4;
 
-/// Draws the commands, event by event.
+/// The generator of random commands.
 #[derive(Debug)]
 pub struct RandomOrders<'a> {
     day: &'a Day,
     stage: &'a Stage,
     random: Rng,
-    /// What all recorded prices are multiples of.
+    /// The greatest common divisor of the recorded best prices.
     tick: u64,
-    /// The orders that were not cancelled, with their accounts, oldest first. Many have ended by themselves.
+    /// The account and step of each order that has not been cancelled, oldest first. Many have already been filled or
+    /// have otherwise ended.
     orders: VecDeque<(u64, Step)>,
 }
 
@@ -49,7 +50,7 @@ impl Quote {
         Some(Self { bid: row.bids.first()?.price.0, ask: row.asks.first()?.price.0 })
     }
 
-    /// The price that is so far behind the best one of a side: below the bid, above the ask.
+    /// Returns the price `distance` away from the best price of `side`: below the bid, or above the ask.
     fn behind(self, side: Side, distance: u64) -> u64 {
         match side {
             Side::Buy => self.bid.saturating_sub(distance).max(1),
@@ -59,7 +60,7 @@ impl Quote {
 }
 
 impl<'a> RandomOrders<'a> {
-    /// Those of a stage that has a seed.
+    /// Creates the generator, or returns `None` if `stage` has no seed.
     #[must_use]
     pub fn of(day: &'a Day, stage: &'a Stage) -> Option<Self> {
         let random = Rng::new(stage.seed?.into());
@@ -68,12 +69,12 @@ impl<'a> RandomOrders<'a> {
         Some(Self { day, stage, random, tick, orders: VecDeque::new() })
     }
 
-    /// The command that follows those of an event, if one does.
+    /// Returns the random command to send after the commands of `event`, if any.
     pub fn after(&mut self, event: u32) -> Option<api::Command> {
-        // No plan of an event is so long.
+        // This number cannot collide with a planned step.
         let step = Step { event, number: u32::MAX };
         let body = if event as usize + 1 == self.day.rows.len() {
-            // No auction is left to end while the result is looked at.
+            // Resume continuous trading, so that no auction ends while the result is being checked.
             self.reopening()
         } else if self.random.below(EVENTS_EACH) == 0 {
             self.draw(step, Quote::of(self.day.rows.get(event as usize)?)?)
@@ -86,7 +87,7 @@ impl<'a> RandomOrders<'a> {
     fn draw(&mut self, step: Step, quote: Quote) -> Body {
         match self.random.below(20) {
             0 => self.bands(quote),
-            // An auction lasts a second at least, in which much of a day is played.
+            // End auctions early: they last at least 1 s, in which much of a day is replayed.
             1..4 => self.reopening(),
             4 => self.replacement().unwrap_or_else(|| self.reopening()),
             _ => self.cancel().unwrap_or_else(|| self.order(step, quote)),
@@ -98,7 +99,7 @@ impl<'a> RandomOrders<'a> {
         Body::SetMarketPhase(api::SetMarketPhase { market_id, phase })
     }
 
-    /// Bands so narrow that orders reach them, or none.
+    /// Sets price bands that are narrow enough for orders to reach, or removes the bands.
     fn bands(&mut self, quote: Quote) -> Body {
         let mut band = |distances: u64| {
             let width = u128::from(self.distance(quote)) * u128::from(distances * self.random.below(3));
@@ -111,14 +112,14 @@ impl<'a> RandomOrders<'a> {
         Body::SetPriceBands(api::SetPriceBands { market_id: self.stage.market_id(), bands })
     }
 
-    /// Another quantity for the newest order.
+    /// Changes the quantity of the newest order.
     fn replacement(&mut self) -> Option<Body> {
         let (account_id, step) = *self.orders.back()?;
         let (order, quantity) = (Some(self.stage.reference(step)), 1 + self.random.below(QUANTITY_MAX));
         Some(Body::ReplaceOrder(api::ReplaceOrder { account_id, order, quantity, limit_price: 0 }))
     }
 
-    /// The end of the oldest order, when there are too many.
+    /// Cancels the oldest order if the limit is reached.
     fn cancel(&mut self) -> Option<Body> {
         let is_full = self.orders.len() >= ORDERS_MAX;
         let (account_id, step) = self.orders.pop_front_if(|_| is_full)?;
@@ -147,11 +148,11 @@ impl<'a> RandomOrders<'a> {
             7 => api::NewOrder { display_quantity, ..limit(through) },
             _ => api::NewOrder { display_quantity, ..limit(resting) },
         };
-        // Each way to prevent a self-trade, and the default.
+        // Use every self-trade prevention mode, including the default.
         Body::NewOrder(api::NewOrder { self_trade_prevention: self.random.below(5) as i32, ..order })
     }
 
-    /// Some ticks, at least one.
+    /// Returns a random price distance of at least one tick.
     fn distance(&mut self, quote: Quote) -> u64 {
         let spread = quote.ask.abs_diff(quote.bid) / self.tick;
         self.tick.saturating_mul(1 + self.random.below(spread.saturating_add(TICKS_MAX)))

@@ -1,4 +1,4 @@
-//! Plays a day through a session, and checks it against the cluster's own records.
+//! Sends a day's commands through a session, and checks the results against the cluster's records.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -13,29 +13,29 @@ use super::stage::Stage;
 use crate::{Options, ReplayError};
 use counterfoil_client::{Client, Session, SessionOptions, SessionReceiver, SessionSender, Watch, api};
 
-/// Commands of one request: about one log entry's worth.
+/// The number of commands per request: about one log entry.
 const REQUEST_COMMANDS: usize = 100;
-/// Requests under way.
+/// The maximum number of requests in flight.
 const IN_FLIGHT: usize = 128;
-/// How long the cluster may be without an answer: longer than any failover.
+/// The timeout for a response, which is longer than any failover.
 const DEADLINE: Duration = Duration::from_secs(60);
 
-/// One entry of what is done with the answers.
+/// One step in processing the results of a request.
 enum Item {
-    /// The next result answers this, or a command that was added at random.
+    /// The next result belongs to this planned command, or to a random command if `None`.
     Command(Option<Planned>),
-    /// All commands of this event are done.
+    /// All commands of this event have completed.
     EndOfEvent(u32),
 }
 
-/// What one request holds, for the answers' side.
+/// The commands of one request, and the steps for processing its results.
 #[derive(Default)]
 struct Batch {
     items: Vec<Item>,
     commands: Vec<api::Command>,
 }
 
-/// Plays `day` on `stage`, whose market was created at `created`.
+/// Replays `day` on `stage`, whose market was created at sequence `created`.
 pub async fn play<'a>(
     client: &Client,
     day: &'a Day,
@@ -54,7 +54,7 @@ pub async fn play<'a>(
     Ok(checker)
 }
 
-/// Plans and sends, as far ahead of the answers as the session lets it.
+/// Plans and sends the commands, as far ahead of the responses as the session allows.
 async fn send(
     day: &Day,
     stage: &Stage,
@@ -96,7 +96,7 @@ async fn flush(
     let Batch { items, commands } = std::mem::take(batch);
     let asks = !commands.is_empty();
     let to_check = Batch { items, commands: Vec::new() };
-    // When the other side is gone it has failed, and its error is the one to tell.
+    // If the receiving side has failed, wait here so that its error is the one reported.
     if batches.send(to_check).await.is_err() {
         return std::future::pending().await;
     }
@@ -106,12 +106,12 @@ async fn flush(
     Ok(())
 }
 
-/// Takes the answers in, in order, each with its record.
+/// Processes the results in order, each with its record.
 struct Judge<'a> {
     checker: Checker<'a>,
     receiver: SessionReceiver,
     records: Option<Records>,
-    /// The sequence of the last answer.
+    /// The sequence of the last result.
     last: u64,
     progress: &'a dyn Fn(u64),
 }
@@ -132,7 +132,9 @@ impl<'a> Judge<'a> {
                     }
                     (Item::Command(planned), results) => match results.next() {
                         Some(result) => self.result(planned.as_ref(), &result).await?,
-                        None => return Err(ReplayError::Check("a command got no result".to_owned())),
+                        None => {
+                            return Err(ReplayError::Check("a response is missing the result of a command".to_owned()));
+                        }
                     },
                 }
             }
@@ -143,10 +145,10 @@ impl<'a> Judge<'a> {
 
     async fn answer(&mut self) -> Result<Vec<api::CommandResult>, ReplayError> {
         match self.receiver.next().await? {
-            Some(answer) => answer.results.map_err(|refusal| {
-                ReplayError::Check(format!("request {} was refused: {refusal}", answer.request_number))
-            }),
-            None => Err(ReplayError::Check("the session ended before all was answered".to_owned())),
+            Some(answer) => answer
+                .results
+                .map_err(|refusal| ReplayError::Check(format!("request {} failed: {refusal}", answer.request_number))),
+            None => Err(ReplayError::Check("the session ended with requests in flight".to_owned())),
         }
     }
 
@@ -157,7 +159,7 @@ impl<'a> Judge<'a> {
             let event = self.checker.tally.events + 1;
             let last = self.last;
             return Err(ReplayError::Check(format!(
-                "event {event}: a command was applied at sequence {sequence}, the one before it at {last}"
+                "event {event}: a command was applied at sequence {sequence}, but the previous command at {last}"
             )));
         }
         self.last = sequence;
@@ -182,7 +184,8 @@ impl Records {
         Self { watch, queue: VecDeque::new(), through: 0 }
     }
 
-    /// The record that begins at `sequence`; what comes before it is not the replay's.
+    /// Returns the record that starts at `sequence`. Earlier records were not caused by the replay and are passed to
+    /// `checker` as foreign.
     async fn at(&mut self, sequence: u64, checker: &mut Checker<'_>) -> Result<api::Record, ReplayError> {
         loop {
             while let Some(record) = self.queue.pop_front() {
@@ -204,5 +207,5 @@ impl Records {
 }
 
 fn missing(sequence: u64) -> ReplayError {
-    ReplayError::Check(format!("the record of the command at sequence {sequence} is not in the stream of events"))
+    ReplayError::Check(format!("the record of the command at sequence {sequence} is missing from the event stream"))
 }

@@ -1,7 +1,7 @@
-//! A copy of the book that a plan's commands make, kept while the plan is made.
+//! The planner's model of the order book that its commands produce.
 //!
-//! Price-time priority in its plainest form. The cluster's book is checked against the recording,
-//! never against this copy, which only decides what to send.
+//! It implements plain price-time priority and only determines which commands to send. The cluster's book is checked
+//! against the recording, never against this model.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -12,15 +12,15 @@ use counterfoil_core::types::{Price, Side};
 /// A resting order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Resting {
-    /// The command that entered it.
+    /// The step that entered the order.
     pub step: Step,
-    /// Which of the file's orders it is; `None` for a seed of which the file tells nothing.
+    /// The corresponding recorded order; `None` for an anonymous seed order.
     pub nasdaq: Option<NasdaqOrder>,
-    /// Whether it stands for what the file does not show entering.
+    /// Whether this is a seed order, which substitutes for orders whose entry was not recorded.
     pub seed: bool,
-    /// What is open.
+    /// The open quantity.
     pub open: u64,
-    /// What was executed.
+    /// The executed quantity.
     pub filled: u64,
 }
 
@@ -46,32 +46,33 @@ impl Shadow {
         }
     }
 
-    /// The prices of a side, from the lowest.
+    /// Returns the prices of a side in ascending order.
     pub fn prices(&self, side: Side) -> impl Iterator<Item = Price> {
         self.side(side).keys().copied()
     }
 
-    /// The orders of a level, first to be executed first.
+    /// Returns the orders at a level in priority order.
     pub fn level(&self, side: Side, price: Price) -> impl Iterator<Item = &Resting> {
         self.side(side).get(&price).into_iter().flatten()
     }
 
-    /// What a level holds.
+    /// Returns the total open quantity at a level.
     pub fn size(&self, side: Side, price: Price) -> u64 {
         self.level(side, price).map(|resting| resting.open).sum()
     }
 
-    /// An order of the file, if it is open at this price.
+    /// Returns the recorded order `order` if it is open at this level.
     pub fn find(&self, side: Side, price: Price, order: NasdaqOrder) -> Option<Resting> {
         self.level(side, price).find(|resting| resting.nasdaq == Some(order)).copied()
     }
 
-    /// Puts an order at the end of its level.
+    /// Appends an order to its level's queue.
     pub fn rest(&mut self, side: Side, price: Price, order: Resting) {
         self.side_mut(side).entry(price).or_default().push_back(order);
     }
 
-    /// Takes up to `size` off an order, and returns what is left of it, which may be nothing.
+    /// Reduces an order by up to `size`. Returns the updated order, whose open quantity may be 0, or `None` if it is
+    /// not at this level.
     pub fn cut(&mut self, side: Side, price: Price, step: Step, size: u64) -> Option<Resting> {
         let levels = self.side_mut(side);
         let queue = levels.get_mut(&price)?;
@@ -88,8 +89,8 @@ impl Shadow {
         Some(left)
     }
 
-    /// Lets an incoming order take up to `size` from the resting `side` at `limit` or better; returns
-    /// how much it took.
+    /// Matches an incoming order of up to `size` against the resting `side` at `limit` or better. Returns the filled
+    /// quantity.
     pub fn take(&mut self, side: Side, limit: Price, size: u64) -> u64 {
         let levels = self.side_mut(side);
         let mut left = size;
@@ -126,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn the_best_price_goes_first_then_the_oldest() {
+    fn matching_follows_price_time_priority() {
         let mut book = Shadow::default();
         book.rest(Side::Sell, Price(101), order(1, 5));
         book.rest(Side::Sell, Price(100), order(2, 5));
@@ -135,12 +136,12 @@ mod tests {
         let left: Vec<_> =
             book.level(Side::Sell, Price(100)).map(|resting| (resting.step.number, resting.open)).collect();
         assert_eq!(left, [(3, 3)]);
-        assert_eq!(book.take(Side::Sell, Price(100), 7), 3, "the limit holds");
+        assert_eq!(book.take(Side::Sell, Price(100), 7), 3, "matching stops at the limit price");
         assert_eq!(book.prices(Side::Sell).collect::<Vec<_>>(), [Price(101)]);
     }
 
     #[test]
-    fn an_order_that_is_cut_whole_is_gone_with_its_level() {
+    fn removing_the_last_order_removes_its_level() {
         let mut book = Shadow::default();
         book.rest(Side::Buy, Price(99), order(1, 5));
         let step = Step { event: 0, number: 1 };

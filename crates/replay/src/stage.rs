@@ -1,5 +1,5 @@
-//! What a replay needs on the ledger, and the commands that it sends: all ids follow from the file,
-//! so that a second run, or one that goes on after a failure, repeats the same commands.
+//! Builds the API commands of a replay: the setup of assets, accounts and the market, and the planned orders. All ids
+//! are derived from the file, so a second run, or one that resumes after a failure, repeats the same commands.
 
 use bytes::Bytes;
 
@@ -9,16 +9,16 @@ use crate::ReplayError;
 use counterfoil_client::{Client, api, derived_id, id_to_bytes};
 use counterfoil_core::types::Side;
 
-/// What an account has to begin with, in its smallest unit: more than a day can use.
+/// Each trader's initial money, in the smallest unit: more than one day can use.
 const MONEY: u64 = 100_000_000_000_000_000;
-/// See [`MONEY`].
+/// Each trader's initial shares: more than one day can use.
 const SHARES: u64 = 1_000_000_000_000;
-/// The largest order.
+/// The maximum quantity of an order.
 const QUANTITY_MAX: u64 = 1_000_000_000;
-/// The largest price × quantity of an order.
+/// The maximum price × quantity of an order.
 const NOTIONAL_MAX: u64 = 10_000_000_000_000_000;
 
-/// The accounts of a replay, by what they do; none of the recorded orders can trade with its own account.
+/// The accounts of a replay. Each side has separate maker and taker accounts, so recorded orders never self-trade.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Role {
     Issuer = 1,
@@ -26,7 +26,7 @@ enum Role {
     RestingSeller = 3,
     TakingBuyer = 4,
     TakingSeller = 5,
-    /// Those of the random orders, which buy and sell.
+    /// The two accounts of the random orders, which both buy and sell.
     FirstRandom = 6,
     SecondRandom = 7,
 }
@@ -34,28 +34,28 @@ enum Role {
 const TRADERS: [Role; 4] = [Role::RestingBuyer, Role::RestingSeller, Role::TakingBuyer, Role::TakingSeller];
 const RANDOM_TRADERS: [Role; 2] = [Role::FirstRandom, Role::SecondRandom];
 
-/// The market that a day is played into.
+/// The market, assets and accounts that a day is replayed into.
 #[derive(Debug, Clone)]
 pub struct Stage {
     /// The market's symbol.
     pub symbol: String,
     ticker: String,
     digest: [u8; 32],
-    /// Numbers accounts, assets and the market.
+    /// The base from which the account, asset and market ids are derived.
     tag: u32,
-    /// Of the random orders that are added.
+    /// The seed of the random orders, if any are added.
     pub(super) seed: Option<u32>,
 }
 
 impl Stage {
-    /// The stage for `day`, with a symbol of its own unless one is given.
+    /// Creates the stage for `day`. The symbol defaults to `TICKER.LOBSTER`.
     #[must_use]
     pub fn new(day: &Day, symbol: Option<&str>) -> Self {
         let symbol = symbol.map_or_else(|| format!("{}.LOBSTER", day.ticker), str::to_owned);
         Self::of(day, symbol, day.digest, None)
     }
 
-    /// The stage for `day` with the random orders of a seed: another one for each seed.
+    /// Creates the stage for `day` with random orders. Each seed has its own market.
     #[must_use]
     pub fn with_random(day: &Day, symbol: Option<&str>, seed: u32) -> Self {
         let symbol = symbol.map_or_else(|| format!("{}.R{seed}", day.ticker), str::to_owned);
@@ -65,18 +65,18 @@ impl Stage {
 
     fn of(day: &Day, symbol: String, digest: [u8; 32], seed: Option<u32>) -> Self {
         let tag = derived_id(&[b"stage", symbol.as_bytes(), &digest]);
-        // The high bit keeps clear of the small numbers that people give.
+        // Set the high bit to avoid the small ids that users choose.
         let tag = 0x8000_0000 | ((tag.0 as u32) & 0x7FFF_FFF0);
         Self { symbol, ticker: day.ticker.clone(), digest, tag, seed }
     }
 
-    /// The market's id.
+    /// Returns the market's id.
     #[must_use]
     pub fn market_id(&self) -> u32 {
         self.tag
     }
 
-    /// The asset that orders of a side hold.
+    /// Returns the asset that orders on `side` reserve.
     pub(super) fn held_asset_id(&self, side: Side) -> u32 {
         match side {
             Side::Buy => self.quote_asset_id(),
@@ -84,7 +84,7 @@ impl Stage {
         }
     }
 
-    /// The accounts of the random orders.
+    /// Returns the accounts of the random orders.
     pub(super) fn random_account_ids(&self) -> [u64; 2] {
         RANDOM_TRADERS.map(|role| self.account_id(role))
     }
@@ -109,7 +109,7 @@ impl Stage {
         id_to_bytes(derived_id(&[b"setup", self.symbol.as_bytes(), &self.digest, name.as_bytes()]))
     }
 
-    /// The id of a step's command.
+    /// Returns the id of a step's command.
     #[must_use]
     pub fn step_id(&self, step: Step) -> Bytes {
         let Step { event, number } = step;
@@ -117,7 +117,7 @@ impl Stage {
         id_to_bytes(derived_id(&[b"step", self.symbol.as_bytes(), &self.digest, &place]))
     }
 
-    /// Assets, accounts, money and the market, each with its name.
+    /// Returns the commands that create the assets, accounts, funds and market, each with a descriptive name.
     #[must_use]
     pub fn setup(&self) -> Vec<(String, api::Command)> {
         use api::command::Body;
@@ -170,11 +170,12 @@ impl Stage {
         commands
     }
 
-    /// Sets the stage, or finds it set. Returns the sequence of the market's creation: everything
-    /// that happens in the market comes after it.
+    /// Submits the setup commands, which have no effect if they were applied before. Returns the sequence at which the
+    /// market was created; all of the market's events come after it.
     ///
     /// # Errors
-    /// When the cluster does not answer, or the symbol is taken by another market.
+    /// Returns an error if the request fails or a command is rejected, for example because another market has the
+    /// symbol.
     pub async fn set(&self, client: &Client) -> Result<u64, ReplayError> {
         let (names, commands): (Vec<_>, Vec<_>) = self.setup().into_iter().unzip();
         let answer = client.submit(api::SubmitRequest { commands }).await?;
@@ -182,7 +183,7 @@ impl Stage {
             if result.rejection != 0 {
                 let reason = result.rejection().as_str_name();
                 return Err(ReplayError::Rejected(format!(
-                    "{name} of the replay of {}: {reason}; name another market with --market",
+                    "{name} for the replay of {}: {reason}; choose another symbol with --market",
                     self.ticker
                 )));
             }
@@ -191,7 +192,7 @@ impl Stage {
         Ok(market.map_or(1, |position| position.sequence))
     }
 
-    /// The command of a step.
+    /// Builds the API command for a planned step.
     #[must_use]
     pub fn command(&self, planned: &Planned) -> api::Command {
         use api::command::Body;

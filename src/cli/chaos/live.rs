@@ -5,17 +5,17 @@ use std::time::Duration;
 use counterfoil_chaos::{Inflicted, Progress};
 use indicatif::{ProgressBar, ProgressStyle};
 
-/// How often the line changes.
+/// The refresh interval of the status line.
 const PERIOD: Duration = Duration::from_millis(250);
 
-/// The line, and the faults above it.
+/// A status line, with one line per healed fault printed above it.
 #[derive(Debug, Clone)]
 pub struct Live {
     bar: ProgressBar,
 }
 
 impl Live {
-    /// Begins to tell.
+    /// Starts showing the status line.
     pub fn start() -> Self {
         let bar = ProgressBar::new_spinner();
         if let Ok(style) = ProgressStyle::with_template("{spinner} {elapsed} {prefix:18} {msg}") {
@@ -25,7 +25,7 @@ impl Live {
         Self { bar }
     }
 
-    /// Takes the line away.
+    /// Removes the status line.
     pub fn finish(&self) {
         self.bar.finish_and_clear();
     }
@@ -46,7 +46,7 @@ impl Progress for Live {
     fn done(&self, done: &Inflicted) {
         self.bar.set_prefix("calm");
         let line = format!(
-            "{:7.1} s  {:16} node {:7} led {}  pause {:5} ms  back in sync {:5} ms, pause {:5} ms",
+            "{:7.1} s  {:16} node {:7} leader {}  pause {:5} ms  back in sync {:5} ms, pause {:5} ms",
             done.at_seconds,
             done.fault,
             list(&done.nodes),
@@ -55,7 +55,7 @@ impl Progress for Live {
             done.rejoin_ms,
             done.mend_gap_ms
         );
-        // Also where nobody sees the line itself: in a log.
+        // Print this even if the status line is hidden, for example when standard error is a log file.
         self.bar.suspend(|| eprintln!("{line}"));
     }
 

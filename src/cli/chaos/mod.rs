@@ -15,41 +15,41 @@ use super::args::{ConfigSource, Output};
 use super::process::Ending;
 use live::Live;
 
-/// Threads of the clients, and of the proxies where there are some.
+/// The number of runtime threads for the clients and any proxies.
 const THREADS: usize = 2;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Scenario {
-    /// SIGKILL of the leader
+    /// Kill the leader with SIGKILL
     KillLeader,
-    /// SIGKILL of a follower
+    /// Kill a follower with SIGKILL
     KillFollower,
-    /// SIGKILL of any node
+    /// Kill any node with SIGKILL
     KillAny,
-    /// SIGKILL of all nodes at once
+    /// Kill all nodes at once with SIGKILL
     KillAll,
-    /// SIGTERM of the leader, which hands its leadership over first
+    /// Stop the leader with SIGTERM, which transfers leadership first
     TerminateLeader,
-    /// SIGTERM and start of each node in turn
+    /// Stop each node in turn with SIGTERM and restart it
     RollingRestart,
-    /// The leader stands still for five seconds
+    /// Pause the leader's process, for 5 seconds by default
     Pause,
-    /// The leader, then any node, is cut off from the others
+    /// Partition the leader or another node from the rest
     Partition,
-    /// The leader is heard and hears nothing, or hears and is not heard
+    /// Block only the leader's outgoing traffic, or only its incoming traffic
     OneWay,
-    /// A node is cut off and joined again every second
+    /// Partition and reconnect a node every second
     Flap,
-    /// Everything between nodes takes longer
+    /// Add latency between the nodes
     Delay,
-    /// The leader sends slowly
+    /// Limit the leader's outgoing bandwidth
     Slow,
-    /// Connections between nodes break again and again
+    /// Repeatedly close the connections between nodes
     Break,
-    /// Each node in turn goes from --old-binary to this build, back, and to this build again; then the feature level
-    /// is raised, and all nodes are killed
+    /// Do a rolling upgrade from --old-binary to this build, a rollback and a second upgrade; then raise the feature
+    /// level and kill all nodes
     Upgrade,
-    /// Every fault that the target allows, in any order
+    /// Inject every fault that the target supports, in random order
     All,
 }
 
@@ -77,11 +77,11 @@ impl From<Scenario> for counterfoil_chaos::Scenario {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Workload {
-    /// Orders, pending transfers and chains
+    /// Orders, pending transfers and linked chains
     Trading,
-    /// Stock and work orders, and sales of what they make
+    /// Stock movements, work orders and sales of the products
     Inventory,
-    /// Both at once
+    /// Both trading and inventory
     All,
 }
 
@@ -97,88 +97,88 @@ impl From<Workload> for counterfoil_chaos::Workload {
 
 #[derive(Debug, Clone, clap::Args)]
 pub struct Args {
-    /// What is done to the nodes
+    /// Faults to inject
     #[arg(long, value_enum, default_value = "all")]
     scenario: Scenario,
-    /// How long, in seconds, and until each kind of fault was seen
+    /// Duration in seconds; the test continues until each kind of fault has been injected
     #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..))]
     seconds: u64,
-    /// How many faults, instead of how long
+    /// Stop after this many faults instead of after --seconds
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     kills: Option<u64>,
-    /// What clients do besides the steady transfers
+    /// Load to run in addition to the steady transfers
     #[arg(long, value_enum, default_value = "all")]
     workload: Workload,
-    /// Steady writers, by whose answers pauses are measured
+    /// Number of steady writers, whose responses are used to measure pauses
     #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u32).range(1..=1_024))]
     writers: u32,
-    /// Commands a second of all steady writers; 0 is as many as are answered
+    /// Commands per second over all steady writers; 0 is unlimited
     #[arg(long, default_value_t = 1_000)]
     rate: u32,
-    /// How long a client waits for one node before it asks another, in milliseconds
+    /// How long a client waits for one node before it tries another, in milliseconds
     #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u64).range(10..))]
     attempt_ms: u64,
-    /// How long a node stands still or is cut off, in milliseconds
+    /// Duration of a pause or network fault, in milliseconds
     #[arg(long, default_value_t = 5_000, value_parser = clap::value_parser!(u64).range(100..))]
     hold_ms: u64,
-    /// How long everything is well before and after each fault, in milliseconds
+    /// Fault-free interval before and after each fault, in milliseconds
     #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(100..))]
     calm_ms: u64,
-    /// The order of faults and victims follows from it; a fresh one each time when left out
+    /// Seed for the order of faults and the choice of nodes [default: random]
     #[arg(long)]
     seed: Option<u64>,
-    /// Nodes of the drill's own cluster, which it starts when no other is named
+    /// Number of nodes to start if no existing cluster is specified
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=9))]
     nodes: u16,
-    /// Where its data is kept and left; a temporary folder when left out
+    /// Directory for the started nodes' data, kept afterwards [default: a temporary directory]
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
-    /// What its own nodes are told, such as timing
+    /// Configuration of the started nodes, such as timeouts
     #[command(flatten)]
     source: ConfigSource,
-    /// The binary of an earlier build, which its own nodes run at first
+    /// Executable of an earlier version that the started nodes run at first
     #[arg(long, value_name = "FILE", conflicts_with_all = ["dev", "compose", "endpoint"])]
     old_binary: Option<PathBuf>,
-    /// Do it to the running `counterfoil dev` of this folder
+    /// Test the running `counterfoil dev` cluster in this directory
     #[arg(long, value_name = "DIR", conflicts_with_all = ["compose", "endpoint"])]
     dev: Option<PathBuf>,
-    /// Do it to the containers of this docker-compose project
+    /// Test the containers of this Docker Compose project
     #[arg(long, value_name = "PROJECT", conflicts_with = "endpoint")]
     compose: Option<String>,
-    /// Do it to the nodes at these endpoints, by the commands given
+    /// Test the nodes at these endpoints, using the --*-command options to inject faults
     #[arg(long, value_delimiter = ',', value_name = "URL")]
     endpoint: Vec<String>,
     #[command(flatten)]
     commands: NodeCommands,
-    /// How the result is printed
+    /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
 
 #[derive(Debug, Clone, clap::Args)]
 struct NodeCommands {
-    /// Kills a node at once, such as "ssh {node} sudo systemctl kill -s SIGKILL counterfoil"
+    /// Command that kills a node, such as "ssh {node} sudo systemctl kill -s SIGKILL counterfoil"
     #[arg(long, value_name = "COMMAND")]
     kill_command: Option<String>,
-    /// Stops a node as an operator does, such as "ssh {node} sudo systemctl stop counterfoil"
+    /// Command that stops a node gracefully, such as "ssh {node} sudo systemctl stop counterfoil"
     #[arg(long, value_name = "COMMAND")]
     stop_command: Option<String>,
-    /// Starts a node again; must leave one alone that runs
+    /// Command that starts a node; it must have no effect on a running node
     #[arg(long, value_name = "COMMAND")]
     start_command: Option<String>,
-    /// Makes a node stand still, such as "ssh {node} sudo pkill -STOP counterfoil"
+    /// Command that pauses a node, such as "ssh {node} sudo pkill -STOP counterfoil"
     #[arg(long, value_name = "COMMAND")]
     pause_command: Option<String>,
-    /// Makes a paused node go on
+    /// Command that resumes a paused node
     #[arg(long, value_name = "COMMAND")]
     resume_command: Option<String>,
-    /// Cuts a node off from the others
+    /// Command that partitions a node from the others
     #[arg(long, value_name = "COMMAND")]
     cut_command: Option<String>,
-    /// Joins a node that was cut off to the others again; must leave one alone that is joined
+    /// Command that heals a node's partition; it must have no effect on a connected node
     #[arg(long, value_name = "COMMAND")]
     heal_command: Option<String>,
-    /// What {node} is for each endpoint, in order: host names, for instance [default: 1, 2, 3 …]
+    /// Value of {node} for each endpoint, in order, such as host names [default: 1, 2, 3 …]
     #[arg(long, value_delimiter = ',', value_name = "NAME")]
     node_names: Vec<String>,
 }

@@ -37,7 +37,7 @@ pub fn print(outcome: &Outcome, scenario: &str, output: Output) -> Result<(), Cl
         writeln!(out, "  {violation}")?;
     }
     for quiet in &outcome.void {
-        writeln!(out, "  too quiet: {quiet}")?;
+        writeln!(out, "  too little activity: {quiet}")?;
     }
     writeln!(out, "verdict: {}", outcome.verdict)?;
     Ok(())

@@ -15,19 +15,20 @@ use super::{CliError, block_on};
 
 #[derive(Debug, Clone, clap::Args)]
 pub struct Args {
-    /// Where the data is kept; picked up again when it is there
+    /// Directory for the cluster's data; an existing cluster in it is restarted
     #[arg(long, value_name = "DIR", default_value = "counterfoil-dev")]
     dir: PathBuf,
-    /// How many nodes
+    /// Number of nodes
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=9))]
     nodes: u16,
-    /// The first node's client port; the others follow. Raft's ports are 100 above, those for HTTP 300
+    /// Client port of the first node; further nodes use the next ports. Raft ports are 100 higher, metrics ports 200
+    /// and HTTP ports 300
     #[arg(long, value_name = "PORT", default_value_t = 7401, value_parser = clap::value_parser!(u16).range(1..=65_000))]
     port: u16,
-    /// Leave the ledger empty
+    /// Do not load the demo data
     #[arg(long)]
     bare: bool,
-    /// Secure it by certificates, which are made, and ask for rights
+    /// Generate certificates, and enable mutual TLS and access control
     #[arg(long)]
     secure: bool,
 }
@@ -56,7 +57,7 @@ async fn dev(args: Args) -> Result<(), CliError> {
     let console = layout.console_url()?;
     let mut nodes = Nodes::start(layout.clone(), |message| drop(writeln!(std::io::stdout(), "{message}")))?;
     let told = tokio::select! {
-        // The nodes are watched all the while, so that one that dies on the way is seen.
+        // Supervise the nodes from the start, so that a crash during startup is noticed.
         gone = nodes.supervise() => gone.map_err(CliError::from),
         ready = prepare_and_wait(&args, &layout, console.as_deref()) => ready,
         () = ending.told() => Ok(()),
@@ -65,7 +66,7 @@ async fn dev(args: Args) -> Result<(), CliError> {
     told
 }
 
-/// Makes the cluster ready, says so, and then never ends.
+/// Waits until the cluster is ready, loads the demo data and prints how to connect. Returns only on an error.
 async fn prepare_and_wait(args: &Args, layout: &Layout, console: Option<&str>) -> Result<(), CliError> {
     let executable = std::env::current_exe().map_err(CliError::Start)?;
     let program = hints::program(&executable, &std::env::var_os("PATH").unwrap_or_default());

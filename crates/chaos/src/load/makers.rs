@@ -1,5 +1,5 @@
-//! Makers: they receive, move, count and scrap parts, run work orders through all their states, and sell
-//! what they made to traders. All of them take from one shelf, so that they race for the same units.
+//! Manufacturing clients. They receive, move, adjust and scrap parts, take work orders through all their states, and
+//! sell the products to traders. They all use one location, so they compete for the same stock.
 
 use std::collections::VecDeque;
 
@@ -11,16 +11,17 @@ use super::{TRADE_PERIOD, Trader};
 use counterfoil_devcluster::FixturePlant;
 use counterfoil_client::api;
 
-/// Work orders of one maker that have not ended; older ones are cancelled.
+/// The maximum number of open work orders per client. Beyond it, the oldest are cancelled or closed.
 const OPEN_ORDERS: usize = 64;
-/// What a product is sold for.
+/// The price of one product.
 const PRODUCT_PRICE: u64 = 100;
 
 impl Trader {
     /// Moves stock, makes products and sells them.
     pub(super) async fn make(mut self, number: u64) {
         let mut orders: VecDeque<u64> = VecDeque::new();
-        // An order that was issued materials, and gives some back at once: later it has seldom any left.
+        // The work order that was just issued materials. It returns some immediately, because later it rarely has any
+        // left.
         let mut issued = None;
         while self.goes_on() {
             let body = match (issued.take(), self.random.below(16)) {
@@ -48,7 +49,7 @@ impl Trader {
         }
     }
 
-    /// Something that happens to an order that is open.
+    /// Returns a random command for one of the open work orders.
     fn work(&mut self, orders: &mut VecDeque<u64>) -> Body {
         use api::WorkOrderChange as Change;
         if orders.len() > OPEN_ORDERS
@@ -82,7 +83,7 @@ impl Trader {
         Body::ReturnMaterials(api::ReturnMaterials { work_order_id, material })
     }
 
-    /// Something that happens to the parts on the shelf.
+    /// Returns a random stock command for one of the parts.
     fn stock(&mut self) -> Body {
         let asset_id = if self.random.below(2) == 0 { PLANT.tracked } else { PLANT.plain };
         let quantity = 1 + self.random.below(40);
@@ -108,7 +109,7 @@ impl Trader {
         }
     }
 
-    /// One side of a sale of products: the yard sells, a trader buys.
+    /// Returns an order in the product market: a sell by the output location, or a buy by a trader.
     fn sale(&mut self, number: u64) -> Body {
         let (account_id, side) = match self.random.below(2) {
             0 => (PLANT.yard, api::Side::Sell),

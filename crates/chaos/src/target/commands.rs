@@ -1,11 +1,11 @@
-//! Nodes anywhere: the user says by which command a node is killed, started, paused or cut off.
+//! A target whose nodes are controlled by user-supplied shell commands.
 
 use tokio::process::Command;
 
 use super::{Act, Member, Network, run_program};
 use crate::ChaosError;
 
-/// One shell command per act; `{node}` and `{endpoint}` are replaced.
+/// One shell command per action. `{node}` and `{endpoint}` in a command are replaced with the node's name and endpoint.
 #[derive(Debug, Clone, Default)]
 pub struct Templates {
     /// Kills a node immediately.
@@ -27,7 +27,7 @@ pub struct Templates {
 }
 
 impl Templates {
-    /// Whether any command is given.
+    /// Returns whether a kill, pause or cut command is set.
     pub fn is_given(&self) -> bool {
         self.kill_command.is_some() || self.pause_command.is_some() || self.cut_command.is_some()
     }
@@ -46,7 +46,7 @@ impl Templates {
     }
 }
 
-/// The nodes with their commands.
+/// The nodes and the commands that control them.
 #[derive(Debug)]
 pub struct Commands {
     members: Vec<Member>,
@@ -54,11 +54,11 @@ pub struct Commands {
 }
 
 impl Commands {
-    /// The nodes at these endpoints.
+    /// Creates the target for the nodes at `endpoints`.
     pub fn new(endpoints: &[String], templates: Templates) -> Result<Self, ChaosError> {
         let names = templates.node_names.len();
         if names != 0 && names != endpoints.len() {
-            let reason = format!("names {names} nodes, there are {} endpoints", endpoints.len());
+            let reason = format!("lists {names} names, but there are {} endpoints", endpoints.len());
             return Err(ChaosError::Usage { option: "--node-names", reason });
         }
         let members = (1..).zip(endpoints).map(|(id, endpoint)| Member { id, endpoint: endpoint.clone() });
@@ -75,7 +75,7 @@ impl Commands {
 
     pub async fn act(&mut self, place: usize, act: Act) -> Result<(), ChaosError> {
         let Some(template) = self.templates.of(act) else {
-            return Err(ChaosError::Check(format!("no command is given for {act:?}")));
+            return Err(ChaosError::Check(format!("no command is configured for {act:?}")));
         };
         let member = &self.members[place];
         let name = self.templates.node_names.get(place).cloned().unwrap_or_else(|| member.id.to_string());
@@ -91,9 +91,9 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_command_gets_the_name_and_the_endpoint_of_its_node() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let file = folder.path().join("said");
+    async fn placeholders_are_replaced_with_name_and_endpoint() {
+        let folder = tempfile::tempdir().expect("a temporary directory");
+        let file = folder.path().join("output");
         let templates = Templates {
             kill_command: Some(format!("echo {{node}} {{endpoint}} > {}", file.display())),
             pause_command: Some("exit 3".to_owned()),
@@ -105,7 +105,7 @@ mod tests {
         assert!(target.can(Act::Kill) && !target.can(Act::Start) && !target.can(Act::Network(Network::Mute)));
         target.act(1, Act::Kill).await.expect("done");
         assert_eq!(std::fs::read_to_string(&file).expect("a file"), "bob b:2\n");
-        target.act(0, Act::Pause).await.expect_err("it failed");
+        target.act(0, Act::Pause).await.expect_err("the command exits with 3");
         Commands::new(&endpoints[..1], templates).expect_err("two names for one node");
     }
 }

@@ -1,7 +1,7 @@
-//! The containers of a docker-compose project.
+//! A target that consists of the containers of a Docker Compose project.
 //!
-//! Cutting one off takes it off the project's network. Clients on this machine cannot reach it either
-//! then, since its published port goes with the network.
+//! A partition disconnects the container from the project's network. That also removes its published port, so clients
+//! on this machine cannot reach it either.
 
 use serde::Deserialize;
 use tokio::process::Command;
@@ -9,9 +9,9 @@ use tokio::process::Command;
 use super::{Act, Member, run_program};
 use crate::ChaosError;
 
-/// The port that a node's container listens on for clients.
+/// The client port inside a node's container.
 const CLIENT_PORT: &str = "7400/tcp";
-/// How long a container may take to stop, in seconds.
+/// The timeout for stopping a container, in seconds.
 const STOP_SECONDS: &str = "20";
 
 #[derive(Debug)]
@@ -29,7 +29,7 @@ pub struct Compose {
     containers: Vec<Container>,
 }
 
-/// The part of `docker inspect` that counts here.
+/// The relevant fields of the output of `docker inspect`.
 #[derive(Debug, Deserialize)]
 struct Inspected {
     #[serde(rename = "Id")]
@@ -71,7 +71,7 @@ impl Inspected {
 }
 
 impl Compose {
-    /// The running containers of a project that publish a client port.
+    /// Finds the project's running containers that publish a client port.
     pub async fn open(project: &str) -> Result<Self, ChaosError> {
         let label = format!("label=com.docker.compose.project={project}");
         let ids = docker(&["ps", "-q", "--filter", &label]).await?;
@@ -84,8 +84,8 @@ impl Compose {
             return Err(none());
         }
         let text = docker(&[&["inspect"], ids.as_slice()].concat()).await?;
-        let mut inspected: Vec<Inspected> =
-            serde_json::from_str(&text).map_err(|error| ChaosError::Check(format!("docker inspect: {error}")))?;
+        let mut inspected: Vec<Inspected> = serde_json::from_str(&text)
+            .map_err(|error| ChaosError::Check(format!("failed to parse the output of docker inspect: {error}")))?;
         inspected.sort_by_key(|container| container.config.labels.get("com.docker.compose.service").cloned());
         let (mut members, mut containers) = (Vec::new(), Vec::new());
         for container in inspected {
@@ -108,7 +108,7 @@ impl Compose {
     pub async fn act(&mut self, place: usize, act: Act) -> Result<(), ChaosError> {
         let Container { id, service, network, is_cut_off } = &mut self.containers[place];
         match act {
-            // What is off the network cannot be taken off it, nor put on it twice.
+            // Docker fails if a container is disconnected or connected twice.
             Act::Network(_) if std::mem::replace(is_cut_off, true) => return Ok(()),
             Act::Heal if !std::mem::replace(is_cut_off, false) => return Ok(()),
             _ => {}
@@ -142,7 +142,7 @@ mod tests {
         let text = r#"[{"Id": "abc", "Config": {"Labels": {"com.docker.compose.service": "node1"}, "Env": []},
             "NetworkSettings": {"Ports": {"7400/tcp": [{"HostIp": "127.0.0.1", "HostPort": "7401"}], "7500/tcp": null},
             "Networks": {"project_default": {"Aliases": ["node1"]}}}}]"#;
-        let inspected: Vec<Inspected> = serde_json::from_str(text).expect("as docker prints it");
+        let inspected: Vec<Inspected> = serde_json::from_str(text).expect("valid docker output");
         assert_eq!(inspected[0].endpoint().as_deref(), Some("127.0.0.1:7401"));
     }
 }

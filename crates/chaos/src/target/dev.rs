@@ -1,4 +1,5 @@
-//! The nodes of a running `counterfoil dev`, found by its folder. It starts by itself what was killed.
+//! A target that consists of the nodes of a running `counterfoil dev`, found through its directory. `dev` restarts
+//! killed nodes itself.
 
 use std::path::{Path, PathBuf};
 
@@ -9,7 +10,7 @@ use super::{Act, Member};
 use crate::ChaosError;
 use counterfoil_node::config::Config;
 
-/// A development cluster's folder.
+/// The nodes of a development cluster and their configuration files.
 #[derive(Debug)]
 pub struct DevFolder {
     members: Vec<Member>,
@@ -17,7 +18,7 @@ pub struct DevFolder {
 }
 
 impl DevFolder {
-    /// The cluster whose configurations lie here.
+    /// Reads the nodes' configuration files from `dir`.
     pub fn open(dir: &Path) -> Result<Self, ChaosError> {
         let (mut members, mut configs) = (Vec::new(), Vec::new());
         for number in 1.. {
@@ -46,17 +47,17 @@ impl DevFolder {
             Act::Terminate => Signal::SIGTERM,
             Act::Pause => Signal::SIGSTOP,
             Act::Resume => Signal::SIGCONT,
-            // `dev` does it, after a moment.
+            // `dev` restarts the node after a short delay.
             Act::Start | Act::StartAsNew | Act::StartAsOld => return Ok(()),
             Act::Network(_) | Act::Heal => {
-                return Err(ChaosError::Check("nodes of `dev` have no network of their own to cut".to_owned()));
+                return Err(ChaosError::Check("network faults are not supported for the nodes of `dev`".to_owned()));
             }
         };
         let pid = self.pid(place)?;
         kill(pid, signal).map_err(|errno| ChaosError::Io(errno.into()))
     }
 
-    /// The process that was started with the node's configuration.
+    /// Finds the process that was started with the node's configuration file.
     fn pid(&self, place: usize) -> Result<Pid, ChaosError> {
         let config = absolute(&self.configs[place]);
         let processes = std::fs::read_dir("/proc").map_err(ChaosError::Io)?;
@@ -68,7 +69,7 @@ impl DevFolder {
             let named = |word: &str| absolute(&folder.join(word)) == config;
             words.get(1).is_some_and(|word| word == "serve") && words.iter().skip(2).any(|word| named(word))
         });
-        let missing = || ChaosError::Check(format!("node {} does not run", self.members[place].id));
+        let missing = || ChaosError::Check(format!("node {} is not running", self.members[place].id));
         found.map(Pid::from_raw).ok_or_else(missing)
     }
 }

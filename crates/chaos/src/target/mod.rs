@@ -1,4 +1,4 @@
-//! Whom the drill is done to: nodes that can be killed, stopped, started, paused and cut off.
+//! The cluster under test: nodes that can be killed, stopped, started, paused and partitioned.
 
 mod commands;
 mod compose;
@@ -17,67 +17,67 @@ use crate::ChaosError;
 /// One node of the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Member {
-    /// Its number, for people: a node's id where that is known.
+    /// The node's number in reports; its node id if that is known.
     pub id: u64,
-    /// Where clients reach it.
+    /// The node's client endpoint.
     pub endpoint: String,
 }
 
-/// Something done to one node.
+/// An action on one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Act {
-    /// Its process ends at once.
+    /// Kills the process immediately.
     Kill,
-    /// Its process is told to end, and has ended.
+    /// Stops the process gracefully.
     Terminate,
-    /// Its process runs again.
+    /// Starts the process unless it is running.
     Start,
-    /// Its process runs again, of this build.
+    /// Starts the process with this build.
     StartAsNew,
-    /// Its process runs again, of the build before this one.
+    /// Starts the process with the older build.
     StartAsOld,
-    /// Its process stands still.
+    /// Pauses the process.
     Pause,
-    /// Its process goes on.
+    /// Resumes the paused process.
     Resume,
-    /// What happens to what it sends to other nodes and gets from them.
+    /// Injects a fault into the node's traffic with the other nodes.
     Network(Network),
-    /// Its network is as before.
+    /// Removes the network faults.
     Heal,
 }
 
-/// A fault of the network, of one node against all others.
+/// A network fault between one node and all other nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Network {
-    /// Nothing goes out or comes in.
+    /// Blocks traffic in both directions.
     Isolated,
-    /// Nothing goes out.
+    /// Blocks outgoing traffic.
     Mute,
-    /// Nothing comes in.
+    /// Blocks incoming traffic.
     Deaf,
-    /// Everything takes longer.
+    /// Adds latency in both directions.
     Delayed(Duration),
-    /// So many bytes a second go out.
+    /// Limits outgoing traffic to this many bytes per second.
     Slow(u32),
-    /// Its connections break, once.
+    /// Closes the existing connections once.
     Broken,
 }
 
-/// The nodes, and how they are reached.
+/// The nodes under test and the means of controlling them.
 #[derive(Debug)]
 pub enum Target {
-    /// A cluster of this drill's own.
+    /// A cluster that the test started.
     Own(OwnCluster),
     /// A running `counterfoil dev`.
     Dev(DevFolder),
-    /// A docker-compose project.
+    /// A Docker Compose project.
     Compose(Compose),
-    /// Nodes anywhere, by commands of the user's.
+    /// Nodes controlled by user-supplied shell commands.
     Commands(Commands),
 }
 
 impl Target {
-    /// The nodes.
+    /// Returns the nodes.
     pub fn members(&self) -> &[Member] {
         match self {
             Self::Own(target) => target.members(),
@@ -87,7 +87,7 @@ impl Target {
         }
     }
 
-    /// What it is called in the report.
+    /// Returns the target's name in the report.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Own(_) => "own",
@@ -97,7 +97,7 @@ impl Target {
         }
     }
 
-    /// Whether this can be done here.
+    /// Returns whether the target supports `act`.
     pub fn can(&self, act: Act) -> bool {
         match self {
             Self::Own(target) => target.can(act),
@@ -110,7 +110,7 @@ impl Target {
         }
     }
 
-    /// Does it to the node at this place.
+    /// Performs `act` on the node with this index.
     pub async fn act(&mut self, place: usize, act: Act) -> Result<(), ChaosError> {
         match self {
             Self::Own(target) => target.act(place, act).await,
@@ -120,14 +120,14 @@ impl Target {
         }
     }
 
-    /// Ends what the drill has started.
+    /// Stops the nodes if the test started them.
     pub async fn stop(&mut self) {
         if let Self::Own(target) = self {
             target.stop().await;
         }
     }
 
-    /// What a node said last, where that is known, for the one who wonders why it died.
+    /// Returns the last lines of the nodes' logs, if the test started the nodes.
     pub fn logs(&self) -> Option<String> {
         match self {
             Self::Own(target) => Some(target.logs()),
@@ -136,7 +136,7 @@ impl Target {
     }
 }
 
-/// Runs a program to its end; what it printed.
+/// Runs a program to completion and returns its standard output.
 async fn run_program(mut command: tokio::process::Command) -> Result<String, ChaosError> {
     let shown = format!("{:?}", command.as_std());
     let output = command.kill_on_drop(true).output().await.map_err(ChaosError::Io)?;
@@ -144,5 +144,5 @@ async fn run_program(mut command: tokio::process::Command) -> Result<String, Cha
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
     let said = String::from_utf8_lossy(&output.stderr);
-    Err(ChaosError::Check(format!("{shown}: {}: {}", output.status, said.trim())))
+    Err(ChaosError::Check(format!("{shown} failed ({}): {}", output.status, said.trim())))
 }

@@ -1,5 +1,4 @@
-//! A cluster of the drill's own: processes of this binary, and where the network is to fail, a proxy
-//! before each of them.
+//! A cluster that the test starts itself: one process per node and, for network faults, a proxy in front of each node.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -17,38 +16,38 @@ use counterfoil_devcluster::process::{signal_child, start_node, start_node_of};
 use counterfoil_net as net;
 use counterfoil_node::config::{Config, MemberConfig};
 
-/// How long a node may take to stop when it is told to.
+/// The timeout for a node to exit after a signal.
 const STOP_TIMEOUT: Duration = Duration::from_secs(20);
-/// Ports are looked for from here on, below those that outgoing connections are given.
+/// The start of the port range for nodes, which lies below the ephemeral ports.
 const FIRST_PORT: u16 = 21_000;
-/// How many.
+/// The size of the port range.
 const PORTS: u16 = 10_000;
-/// Lines of a node's log that are shown.
+/// The number of log lines shown per node.
 const LOG_LINES: usize = 15;
 
-/// What the cluster shall be like.
+/// The options for a cluster that the test starts.
 #[derive(Debug, Clone)]
 pub struct OwnOptions {
-    /// How many nodes.
+    /// The number of nodes.
     pub nodes: u16,
-    /// Where their data is kept; a folder that is deleted afterwards when it is `None`.
+    /// The directory for the nodes' data; `None` uses a temporary directory that is removed afterwards.
     pub dir: Option<PathBuf>,
-    /// Their configuration, all but who and where they are.
+    /// The base configuration. Node ids, data directories, addresses, members and the cluster name are overridden.
     pub config: Config,
-    /// The binary that the nodes run at first, if it is not this one.
+    /// The executable that the nodes run at first; `None` for the current one.
     pub old_binary: Option<PathBuf>,
 }
 
 #[derive(Debug)]
 struct Node {
-    /// Runs the old binary.
+    /// Whether the node runs the old executable.
     is_old: bool,
     config: PathBuf,
     log: PathBuf,
     child: Option<Child>,
 }
 
-/// The cluster. Dropping it kills its nodes.
+/// The running cluster. Dropping it kills its nodes.
 #[derive(Debug)]
 pub struct OwnCluster {
     members: Vec<Member>,
@@ -60,14 +59,14 @@ pub struct OwnCluster {
     _folder: Option<tempfile::TempDir>,
 }
 
-/// Where a node listens, and where others find it.
+/// The address that a node listens on, and the address that it advertises, which is its proxy's if it has one.
 struct Place {
     listen: SocketAddr,
     found_at: SocketAddr,
 }
 
 impl OwnCluster {
-    /// Writes the configurations and starts every node.
+    /// Writes the configuration files and starts every node, behind a proxy if `is_proxied` is set.
     pub async fn start(options: &OwnOptions, is_proxied: bool) -> Result<Self, ChaosError> {
         let folder = match &options.dir {
             Some(_) => None,
@@ -77,7 +76,7 @@ impl OwnCluster {
         let dir = given.unwrap_or(Path::new(".")).to_owned();
         std::fs::create_dir_all(&dir).map_err(|source| ChaosError::File { path: dir.clone(), source })?;
         if dir.join("node-1.toml").exists() {
-            let reason = format!("{} holds a cluster already; the drill needs a new one", dir.display());
+            let reason = format!("{} already holds a cluster; the test requires a new directory", dir.display());
             return Err(ChaosError::Usage { option: "--dir", reason });
         }
         let (links, mut proxies, mut ports) = (Links::default(), JoinSet::new(), Ports::default());
@@ -120,7 +119,7 @@ impl OwnCluster {
             config.cluster.name = "chaos".to_owned();
             config.cluster.members.clone_from(&members);
             let path = dir.join(format!("node-{id}.toml"));
-            // An old binary refuses the keys that it does not know.
+            // Write only non-default values, because an old executable rejects unknown keys.
             std::fs::write(&path, config.changes_to_toml())
                 .map_err(|source| ChaosError::File { path: path.clone(), source })?;
             let log = dir.join(format!("node-{id}.log"));
@@ -205,15 +204,15 @@ impl OwnCluster {
 
     fn signal(&self, place: usize, signal: Signal) -> Result<(), ChaosError> {
         let child = self.nodes[place].child.as_ref();
-        let child = child.ok_or_else(|| ChaosError::Node(format!("node {} does not run", self.members[place].id)))?;
+        let child = child.ok_or_else(|| ChaosError::Node(format!("node {} is not running", self.members[place].id)))?;
         signal_child(child, signal);
         Ok(())
     }
 
-    /// Ends a process and waits until it has ended. One that ended before by itself is a failure.
+    /// Signals a node and waits for it to exit. Fails if the node had already exited.
     async fn end(&mut self, place: usize, signal: Signal) -> Result<(), ChaosError> {
         let id = self.members[place].id;
-        let gone = || ChaosError::Node(format!("node {id} has ended by itself"));
+        let gone = || ChaosError::Node(format!("node {id} exited unexpectedly"));
         let mut child = self.nodes[place].child.take().ok_or_else(gone)?;
         if child.try_wait().map_err(ChaosError::Io)?.is_some() {
             return Err(gone());
@@ -221,11 +220,11 @@ impl OwnCluster {
         signal_child(&child, signal);
         match tokio::time::timeout(STOP_TIMEOUT, child.wait()).await {
             Ok(Ok(status)) if signal == Signal::SIGTERM && !status.success() => {
-                Err(ChaosError::Node(format!("node {id} was told to stop and ended badly: {status}")))
+                Err(ChaosError::Node(format!("node {id} did not shut down cleanly after SIGTERM: {status}")))
             }
             Ok(Ok(_)) => Ok(()),
             Ok(Err(error)) => Err(ChaosError::Io(error)),
-            Err(_) => Err(ChaosError::Node(format!("node {id} did not end within {STOP_TIMEOUT:?}"))),
+            Err(_) => Err(ChaosError::Node(format!("node {id} did not exit within {STOP_TIMEOUT:?}"))),
         }
     }
 
@@ -240,13 +239,13 @@ impl OwnCluster {
         }
         for child in self.nodes.iter_mut().filter_map(|node| node.child.as_mut()) {
             if tokio::time::timeout(STOP_TIMEOUT, child.wait()).await.is_err() {
-                // It is a child of ours and not waited for yet, so that it can be killed.
+                // The child has not been reaped yet, so its process id is still valid.
                 let _ = child.kill().await;
             }
         }
     }
 
-    /// The last lines of every node's log.
+    /// Returns the last lines of every node's log.
     pub fn logs(&self) -> String {
         let tail = |node: &Node| {
             let text = std::fs::read_to_string(&node.log).unwrap_or_default();
@@ -258,7 +257,7 @@ impl OwnCluster {
     }
 }
 
-/// Ports that are free now, each given once.
+/// An allocator of currently free ports that returns each port only once.
 #[derive(Debug)]
 struct Ports {
     next: u16,
@@ -267,7 +266,7 @@ struct Ports {
 
 impl Default for Ports {
     fn default() -> Self {
-        // Two drills at once begin at different places.
+        // Derive the start from the process id, so that concurrent tests use different ports.
         Self { next: (std::process::id() % 900) as u16 * 10, tried: 0 }
     }
 }
