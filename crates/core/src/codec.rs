@@ -1,32 +1,32 @@
-//! The canonical bytes of commands, events and state records.
+//! The canonical binary encoding of commands, events and state records.
 //!
-//! One value has one encoding: fields in order, an option is a tag byte, a list is a `u32` count. Integers
-//! are little-endian and of fixed width, but for [`dense`] bytes, where they are as short as they can be. The
-//! log, the journal and the state pages hold these bytes, so a change here is a change of every file format.
-//! Decoding never panics, and never makes room for more than the input could fill.
+//! Every value has exactly one encoding: fields are in declaration order, an option starts with a tag byte, and a list
+//! starts with a `u32` count. Integers are little-endian and fixed-width, except in the [`dense`] encoding, where they
+//! have variable length. The log, the journal and the state pages store these bytes, so a change here changes every
+//! file format. Decoding never panics, and never allocates more than the input could fill.
 
 pub mod dense;
 
-/// Why bytes could not be read as a value.
+/// An error from decoding a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DecodeError {
     /// The input ended inside the named value.
     Truncated(&'static str),
-    /// A tag or flag of the named type has no meaning.
+    /// A tag or flag of the named type is not recognized.
     UnknownTag(&'static str, u8),
-    /// A dense integer of the named type is longer than it need be, or too large.
+    /// A dense integer of the named type is not in its shortest form, or is out of range.
     NotCanonical(&'static str),
-    /// Bytes were left over behind the last value.
+    /// This many bytes remain after the last value.
     TrailingBytes(usize),
 }
 
 impl std::fmt::Display for DecodeError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Self::Truncated(what) => write!(f, "input ends inside {what}"),
-            Self::UnknownTag(what, tag) => write!(f, "{what} has no variant {tag}"),
-            Self::NotCanonical(what) => write!(f, "{what} is longer than it need be, or too large"),
-            Self::TrailingBytes(count) => write!(f, "{count} bytes left over"),
+            Self::Truncated(what) => write!(f, "unexpected end of input while decoding {what}"),
+            Self::UnknownTag(what, tag) => write!(f, "unknown tag {tag} for {what}"),
+            Self::NotCanonical(what) => write!(f, "{what} is out of range or not in its shortest encoding"),
+            Self::TrailingBytes(count) => write!(f, "{count} unexpected bytes after the last value"),
         }
     }
 }
@@ -40,25 +40,25 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// Starts at the first of `bytes`.
+    /// Creates a reader at the start of `bytes`.
     #[must_use]
     pub fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
 
-    /// Bytes not read yet.
+    /// Returns the unread bytes.
     #[must_use]
     pub fn remaining(&self) -> &'a [u8] {
         self.rest
     }
 
-    /// How many values of at least so many bytes each can follow at most.
+    /// Returns how many values of at least `bytes_min` bytes each can fit in the unread input.
     #[must_use]
     pub fn room_for(&self, bytes_min: usize) -> usize {
         self.rest.len() / bytes_min.max(1)
     }
 
-    /// The next `count` bytes, of the value called `what`.
+    /// Reads the next `count` bytes. `what` names the value in the error.
     pub fn take(&mut self, count: usize, what: &'static str) -> Result<&'a [u8], DecodeError> {
         if self.rest.len() < count {
             return Err(DecodeError::Truncated(what));
@@ -68,7 +68,7 @@ impl<'a> Reader<'a> {
         Ok(taken)
     }
 
-    /// Refuses bytes behind the last value.
+    /// Fails if any input remains unread.
     pub fn finish(self) -> Result<(), DecodeError> {
         match self.rest.len() {
             0 => Ok(()),
@@ -77,10 +77,10 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Where a value's bytes go: it decides the form of integers, and nothing else. A plain vector makes them of
-/// fixed width.
+/// A destination for encoded bytes. Implementations differ only in how they encode integers; a plain vector uses fixed
+/// width.
 pub trait Output {
-    /// Appends bytes as they are.
+    /// Appends raw bytes.
     fn put(&mut self, bytes: &[u8]);
 
     /// Appends an integer.
@@ -99,21 +99,23 @@ impl Output for Vec<u8> {
     }
 }
 
-/// Where a value's bytes come from, with integers in the form that their [`Output`] gave them.
+/// A source of encoded bytes. It decodes integers in the format that the matching [`Output`] wrote.
 pub trait Input {
-    /// The next `count` bytes, of the value called `what`.
+    /// Reads the next `count` bytes. `what` names the value in the error.
     ///
     /// # Errors
-    /// [`DecodeError::Truncated`].
+    /// Returns [`DecodeError::Truncated`] if fewer bytes remain.
     fn take(&mut self, count: usize, what: &'static str) -> Result<&[u8], DecodeError>;
 
-    /// The next integer.
+    /// Reads the next integer.
     ///
     /// # Errors
-    /// [`DecodeError::Truncated`], [`DecodeError::NotCanonical`].
+    /// Returns [`DecodeError::Truncated`] if the input ends, or [`DecodeError::NotCanonical`] if the encoding is
+    /// invalid.
     fn take_integer<I: Integer>(&mut self) -> Result<I, DecodeError>;
 
-    /// How many values of at least so many bytes each can follow at most; a guess where integers are dense.
+    /// Returns how many values of at least `bytes_min` bytes each can fit in the unread input. For dense input this is
+    /// an estimate.
     fn room_for(&self, bytes_min: usize) -> usize;
 }
 
@@ -137,27 +139,27 @@ impl Input for Reader<'_> {
 
 /// An integer of more than one byte.
 pub trait Integer: Copy {
-    /// Its type's name.
+    /// The name of the type.
     const NAME: &'static str;
-    /// An array of its size.
+    /// A byte array of the integer's size.
     type Fixed: Default + AsRef<[u8]> + AsMut<[u8]>;
 
-    /// Its bytes, the lowest first.
+    /// Returns the little-endian bytes.
     fn to_fixed(self) -> Self::Fixed;
-    /// The integer with these bytes.
+    /// Creates the integer from little-endian bytes.
     fn from_fixed(bytes: Self::Fixed) -> Self;
-    /// A number without a sign, small when this one is near zero: 0, -1, 1, -2 … are 0, 1, 2, 3 …
+    /// Converts to an unsigned number. Signed types use zigzag encoding: 0, -1, 1, -2 … become 0, 1, 2, 3 …
     fn fold(self) -> u128;
-    /// The integer that folds to this, `None` when there is none.
+    /// Reverses [`Integer::fold`]. Returns `None` if the result is out of range.
     fn unfold(folded: u128) -> Option<Self>;
 }
 
-/// A value with canonical bytes.
+/// A value with a canonical encoding.
 pub trait Encode {
-    /// Appends the value's bytes.
+    /// Appends the encoded value to `out`.
     fn encode<O: Output>(&self, out: &mut O);
 
-    /// The value's bytes alone.
+    /// Encodes the value into a new vector.
     fn to_bytes(&self) -> Vec<u8> {
         let mut out = Vec::new();
         self.encode(&mut out);
@@ -165,19 +167,19 @@ pub trait Encode {
     }
 }
 
-/// A value that can be read back from its canonical bytes.
+/// A value that can be decoded from its canonical encoding.
 pub trait Decode: Sized {
-    /// No value has fewer bytes where integers are of fixed width, so that a list's count says how long the input has
-    /// to be at least; of dense bytes, about.
+    /// The minimum encoded size with fixed-width integers. With a list's count, it gives the minimum length of the
+    /// input. For the dense encoding it is approximate.
     const BYTES_MIN: usize;
 
-    /// Reads one value.
+    /// Decodes one value.
     ///
     /// # Errors
-    /// What keeps the bytes from being one.
+    /// Returns an error if the input does not start with a valid encoding.
     fn decode<I: Input>(input: &mut I) -> Result<Self, DecodeError>;
 
-    /// Reads one value that fills `bytes`.
+    /// Decodes one value that must span all of `bytes`.
     fn from_bytes(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut input = Reader::new(bytes);
         let value = Self::decode(&mut input)?;
@@ -322,7 +324,7 @@ impl<T: Decode> Decode for Option<T> {
 
 impl<T: Encode> Encode for Vec<T> {
     fn encode<O: Output>(&self, out: &mut O) {
-        let count = u32::try_from(self.len()).expect("a list is bounded far below 2^32 by the limits of the service");
+        let count = u32::try_from(self.len()).expect("the service limits keep list lengths far below 2^32");
         count.encode(out);
         for item in self {
             item.encode(out);
@@ -357,7 +359,7 @@ impl<T: Decode> Decode for Box<T> {
     }
 }
 
-/// Declares a newtype over an integer, with its bytes and its text form.
+/// Declares an integer newtype that implements `Encode`, `Decode` and `Display`.
 #[macro_export]
 macro_rules! newtype {
     ($(#[$meta:meta])* $vis:vis struct $name:ident($int:ty);) => {
@@ -387,7 +389,7 @@ macro_rules! newtype {
     };
 }
 
-/// Declares a struct whose bytes are its fields in order.
+/// Declares a struct that is encoded as its fields, in order.
 #[macro_export]
 macro_rules! record {
     ($(#[$meta:meta])* $vis:vis struct $name:ident {
@@ -414,7 +416,7 @@ macro_rules! record {
     };
 }
 
-/// Declares an enum of plain variants, each with the stable number it has on disk and on the wire.
+/// Declares a fieldless enum. Each variant has a stable number, which is used on disk and on the wire.
 #[macro_export]
 macro_rules! numbered {
     ($(#[$meta:meta])* $vis:vis enum $name:ident {
@@ -426,16 +428,16 @@ macro_rules! numbered {
         $vis enum $name { $($(#[$variant_meta])* $variant = $number,)* }
 
         impl $name {
-            /// Every variant, in the order of their numbers.
+            /// All variants, in numeric order.
             pub const ALL: &'static [Self] = &[$(Self::$variant,)*];
 
-            /// The stable number of this variant.
+            /// Returns the stable number of this variant.
             #[must_use]
             pub const fn number(self) -> u8 {
                 self as u8
             }
 
-            /// The variant with this number.
+            /// Returns the variant with this number.
             #[must_use]
             pub const fn from_number(number: u8) -> Option<Self> {
                 match number {
@@ -463,7 +465,7 @@ macro_rules! numbered {
     };
 }
 
-/// Declares an enum whose variants each hold one value, behind a stable tag byte.
+/// Declares an enum whose variants each hold one value, encoded as a stable tag byte followed by the value.
 #[macro_export]
 macro_rules! tagged {
     ($(#[$meta:meta])* $vis:vis enum $name:ident {
@@ -474,15 +476,15 @@ macro_rules! tagged {
         $vis enum $name { $($(#[$variant_meta])* $variant($ty),)* }
 
         impl $name {
-            /// The name of this variant.
-            #[allow(dead_code, reason = "not every enum's names are shown")]
+            /// Returns the name of this variant.
+            #[allow(dead_code, reason = "not every enum's variant names are displayed")]
             $vis const fn name(&self) -> &'static str {
                 match self {
                     $(Self::$variant(_) => stringify!($variant),)*
                 }
             }
 
-            /// The stable tag of this variant.
+            /// Returns the stable tag of this variant.
             #[allow(dead_code, reason = "not every enum's variants are counted")]
             $vis const fn tag(&self) -> u8 {
                 match self {
@@ -505,7 +507,7 @@ macro_rules! tagged {
             }
         }
         impl $crate::codec::Decode for $name {
-            // Its tag, and the least that any variant has.
+            // The tag byte plus the smallest variant.
             const BYTES_MIN: usize = 1 + {
                 let mut least = usize::MAX;
                 $(if <$ty as $crate::codec::Decode>::BYTES_MIN < least {
@@ -531,7 +533,7 @@ mod tests {
     use super::*;
 
     record! {
-        /// A record of every shape.
+        /// A record with an integer, an option and a list.
         struct Sample {
             id: u64,
             note: Option<u16>,
@@ -551,7 +553,7 @@ mod tests {
     fn every_cut_and_every_extra_byte_is_refused() {
         let bytes = Sample { id: 7, note: Some(300), list: vec![1, 2, 3] }.to_bytes();
         for cut in 0..bytes.len() {
-            assert!(Sample::from_bytes(&bytes[..cut]).is_err(), "cut at {cut}");
+            assert!(Sample::from_bytes(&bytes[..cut]).is_err(), "truncated at {cut}");
         }
         let mut longer = bytes;
         longer.push(0);
@@ -565,7 +567,7 @@ mod tests {
     }
 
     tagged! {
-        /// An enum of a large variant and a small one.
+        /// An enum with a large variant and a small variant.
         enum Choice {
             1 => Large(Box<Sample>),
             2 => Small(u16),

@@ -1,8 +1,8 @@
-//! What a client can ask of the ledger.
+//! The commands that clients submit to the ledger.
 //!
-//! A command that cannot be valid in any state (a zero id, an amount below one) is not built at
-//! all: the service's conversion checks the shape. What depends on the state is the ledger's to
-//! refuse, as a [`Rejection`](crate::Rejection).
+//! A command that is invalid in every state (a zero id, an amount below one) is never constructed: the service
+//! validates each field when it converts the request. Checks that depend on the state are made by the ledger, and fail
+//! with a [`Rejection`](crate::Rejection).
 
 mod access;
 mod lots;
@@ -50,92 +50,92 @@ pub use supply::{ConfirmPurchase, PlacePurchaseOrder, PurchaseOrderLine, ReturnP
 pub use terms::{PhaseChange, PriceBands, SetMarketSchedule, SetPriceBands, SetTradingLimits, TradingLimits};
 
 record! {
-    /// One command with its idempotency key.
+    /// A command and its idempotency key.
     pub struct Command {
-        /// Unique within its scope for ever; see [`Command::key`].
+        /// The id, which is permanently unique within its scope. See [`Command::key`].
         pub id: CommandId,
-        /// Chained to the next command of the same batch: the chain is applied whole or not at all.
-        /// Only transfers, posts, voids and reversals can be chained.
+        /// Whether the command is linked to the next command of the same batch. A linked chain is applied atomically.
+        /// Only transfers, posts, voids and reversals can be linked.
         pub linked: bool,
-        /// What is asked.
+        /// The requested operation.
         pub body: Body,
     }
 }
 
 tagged! {
-    /// What a command asks.
+    /// The operation that a command requests.
     pub enum Body {
-        /// Adds an asset.
+        /// Creates an asset.
         1 => CreateAsset(CreateAsset),
-        /// Adds an account.
+        /// Creates an account.
         2 => CreateAccount(CreateAccount),
         /// Freezes, unfreezes or closes an account.
         3 => SetAccountState(SetAccountState),
-        /// Allows an account an asset, and sets how far it may go below zero in it.
+        /// Sets whether an account may hold an asset, and its credit limit in that asset.
         4 => SetAccountAsset(SetAccountAsset),
-        /// Adds a market.
+        /// Creates a market.
         5 => CreateMarket(CreateMarket),
         /// Moves a market to another trading phase.
         6 => SetMarketPhase(SetMarketPhase),
-        /// Moves an amount between two accounts, at once or pending.
+        /// Transfers an amount between two accounts, either immediately or as a pending transfer.
         10 => Transfer(Transfer),
-        /// Settles a pending transfer, whole or in part.
+        /// Posts a pending transfer, in full or in part.
         11 => PostPending(PostPending),
-        /// Gives a pending transfer's reservation back.
+        /// Voids a pending transfer and releases its reservation.
         12 => VoidPending(VoidPending),
-        /// Gives back what a transfer has moved, whole or in part.
+        /// Reverses a transfer, in full or in part.
         13 => ReverseTransfer(Box<ReverseTransfer>),
         /// Enters an order (FIX NewOrderSingle).
         20 => NewOrder(NewOrder),
-        /// Changes price or quantity of an open order (FIX OrderCancelReplaceRequest).
+        /// Changes the price or quantity of an open order (FIX OrderCancelReplaceRequest).
         21 => ReplaceOrder(ReplaceOrder),
         /// Cancels an open order (FIX OrderCancelRequest).
         22 => CancelOrder(CancelOrder),
         /// Cancels open orders of an account (FIX OrderMassCancelRequest).
         23 => MassCancel(MassCancel),
-        /// Enters an order that buys a planned purchase.
+        /// Enters an order that fulfils a planned purchase.
         24 => BuyPurchase(BuyPurchase),
-        /// Enters an order with further terms.
+        /// Enters an order with additional terms.
         25 => EnterOrder(Box<EnterOrder>),
-        /// Cancels an account's open orders after a time, unless this comes again before.
+        /// Cancels an account's open orders after a timeout, unless the command is repeated first.
         26 => CancelAllAfter(CancelAllAfter),
-        /// Sets when a market's phase changes by itself.
+        /// Sets a market's schedule of phase changes.
         27 => SetMarketSchedule(Box<SetMarketSchedule>),
-        /// Sets how far the price of a market may go at once.
+        /// Sets a market's price bands.
         28 => SetPriceBands(SetPriceBands),
-        /// Sets how much of an asset an account may trade at most.
+        /// Sets an account's trading limits for an asset.
         29 => SetTradingLimits(SetTradingLimits),
         /// Defines a plant.
         30 => DefinePlant(DefinePlant),
-        /// Sets the days on which a plant works.
+        /// Sets a plant's working days.
         31 => SetCalendar(SetCalendar),
         /// Defines how an asset is planned.
         32 => DefineItem(DefineItem),
         /// Adds a version of a bill of materials.
         33 => DefineBom(DefineBom),
-        /// Says more of an item.
+        /// Sets additional master data of an item.
         34 => DescribeItem(Box<DescribeItem>),
-        /// Says how much a plant or a location keeps of an item.
+        /// Sets the stock policy of an item at a plant or location.
         35 => SetStockPolicy(Box<SetStockPolicy>),
-        /// Says how long a work centre works.
+        /// Sets the capacity of a work centre.
         36 => SetWorkCentre(Box<SetWorkCentre>),
-        /// Takes goods in.
+        /// Receives goods into stock.
         40 => ReceiveStock(ReceiveStock),
-        /// Gives goods out.
+        /// Issues goods from stock.
         41 => IssueStock(IssueStock),
-        /// Books a known difference.
+        /// Adjusts stock by a known difference.
         42 => AdjustStock(AdjustStock),
-        /// Books the difference to what was counted.
+        /// Records a stock count and posts the difference.
         43 => CountStock(CountStock),
-        /// Throws goods away.
+        /// Scraps goods.
         44 => ScrapStock(ScrapStock),
         /// Moves goods between locations.
         45 => MoveStock(MoveStock),
-        /// Says something of a lot.
+        /// Changes a lot's expiry date or quarantine status.
         46 => SetLot(SetLot),
-        /// Takes products apart.
+        /// Disassembles products.
         47 => Disassemble(Box<Disassemble>),
-        /// Adds a work order.
+        /// Creates a work order.
         50 => CreateWorkOrder(CreateWorkOrder),
         /// Reserves a work order's materials.
         51 => ReleaseWorkOrder(ReleaseWorkOrder),
@@ -143,84 +143,84 @@ tagged! {
         52 => SetWorkOrder(SetWorkOrder),
         /// Issues materials to a work order.
         53 => IssueMaterials(IssueMaterials),
-        /// Takes materials of a work order back.
+        /// Returns materials from a work order to stock.
         54 => ReturnMaterials(ReturnMaterials),
         /// Reports work on an operation.
         55 => ReportOperation(ReportOperation),
         /// Completes products of a work order.
         56 => CompleteWorkOrder(CompleteWorkOrder),
-        /// Changes how much a work order is for, and its days.
+        /// Changes a work order's quantity and dates.
         57 => ReplanWorkOrder(ReplanWorkOrder),
-        /// Takes back what was reported as completed.
+        /// Reverses a reported completion.
         58 => UndoCompletion(UndoCompletion),
-        /// Changes what a work order requires.
+        /// Changes a work order's material requirements.
         59 => ChangeMaterials(ChangeMaterials),
-        /// Adds a production plan.
+        /// Creates a production plan.
         60 => CreatePlan(CreatePlan),
         /// Sets and removes lines of a plan's demand.
         61 => SetPlanLines(SetPlanLines),
-        /// Makes planned orders of what was calculated for a plan.
+        /// Turns a plan's calculated orders into planned orders.
         62 => FirmPlan(FirmPlan),
-        /// Ends a plan.
+        /// Closes a plan.
         63 => ClosePlan(ClosePlan),
-        /// Says that goods of a planned purchase came.
+        /// Records a receipt against a planned purchase.
         64 => ReceivePurchase(ReceivePurchase),
-        /// Ends a planned purchase.
+        /// Closes a planned purchase.
         65 => ClosePurchase(ClosePurchase),
-        /// Says which order buys a planned purchase.
+        /// Links a planned purchase to the order that fulfils it.
         66 => LinkPurchase(LinkPurchase),
-        /// Orders goods of a supplier.
+        /// Places a purchase order with a supplier.
         67 => PlacePurchaseOrder(PlacePurchaseOrder),
-        /// Says what a supplier has confirmed.
+        /// Records a supplier's confirmation.
         68 => ConfirmPurchase(ConfirmPurchase),
-        /// Gives goods back to a supplier.
+        /// Returns goods to a supplier.
         69 => ReturnPurchase(ReturnPurchase),
-        /// Gives somebody a role, or takes it away.
+        /// Grants or revokes a role.
         70 => SetRole(Box<SetRole>),
-        /// Suspends somebody, or lets them in again.
+        /// Suspends or reinstates a principal.
         71 => SuspendPrincipal(Box<SuspendPrincipal>),
-        /// Adds a token for somebody.
+        /// Adds a token for a principal.
         72 => AddToken(Box<AddToken>),
-        /// Ends a token.
+        /// Revokes a token.
         73 => RemoveToken(RemoveToken),
-        /// Says whether rights are asked for.
+        /// Enables or disables access control.
         74 => SetAccess(SetAccess),
-        /// Tells the audit trail what somebody did besides giving commands.
+        /// Records an action other than a command in the audit trail.
         75 => AddAuditEntry(Box<AddAuditEntry>),
-        /// A customer orders goods.
+        /// Places a customer order.
         80 => PlaceCustomerOrder(PlaceCustomerOrder),
     }
 }
 
 record! {
-    /// Adds an asset.
+    /// Creates an asset.
     pub struct CreateAsset {
         /// The new asset's id.
         pub asset: AssetId,
-        /// Its unique code.
+        /// The asset's unique code.
         pub code: Code,
         /// Decimal places of a whole unit, 0 to [`CreateAsset::SCALE_MAX`].
         pub scale: u8,
-        /// What it is.
+        /// The kind of asset.
         pub kind: AssetKind,
     }
 }
 
 impl CreateAsset {
-    /// More decimal places would leave no room for whole units in 63 bits.
+    /// The maximum scale. More decimal places would leave too little of the 63 bits for whole units.
     pub const SCALE_MAX: u8 = 12;
 }
 
 record! {
-    /// Adds an account.
+    /// Creates an account.
     pub struct CreateAccount {
         /// The new account's id.
         pub account: AccountId,
-        /// May go below zero in every asset: where value enters the books.
+        /// Whether the account may go below zero in every asset. Value enters the ledger through issuers.
         pub issuer: bool,
-        /// May hold only assets that [`SetAccountAsset`] allows.
+        /// Whether the account may hold only the assets that [`SetAccountAsset`] allows.
         pub restricted: bool,
-        /// A number of the client's own, such as a customer's in another system.
+        /// A client-defined value, such as a customer's id in another system.
         pub user_data: u128,
     }
 }
@@ -230,7 +230,7 @@ record! {
     pub struct SetAccountState {
         /// The account.
         pub account: AccountId,
-        /// Its new state. Closing needs every balance at zero; a closed account stays closed.
+        /// The new state. Closing requires every balance to be zero, and is permanent.
         pub state: AccountState,
     }
 }
@@ -242,39 +242,41 @@ record! {
         pub account: AccountId,
         /// The asset.
         pub asset: AssetId,
-        /// Whether a restricted account may hold it.
+        /// Whether the account may hold the asset, if the account is restricted.
         pub allowed: bool,
-        /// How far below zero its available balance may go; zero or more.
+        /// How far the available balance may go below zero. Must not be negative.
         pub credit_limit: Amount,
     }
 }
 
 record! {
-    /// Adds a market, which opens in the phase it names.
+    /// Creates a market, which opens in the given phase.
     pub struct CreateMarket {
         /// The new market's id.
         pub market: MarketId,
-        /// Its unique symbol.
+        /// The market's unique symbol.
         pub symbol: Code,
-        /// What is traded.
+        /// The asset that is traded.
         pub base: AssetId,
-        /// What it is traded for.
+        /// The asset in which prices are quoted.
         pub quote: AssetId,
-        /// Prices are multiples of this.
+        /// The tick size. Prices are multiples of it.
         pub tick: Price,
-        /// Quantities are multiples of this. `tick × lot` divides by 10^base-scale.
+        /// The lot size. Quantities are multiples of it. At feature level 1, `tick × lot` must be divisible by
+        /// 10^base-scale.
         pub lot: Quantity,
-        /// What the resting side of a trade pays, of the notional.
+        /// The fee rate of the resting order, as a fraction of the notional.
         pub maker_fee: FeeRate,
-        /// What the incoming side of a trade pays, of the notional; with the maker's never below zero.
+        /// The fee rate of the incoming order, as a fraction of the notional. The sum of both rates must not be
+        /// negative.
         pub taker_fee: FeeRate,
-        /// The account that fees go to.
+        /// The account that collects the fees.
         pub fee_account: AccountId,
-        /// The largest quantity of one order.
+        /// The maximum quantity of an order.
         pub quantity_max: Quantity,
-        /// The largest price × quantity of one order.
+        /// The maximum notional (price × quantity) of an order.
         pub notional_max: Amount,
-        /// The phase it opens in.
+        /// The initial phase.
         pub phase: Phase,
     }
 }
@@ -284,7 +286,7 @@ record! {
     pub struct SetMarketPhase {
         /// The market.
         pub market: MarketId,
-        /// Its new phase.
+        /// The new phase.
         pub phase: Phase,
     }
 }
@@ -292,31 +294,31 @@ record! {
 record! {
     /// Moves an amount of one asset from the debit to the credit account.
     pub struct Transfer {
-        /// Gives.
+        /// The account that pays.
         pub debit: AccountId,
-        /// Receives.
+        /// The account that receives.
         pub credit: AccountId,
-        /// What is moved.
+        /// The asset to transfer.
         pub asset: AssetId,
-        /// How much, at least 1.
+        /// The amount, at least 1.
         pub amount: Amount,
-        /// Whether it settles at once.
+        /// Whether the transfer is immediate or pending.
         pub mode: TransferMode,
-        /// A number of the client's own.
+        /// A client-defined value.
         pub user_data: u128,
-        /// A reason of the client's own.
+        /// A client-defined reason code.
         pub code: u32,
     }
 }
 
-/// Whether a transfer settles at once or waits.
+/// Whether a transfer is immediate or pending.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TransferMode {
-    /// Settles at once.
+    /// Settles immediately.
     Immediate,
-    /// Reserves the amount until it is posted, voided, or expires.
+    /// Reserves the amount until the transfer is posted, is voided, or expires.
     Pending {
-        /// Gives the reservation back at this time; never, when `None`.
+        /// The time at which the reservation is released. `None` means no expiry.
         expires_at: Option<Timestamp>,
     },
 }
@@ -346,17 +348,17 @@ impl Decode for TransferMode {
 }
 
 record! {
-    /// Settles a pending transfer.
+    /// Posts a pending transfer.
     pub struct PostPending {
         /// The pending transfer's id.
         pub transfer: CommandId,
-        /// How much of it; all of it when `None`. The rest of the reservation is given back.
+        /// The amount to post, or `None` for the full amount. The rest of the reservation is released.
         pub amount: Option<Amount>,
     }
 }
 
 record! {
-    /// Gives a pending transfer's reservation back.
+    /// Voids a pending transfer and releases its reservation.
     pub struct VoidPending {
         /// The pending transfer's id.
         pub transfer: CommandId,
@@ -364,19 +366,19 @@ record! {
 }
 
 record! {
-    /// A transfer that gives back what another one has moved.
+    /// A transfer that reverses an earlier transfer.
     pub struct ReverseTransfer {
-        /// The id of that other transfer.
+        /// The id of the transfer to reverse.
         pub original: CommandId,
-        /// The way back, at once: from who received to who gave.
+        /// The immediate transfer from the original credit account to the original debit account.
         pub transfer: Transfer,
     }
 }
 
 numbered! {
-    /// Which commands share a space of ids.
+    /// A namespace of command ids.
     pub enum Scope {
-        /// Assets, accounts, markets and their terms; who may do what.
+        /// Assets, accounts, markets and their terms, and access control.
         Admin = 1,
         /// Transfers, posts and voids.
         Transfer = 2,
@@ -391,17 +393,17 @@ record! {
     /// A command's idempotency key: its id within its scope.
     #[derive(Copy, PartialOrd, Ord, Hash)]
     pub struct CommandKey {
-        /// The space of ids.
+        /// The id namespace.
         pub scope: Scope,
         /// The account, in [`Scope::Trading`]; otherwise zero.
         pub account: AccountId,
-        /// The client's id.
+        /// The id that the client chose.
         pub id: CommandId,
     }
 }
 
 impl Command {
-    /// The key that makes this command take effect once, however often it is sent.
+    /// Returns the idempotency key, which makes the command take effect once no matter how often it is retried.
     #[must_use]
     pub fn key(&self) -> CommandKey {
         let (scope, account) = match &self.body {
@@ -470,7 +472,7 @@ impl Command {
         CommandKey { scope, account, id: self.id }
     }
 
-    /// A digest of the whole content: tells a command sent again from another one under its id.
+    /// Returns a hash of the whole command. It distinguishes a retry from a different command with the same id.
     #[must_use]
     pub fn fingerprint(&self) -> u64 {
         hash64(&self.to_bytes())

@@ -1,21 +1,21 @@
-//! Integers as people write them: `18723` at scale 2 is "187.23".
+//! Conversion between scaled integers and decimal text: `18723` at scale 2 is "187.23".
 //!
-//! The scale is an asset's: of the asset itself for amounts and quantities, of the quote asset for
-//! prices. Nothing is rounded: more digits than the scale has are refused, unless they are zeros, which say nothing.
+//! Amounts and quantities use the scale of their own asset, and prices use the scale of the quote asset. Parsing never
+//! rounds: decimal places beyond the scale are an error unless they are all zeros.
 
-/// Why a text is not an amount.
+/// An error from parsing a decimal number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DecimalError {
-    /// Nothing there, or nothing on either side of the point.
+    /// The text is empty, or has no digits on either side of the decimal point.
     Empty,
-    /// A character that is neither a digit nor the one decimal point. Signs are refused too.
+    /// The text contains a character other than digits and a single decimal point. Signs are not allowed.
     NotADigit(char),
-    /// More decimal places than the asset has.
+    /// The text has more decimal places than the asset's scale.
     ExcessDigits {
-        /// The places that the asset has.
+        /// The asset's scale.
         scale: u8,
     },
-    /// The number does not fit.
+    /// The number is out of range.
     Overflow,
 }
 
@@ -24,7 +24,7 @@ impl std::fmt::Display for DecimalError {
         match self {
             Self::Empty => write!(f, "no digits"),
             Self::NotADigit(letter) => write!(f, "{letter:?} is not a digit"),
-            Self::ExcessDigits { scale: 0 } => write!(f, "only whole numbers are possible"),
+            Self::ExcessDigits { scale: 0 } => write!(f, "only whole numbers are allowed"),
             Self::ExcessDigits { scale } => write!(f, "more than {scale} decimal places"),
             Self::Overflow => write!(f, "the number is too large"),
         }
@@ -33,7 +33,7 @@ impl std::fmt::Display for DecimalError {
 
 impl std::error::Error for DecimalError {}
 
-/// The number as text, with exactly `scale` decimal places.
+/// Formats a number with exactly `scale` decimal places.
 #[must_use]
 pub fn format(number: i128, scale: u8) -> String {
     let scale = usize::from(scale);
@@ -43,11 +43,11 @@ pub fn format(number: i128, scale: u8) -> String {
     if places.is_empty() { format!("{sign}{whole}") } else { format!("{sign}{whole}.{places}") }
 }
 
-/// The number that the text means at this scale, in the smallest unit.
+/// Parses decimal text at the given scale, and returns the value in the smallest unit.
 ///
 /// # Errors
-/// When the text is not an unsigned decimal number, has more than `scale` decimal places that are not zeros at its
-/// end, or does not fit.
+/// Returns an error if the text is not an unsigned decimal number, has more than `scale` decimal places (ignoring
+/// trailing zeros), or is out of range.
 pub fn parse(text: &str, scale: u8) -> Result<u64, DecimalError> {
     let (whole, places) = text.split_once('.').unwrap_or((text, ""));
     if whole.is_empty() && places.is_empty() {
@@ -67,10 +67,10 @@ pub fn parse(text: &str, scale: u8) -> Result<u64, DecimalError> {
     })
 }
 
-/// As [`parse`], for a signed 64-bit amount.
+/// Like [`parse`], but returns a signed 64-bit amount.
 ///
 /// # Errors
-/// As [`parse`]; also when the number does not fit 63 bits.
+/// Returns the same errors as [`parse`], and also fails if the number does not fit in 63 bits.
 pub fn parse_amount(text: &str, scale: u8) -> Result<crate::types::Amount, DecimalError> {
     let number = parse(text, scale)?;
     i64::try_from(number).map(crate::types::Amount).map_err(|_| DecimalError::Overflow)

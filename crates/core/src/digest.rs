@@ -1,8 +1,8 @@
-//! Digests of content: 64 bits to recognise a command sent again, 128 bits to compare states.
+//! Content hashes: 64 bits to recognize a retried command, and 128 bits to compare states.
 //!
-//! They find faults (a replica that differs, a flipped bit), not forgeries: the mixing function is
-//! the 64 × 64 → 128-bit folded multiply of the wyhash family, written here because the core
-//! depends on nothing and the value is part of the file format.
+//! The hashes are not cryptographic. They detect faults, such as a diverged replica or a flipped bit, but not forgery.
+//! The mixing function is the 64 × 64 → 128-bit folded multiply of the wyhash family. It is implemented here because
+//! the core has no dependencies and the hash values are part of the file format.
 
 pub(crate) const SECRETS: [u64; 4] =
     [0xa076_1d64_78bd_642f, 0xe703_7ed1_a0b4_28db, 0x8ebc_6af0_9c88_c6e3, 0x5899_65cc_7537_4cc3];
@@ -19,8 +19,8 @@ fn mix(state: u64, block: [u8; 16]) -> u64 {
     fold(halves as u64 ^ SECRETS[2] ^ state, (halves >> 64) as u64 ^ SECRETS[3] ^ state.rotate_left(23))
 }
 
-/// The `rest` that `bytes` end with, and zeroes. Cut out of a whole block where there is one: a copy whose length is not
-/// known before costs more than the hash of a key.
+/// Returns `rest`, the tail of `bytes`, padded with zeros. Shifts the last full block if there is one, because a
+/// variable-length copy costs more than hashing a key.
 fn padded(bytes: &[u8], rest: &[u8]) -> [u8; 16] {
     if let Some(last) = bytes.last_chunk() {
         return (u128::from_le_bytes(*last) >> (8 * (16 - rest.len()))).to_le_bytes();
@@ -30,8 +30,8 @@ fn padded(bytes: &[u8], rest: &[u8]) -> [u8; 16] {
     padded
 }
 
-/// A hash for each seed, in one pass: they do not wait for each other. In loops, since `array::map` is not always
-/// compiled into the few instructions that it is.
+/// Computes one hash per seed in a single pass, so that the CPU can overlap them. Uses plain loops because the compiler
+/// does not always optimize `array::map` away.
 #[inline]
 fn hash_seeded<const N: usize>(seeds: [u64; N], bytes: &[u8]) -> [u64; N] {
     let mut states = seeds;
@@ -56,27 +56,27 @@ fn hash_seeded<const N: usize>(seeds: [u64; N], bytes: &[u8]) -> [u64; N] {
     states
 }
 
-/// A 64-bit digest of `bytes`.
+/// Returns a 64-bit hash of `bytes`.
 #[must_use]
 pub fn hash64(bytes: &[u8]) -> u64 {
     let [hash] = hash_seeded([0], bytes);
     hash
 }
 
-/// A digest of a whole state: the sum of its records' digests, so that it does not depend on their
-/// order and costs one hash per changed record to keep.
+/// A digest of the whole state. It is the sum of the record digests, so it is independent of record order and costs one
+/// hash per changed record to maintain.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct StateDigest(u128);
 
-/// What one record takes part in its state's digest.
+/// One record's contribution to the state digest.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct RecordDigest(u128);
 
 impl RecordDigest {
-    /// That of no record.
+    /// The digest of an absent record.
     pub const NONE: Self = Self(0);
 
-    /// That of a record of the numbered table.
+    /// Computes the digest of a record in the table with this number.
     #[must_use]
     pub fn of(table: u8, record: &[u8]) -> Self {
         let table = u64::from(table);
@@ -86,18 +86,18 @@ impl RecordDigest {
 }
 
 impl StateDigest {
-    /// Puts one record in the place of another; either may be [`RecordDigest::NONE`].
+    /// Replaces one record's contribution with another. Either may be [`RecordDigest::NONE`].
     pub fn replace(&mut self, before: RecordDigest, after: RecordDigest) {
         self.0 = self.0.wrapping_sub(before.0).wrapping_add(after.0);
     }
 
-    /// The digest as a number, to store or send.
+    /// Returns the digest as a number, for storage or transmission.
     #[must_use]
     pub const fn to_u128(self) -> u128 {
         self.0
     }
 
-    /// The digest that was stored or sent as this number.
+    /// Creates a digest from a stored or received number.
     #[must_use]
     pub const fn from_u128(number: u128) -> Self {
         Self(number)

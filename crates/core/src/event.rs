@@ -1,8 +1,8 @@
-//! What the ledger says happened.
+//! The events that the ledger emits.
 //!
-//! One command makes one [`Record`] of one or more events, numbered without gaps. Every change of a
-//! balance is a [`Posting`] of the event that caused it, with the balance it left, so that the
-//! state is a fold over records, and any balance at any past sequence can be read from one posting.
+//! Each command produces one [`Record`] of one or more events, numbered without gaps. Every balance change is a
+//! [`Posting`] that belongs to the event that caused it and includes the resulting balance. The state is therefore a
+//! fold over the records, and a single posting gives any balance at any past sequence.
 
 mod access;
 mod effects;
@@ -50,58 +50,58 @@ pub use subjects::Subjects;
 pub use supply::{PurchaseConfirmed, PurchaseOrdered, PurchaseReturned};
 
 record! {
-    /// One signed change of one balance, and what it left.
+    /// A signed change to one balance, with the resulting values.
     #[derive(Copy)]
     pub struct Posting {
-        /// Whose balance.
+        /// The account.
         pub account: AccountId,
-        /// Of what.
+        /// The asset.
         pub asset: AssetId,
-        /// Change of `posted`. Over the postings of one event these sum to zero per asset.
+        /// The change in `posted`. Across the postings of one event, these sum to zero per asset.
         pub amount: Amount,
-        /// Change of `reserved`.
+        /// The change in `reserved`.
         pub hold: Amount,
-        /// `posted` afterwards.
+        /// The value of `posted` after the change.
         pub posted: Amount,
-        /// `reserved` afterwards.
+        /// The value of `reserved` after the change.
         pub reserved: Amount,
-        /// Which posting of this balance it is, counted from one.
+        /// The number of this posting among those of the balance, starting at 1.
         pub number: u64,
-        /// How many events before this one the posting before it stands: zero when it is of the same event.
-        /// The first of a balance leads to the event of number zero, which there is none.
+        /// The distance in events back to the balance's previous posting, or zero if both belong to the same event. A
+        /// balance's first posting points to sequence zero, which does not exist.
         pub back: u64,
     }
 }
 
 tagged! {
-    /// What happened. One is moved several times on its way; those that are larger than a [`Trade`] stand
-    /// in a box, so that trading does not pay for them.
+    /// The payload of an event. Events are moved several times, so variants larger than a [`Trade`] are boxed to keep
+    /// trading fast.
     pub enum EventBody {
-        /// The command was refused; nothing else changed.
+        /// The command was rejected, and nothing else changed.
         1 => Rejected(Rejection),
-        /// An asset was added.
+        /// An asset was created.
         2 => AssetCreated(CreateAsset),
-        /// An account was added.
+        /// An account was created.
         3 => AccountCreated(CreateAccount),
         /// An account changed state.
         4 => AccountStateSet(SetAccountState),
         /// An account's terms for an asset changed.
         5 => AccountAssetSet(SetAccountAsset),
-        /// A market was added.
+        /// A market was created.
         6 => MarketCreated(CreateMarket),
         /// A market changed phase.
         7 => MarketPhaseSet(SetMarketPhase),
-        /// The ledger goes by other rules from here on.
+        /// The feature level was raised, and the new rules apply from this event on.
         8 => FeatureLevelRaised(FeatureLevelRaised),
         /// A transfer settled, or reserved its amount if it is pending.
         10 => Transferred(Transferred),
-        /// A pending transfer settled, whole or in part.
+        /// A pending transfer was posted, in full or in part.
         11 => PendingPosted(PendingPosted),
         /// A pending transfer was voided.
         12 => PendingVoided(PendingEnded),
         /// A pending transfer expired.
         13 => PendingExpired(PendingEnded),
-        /// The transfer of this record gave back what another one had moved.
+        /// The transfer in this record reversed an earlier transfer.
         14 => TransferReversed(Box<TransferReversed>),
         /// An order was accepted; the event's sequence is its order id.
         20 => OrderAccepted(OrderAccepted),
@@ -109,27 +109,27 @@ tagged! {
         21 => Trade(Trade),
         /// An order's price or quantity changed.
         22 => OrderReplaced(OrderReplaced),
-        /// Self-trade prevention took quantity off an order, which stays open.
+        /// Self-trade prevention reduced an order, which stays open.
         23 => OrderReduced(OrderReduced),
         /// An order ended before all of its quantity was filled.
         24 => OrderCancelled(OrderCancelled),
-        /// A mass cancel was carried out; the orders' own events stand before it.
+        /// A mass cancel completed. The events of the cancelled orders precede it.
         25 => MassCancelled(MassCancelled),
-        /// The order that was accepted before has these terms, too.
+        /// The additional terms of the order that was just accepted.
         26 => OrderTermsSet(Box<OrderTermsSet>),
-        /// A waiting order's stop price was reached, and it enters.
+        /// A stop order was triggered.
         27 => OrderTriggered(Box<OrderTriggered>),
-        /// An account's open orders end at a time, or not any more.
+        /// An account's cancel-all timer was set or cleared.
         28 => CancelAllSet(CancelAllSet),
-        /// An order that shows a part of itself at a time shows the next one.
+        /// The displayed slice of an iceberg order changed.
         29 => OrderDisplayed(Box<OrderDisplayed>),
-        /// A market's phase will change at these times.
+        /// A market's schedule was set.
         110 => MarketScheduleSet(Box<SetMarketSchedule>),
         /// A market's price bands were set.
         111 => PriceBandsSet(SetPriceBands),
-        /// Orders that were collected trade at one price, or nobody's met.
+        /// An auction ended. Its orders trade at a single price, if any crossed.
         112 => AuctionEnded(AuctionEnded),
-        /// The price bands have begun an auction.
+        /// A price band breach started an auction.
         113 => AuctionCalled(AuctionCalled),
         /// An account's trading limits were set.
         114 => TradingLimitsSet(SetTradingLimits),
@@ -141,21 +141,21 @@ tagged! {
         32 => ItemDefined(DefineItem),
         /// A version of a bill of materials was added.
         33 => BomDefined(Box<DefineBom>),
-        /// More was said of an item.
+        /// Additional master data of an item was set.
         34 => ItemDescribed(Box<DescribeItem>),
-        /// It was said how much a plant or a location keeps of an item.
+        /// A stock policy was set.
         35 => StockPolicySet(Box<SetStockPolicy>),
-        /// It was said how long a work centre works.
+        /// A work centre's capacity was set.
         36 => WorkCentreSet(Box<SetWorkCentre>),
         /// Stock was received, issued, adjusted, counted, scrapped or moved.
         40 => StockMoved(Box<StockMoved>),
-        /// The event before moved these lots.
+        /// The lots that the preceding event moved.
         41 => LotsMoved(LotsMoved),
-        /// Something was said of a lot.
+        /// A lot's expiry date or quarantine status changed.
         42 => LotSet(Box<LotSet>),
-        /// The last day of a lot is over.
+        /// A lot expired.
         43 => LotExpired(Box<LotExpired>),
-        /// A work order was added; the event's sequence is its id.
+        /// A work order was created; the event's sequence is its id.
         50 => WorkOrderCreated(Box<WorkOrderCreated>),
         /// A work order's materials were reserved.
         51 => WorkOrderReleased(Box<WorkOrderReleased>),
@@ -163,61 +163,61 @@ tagged! {
         52 => WorkOrderChanged(Box<WorkOrderChanged>),
         /// Materials were issued to a work order.
         53 => MaterialsIssued(Box<MaterialsIssued>),
-        /// Material came back from a work order.
+        /// Material was returned from a work order.
         54 => MaterialsReturned(Box<MaterialsReturned>),
         /// Work on an operation was reported.
         55 => OperationReported(Box<OperationReported>),
         /// Products of a work order were completed.
         56 => WorkOrderCompleted(Box<WorkOrderCompleted>),
-        /// Goods that a work order held were found gone.
+        /// Goods that a work order had reserved were written off.
         57 => ReservationLost(Box<ReservationLost>),
-        /// The release before was refused for want of these materials.
+        /// The material shortages that caused the preceding release to be rejected.
         58 => MaterialsMissing(Box<MaterialsMissing>),
-        /// A work order is for another quantity or has other days.
+        /// A work order's quantity or dates changed.
         59 => WorkOrderReplanned(Box<WorkOrderReplanned>),
-        /// A plan was added; the event's sequence is its id.
+        /// A plan was created; the event's sequence is its id.
         60 => PlanCreated(Box<PlanCreated>),
         /// Lines of a plan's demand were set or removed.
         61 => PlanLinesSet(Box<SetPlanLines>),
-        /// The events before made orders for a plan.
+        /// A plan was firmed. The preceding events created its orders.
         62 => PlanFirmed(Box<PlanFirmed>),
         /// A plan was closed.
         63 => PlanClosed(Box<PlanClosed>),
         /// A purchase was planned; the event's sequence is its id.
         64 => PurchasePlanned(Box<PurchasePlanned>),
-        /// Goods of a planned purchase came.
+        /// Goods were received against a planned purchase.
         65 => PurchaseReceived(Box<PurchaseReceived>),
-        /// A planned purchase was ended.
+        /// A planned purchase was closed.
         66 => PurchaseClosed(Box<PurchaseClosed>),
-        /// It was said which order buys a planned purchase.
+        /// A planned purchase was linked to an order, or unlinked.
         67 => PurchaseLinked(Box<PurchaseLinked>),
-        /// What the events before took out of a plant uses up demand.
+        /// Goods that left a plant in the preceding events consumed demand.
         68 => DemandDelivered(Box<DemandDelivered>),
-        /// Somebody has a role from now on, or has it no more.
+        /// A role was granted or revoked.
         70 => RoleSet(Box<RoleSet>),
-        /// Somebody was suspended, or let in again.
+        /// A principal was suspended or reinstated.
         71 => PrincipalSuspended(Box<PrincipalSuspended>),
         /// A token was added.
         72 => TokenAdded(Box<TokenAdded>),
-        /// A token was ended.
+        /// A token was revoked.
         73 => TokenRemoved(TokenRemoved),
-        /// Rights are asked for from now on, or not any more.
+        /// Access control was enabled or disabled.
         74 => AccessSet(AccessSet),
-        /// The command before was refused for want of this right.
+        /// The missing permission that caused the preceding rejection.
         75 => RightMissing(Right),
-        /// Somebody did something besides giving commands.
+        /// An action other than a command was recorded in the audit trail.
         76 => AuditEntryAdded(Box<AddAuditEntry>),
-        /// Units that were reported as completed were not.
+        /// A reported completion was reversed.
         80 => CompletionUndone(Box<CompletionUndone>),
-        /// A purchase was ordered of a supplier.
+        /// A purchase was ordered from a supplier.
         81 => PurchaseOrdered(Box<PurchaseOrdered>),
-        /// The supplier has confirmed a purchase.
+        /// The supplier confirmed a purchase.
         82 => PurchaseConfirmed(Box<PurchaseConfirmed>),
-        /// Goods of a purchase went back to the supplier.
+        /// Goods were returned to the supplier.
         83 => PurchaseReturned(Box<PurchaseReturned>),
-        /// A customer has ordered goods; the event's sequence is the order's id, which is a plan.
+        /// A customer order was placed. It is stored as a plan, and the event's sequence is its id.
         84 => CustomerOrderPlaced(Box<CustomerOrderPlaced>),
-        /// A work order requires other materials.
+        /// A work order's material requirements changed.
         85 => MaterialsChanged(Box<MaterialsChanged>),
     }
 }
@@ -226,9 +226,9 @@ record! {
     /// The [feature level](crate::rules) was raised.
     #[derive(Copy)]
     pub struct FeatureLevelRaised {
-        /// The level until now.
+        /// The previous level.
         pub from: u32,
-        /// The level from now on.
+        /// The new level.
         pub to: u32,
     }
 }
@@ -238,17 +238,17 @@ record! {
     pub struct Transferred {
         /// The transfer's id.
         pub id: CommandId,
-        /// Its content.
+        /// The transfer.
         pub transfer: Transfer,
     }
 }
 
 record! {
-    /// A pending transfer settled.
+    /// A pending transfer was posted.
     pub struct PendingPosted {
         /// The pending transfer.
         pub transfer: CommandId,
-        /// How much of it settled; the rest of the reservation was given back.
+        /// The amount posted. The rest of the reservation was released.
         pub amount: Amount,
     }
 }
@@ -258,7 +258,7 @@ record! {
     pub struct PendingEnded {
         /// The pending transfer.
         pub transfer: CommandId,
-        /// The reservation that was given back.
+        /// The amount released.
         pub amount: Amount,
     }
 }
@@ -268,19 +268,19 @@ record! {
     pub struct OrderAccepted {
         /// The client order id.
         pub id: CommandId,
-        /// Its content.
+        /// The order.
         pub order: NewOrder,
     }
 }
 
 record! {
-    /// An order has further terms.
+    /// The additional terms of an order.
     pub struct OrderTermsSet {
         /// The order.
         pub order: OrderId,
-        /// Its account.
+        /// The order's account.
         pub account: AccountId,
-        /// Its market.
+        /// The order's market.
         pub market: MarketId,
         /// The terms.
         pub terms: Vec<OrderTerm>,
@@ -288,37 +288,38 @@ record! {
 }
 
 record! {
-    /// A waiting order enters. Its trades follow as events of their own.
+    /// A stop order was triggered. Its trades follow as separate events.
     pub struct OrderTriggered {
         /// The order.
         pub order: OrderId,
-        /// Its account.
+        /// The order's account.
         pub account: AccountId,
-        /// Its market.
+        /// The order's market.
         pub market: MarketId,
-        /// Its side.
+        /// The order's side.
         pub side: Side,
-        /// The worst price that it trades at.
+        /// The worst price at which the order trades.
         pub price: Price,
-        /// What is open, before any trade.
+        /// The open quantity before any trade.
         pub open: Quantity,
     }
 }
 
 record! {
-    /// What the book does not show of an order changed. A trade with it changes what is shown alone, and is not followed by this.
+    /// The hidden quantity of an iceberg order changed. A trade reduces only the displayed quantity, so the trade
+    /// itself does not emit this event.
     pub struct OrderDisplayed {
         /// The order.
         pub order: OrderId,
-        /// Its account.
+        /// The order's account.
         pub account: AccountId,
-        /// Its market.
+        /// The order's market.
         pub market: MarketId,
-        /// What the book shows of it.
+        /// The displayed quantity.
         pub shown: Quantity,
-        /// What is open of it in all.
+        /// The total open quantity.
         pub open: Quantity,
-        /// Whether it stands behind the others of its price now.
+        /// Whether the order moved to the back of the queue at its price.
         pub queued: bool,
     }
 }
@@ -326,11 +327,11 @@ record! {
 record! {
     /// Two orders traded. The trade settles in this event's postings.
     pub struct Trade {
-        /// Where.
+        /// The market.
         pub market: MarketId,
         /// The maker's price.
         pub price: Price,
-        /// How much of the base asset.
+        /// The quantity of the base asset.
         pub quantity: Quantity,
         /// Price × quantity, in quote units.
         pub notional: Amount,
@@ -338,122 +339,123 @@ record! {
         pub taker_side: Side,
         /// The resting order.
         pub maker: OrderId,
-        /// Its account.
+        /// The resting order's account.
         pub maker_account: AccountId,
         /// The incoming order.
         pub taker: OrderId,
-        /// Its account.
+        /// The incoming order's account.
         pub taker_account: AccountId,
-        /// What the maker paid, in quote units; negative is a rebate.
+        /// The maker's fee, in quote units. A negative fee is a rebate.
         pub maker_fee: Amount,
-        /// What the taker paid, in quote units.
+        /// The taker's fee, in quote units.
         pub taker_fee: Amount,
-        /// What the maker still has open.
+        /// The maker's remaining open quantity.
         pub maker_open: Quantity,
-        /// What the taker still has open.
+        /// The taker's remaining open quantity.
         pub taker_open: Quantity,
     }
 }
 
 record! {
-    /// An order's price or quantity changed. Trades of the new price follow as events of their own.
+    /// An order's price or quantity changed. Any trades at the new price follow as separate events.
     pub struct OrderReplaced {
         /// The order.
         pub order: OrderId,
-        /// Its account.
+        /// The order's account.
         pub account: AccountId,
-        /// Its market.
+        /// The order's market.
         pub market: MarketId,
-        /// Its side.
+        /// The order's side.
         pub side: Side,
-        /// Its total quantity now.
+        /// The new total quantity.
         pub quantity: Quantity,
-        /// Its limit price now.
+        /// The new limit price.
         pub price: Price,
-        /// What is open now, before any trade.
+        /// The new open quantity, before any trade.
         pub open: Quantity,
-        /// Whether it kept its place in the queue.
+        /// Whether the order kept its position in the queue.
         pub priority_kept: bool,
     }
 }
 
 record! {
-    /// Self-trade prevention took quantity off an order.
+    /// Self-trade prevention reduced an order.
     pub struct OrderReduced {
         /// The order.
         pub order: OrderId,
-        /// Its account.
+        /// The order's account.
         pub account: AccountId,
-        /// Its market.
+        /// The order's market.
         pub market: MarketId,
-        /// How much was taken off.
+        /// The quantity removed.
         pub reduced: Quantity,
-        /// What is open now.
+        /// The remaining open quantity.
         pub open: Quantity,
     }
 }
 
 record! {
-    /// An order ended before all of its quantity was filled. What it is then, its reason says.
+    /// An order ended before it was fully filled. The reason determines its final status.
     pub struct OrderCancelled {
         /// The order.
         pub order: OrderId,
-        /// Its account.
+        /// The order's account.
         pub account: AccountId,
-        /// Its market.
+        /// The order's market.
         pub market: MarketId,
         /// The quantity that was open.
         pub open: Quantity,
-        /// Why.
+        /// The reason.
         pub reason: CancelReason,
     }
 }
 
 record! {
-    /// An account's open orders end at a time, unless it is set anew before.
+    /// An account's cancel-all timer was set or cleared. Its open orders are cancelled unless the timer is renewed in
+    /// time.
     pub struct CancelAllSet {
-        /// Whose orders.
+        /// The account.
         pub account: AccountId,
-        /// When; `None` when they do not end so.
+        /// The time at which the orders are cancelled, or `None` if the timer was cleared.
         pub at: Option<Timestamp>,
     }
 }
 
 record! {
-    /// An auction has found its price. Its trades follow.
+    /// An auction determined its price. Its trades follow.
     pub struct AuctionEnded {
         /// The market.
         pub market: MarketId,
-        /// The price of all its trades; `None` when nobody's orders met.
+        /// The price of all the auction's trades, or `None` if no orders crossed.
         pub price: Option<Price>,
-        /// What can trade at it.
+        /// The quantity that can trade at that price.
         pub quantity: Quantity,
     }
 }
 
 record! {
-    /// An order would have traded outside of the price bands: the market collects orders for a while.
+    /// An order would have traded outside the price bands, so the market entered a timed auction.
     pub struct AuctionCalled {
         /// The market.
         pub market: MarketId,
-        /// When it goes on, unless its phase is set before.
+        /// The time at which continuous trading resumes, unless the phase is changed first.
         pub until: Timestamp,
     }
 }
 
 record! {
-    /// A mass cancel was carried out.
+    /// A mass cancel completed.
     pub struct MassCancelled {
-        /// Whose orders.
+        /// The account whose orders were cancelled.
         pub account: AccountId,
-        /// Of which market; of all when `None`.
+        /// The market, or `None` for all markets.
         pub market: Option<MarketId>,
-        /// Of which side; of both when `None`.
+        /// The side, or `None` for both sides.
         pub side: Option<Side>,
-        /// How many orders it cancelled.
+        /// The number of orders cancelled.
         pub count: u32,
     }
 }
 
-// Trading makes these by the million: a variant that is larger than a trade belongs in a box.
-const _: () = assert!(size_of::<EventBody>() <= size_of::<Trade>(), "an event is as large as a trade");
+// Trading produces millions of events, so any variant larger than a trade must be boxed.
+const _: () = assert!(size_of::<EventBody>() <= size_of::<Trade>(), "an event must not be larger than a trade");

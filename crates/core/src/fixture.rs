@@ -1,6 +1,6 @@
-//! A small exchange for the core's unit tests: a ledger with two assets, a few accounts, a market.
+//! A small exchange for unit tests: a ledger with two assets, a few accounts and one market.
 //!
-//! Every command sent through it checks the invariants of the state that it leaves.
+//! The fixture checks the ledger's invariants after every proposal.
 
 use crate::command::{
     Body, CallerRun, Command, CreateAccount, CreateAsset, CreateMarket, NewOrder, Proposal, Transfer, TransferMode,
@@ -18,26 +18,26 @@ use crate::{Ledger, MemoryHistory, Rejection, StateDigest};
 pub const USD: AssetId = AssetId(1);
 /// The base asset, counted in pieces.
 pub const BOLT: AssetId = AssetId(2);
-/// Where value enters.
+/// The issuer, through which value enters the ledger.
 pub const ISSUER: AccountId = AccountId(1);
-/// The first trader, who has [`FUNDS`].
+/// The first trader, who starts with [`FUNDS`].
 pub const ANN: AccountId = AccountId(2);
-/// The second trader, who has [`FUNDS`].
+/// The second trader, who starts with [`FUNDS`].
 pub const BOB: AccountId = AccountId(3);
-/// Where fees go.
+/// The fee account.
 pub const FEES: AccountId = AccountId(9);
-/// BOLT for USD, in steps of one.
+/// The BOLT/USD market, with a tick size and lot size of one.
 pub const BOLT_USD: MarketId = MarketId(1);
-/// What each trader has of both assets.
+/// Each trader's initial balance in both assets.
 pub const FUNDS: i64 = 1_000_000;
 
-/// A ledger with what is needed to send it commands.
+/// A ledger plus the state needed to send it commands.
 #[derive(Debug, Default)]
 pub struct Exchange {
     pub ledger: Ledger,
     pub used: MemoryHistory,
     pub time: u64,
-    /// Who gives the commands.
+    /// The principal that submits the commands.
     pub by: PrincipalId,
     effects: Effects,
     last_id: u128,
@@ -45,11 +45,11 @@ pub struct Exchange {
 }
 
 impl Exchange {
-    /// The small exchange, with these fees in hundredths of a basis point.
+    /// Creates the exchange with these fee rates, in hundredths of a basis point.
     pub fn with_fees(maker: i32, taker: i32) -> Self {
         let mut exchange = Self::default();
         for (asset, code, scale) in [(USD, "USD", 2), (BOLT, "BOLT", 0)] {
-            let code = Code::new(code).expect("a code");
+            let code = Code::new(code).expect("valid code");
             exchange.accept(Body::CreateAsset(CreateAsset { asset, code, scale, kind: AssetKind::Currency }));
         }
         for account in [ISSUER, ANN, BOB, FEES] {
@@ -61,7 +61,7 @@ impl Exchange {
         }
         exchange.accept(Body::CreateMarket(CreateMarket {
             market: BOLT_USD,
-            symbol: Code::new("BOLT/USD").expect("a code"),
+            symbol: Code::new("BOLT/USD").expect("valid code"),
             base: BOLT,
             quote: USD,
             tick: Price(1),
@@ -76,12 +76,12 @@ impl Exchange {
         exchange
     }
 
-    /// The small exchange, free of fees.
+    /// Creates the exchange without fees.
     pub fn new() -> Self {
         Self::with_fees(0, 0)
     }
 
-    /// Sends commands as one proposal, chained where `linked`; answers what each one's record says.
+    /// Sends commands as one proposal, as a linked chain if `linked` is set. Returns each command's record.
     pub fn propose(&mut self, linked: bool, bodies: Vec<Body>) -> Vec<Record> {
         let last = bodies.len();
         let commands = (1..).zip(bodies).map(|(place, body)| {
@@ -94,34 +94,34 @@ impl Exchange {
         self.apply(&proposal);
         let records = self.effects.outcomes.iter().map(|outcome| match outcome {
             Outcome::Applied { record } => self.effects.record(*record as usize).to_record(),
-            answered => panic!("a fresh command is answered with {answered:?}"),
+            answered => panic!("a new command had the outcome {answered:?}"),
         });
         records.collect()
     }
 
-    /// Applies a proposal as it is; answers the outcomes.
+    /// Applies a proposal unchanged and returns the outcomes.
     pub fn apply(&mut self, proposal: &Proposal) -> Vec<Outcome> {
         self.last_index += 1;
         self.effects.clear();
         let stamp = Stamp { term: Term(1), index: LogIndex(self.last_index), time: proposal.time };
         self.ledger.apply(stamp, proposal, &mut self.used, &mut self.effects);
-        self.ledger.check_invariants().expect("every state holds the invariants");
+        self.ledger.check_invariants().expect("the invariants hold after every proposal");
         self.effects.outcomes.clone()
     }
 
-    /// Goes by the newest rules from here on.
+    /// Raises the feature level to the newest.
     pub fn raise(&mut self) {
         self.apply(&Proposal { level: Some(LEVEL_NEWEST), ..Proposal::new(Timestamp(self.time), Vec::new()) });
     }
 
-    /// Lets time pass; answers what it brought about.
+    /// Advances the time and returns the resulting events.
     pub fn wait_until(&mut self, time: u64) -> Vec<EventBody> {
         self.time = time;
         self.apply(&Proposal::new(Timestamp(time), Vec::new()));
         self.effects.records().flat_map(|record| record.to_record().events).map(|event| event.body).collect()
     }
 
-    /// Sends a command whose invariants nobody looks at: for many in a row.
+    /// Sends a command without checking the invariants, for tests that send many commands.
     pub fn send_unchecked(&mut self, body: Body) {
         self.last_id += 1;
         self.last_index += 1;
@@ -132,47 +132,47 @@ impl Exchange {
         self.ledger.apply(stamp, &proposal, &mut self.used, &mut self.effects);
     }
 
-    /// The id that the command gets which is sent as the n-th from now on.
+    /// Returns the id that the n-th command from now will get.
     pub fn id_of_next(&self, place: u128) -> CommandId {
         CommandId(self.last_id + place)
     }
 
-    /// Sends one command; answers its record.
+    /// Sends one command and returns its record.
     pub fn send(&mut self, body: Body) -> Record {
         self.propose(false, vec![body]).remove(0)
     }
 
-    /// Sends a command that is accepted; answers its events.
+    /// Sends a command, asserts that it is accepted, and returns its events.
     pub fn accept(&mut self, body: Body) -> Vec<EventBody> {
         let events: Vec<EventBody> = self.send(body).events.into_iter().map(|event| event.body).collect();
         assert!(!matches!(events[0], EventBody::Rejected(_)), "{events:?}");
         events
     }
 
-    /// Sends a command that is refused; answers why. Nothing but its record may have changed.
+    /// Sends a command, asserts that it is rejected without changing the state, and returns the reason.
     pub fn refuse(&mut self, body: Body) -> Rejection {
         let before = self.content();
         let events = self.send(body).events;
-        assert_eq!(self.content(), before, "a refused command changes nothing");
+        assert_eq!(self.content(), before, "a rejected command must not change the state");
         match &events[0].body {
             EventBody::Rejected(reason) => *reason,
-            accepted => panic!("accepted: {accepted:?}"),
+            accepted => panic!("expected a rejection, got {accepted:?}"),
         }
     }
 
-    /// Enters an order that is accepted; answers its id and the events behind its acceptance.
+    /// Enters an order and asserts that it is accepted. Returns its id and the events after the acceptance.
     pub fn enter(&mut self, order: NewOrder) -> (OrderId, Vec<EventBody>) {
         let record = self.send(Body::NewOrder(order));
         assert!(matches!(record.events[0].body, EventBody::OrderAccepted(_)), "{record:?}");
         (OrderId(record.sequence.0), record.events.into_iter().skip(1).map(|event| event.body).collect())
     }
 
-    /// Posted and reserved of a balance; zero when it is not there.
+    /// Returns a balance's posted and reserved amounts, or zeros if the balance does not exist.
     pub fn balance(&self, account: AccountId, asset: AssetId) -> (i64, i64) {
         self.ledger.balance(account, asset).map_or((0, 0), |balance| (balance.posted.0, balance.reserved.0))
     }
 
-    /// A digest of every record but the header, which counts events.
+    /// Returns a digest of all state records except the header, which changes with every event.
     pub fn content(&self) -> StateDigest {
         let mut digest = StateDigest::default();
         let mut bytes = Vec::new();
@@ -185,18 +185,18 @@ impl Exchange {
     }
 }
 
-/// An immediate transfer.
+/// Builds an immediate transfer.
 pub fn transfer(debit: AccountId, credit: AccountId, asset: AssetId, amount: i64) -> Transfer {
     Transfer { debit, credit, asset, amount: Amount(amount), mode: TransferMode::Immediate, user_data: 0, code: 0 }
 }
 
-/// A pending transfer.
+/// Builds a pending transfer.
 pub fn pending(debit: AccountId, credit: AccountId, asset: AssetId, amount: i64, expires_at: Option<u64>) -> Transfer {
     let mode = TransferMode::Pending { expires_at: expires_at.map(Timestamp) };
     Transfer { mode, ..transfer(debit, credit, asset, amount) }
 }
 
-/// A limit order, good till cancel, in the one market.
+/// Builds a good-till-cancel limit order in the fixture's market.
 pub fn limit(account: AccountId, side: Side, quantity: u64, price: u64) -> NewOrder {
     NewOrder::limit(account, BOLT_USD, side, Quantity(quantity), Price(price))
 }

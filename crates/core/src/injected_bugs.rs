@@ -1,10 +1,9 @@
-//! Mistakes that the simulation (tests/sim) has to find: one at a time, in builds with the feature
-//! `planted` alone. In every other build the question whether one is planted is answered when it is
-//! compiled, and nothing is left of it.
+//! Injected bugs that the simulation (tests/sim) must detect. At most one is active at a time, and only in builds with
+//! the `testing` feature. In all other builds, [`is_active`] is a constant `false` and the buggy code is compiled out.
 
 macro_rules! bugs {
     ($($(#[$doc:meta])* $bug:ident = $name:literal,)*) => {
-        /// A bug.
+        /// A bug that can be injected.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub enum Bug {$(
             $(#[$doc])*
@@ -12,10 +11,10 @@ macro_rules! bugs {
         )*}
 
         impl Bug {
-            /// All of them.
+            /// All bugs.
             pub const ALL: &'static [Self] = &[$(Self::$bug),*];
 
-            /// Its name.
+            /// Returns the bug's name.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -27,51 +26,51 @@ macro_rules! bugs {
 }
 
 bugs! {
-    /// The log says that entries are on disk before they are synced.
+    /// The log acknowledges entries as durable before the fsync.
     AcknowledgedBeforeSync = "acknowledged-before-sync",
-    /// A vote is kept in memory alone.
+    /// A vote is kept only in memory.
     VoteNotKept = "vote-not-kept",
-    /// A truncation of the log is not written down.
+    /// A log truncation is not persisted.
     TruncationForgotten = "truncation-forgotten",
-    /// A command that was answered before is carried out again.
+    /// A duplicate command is applied again.
     DuplicateUnseen = "duplicate-unseen",
-    /// A follower counts as one that has entries which it was not sent, now and then.
+    /// A follower is occasionally counted as having entries that it was never sent.
     MinorityAnswers = "minority-answers",
-    /// A linearizable read is answered from what the node happens to have.
+    /// A linearizable read is served from local state without confirming leadership.
     ReadUnconfirmed = "read-unconfirmed",
-    /// A linearizable read is confirmed, and then does not wait for the state.
+    /// A linearizable read is confirmed, but does not wait for the state to catch up.
     ReadTooEarly = "read-too-early",
-    /// A cancelled order keeps what it held.
+    /// A cancelled order keeps its reservation.
     ReservationKept = "reservation-kept",
-    /// A snapshot is sent without the end of its journal.
+    /// A snapshot is sent without the tail of its journal.
     SnapshotWithoutTail = "snapshot-without-tail",
-    /// The journal says that it is synced and is not.
+    /// The journal reports an fsync that did not happen.
     JournalNotSynced = "journal-not-synced",
-    /// A change of the state is missing in the digest of one node now and then, and nobody compares the digests.
+    /// One node occasionally omits a state change from its digest, and digests are not compared.
     DigestsNotCompared = "digests-not-compared",
-    /// Proposals are applied although one before them is missing.
+    /// A proposal is applied even though its predecessor is missing.
     TicketUnchecked = "ticket-unchecked",
     /// Each node stamps records with its own clock.
     OwnClock = "own-clock",
-    /// A session goes on after one of its requests was refused.
+    /// A session continues after one of its requests has failed.
     SessionGoesOn = "session-goes-on",
-    /// The feature level is raised without a question whether every member knows it.
+    /// The feature level is raised without checking that every member supports it.
     LevelUnasked = "level-unasked",
-    /// A node that asks for votes claims a log that it does not have.
+    /// A candidate requests votes with a log position that it does not have.
     LogEndClaimed = "log-end-claimed",
-    /// A node that comes back without its disk is taken for the one it was.
+    /// A node that restarts with an empty disk is accepted as the same node.
     DiskUnchecked = "disk-unchecked",
-    /// A snapshot is taken for safe before it is synced.
+    /// A snapshot is treated as durable before the fsync.
     SnapshotNotSynced = "snapshot-not-synced",
-    /// The commands that come with a snapshot are not noted as used.
+    /// The command ids that arrive with a snapshot are not recorded as used.
     SnapshotIdsForgotten = "snapshot-ids-forgotten",
-    /// A node keeps the membership that it had when it installs a snapshot.
+    /// A node keeps its old membership when it installs a snapshot.
     SnapshotMembershipForgotten = "snapshot-membership-forgotten",
-    /// Who is suspended may go on.
+    /// A suspended principal keeps its permissions.
     SuspendedGoesOn = "suspended-goes-on",
 }
 
-/// The names of all of them.
+/// Returns the names of all bugs.
 #[must_use]
 pub fn names() -> Vec<&'static str> {
     Bug::ALL.iter().map(|bug| bug.name()).collect()
@@ -80,7 +79,7 @@ pub fn names() -> Vec<&'static str> {
 #[cfg(feature = "testing")]
 static INJECTED: std::sync::atomic::AtomicUsize = std::sync::atomic::AtomicUsize::new(usize::MAX);
 
-/// Plants the mistake of this name, for the whole process. Returns whether there is one.
+/// Activates the named bug for the whole process. Returns whether a bug with that name exists.
 #[cfg(feature = "testing")]
 pub fn inject(name: &str) -> bool {
     let place = Bug::ALL.iter().position(|bug| bug.name() == name);
@@ -88,14 +87,14 @@ pub fn inject(name: &str) -> bool {
     place.is_some()
 }
 
-/// Whether this mistake is planted.
+/// Returns whether this bug is active.
 #[cfg(feature = "testing")]
 #[must_use]
 pub fn is_active(bug: Bug) -> bool {
     INJECTED.load(std::sync::atomic::Ordering::Relaxed) == bug as usize
 }
 
-/// Whether this mistake is planted: never, in this build.
+/// Returns whether this bug is active, which is always `false` in this build.
 #[cfg(not(feature = "testing"))]
 #[must_use]
 #[inline(always)]

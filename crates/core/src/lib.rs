@@ -1,8 +1,8 @@
-//! The product: matching, production, the ledger, its rules. Pure and deterministic.
+//! The deterministic state machine: the ledger, matching, production and their rules.
 //!
-//! There is no clock, no randomness, no I/O, no async and no iteration in hash order here; time and
-//! ids come in with the command. The same commands at the same stamps give the same events, bit for
-//! bit, on every node and in every test. Everything else may call the core; the core calls nobody.
+//! This crate has no clock, randomness, I/O, async code or iteration in hash order. Time and ids arrive with the
+//! commands. The same commands with the same stamps produce bit-identical events on every node and in every test. Any
+//! other crate may depend on this one, and it depends on none.
 
 pub mod access;
 pub mod codec;

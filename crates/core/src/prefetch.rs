@@ -1,15 +1,15 @@
-//! Asking the memory for what will be needed soon, without waiting for it.
+//! CPU cache prefetching.
 //!
-//! A processor goes on with some hundred instructions behind a read that no cache answers, and stands still then. A
-//! prefetch is no read: it is done with at once, and the answers of many of them overlap. It changes nothing that a
-//! program could see.
+//! After a cache miss, a processor executes a few hundred more instructions and then stalls. A prefetch completes
+//! immediately, so the memory latencies of many prefetches overlap. Prefetching has no observable effect on the
+//! program.
 
 #![allow(unsafe_code)]
 
-/// Bytes that come from the memory at once.
+/// The size of a cache line.
 const LINE_BYTES: usize = 64;
 
-/// Asks for all lines on which this lies, on processors that are named here.
+/// Prefetches every cache line that `value` occupies. Does nothing on unsupported architectures.
 #[inline(always)]
 fn prefetch<T>(value: &T) {
     let first = std::ptr::from_ref(value).cast::<i8>();
@@ -22,7 +22,7 @@ fn prefetch<T>(value: &T) {
     }
 }
 
-/// Asks for the row in this place, if there is one.
+/// Prefetches the row at this index, if it exists.
 #[inline(always)]
 pub fn prefetch_at<T>(rows: &[T], place: usize) {
     if let Some(row) = rows.get(place) {
@@ -33,13 +33,13 @@ pub fn prefetch_at<T>(rows: &[T], place: usize) {
 #[inline(always)]
 fn prefetch_line(place: *const i8) {
     #[cfg(target_arch = "x86_64")]
-    // SAFETY: it reads nothing that anyone sees, and does not fault, whatever the address.
+    // SAFETY: a prefetch has no observable effect and does not fault, whatever the address.
     unsafe {
         use std::arch::x86_64::{_MM_HINT_T0, _mm_prefetch};
         _mm_prefetch::<_MM_HINT_T0>(place);
     }
     #[cfg(target_arch = "aarch64")]
-    // SAFETY: the same.
+    // SAFETY: as above.
     unsafe {
         std::arch::asm!("prfm pldl1keep, [{}]", in(reg) place, options(nostack, preserves_flags, readonly));
     }

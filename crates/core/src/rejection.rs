@@ -1,35 +1,35 @@
-//! Why the ledger refuses a command. A rejection is a result, not a fault.
+//! The reasons for which the ledger rejects a command. A rejection is a normal result, not a failure of the node.
 
 use crate::codec::numbered;
 
 numbered! {
-    /// One reason, with its stable number on the wire and on disk.
+    /// The reason for a rejection. Each reason has a stable number on the wire and on disk.
     pub enum Rejection {
-        /// The id belongs to a command of other content.
+        /// A different command already used this id.
         IdReused = 1,
-        /// Another command of the linked chain was refused.
+        /// Another command in the linked chain was rejected.
         LinkedChainFailed = 2,
-        /// The caller has no right to it.
+        /// The caller does not have the required permission.
         NotAllowed = 3,
         /// No such principal.
         UnknownPrincipal = 4,
-        /// The principal does not have the role over this.
+        /// The principal does not have this role over this resource.
         RoleNotGranted = 5,
-        /// More principals, roles or tokens than there may be.
+        /// The maximum number of principals, roles or tokens would be exceeded.
         RolesAboveMax = 6,
-        /// Nobody would be left who may say who may do what.
+        /// No active administrator would remain.
         NobodyAdministers = 7,
         /// No such token.
         UnknownToken = 8,
 
         /// No such asset.
         UnknownAsset = 10,
-        /// The asset id or code is taken.
+        /// The asset id or code is already in use.
         AssetExists = 11,
 
         /// No such account.
         UnknownAccount = 20,
-        /// The account id is taken.
+        /// The account id is already in use.
         AccountExists = 21,
         /// The account is frozen.
         AccountFrozen = 22,
@@ -39,36 +39,36 @@ numbered! {
         AccountNotEmpty = 24,
         /// The restricted account may not hold the asset.
         AssetNotAllowed = 25,
-        /// The account collects a market's fees, so that it must stay active and allowed the asset.
+        /// The account collects a market's fees, so it must stay active and be allowed to hold the quote asset.
         AccountInUse = 26,
 
-        /// Debit and credit account are the same.
+        /// The debit and credit accounts are the same.
         SameAccount = 30,
-        /// Less is available than the command needs.
+        /// The available balance is insufficient.
         InsufficientAvailable = 31,
-        /// A balance, a notional or a sum would not fit 63 bits.
+        /// A balance, a notional or a sum would not fit in 63 bits.
         Overflow = 32,
-        /// No such pending transfer; or, of a reversal, none that has moved this asset between these accounts.
+        /// No such pending transfer. For a reversal: no such transfer moved this asset between these accounts.
         UnknownTransfer = 33,
-        /// The pending transfer was posted, voided or expired before.
+        /// The pending transfer was already posted, voided or expired.
         TransferNotPending = 34,
-        /// More than the pending amount.
+        /// The amount exceeds the pending amount.
         AmountExceedsPending = 35,
-        /// The expiry lies in the past.
+        /// The expiry time is in the past.
         AlreadyExpired = 36,
-        /// More would be reversed than the transfer has moved.
+        /// The total reversed amount would exceed the amount of the transfer.
         ReversalAboveTransfer = 37,
 
         /// No such market.
         UnknownMarket = 40,
-        /// The market id or symbol is taken.
+        /// The market id or symbol is already in use.
         MarketExists = 41,
         /// Base and quote are the same asset.
         SameAsset = 42,
-        /// Tick or lot is zero. At feature level 1 also: tick × lot is no multiple of 10^s, where s is the base asset's
-        /// scale, so that a fill could need rounding.
+        /// The tick or lot size is zero. At feature level 1, also returned if tick × lot is not a multiple of 10^s,
+        /// where s is the base asset's scale, because a fill could then require rounding.
         TickLotInexact = 43,
-        /// A fee above the whole, or a rebate above the taker's fee.
+        /// A fee rate exceeds 100%, or the maker's rebate exceeds the taker's fee.
         FeeOutOfRange = 44,
         /// The market is halted.
         MarketHalted = 45,
@@ -85,133 +85,135 @@ numbered! {
         NotionalAboveMax = 53,
         /// A post-only order would trade on entry.
         PostOnlyWouldTrade = 54,
-        /// A fill-or-kill order cannot be filled whole.
+        /// A fill-or-kill order cannot be filled completely.
         NotFillable = 55,
-        /// No such order, or it is another account's.
+        /// No such order, or the order belongs to another account.
         UnknownOrder = 56,
         /// The order is filled, cancelled or expired.
         OrderNotOpen = 57,
-        /// The account has as many open orders as one may have.
+        /// The account has reached the maximum number of open orders.
         OpenOrdersAboveMax = 58,
         /// Price × quantity is less than the quote asset's smallest unit.
         NotionalBelowUnit = 59,
-        /// The order would show so little of itself at a time that it had too many slices.
+        /// The display quantity is so small that the iceberg order would have too many slices.
         DisplayTooSmall = 60,
-        /// An auction takes no order that ends at once, and nothing else takes one that is good for an auction.
+        /// The order is not valid in this phase. An auction does not accept immediate orders, and only an auction
+        /// accepts good-for-auction orders.
         OrderNotForPhase = 61,
-        /// An order for the day, in a market whose schedule does not close it.
+        /// A day order requires a market whose schedule has a closing time.
         NoClosingTime = 62,
-        /// The order would pass one of its account's trading limits.
+        /// The order would exceed one of the account's trading limits.
         AboveTradingLimit = 63,
 
         /// No such plant.
         UnknownPlant = 70,
-        /// Goods that are consumed, scrapped or adjusted go to an issuer, and this account is none.
+        /// The account for consumed, scrapped or adjusted goods must be an issuer.
         NotAnIssuer = 71,
-        /// The account is an issuer, and cannot be a place of stock.
+        /// The account is an issuer, so it cannot be a stock location.
         IssuerAsLocation = 72,
-        /// The account is another plant's location, or one that this plant would lose.
+        /// The account is a location of another plant, or the command would remove it from this plant.
         LocationInUse = 73,
-        /// The account is no location, or none of this plant.
+        /// The account is not a location, or not a location of this plant.
         NotALocation = 74,
         /// The asset has no planning data.
         UnknownItem = 75,
-        /// The currency of an item and the tracking of its lots stay as they are.
+        /// An item's currency and lot tracking cannot be changed.
         ItemFixed = 76,
-        /// Somebody has had of the asset already, of no lot.
+        /// Lot tracking cannot be enabled, because an account has already held the asset without lots.
         AssetInUse = 77,
         /// The asset's lots are not tracked.
         NotLotTracked = 78,
-        /// There is less of the lot than the command needs.
+        /// The lot's quantity is insufficient.
         LotTooSmall = 79,
 
-        /// No such version of the bill of materials, or none in effect.
+        /// No such version of the bill of materials, or no version is effective.
         UnknownBom = 80,
-        /// The product has a version of this number.
+        /// The product already has a version with this number.
         BomExists = 81,
         /// The product would be a component of itself.
         BomCycle = 82,
-        /// There would be more levels below a product than there may be.
+        /// The bill of materials would exceed the maximum number of levels.
         BomTooDeep = 83,
-        /// More lines, by-products or operations than one order can have.
+        /// There are too many lines, by-products or operations for one order.
         BomTooLarge = 84,
-        /// A component's cost is counted in another currency than the product's.
+        /// A component's cost is in a different currency from the product's.
         CurrencyDiffers = 85,
-        /// The end lies before the beginning.
+        /// The end date is before the start date.
         DatesReversed = 86,
-        /// Another version of the bill of materials begins on that day.
+        /// Another version of the bill of materials starts on that day.
         BomDateTaken = 87,
-        /// Another plant has the name.
+        /// Another plant already has this name.
         PlantNameTaken = 88,
 
         /// No such work order.
         UnknownWorkOrder = 90,
         /// The work order is closed or cancelled.
         WorkOrderNotOpen = 91,
-        /// The work order is held up.
+        /// The work order is on hold.
         WorkOrderOnHold = 92,
-        /// The work order is not in a state in which this can be done.
+        /// The work order's state does not allow this command.
         WorkOrderInOtherState = 93,
         /// The work order does not require the component.
         UnknownComponent = 94,
-        /// The command names a component twice.
+        /// The command lists a component twice.
         ComponentTwice = 95,
-        /// More than the work order requires.
+        /// The issued quantity would exceed the work order's requirement.
         OverIssue = 96,
-        /// More comes back than was issued.
+        /// The returned quantity exceeds the issued quantity.
         ReturnAboveIssued = 97,
         /// The work order has no such operation.
         UnknownOperation = 98,
-        /// More units than reached the operation, or than came through the last one.
+        /// The quantity exceeds the units that reached the operation, or that passed the last operation.
         OperationOutOfOrder = 99,
-        /// More units than the work order has left to make.
+        /// The quantity exceeds the units that the work order has left to make.
         QuantityAboveOrder = 100,
         /// The lot was not issued to the work order.
         LotNotIssued = 101,
-        /// More lots than one command, or one linked chain, may move.
+        /// The command or linked chain would move too many lots.
         LotsAboveMax = 102,
 
         /// No such plan, or it is closed.
         UnknownPlan = 110,
         /// The plan has no such line.
         UnknownPlanLine = 111,
-        /// The command names a line of the plan twice.
+        /// The command lists a plan line twice.
         PlanLineTwice = 112,
-        /// More lines, orders or pegs than one plan or command can have.
+        /// There are too many lines, orders or pegs for one plan or command.
         PlanTooLarge = 113,
-        /// What plans are made from has changed since this one was calculated.
+        /// The planning inputs have changed since the plan was calculated.
         PlanOutdated = 114,
-        /// The plant does not work on the day.
+        /// The day is not a working day of the plant.
         NotAWorkingDay = 115,
         /// No such planned purchase, or it has ended.
         UnknownPurchase = 116,
-        /// The order buys another planned purchase.
+        /// The order is already linked to another planned purchase.
         OrderLinked = 117,
-        /// The order sells, trades another item than the planned purchase, or is of another account than its location.
+        /// The order does not match the planned purchase: it is a sell, is for another item, or does not belong to the
+        /// purchase's location.
         NotThePurchase = 118,
-        /// Another order, which is open, buys the planned purchase.
+        /// The planned purchase is already linked to another open order.
         PurchaseLinked = 119,
         /// The lot has expired or is in quarantine.
         LotBlocked = 120,
-        /// The purchase is ordered of a supplier already.
+        /// The purchase has already been ordered from a supplier.
         PurchaseOrdered = 121,
-        /// The purchase is not ordered of a supplier yet.
+        /// The purchase has not been ordered from a supplier yet.
         PurchaseNotOrdered = 122,
-        /// More goes back than came.
+        /// The returned quantity exceeds the received quantity.
         ReturnAboveReceived = 123,
-        /// Less than the work order has made or begun.
+        /// The quantity is less than the work order has already made or started.
         QuantityBelowDone = 124,
-        /// More is taken back than was completed, scrapped or lost.
+        /// The quantity to undo exceeds the quantity that was completed, scrapped or lost.
         UndoneAboveDone = 125,
-        /// The item is none of the component's substitutes.
+        /// The item is not a substitute for the component.
         NotASubstitute = 126,
-        /// A plant or a location would get an item from itself, at once or by way of others.
+        /// A plant or location would be replenished from itself, directly or indirectly.
         TransferCycle = 127,
     }
 }
 
 impl Rejection {
-    /// The reason in the words of the wire, `UPPER_SNAKE_CASE`, and of the command line.
+    /// Returns the reason in `UPPER_SNAKE_CASE`, as the API and the command line display it.
     #[must_use]
     pub fn code(self) -> String {
         let mut code = String::new();

@@ -1,7 +1,7 @@
-//! What a client is told about its command, read from the command's record alone.
+//! The response to a command, derived only from the command's record.
 //!
-//! A fresh answer and the answer to a command sent again are built from the same record, the one
-//! from memory and the other from the journal, and so are equal.
+//! The first response is built from the record in memory, and the response to a retry from the same record in the
+//! journal, so the two are identical.
 
 use crate::command::Scope;
 use crate::event::{EventBody, ExecType, Execution, MissingMaterial, Posting, RecordView, Right};
@@ -10,63 +10,63 @@ use crate::production::records::WorkOrder;
 use crate::rejection::Rejection;
 use crate::types::{AccountId, Amount, AssetId, CancelReason, OrderId, OrderStatus, Quantity, Sequence, Stamp};
 
-/// The answer to one command.
+/// The result of one command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Summary {
     /// The first event of the record.
     pub sequence: Sequence,
-    /// Where in the log, and when, it was applied.
+    /// The log position and time at which the command was applied.
     pub stamp: Stamp,
-    /// Why it was refused, if it was.
+    /// The reason for the rejection, if the command was rejected.
     pub rejection: Option<Rejection>,
     /// The order that the command entered, replaced or cancelled.
     pub order: Option<OrderSummary>,
-    /// How many orders a mass cancel ended.
+    /// The number of orders that a mass cancel cancelled.
     pub cancelled_count: Option<u32>,
-    /// What the command's work order is after it.
+    /// The command's work order, after the command.
     pub work_order: Option<WorkOrder>,
-    /// What work orders lack since the command: of one whose goods it found gone, all that it lacks of them; of one that
-    /// it could not release, what is missing for that.
+    /// The shortages of work orders after the command. If the command wrote off reserved goods, this is each affected
+    /// order's full shortage of those goods. If a release was rejected, these are the missing materials.
     pub lacking: Vec<Shortage>,
-    /// The right that the caller lacks.
+    /// The permission that the caller is missing.
     pub right_missing: Option<Right>,
-    /// What the command left in the balances it touched: of the trading account alone for an order,
-    /// of every account for a transfer, a movement of stock or a work order.
+    /// The resulting values of the balances that the command changed. For an order, only the trading account is
+    /// included. For a transfer, a stock movement or a work order, all accounts are included.
     pub balances: Vec<BalanceLeft>,
 }
 
-/// What became of the command's own order.
+/// The result for the order that the command entered, replaced or cancelled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct OrderSummary {
     /// The order.
     pub order: OrderId,
-    /// Its status after the command.
+    /// The order's status after the command.
     pub status: OrderStatus,
-    /// Filled by this command.
+    /// The quantity that this command filled.
     pub filled: Quantity,
     /// Price × quantity of these fills, in quote units.
     pub notional: Amount,
     /// Fees of these fills, in quote units.
     pub fee: Amount,
-    /// How many trades these were.
+    /// The number of these fills.
     pub trades: u32,
-    /// Still open.
+    /// The remaining open quantity.
     pub open: Quantity,
-    /// Cancelled by this command, or taken off by self-trade prevention.
+    /// The quantity that this command cancelled or that self-trade prevention removed.
     pub cancelled: Quantity,
-    /// Why it ended before all of its quantity was filled, or why a part was taken off.
+    /// The reason why the order was reduced, or ended before it was fully filled.
     pub reason: Option<CancelReason>,
 }
 
 impl OrderSummary {
-    /// An order of which a command has changed nothing yet.
+    /// Creates a summary with no fills or cancellations.
     #[must_use]
     pub const fn new(order: OrderId, status: OrderStatus, open: Quantity) -> Self {
         let (filled, notional, fee, trades) = (Quantity(0), Amount(0), Amount(0), 0);
         Self { order, status, filled, notional, fee, trades, open, cancelled: Quantity(0), reason: None }
     }
 
-    /// An order that ended before the command: by its last fill, or for a reason.
+    /// Creates the summary of an order that ended before the command, either for `reason` or by its last fill.
     #[must_use]
     pub fn ended(order: OrderId, reason: Option<CancelReason>) -> Self {
         let status = reason.map_or(OrderStatus::Filled, CancelReason::status);
@@ -77,18 +77,18 @@ impl OrderSummary {
 /// One balance after a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BalanceLeft {
-    /// Whose.
+    /// The account.
     pub account: AccountId,
-    /// Of what.
+    /// The asset.
     pub asset: AssetId,
-    /// Settled.
+    /// The settled amount.
     pub posted: Amount,
-    /// Held.
+    /// The reserved amount.
     pub reserved: Amount,
 }
 
 impl Summary {
-    /// The answer that this record gives.
+    /// Builds the result from a command's record.
     #[must_use]
     pub fn of(record: RecordView<'_>) -> Self {
         let trader = record.origin.filter(|origin| origin.key.scope == Scope::Trading);
@@ -108,7 +108,7 @@ impl Summary {
         for (sequence, body, _) in record.events() {
             match body {
                 EventBody::Rejected(reason) => summary.rejection = Some(*reason),
-                // It made any number of orders, and is about none of them.
+                // Firming can create any number of work orders, so the result reports none of them.
                 EventBody::PlanFirmed(_) => summary.work_order = None,
                 EventBody::RightMissing(right) => summary.right_missing = Some(*right),
                 EventBody::MassCancelled(mass) => summary.cancelled_count = Some(mass.count),
@@ -136,8 +136,8 @@ impl Summary {
     }
 }
 
-/// The last state of each balance that the postings touch, in the order of first touch; of one
-/// account alone when it is named.
+/// Returns the final value of each balance in the postings, in order of first appearance. If `account` is set, includes
+/// only that account.
 fn balances_left(postings: &[Posting], account: Option<AccountId>) -> Vec<BalanceLeft> {
     let mut balances: Vec<BalanceLeft> = Vec::new();
     for posting in postings.iter().filter(|posting| account.is_none_or(|account| account == posting.account)) {
@@ -151,7 +151,7 @@ fn balances_left(postings: &[Posting], account: Option<AccountId>) -> Vec<Balanc
     balances
 }
 
-/// The command's own order, as its events are read.
+/// Tracks the command's own order while the record's events are read.
 struct OwnOrder {
     summary: OrderSummary,
 }
@@ -161,7 +161,7 @@ impl OwnOrder {
         Self { summary: OrderSummary::new(order, status, open) }
     }
 
-    /// Reads one event: the first that names an order says which is the command's own.
+    /// Processes one event. The first event that refers to an order identifies the command's own order.
     fn follow(own: &mut Option<Self>, sequence: Sequence, body: &EventBody) {
         if let EventBody::OrderAccepted(accepted) = body {
             *own = Some(Self::new(OrderId(sequence.0), OrderStatus::New, accepted.order.quantity));
@@ -182,7 +182,7 @@ impl OwnOrder {
                 }
                 _ => {}
             }
-            // The incoming order can change others of its account, in preventing a self-trade.
+            // Self-trade prevention can also change other orders of the same account.
             if let Some(own) = own.as_mut().filter(|own| own.summary.order == order) {
                 own.take(&execution);
             }
@@ -195,7 +195,8 @@ impl OwnOrder {
         match execution.exec {
             ExecType::Trade { quantity, notional, fee, .. } => {
                 summary.filled.0 += quantity.0;
-                // An order's fills fit 63 bits together, see order entry; a record from elsewhere may lie.
+                // Order entry ensures that the total fits in 63 bits. Saturate anyway, because a record from an
+                // external source may be invalid.
                 summary.notional.0 = summary.notional.0.saturating_add(notional.0);
                 summary.fee.0 = summary.fee.0.saturating_add(fee.0);
                 summary.trades += 1;
@@ -213,7 +214,7 @@ impl OwnOrder {
             ExecType::Cancelled { reason, open_before } => {
                 summary.status = reason.status();
                 summary.reason = Some(reason);
-                // Of a budget the quantity was the most: nothing is missing of it.
+                // For a budget order the quantity is only an upper bound, so the remainder does not count as cancelled.
                 if summary.status != OrderStatus::Filled {
                     summary.cancelled.0 += open_before.0;
                 }
@@ -239,7 +240,7 @@ mod tests {
         exchange.enter(limit(ANN, Side::Sell, 4, 100));
         exchange.enter(limit(ANN, Side::Sell, 3, 110));
         let told = summary(&mut exchange, Body::NewOrder(limit(BOB, Side::Buy, 10, 110)));
-        let order = told.order.expect("it entered an order");
+        let order = told.order.expect("the command entered an order");
         let done = (order.filled.0, order.open.0, order.notional.0, order.fee.0, order.trades);
         assert_eq!((order.status, done), (OrderStatus::PartiallyFilled, (7, 3, 730, 8, 2)));
         let left = |asset, posted, reserved| BalanceLeft {
@@ -248,7 +249,7 @@ mod tests {
             posted: Amount(posted),
             reserved: Amount(reserved),
         };
-        // Held: 3 at 110, and 1 % of 1,060 less the 8 that are paid.
+        // Reserved: 3 at 110, plus 1% of 1,060, minus the 8 already paid in fees.
         assert_eq!(told.balances, [left(USD, FUNDS - 738, 333), left(BOLT, FUNDS + 7, 0)]);
     }
 
@@ -261,7 +262,7 @@ mod tests {
             ..limit(BOB, Side::Buy, quantity, 100)
         };
         let mut told = |body| {
-            let order = summary(&mut exchange, body).order.expect("it is about an order");
+            let order = summary(&mut exchange, body).order.expect("the result has an order");
             (order.status, order.filled.0, order.cancelled.0)
         };
         assert_eq!(told(Body::NewOrder(ioc(2))), (OrderStatus::Filled, 2, 0));
@@ -276,10 +277,10 @@ mod tests {
         exchange.enter(limit(ANN, Side::Sell, 5, 100));
         let order =
             NewOrder { self_trade_prevention: SelfTradePrevention::CancelOldest, ..limit(ANN, Side::Buy, 2, 100) };
-        let told = summary(&mut exchange, Body::NewOrder(order)).order.expect("it entered an order");
+        let told = summary(&mut exchange, Body::NewOrder(order)).order.expect("the command entered an order");
         assert_eq!((told.status, told.open.0, told.cancelled.0), (OrderStatus::New, 2, 0));
         let cancel = CancelOrder { account: ANN, order: OrderRef::OrderId(told.order) };
-        let told = summary(&mut exchange, Body::CancelOrder(cancel)).order.expect("it ended an order");
+        let told = summary(&mut exchange, Body::CancelOrder(cancel)).order.expect("the command cancelled an order");
         assert_eq!((told.status, told.open.0, told.cancelled.0), (OrderStatus::Cancelled, 0, 2));
     }
 

@@ -1,9 +1,9 @@
-//! Feature levels: which rules replicas go by, and since which level each rule is.
+//! Feature levels: the versions of the rules that replicas apply, and the level that introduced each rule.
 //!
-//! An entry of the log that was applied by an old rule has to give the old result when it is replayed. So the state
-//! carries its level, and the log says when it is raised ([`Proposal::level`](crate::command::Proposal::level)). A rule
-//! that changed is a [`Rule`], asked for where it matters; when no cluster is below its level any more, the variant is
-//! removed, and the compiler names the places where the old rule stood.
+//! A log entry that was applied under an old rule must give the same result when it is replayed. The state therefore
+//! stores its level, and the level is raised through the log ([`Proposal::level`](crate::command::Proposal::level)).
+//! Each changed rule is a [`Rule`] variant, which the affected code checks. Once no cluster runs below a rule's level,
+//! remove the variant, and the compiler points out the code for the old rule.
 
 use crate::codec::{Decode as _, Reader};
 use crate::command::{Body, BuyPurchase, CreateMarket, NewOrder, SetMarketPhase};
@@ -16,40 +16,41 @@ use crate::types::{Phase, Sequence, Stamp, TimeInForce};
 /// The rules of the first release.
 pub const LEVEL_FIRST: u32 = 1;
 
-/// The newest level that this version knows: new clusters begin with it.
+/// The newest level that this version supports. New clusters start at this level.
 pub const LEVEL_NEWEST: u32 = 2;
 
-/// The level from which on proposals say who gave their commands.
+/// The first level at which proposals include the callers of their commands.
 pub const CALLERS_SINCE: u32 = 2;
 
 /// A rule that the first release did not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Rule {
-    /// What self-trade prevention takes off an order is taken off its total quantity, too: who replaces the order by
-    /// that quantity does not get it back.
+    /// Self-trade prevention also reduces an order's total quantity, so replacing the order with that total does not
+    /// restore the removed quantity.
     ReducedInTotal,
-    /// An order that is replaced down to what was filled is filled (FIX 4.3, appendix D13); it was cancelled.
+    /// An order that is replaced down to its filled quantity counts as filled (FIX 4.3, appendix D13). Previously it
+    /// was cancelled.
     ReplacedToFilled,
-    /// A market order that bought what its budget pays for is filled; it was cancelled, as not filled.
+    /// A market order that has spent its budget counts as filled. Previously it was cancelled as not filled.
     BudgetSpent,
-    /// A market trades also where price × quantity can be a fraction of a quote unit (`trading/rounding.rs`).
+    /// Markets are allowed in which price × quantity can be a fraction of a quote unit (`trading/rounding.rs`).
     Fractions,
-    /// What leaves a plant uses up the demand of its firmed plans.
+    /// Goods that leave a plant consume the demand of its firmed plans.
     DemandUsedUp,
-    /// Demand may be due on a day on which the plant does not work.
+    /// Demand may be due on a non-working day.
     DueOnDayOff,
-    /// Goods that a count, an adjustment or scrap finds gone are booked, though somebody holds them.
+    /// A count, an adjustment or scrap writes off missing goods even if they are reserved.
     GoneThoughHeld,
-    /// A release brings what the order's location lacks from the other locations of its plant.
+    /// Releasing a work order covers shortages at its location from the plant's other locations.
     BroughtToOrder,
-    /// A refused release says what is missing.
+    /// A rejected release reports the missing materials.
     MissingTold,
-    /// An order that may be issued more than it requires may also make more than it is for.
+    /// A work order that allows over-issue may also produce more than its quantity.
     MoreThanOrdered,
 }
 
 impl Rule {
-    /// The level that brought it.
+    /// Returns the level that introduced the rule.
     const fn since(self) -> u32 {
         match self {
             Self::ReducedInTotal
@@ -67,8 +68,8 @@ impl Rule {
 }
 
 impl Body {
-    /// The level that brought the command. Nodes that do not know it could not read the log any more: one of a later level
-    /// than the state's must not get there.
+    /// Returns the level that introduced this command. A command above the state's level must never enter the log,
+    /// because nodes that do not support it could no longer read the log.
     #[must_use]
     pub const fn since(&self) -> u32 {
         match self {
@@ -109,7 +110,8 @@ impl Body {
 }
 
 impl Ledger {
-    /// Goes by other rules from here on, and says so. One without a history had none.
+    /// Switches to a new feature level and emits an event. A ledger without any events emits none, because the old
+    /// rules never applied to it.
     pub(crate) fn raise_level(&mut self, to: u32, stamp: Stamp, effects: &mut Effects) {
         let from = std::mem::replace(&mut self.header.feature_level, to);
         if self.sequence() > Sequence(0) {
@@ -118,14 +120,14 @@ impl Ledger {
         }
     }
 
-    /// Whether this state goes by a rule.
+    /// Returns whether a rule applies at the current feature level.
     pub(crate) fn has(&self, rule: Rule) -> bool {
         self.header.feature_level >= rule.since()
     }
 }
 
-/// The level of a stored state, from its records. It is asked for first: a later version may have stored
-/// what this one cannot read.
+/// Returns the feature level of a stored state. Check it before restoring, because a newer version may have stored
+/// records that this version cannot read.
 pub fn stored_level<'a>(mut records: impl Iterator<Item = (RecordKey, &'a [u8])>) -> Option<u32> {
     let (_, bytes) = records.find(|(key, _)| key.table == Table::Header)?;
     let header = Header::decode(&mut Reader::new(bytes.get(1..)?)).ok()?;

@@ -1,5 +1,5 @@
-//! A small shop for the core's unit tests of production, beside the exchange: a plant with two locations
-//! that makes carts.
+//! A small factory for the production unit tests, built on the exchange fixture: one plant with two locations that
+//! makes carts.
 
 use crate::command::{
     Body, BomLine, CreateAccount, CreateAsset, CreateMarket, CreateWorkOrder, DefineBom, DefineItem, DefinePlant,
@@ -12,27 +12,27 @@ use crate::types::{
     Phase, PlantId, Price, Quantity, Source, WorkOrderId,
 };
 
-/// The one plant.
+/// The only plant.
 pub const PLANT: PlantId = PlantId(1);
-/// Its location of materials.
+/// The plant's location for materials.
 pub const SHELF: AccountId = AccountId(20);
-/// Its other location.
+/// The plant's second location.
 pub const YARD: AccountId = AccountId(21);
-/// The issuer that its value goes through.
+/// The issuer for production, scrap and adjustments.
 pub const WORKS: AccountId = AccountId(22);
 /// The issuer that goods come from.
 pub const SUPPLIER: AccountId = AccountId(23);
 /// Made of four wheels, two axles, and glue.
 pub const CART: AssetId = AssetId(10);
-/// Bought, for 2.
+/// Bought, at a cost of 2.
 pub const WHEEL: AssetId = AssetId(11);
-/// Bought, for 3.
+/// Bought, at a cost of 3.
 pub const AXLE: AssetId = AssetId(12);
-/// Bought, for 1; its lots are tracked.
+/// Bought, at a cost of 1. Lot-tracked.
 pub const GLUE: AssetId = AssetId(13);
-/// What else can be made.
+/// A second manufactured item.
 pub const BOX: AssetId = AssetId(14);
-/// What falls off.
+/// A by-product.
 pub const DUST: AssetId = AssetId(15);
 /// A work centre.
 pub const BENCH: &str = "BENCH";
@@ -58,14 +58,14 @@ impl std::ops::DerefMut for Shop {
 }
 
 impl Shop {
-    /// The shop, with nothing on its shelves.
+    /// Creates the shop with no stock.
     pub fn new() -> Self {
         let mut shop = Self(Exchange::new());
         for (account, issuer) in [(SHELF, false), (YARD, false), (WORKS, true), (SUPPLIER, true)] {
             shop.accept(Body::CreateAccount(CreateAccount { account, issuer, restricted: false, user_data: 0 }));
         }
         for asset in [CART, WHEEL, AXLE, GLUE, BOX, DUST] {
-            let code = Code::new(&format!("ITEM-{asset}")).expect("a code");
+            let code = Code::new(&format!("ITEM-{asset}")).expect("valid code");
             shop.accept(Body::CreateAsset(CreateAsset { asset, code, scale: 0, kind: AssetKind::Material }));
             shop.accept(Body::DefineItem(item(asset)));
         }
@@ -77,7 +77,7 @@ impl Shop {
         shop
     }
 
-    /// The shop with 20 wheels, 12 axles and 9 of glue, in one lot.
+    /// Creates the shop with 20 wheels, 12 axles and one lot of 9 units of glue.
     pub fn stocked() -> Self {
         let mut shop = Self::new();
         for (asset, quantity) in [(WHEEL, 20), (AXLE, 12), (GLUE, 9)] {
@@ -87,21 +87,21 @@ impl Shop {
         shop
     }
 
-    /// Adds a work order; answers its id.
+    /// Creates a work order and returns its id.
     pub fn create(&mut self, new: CreateWorkOrder) -> WorkOrderId {
         let record = self.send(Body::CreateWorkOrder(new));
         assert!(matches!(record.events[0].body, EventBody::WorkOrderCreated(_)), "{record:?}");
         WorkOrderId(record.sequence.0)
     }
 
-    /// Adds a work order and releases it.
+    /// Creates a work order and releases it.
     pub fn release(&mut self, new: CreateWorkOrder) -> WorkOrderId {
         let work_order = self.create(new);
         self.accept(Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: false }));
         work_order
     }
 
-    /// Opens a market for an asset, for USD in steps of one.
+    /// Opens a market for an asset against USD, with a tick size and lot size of one.
     pub fn open_market(&mut self, base: AssetId) -> MarketId {
         self.accept(Body::CreateMarket(CreateMarket {
             market: MARKET,
@@ -122,12 +122,12 @@ impl Shop {
     }
 }
 
-/// A code that is one.
+/// Parses a code, and panics if it is invalid.
 pub fn code(text: &str) -> Code {
-    Code::new(text).expect("a code")
+    Code::new(text).expect("valid code")
 }
 
-/// An item as the shop has it.
+/// Returns the shop's definition of an item.
 pub fn item(asset: AssetId) -> DefineItem {
     let standard_cost = match asset {
         WHEEL => 2,
@@ -149,26 +149,26 @@ pub fn item(asset: AssetId) -> DefineItem {
     }
 }
 
-/// A line that needs so much per run.
+/// Builds a bill of materials line that requires `quantity` per run.
 pub fn line(component: AssetId, quantity: u64) -> BomLine {
     let (setup, multiple, attrition) = (Quantity(0), Quantity(0), Attrition(0));
     BomLine { component, quantity: Quantity(quantity), attrition, setup, multiple, optional: false }
 }
 
-/// The first version of a bill of materials that makes one, in effect from day 1.
+/// Builds version 1 of a bill of materials that makes one unit per run, effective from day 1.
 pub fn bom(product: AssetId, lines: Vec<BomLine>) -> DefineBom {
     let (version, from, output) = (BomVersion(1), Day(1), Quantity(1));
     let (by_products, operations) = (Vec::new(), Vec::new());
     DefineBom { product, version, from, output, lines, by_products, operations }
 }
 
-/// An operation at a work centre.
+/// Builds an operation at a work centre.
 pub fn operation(work_centre: &str) -> Operation {
     let (setup_seconds, run_seconds, lead_days, hourly_cost) = (60, 10, 1, Amount(0));
     Operation { work_centre: code(work_centre), setup_seconds, run_seconds, lead_days, hourly_cost }
 }
 
-/// An order for so many carts, on days 1 to 3.
+/// Builds a work order for `quantity` carts, on days 1 to 3.
 pub fn cart(quantity: u64) -> CreateWorkOrder {
     CreateWorkOrder {
         plant: PLANT,

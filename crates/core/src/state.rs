@@ -1,9 +1,8 @@
-//! The ledger's state as it is stored: a few tables of fixed-size records.
+//! The stored form of the ledger's state: tables of fixed-size records.
 //!
-//! A table is a dense array; a record's place in it is its slot. The ledger names the records that a
-//! proposal changed, and gives the bytes of each; whoever keeps the state writes those bytes and
-//! nothing else. Slots are storage, not identity: they never influence an outcome, and two replicas
-//! may hold the same order in different slots.
+//! A table is a dense array, and a record's index in it is its slot. The ledger reports which records a proposal
+//! changed and encodes each of them, and the storage layer writes only those bytes. Slots are a storage detail, not an
+//! identity: they never influence an outcome, and two replicas may hold the same order in different slots.
 
 use std::collections::BTreeMap;
 
@@ -21,13 +20,13 @@ numbered! {
         Asset = 2,
         /// Accounts, in the order of creation.
         Account = 3,
-        /// Balances, in the order in which accounts first touched assets.
+        /// Balances, in the order in which accounts first used assets.
         Balance = 4,
         /// Markets, in the order of creation.
         Market = 5,
-        /// Open orders; a closed order's slot is used again.
+        /// Open orders. The slots of closed orders are reused.
         Order = 6,
-        /// Pending transfers; an ended one's slot is used again.
+        /// Pending transfers. The slots of ended transfers are reused.
         Pending = 7,
         /// Plants, in the order of definition.
         Plant = 8,
@@ -37,57 +36,57 @@ numbered! {
         Item = 10,
         /// Versions of bills of materials, in the order of definition.
         Bom = 11,
-        /// Their parts, version by version.
+        /// The parts of bills of materials, grouped by version.
         BomPart = 12,
-        /// Lots; an empty one's slot is used again.
+        /// Lots. The slots of empty lots are reused.
         Lot = 13,
-        /// Work orders that have not ended; an ended one's slot is used again.
+        /// Open work orders. The slots of ended orders are reused.
         WorkOrder = 14,
-        /// Their parts; an ended order's slots are used again.
+        /// The parts of work orders. The slots of ended orders' parts are reused.
         WorkOrderPart = 15,
-        /// Plans that are not closed; a closed one's slot is used again.
+        /// Open plans. The slots of closed plans are reused.
         Plan = 16,
-        /// Their lines; a removed one's slot is used again.
+        /// Plan lines. The slots of removed lines are reused.
         PlanLine = 17,
-        /// Planned purchases that have not ended; an ended one's slot is used again.
+        /// Open planned purchases. The slots of ended purchases are reused.
         Purchase = 18,
-        /// Lots that were issued to work orders; one that came back, or an ended order's slots are used again.
+        /// Lots issued to work orders. A slot is reused when the lot is returned or the order ends.
         IssuedLot = 19,
         /// Principals, in the order of their first role.
         Principal = 20,
-        /// Their roles; a withdrawn one's slot is used again.
+        /// Role grants. The slots of revoked grants are reused.
         Grant = 21,
-        /// Their tokens; an ended one's slot is used again.
+        /// Tokens. The slots of revoked tokens are reused.
         Token = 22,
-        /// What orders wait for, each in the slot of its order.
+        /// Stop conditions, each in the slot of its order.
         Stop = 23,
-        /// What is known of lots; the slot of one of which nothing is known any more is used again.
+        /// The expiry and quarantine terms of lots. A slot is reused when its lot has no terms left.
         LotTerms = 24,
-        /// What was agreed with suppliers, each in the slot of its purchase.
+        /// The terms agreed with suppliers, each in the slot of its purchase.
         PurchaseTerms = 25,
-        /// Whose orders plans are, each in the slot of its plan.
+        /// The customers of plans that are customer orders, each in the slot of its plan.
         CustomerOrder = 26,
-        /// The changes of markets' phases that are to come; a past one's slot is used again.
+        /// Scheduled market phase changes. The slots of past changes are reused.
         PhaseChange = 27,
-        /// Trading limits of accounts; lifted ones' slots are used again.
+        /// The trading limits of accounts. The slots of removed limits are reused.
         TradingLimits = 28,
-        /// Pieces of what has no fixed length; the slots of what is gone or shorter now are used again.
+        /// Chunks of variable-length values. Slots are reused when a value is removed or shrinks.
         Piece = 29,
     }
 }
 
-/// The place of one record.
+/// The address of one record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RecordKey {
     /// The table.
     pub table: Table,
-    /// The place in the table.
+    /// The index in the table.
     pub slot: u32,
 }
 
 impl Table {
-    /// Bytes of one record. An empty slot is all zeroes; a record never is, since its first byte
-    /// is its format version, which starts at 1.
+    /// Returns the size of one record in bytes. An empty slot is all zeros. A record never is, because its first byte
+    /// is the format version, which starts at 1.
     #[must_use]
     pub const fn record_len(self) -> usize {
         match self {
@@ -124,29 +123,30 @@ impl Table {
     }
 }
 
-/// What was used before: the ids of every command ever answered. The ledger asks it first.
+/// The ids of all commands that were ever applied or rejected. The ledger checks it first, to detect duplicates.
 ///
-/// Its content follows from the log alone, so asking it keeps the ledger deterministic.
+/// Its content is derived only from the log, so lookups keep the ledger deterministic.
 pub trait History {
-    /// The command that has this key, if any.
+    /// Returns the command that used this key, if any.
     fn find(&self, key: &CommandKey) -> Option<Used>;
 
-    /// Told some time before this key is asked for and remembered, to bring near what that will need.
+    /// Hints that this key will soon be looked up and recorded, so that the implementation can prefetch.
     fn prefetch(&self, _key: &CommandKey) {}
 
-    /// Remembers a command that was answered now.
+    /// Records a command that was just applied or rejected.
     fn remember(&mut self, key: CommandKey, used: Used);
 
-    /// What can be reversed of a transfer, by the proposals before this one. A history of ids alone knows of none.
+    /// Returns the reversible part of a transfer, as of the previous proposal. A history that stores only ids returns
+    /// `None`.
     fn reversible(&self, _transfer: CommandId) -> Option<Reversible> {
         None
     }
 
-    /// Told what the commands of a proposal did, for a history that has no journal to read it in.
+    /// Receives the effects of a proposal's commands, for implementations that have no journal to read them from.
     fn applied(&mut self, _effects: &Effects) {}
 }
 
-/// A whole history in memory, for checks and tests.
+/// A complete in-memory history, for verification and tests.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct MemoryHistory {
     used: BTreeMap<CommandKey, Used>,
@@ -160,7 +160,7 @@ impl History for MemoryHistory {
 
     fn remember(&mut self, key: CommandKey, used: Used) {
         let before = self.used.insert(key, used);
-        debug_assert!(before.is_none() || cfg!(feature = "testing"), "{key:?} is remembered twice");
+        debug_assert!(before.is_none() || cfg!(feature = "testing"), "{key:?} was recorded twice");
     }
 
     fn reversible(&self, transfer: CommandId) -> Option<Reversible> {
@@ -178,21 +178,21 @@ impl History for MemoryHistory {
     }
 }
 
-/// A command that was answered.
+/// The history entry of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Used {
-    /// Its content's digest.
+    /// The command's fingerprint.
     pub fingerprint: u64,
-    /// The first event of its record.
+    /// The first event of the command's record.
     pub sequence: crate::types::Sequence,
 }
 
-/// Why stored records are not a state.
+/// An error that indicates that stored records do not form a valid state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RestoreError {
-    /// Where.
+    /// The invalid record.
     pub key: RecordKey,
-    /// What is wrong there.
+    /// A description of the problem.
     pub reason: String,
 }
 

@@ -1,34 +1,33 @@
-//! Hash indexes that behave the same on every node: from a key to the slot of the record that has it.
+//! Hash indexes from keys to record slots, which behave identically on every node.
 //!
-//! An index holds hashes and slots, not keys; the caller compares the record. It is only ever asked
-//! for one key, never iterated, so that the order of hashes reaches nobody. Clients choose ids: with a
-//! seed that they do not know they cannot choose many of one hash, which every node would have to
-//! search one after another. Replicas agree whatever their seeds.
+//! An index stores hashes and slots but no keys, so the caller compares the record. An index supports lookups but not
+//! iteration, so hash order is never observable. Clients choose ids, and a secret seed prevents them from choosing many
+//! colliding ids, which would force every node into linear searches. Replicas agree even if their seeds differ.
 
 use crate::command::CommandKey;
 use crate::digest::{SECRETS, fold};
 use crate::prefetch::prefetch_at;
 use crate::types::{AccountId, AssetId, BomVersion, Code, CommandId, MarketId, OrderId, PlantId, Price, PrincipalName};
 
-/// The place of a record in its table.
+/// The index of a record in its table.
 pub type Slot = u32;
 
-/// No slot. Tables end long before: this many records do not fit a machine.
+/// A sentinel for "no slot". No table reaches it, because that many records do not fit in memory.
 pub const NO_SLOT: Slot = Slot::MAX;
 
 /// The hash of a key.
 pub type Hash = u32;
 
-/// What a ledger's hashes depend on besides the keys. It influences no outcome. Where ids come from
-/// strangers, it is drawn at random and kept secret; the default is for tests that repeat.
+/// The seed of a ledger's hashes. It influences no outcome. If untrusted clients choose ids, the seed must be random
+/// and secret. The default is for reproducible tests.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct HashSeed(pub u64, pub u64);
 
 impl HashSeed {
     fn words(self, low: u64, high: u64) -> u32 {
         let product = fold(low ^ SECRETS[0] ^ self.0, high ^ SECRETS[1] ^ self.1);
-        // Once more: the lowest bits, which decide the place, depend on the lowest of both factors alone, and under some
-        // seeds whole rows of ids that follow each other would have one place.
+        // Mix again. The low bits select the bucket but depend only on the low bits of both factors, so with some seeds
+        // whole runs of consecutive ids would land in one bucket.
         fold(product ^ SECRETS[2], SECRETS[3]) as u32
     }
 
@@ -39,7 +38,7 @@ impl HashSeed {
 
 /// A key that can be looked up.
 pub trait Key: Copy + PartialEq {
-    /// The key's hash.
+    /// Returns the key's hash.
     fn hash(self, seed: HashSeed) -> u32;
 }
 
@@ -124,8 +123,8 @@ impl Key for CommandKey {
     }
 }
 
-/// An open-addressing hash index with linear probing; a removal moves its followers back, so that
-/// there are no tombstones and the cost does not grow with age.
+/// An open-addressing hash index with linear probing. It uses backward-shift deletion, so there are no tombstones and
+/// lookups do not slow down over time.
 #[derive(Debug, Default)]
 pub struct Index {
     entries: Vec<Entry>,
@@ -149,26 +148,26 @@ impl Entry {
 }
 
 impl Index {
-    /// Entries of the smallest index; a power of two, as every size is.
+    /// The minimum capacity. Every capacity is a power of two.
     const CAPACITY_MIN: usize = 16;
 
-    /// An empty index.
+    /// Creates an empty index.
     pub fn new(seed: HashSeed) -> Self {
         Self { seed, ..Self::default() }
     }
 
-    /// What its hashes depend on besides the keys.
+    /// Returns the hash seed.
     pub fn seed(&self) -> HashSeed {
         self.seed
     }
 
-    /// The slot that was put under this key; `is` tells whether a slot's record has it.
+    /// Returns the slot stored under this key. `is` checks whether the record in a slot has the key.
     #[inline]
     pub fn find(&self, key: impl Key, is: impl Fn(Slot) -> bool) -> Option<Slot> {
         self.find_hashed(key.hash(self.seed), is)
     }
 
-    /// Asks the memory for the place of this key, for [`Self::guess`].
+    /// Prefetches the bucket for this key, and returns the hash to pass to [`Self::guess`].
     #[inline]
     pub fn prefetch(&self, key: impl Key) -> Hash {
         let hash = key.hash(self.seed);
@@ -176,18 +175,18 @@ impl Index {
         hash
     }
 
-    /// The first slot that was put under a key of this hash, which is seldom another key's.
+    /// Returns the first slot stored under this hash. In rare cases it belongs to a different key.
     #[inline]
     pub fn guess(&self, hash: Hash) -> Option<Slot> {
         self.find_hashed(hash, |_| true)
     }
 
-    /// Adds a slot under a key. The caller knows that the key is not there.
+    /// Inserts a slot under a key, which must not be present yet.
     pub fn insert(&mut self, key: impl Key, slot: Slot) {
         self.insert_hashed(key.hash(self.seed), slot);
     }
 
-    /// Takes a slot away that was put under this key.
+    /// Removes a slot that was stored under this key.
     pub fn remove(&mut self, key: impl Key, slot: Slot) {
         self.remove_hashed(key.hash(self.seed), slot);
     }
@@ -206,7 +205,7 @@ impl Index {
     }
 
     fn insert_hashed(&mut self, hash: u32, slot: Slot) {
-        // At most two thirds full: a miss then looks at five entries on average, in one cache line.
+        // Keep the load factor at or below 2/3. A miss then probes five entries on average, within one cache line.
         if (self.len + 1) * 3 > self.entries.len() * 2 {
             self.grow();
         }
@@ -218,13 +217,13 @@ impl Index {
         let mask = self.entries.len().wrapping_sub(1);
         let mut hole = hash as usize & mask;
         while self.entries[hole].slot != slot {
-            assert!(!self.entries[hole].is_empty(), "a slot is removed from an index that does not have it");
+            assert!(!self.entries[hole].is_empty(), "the slot to remove is not in the index");
             hole = (hole + 1) & mask;
         }
         let mut place = (hole + 1) & mask;
         while !self.entries[place].is_empty() {
             let home = self.entries[place].hash as usize & mask;
-            // The entry may fill the hole when that does not put it before its home.
+            // The entry may fill the hole unless that would move it before its home bucket.
             if place.wrapping_sub(home) & mask >= place.wrapping_sub(hole) & mask {
                 self.entries[hole] = self.entries[place];
                 hole = place;
@@ -258,7 +257,7 @@ mod tests {
     use super::*;
     use std::collections::BTreeMap;
 
-    /// Plays random insertions and removals against a map, with few hashes so that chains are long.
+    /// Compares random insertions and removals with a map. Few distinct hashes give long probe chains.
     fn against_a_map(hashes: u64) {
         let mut index = Index::default();
         let mut model: BTreeMap<Slot, u32> = BTreeMap::new();
@@ -311,7 +310,7 @@ mod tests {
         }
     }
 
-    /// How many places behind its own an entry stands, on average.
+    /// Returns the average distance of an entry from its home bucket.
     fn distance(index: &Index) -> f64 {
         let mask = index.entries.len() - 1;
         let entries = (0..).zip(&index.entries).filter(|(_, entry)| !entry.is_empty());
@@ -327,7 +326,7 @@ mod tests {
             random
         };
         for _ in 0..200 {
-            // The lowest bits of a factor are where a product is weak.
+            // A product mixes poorly when the low bits of a factor are zero.
             let seed = HashSeed(next(), next() << (next() % 24));
             let mut accounts = Index::new(seed);
             let mut balances = Index::new(seed);
@@ -336,14 +335,14 @@ mod tests {
                 accounts.insert(account, id);
                 balances.insert((account, AssetId(900_001)), id);
             }
-            // Of hashes drawn at random it is 0.8 here.
+            // Random hashes give 0.8 at this load.
             assert!(distance(&accounts).max(distance(&balances)) < 1.0, "{seed:?}");
         }
     }
 
     #[test]
     fn ids_chosen_to_collide_do_not_under_another_seed() {
-        // A factor of zero takes the other word away.
+        // If one factor is zero, the other word has no effect on the hash.
         let ids = (1..=1_000_u128).map(|high| CommandId(high << 64 | u128::from(SECRETS[0])));
         let hashes = |seed| ids.clone().map(|id| id.hash(seed)).collect::<std::collections::BTreeSet<u32>>().len();
         assert_eq!(hashes(HashSeed::default()), 1);

@@ -1,6 +1,6 @@
-//! The words of the ledger as types: identifiers, amounts, prices, time and position.
+//! The ledger's basic types: identifiers, amounts, prices, time and log positions.
 //!
-//! All numbers are integers in the smallest unit of what they count; there is no floating point.
+//! All numbers are integers in the smallest unit of what they count. There is no floating point.
 
 mod access;
 mod production;
@@ -16,29 +16,29 @@ pub use production::{
 pub use text::{Line, LongText, Text, UnitName};
 
 newtype! {
-    /// An account, numbered by the client that creates it. Never zero.
+    /// An account id, chosen by the client that creates the account. Never zero.
     pub struct AccountId(u64);
 }
 newtype! {
-    /// An asset, numbered by the client that creates it. Never zero.
+    /// An asset id, chosen by the client that creates the asset. Never zero.
     pub struct AssetId(u32);
 }
 newtype! {
-    /// A market, numbered by the client that creates it. Never zero.
+    /// A market id, chosen by the client that creates the market. Never zero.
     pub struct MarketId(u32);
 }
 newtype! {
-    /// The client's 128-bit name for a command, its idempotency key, see
-    /// [`CommandKey`](crate::command::CommandKey). Of a transfer it is the transfer id, of an order
-    /// the client order id (FIX tag 11). Never zero.
+    /// A 128-bit command id, chosen by the client as the idempotency key (see
+    /// [`CommandKey`](crate::command::CommandKey)). It is also the transfer id of a transfer, and the client order id
+    /// of an order (FIX tag 11). Never zero.
     pub struct CommandId(u128);
 }
 newtype! {
-    /// The number of an event: 1, 2, 3 … without gaps, the same on every node.
+    /// The sequence number of an event: 1, 2, 3 … without gaps, and the same on every node.
     pub struct Sequence(u64);
 }
 newtype! {
-    /// An order (FIX tag 37): the [`Sequence`] of the event that accepted it.
+    /// An order id (FIX tag 37): the [`Sequence`] of the event that accepted the order.
     pub struct OrderId(u64);
 }
 newtype! {
@@ -54,7 +54,7 @@ newtype! {
     pub struct Price(u64);
 }
 newtype! {
-    /// Nanoseconds since the Unix epoch, as the leader's clock stamped them.
+    /// Nanoseconds since the Unix epoch, according to the leader's clock.
     pub struct Timestamp(u64);
 }
 newtype! {
@@ -71,7 +71,7 @@ newtype! {
 }
 
 impl Sequence {
-    /// The sequence `count` events later.
+    /// Returns the sequence `count` events later.
     #[must_use]
     pub const fn plus(self, count: u64) -> Self {
         Self(self.0 + count)
@@ -84,8 +84,8 @@ impl FeeRate {
 }
 
 record! {
-    /// Where in the log, and when by the leader's clock, a command is applied. Time comes from here
-    /// alone, and never runs backwards: the ledger raises a stamp that does to its own time.
+    /// The log position and leader time at which a command is applied. Stamps are the ledger's only source of time.
+    /// Time never runs backwards: the ledger raises an earlier stamp to its own current time.
     #[derive(Copy)]
     pub struct Stamp {
         /// The term of the log entry.
@@ -103,15 +103,15 @@ record! {
 pub struct Code([u8; Code::LEN_MAX]);
 
 impl Code {
-    /// The longest code, in bytes.
+    /// The maximum length in bytes.
     pub const LEN_MAX: usize = 24;
 
-    /// Before every code in their order.
+    /// A sentinel that sorts before every code.
     pub(crate) const FIRST: Self = Self([0; Self::LEN_MAX]);
-    /// Behind every code in their order.
+    /// A sentinel that sorts after every code.
     pub(crate) const LAST: Self = Self([0xff; Self::LEN_MAX]);
 
-    /// Its bytes as numbers, for a hash.
+    /// Returns the bytes as 64-bit words, for hashing.
     pub(crate) fn words(self) -> [u64; Self::LEN_MAX / 8] {
         let mut words = [0; Self::LEN_MAX / 8];
         for (word, bytes) in words.iter_mut().zip(self.0.as_chunks().0) {
@@ -120,12 +120,12 @@ impl Code {
         words
     }
 
-    /// The lot number of goods that came in without one: `L` and the number of the event.
+    /// Generates the lot number for goods received without one: `L` followed by the event's sequence.
     pub(crate) fn numbered(sequence: Sequence) -> Self {
-        Self::new(&format!("L{sequence}")).expect("a number has at most 20 digits")
+        Self::new(&format!("L{sequence}")).expect("a sequence has at most 20 digits")
     }
 
-    /// The code with this text, or `None` when it is empty, too long, or not printable ASCII.
+    /// Creates a code. Returns `None` if the text is empty, too long, or not printable ASCII without spaces.
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
         let legal = !text.is_empty() && text.len() <= Self::LEN_MAX && text.bytes().all(|b| b.is_ascii_graphic());
@@ -136,7 +136,7 @@ impl Code {
         })
     }
 
-    /// The text.
+    /// Returns the text.
     #[must_use]
     pub fn as_str(&self) -> &str {
         let len = self.0.iter().position(|&b| b == 0).unwrap_or(Self::LEN_MAX);
@@ -178,15 +178,15 @@ impl Decode for Code {
 }
 
 numbered! {
-    /// What an asset is. It changes nothing in the books; it says who cares.
+    /// The kind of an asset. It is informational and does not affect accounting.
     pub enum AssetKind {
         /// Money.
         Currency = 1,
-        /// A share, a bond, a contract.
+        /// A share, a bond or a contract.
         Security = 2,
-        /// What production consumes.
+        /// An input to production.
         Material = 3,
-        /// What production yields.
+        /// An output of production.
         Product = 4,
     }
 }
@@ -196,9 +196,9 @@ numbered! {
     pub enum AccountState {
         /// In use.
         Active = 1,
-        /// Nothing may enter, leave or be reserved; what is reserved can be released.
+        /// The account cannot receive, send or reserve anything. Existing reservations can be released.
         Frozen = 2,
-        /// Ended for good, with every balance at zero.
+        /// Permanently closed, with every balance at zero.
         Closed = 3,
     }
 }
@@ -214,7 +214,7 @@ numbered! {
 }
 
 impl Side {
-    /// The other side.
+    /// Returns the opposite side.
     #[must_use]
     pub const fn opposite(self) -> Self {
         match self {
@@ -231,34 +231,34 @@ numbered! {
         GoodTillCancel = 1,
         /// Good till date: until the order's expiry time.
         GoodTillDate = 2,
-        /// Immediate or cancel: what does not trade on entry is cancelled.
+        /// Immediate or cancel: any quantity that does not trade on entry is cancelled.
         ImmediateOrCancel = 3,
-        /// Fill or kill: trades whole on entry, or not at all.
+        /// Fill or kill: trades in full on entry, or not at all.
         FillOrKill = 4,
-        /// For the day: until the market's schedule closes it.
+        /// Day: until the market's scheduled close.
         Day = 5,
-        /// Good for auction: trades in the auction that is under way, and ends with it (FIX 59=B).
+        /// Good for auction: trades in the current auction, and ends with it (FIX 59=B).
         GoodForAuction = 6,
     }
 }
 
 impl TimeInForce {
-    /// Whether it ends at a time.
+    /// Returns whether such an order has an expiry time.
     pub(crate) const fn has_end(self) -> bool {
         matches!(self, Self::GoodTillDate | Self::Day)
     }
 }
 
 numbered! {
-    /// What happens when an order would trade with one of its own account (FIX tag 2964).
+    /// The action to take when an order would trade with another order of the same account (FIX tag 2964).
     pub enum SelfTradePrevention {
-        /// The incoming order's rest is cancelled.
+        /// The remainder of the incoming order is cancelled.
         CancelNewest = 1,
-        /// The resting order is cancelled, the incoming one goes on.
+        /// The resting order is cancelled, and the incoming order continues matching.
         CancelOldest = 2,
         /// Both are cancelled.
         CancelBoth = 3,
-        /// Both lose the smaller one's open quantity; what is left of the larger one goes on.
+        /// Both orders are reduced by the smaller open quantity. The remainder of the larger order stays active.
         Decrement = 4,
     }
 }
@@ -266,13 +266,13 @@ numbered! {
 numbered! {
     /// The trading phase of a market (FIX tag 340, TradSesStatus).
     pub enum Phase {
-        /// Orders match as they come.
+        /// Orders match on arrival.
         Continuous = 1,
-        /// No order enters, none matches; cancels go on.
+        /// No orders are accepted or matched. Cancels are still accepted.
         Halted = 2,
-        /// As halted, for the day.
+        /// Like `Halted`, but closed for the day.
         Closed = 3,
-        /// Orders are collected. When the market trades or closes next, they trade at one price.
+        /// Orders are collected without matching. They trade at a single price when the market next opens or closes.
         Auction = 4,
     }
 }
@@ -280,39 +280,39 @@ numbered! {
 numbered! {
     /// Why an order ended before all of its quantity was filled.
     pub enum CancelReason {
-        /// Its owner cancelled it.
+        /// The owner cancelled the order.
         Requested = 1,
-        /// A mass cancel named it.
+        /// A mass cancel included the order.
         MassCancel = 2,
-        /// Nobody offered more to an immediate-or-cancel or market order.
+        /// There was no more liquidity for an immediate-or-cancel or market order.
         NotFilled = 3,
         /// Self-trade prevention.
         SelfTrade = 4,
-        /// Its time in force ended.
+        /// The order's time in force ended.
         Expired = 5,
-        /// Its account was frozen.
+        /// The account was frozen.
         AccountFrozen = 6,
-        /// It met as many resting orders as one command may; the rest does not go on.
+        /// The order reached the maximum number of matches per command, so the remainder was cancelled.
         MatchLimit = 7,
-        /// It bought what its budget pays for.
+        /// The order spent its budget.
         BudgetSpent = 8,
-        /// Its budget does not pay for one lot.
+        /// The order's budget does not cover one lot.
         BudgetTooSmall = 9,
-        /// When its stop price was reached, the sums that it takes part in would have left their range.
+        /// When the order was triggered, a total that it contributes to would have overflowed.
         OutOfRange = 10,
-        /// Its account did not call again in time.
+        /// The account's cancel-all timer expired.
         NotCalledAgain = 11,
-        /// It would have traded at a price outside of the market's bands.
+        /// The order would have traded outside the market's price bands.
         PriceBand = 12,
-        /// The goods that it sells were found gone.
+        /// The goods that the order was selling were written off.
         GoodsGone = 20,
-        /// Who entered it was suspended.
+        /// The principal that entered the order was suspended.
         PrincipalSuspended = 21,
     }
 }
 
 impl CancelReason {
-    /// What an order is that ended for this reason.
+    /// Returns the final status of an order that ended for this reason.
     #[must_use]
     pub const fn status(self) -> OrderStatus {
         match self {
@@ -339,11 +339,11 @@ numbered! {
     pub enum OrderStatus {
         /// Open, nothing filled.
         New = 1,
-        /// Open, filled in part.
+        /// Open and partially filled.
         PartiallyFilled = 2,
-        /// Filled whole, or for all of its budget.
+        /// Fully filled, or the budget is spent.
         Filled = 3,
-        /// Ended before it was filled whole.
+        /// Ended before it was fully filled.
         Cancelled = 4,
         /// Ended by its time in force.
         Expired = 5,
@@ -352,10 +352,10 @@ numbered! {
     }
 }
 
-/// `price × quantity` in quote units, or `None` when it is not exact or does not fit 63 bits.
+/// Returns `price × quantity` in quote units, or `None` if the result is not exact or does not fit in 63 bits.
 ///
-/// Exact for every price on a tick and quantity of whole lots, since `tick × lot` divides by
-/// `10^base_scale` in every market.
+/// The result is exact for every valid price and quantity of a market whose `tick × lot` is divisible by
+/// `10^base_scale`.
 #[must_use]
 pub fn notional(price: Price, quantity: Quantity, base_scale: u8) -> Option<Amount> {
     let unit = 10_u128.checked_pow(u32::from(base_scale))?;
@@ -384,6 +384,6 @@ mod tests {
         assert_eq!(notional(Price(250), Quantity(40), 2), Some(Amount(100)));
         assert_eq!(notional(Price(250), Quantity(1), 2), None, "2.5 units");
         assert_eq!(notional(Price(u64::MAX), Quantity(u64::MAX), 0), None, "overflow");
-        assert_eq!(notional(Price(1), Quantity(1), u8::MAX), None, "no such scale");
+        assert_eq!(notional(Price(1), Quantity(1), u8::MAX), None, "invalid scale");
     }
 }

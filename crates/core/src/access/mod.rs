@@ -1,10 +1,12 @@
-//! Who may do what.
+//! Role-based access control.
 //!
-//! A certificate or a token names a *principal*. Roles are granted over accounts, markets, plants, or everything, and
-//! what was not granted is refused. Until access is switched on ([`SetAccess`]) nothing is asked.
+//! A certificate or a token identifies a *principal*. Roles are granted over accounts, markets, plants or everything,
+//! and anything that is not granted is denied. No permissions are checked until access control is enabled
+//! ([`SetAccess`]).
 //!
-//! What a command needs says [`rights`]. It is asked where the command is carried out: on every node alike, and behind
-//! all that was decided before. For what a node answers by itself it has a copy of every [`PrincipalEntry`].
+//! The `permissions` module defines the permissions that each command requires. They are checked when the command is
+//! applied, so the check is identical on every node and reflects all earlier log entries. To authorize the requests
+//! that it serves locally, each node keeps a copy of every [`PrincipalEntry`].
 //!
 //! [`SetAccess`]: crate::command::SetAccess
 
@@ -25,14 +27,14 @@ use crate::ledger::slots::{Directory, Keyed, Slab};
 use crate::table::{HashSeed, Slot};
 use crate::types::{CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 
-/// A principal with what it has.
+/// A principal with its roles and tokens.
 #[derive(Debug, Clone)]
 pub struct PrincipalEntry {
     /// The record.
     pub principal: Principal,
-    /// Its roles, and where their records are.
+    /// The principal's roles, with the slots of their grant records.
     roles: BTreeMap<(Role, Over), Slot>,
-    /// Its tokens.
+    /// The principal's tokens.
     tokens: BTreeMap<CommandId, Token>,
 }
 
@@ -49,23 +51,23 @@ impl PrincipalEntry {
         Self { principal, roles: BTreeMap::new(), tokens: BTreeMap::new() }
     }
 
-    /// Its roles.
+    /// Returns the principal's roles.
     pub fn roles(&self) -> impl Iterator<Item = Right> + '_ {
         self.roles.keys().map(|&(role, over)| Right { role, over })
     }
 
-    /// Its tokens, those that have ended by their time, too.
+    /// Returns the principal's tokens, including expired ones.
     pub fn tokens(&self) -> impl Iterator<Item = &Token> {
         self.tokens.values()
     }
 
-    /// The token with this id.
+    /// Returns the token with this id.
     #[must_use]
     pub fn token(&self, id: CommandId) -> Option<&Token> {
         self.tokens.get(&id)
     }
 
-    /// Whether it has the right, of its own or as one of a group; `find` gives the groups.
+    /// Returns whether the principal has the permission, directly or through a group. `find` looks up groups.
     pub fn may<'a>(&'a self, right: Right, find: impl Fn(PrincipalId) -> Option<&'a Self>) -> bool {
         let has = |entry: &Self, role| {
             [Over::Everything, right.over].iter().any(|&over| entry.roles.contains_key(&(role, over)))
@@ -73,7 +75,7 @@ impl PrincipalEntry {
         self.has(right.role, has, find)
     }
 
-    /// Whether it has the role over any plant.
+    /// Returns whether the principal has the role over any plant.
     pub fn may_in_a_plant<'a>(&'a self, role: Role, find: impl Fn(PrincipalId) -> Option<&'a Self>) -> bool {
         let plants = |role| (role, Over::Plant(PlantId(0)))..=(role, Over::Plant(PlantId(u32::MAX)));
         let has = |entry: &Self, role| {
@@ -82,7 +84,7 @@ impl PrincipalEntry {
         self.has(role, has, find)
     }
 
-    /// Whether it may do nothing.
+    /// Returns whether the principal is suspended.
     #[must_use]
     pub fn is_suspended(&self) -> bool {
         self.principal.suspended && !injected_bugs::is_active(Bug::SuspendedGoesOn)
@@ -112,7 +114,7 @@ impl PrincipalEntry {
 }
 
 impl Role {
-    /// The roles that bring this one along: every role may read.
+    /// Returns the roles that imply this role. Every role implies `Reader`.
     const fn given_by(self) -> &'static [Self] {
         match self {
             Self::Reader => Self::ALL,
@@ -127,11 +129,11 @@ impl Role {
 /// All principals, with their records.
 #[derive(Debug)]
 pub struct Access {
-    /// In the order of their numbers.
+    /// The principals, in id order.
     pub(crate) principals: Directory<PrincipalEntry>,
     grants: Slab<Grant>,
     tokens: Slab<Token>,
-    /// Those that changed since somebody asked.
+    /// The principals that changed since the last call to [`Ledger::take_changed_principals`].
     changed: BTreeSet<PrincipalId>,
 }
 
@@ -141,18 +143,18 @@ impl Access {
         Self { principals: Directory::new(seed), grants, tokens, changed }
     }
 
-    /// The principal with this number.
+    /// Returns the principal with this id.
     #[must_use]
     pub fn principal(&self, id: PrincipalId) -> Option<&PrincipalEntry> {
         self.principals.get(id.0.checked_sub(1)?)
     }
 
-    /// Every principal, in the order of their numbers.
+    /// Returns all principals, in id order.
     pub fn principals(&self) -> impl DoubleEndedIterator<Item = &PrincipalEntry> + ExactSizeIterator {
         self.principals.iter()
     }
 
-    /// The principal with this name.
+    /// Returns the principal with this name.
     #[must_use]
     pub fn by_name(&self, name: PrincipalName) -> Option<&PrincipalEntry> {
         self.principals.find(name)
@@ -160,19 +162,19 @@ impl Access {
 }
 
 impl Ledger {
-    /// Who may do what.
+    /// Returns the access control state.
     #[must_use]
     pub fn access(&self) -> &Access {
         &self.access
     }
 
-    /// Whether rights are asked for.
+    /// Returns whether access control is enabled.
     #[must_use]
     pub fn asks_for_rights(&self) -> bool {
         self.header.access_enabled
     }
 
-    /// The principals that changed since this was called last; of a state that was restored, all.
+    /// Returns the principals that changed since the last call. After a restore, the first call returns all principals.
     #[inline]
     pub fn take_changed_principals(&mut self) -> Vec<PrincipalEntry> {
         if self.access.changed.is_empty() {
@@ -196,11 +198,11 @@ mod tests {
     use crate::rejection::Rejection;
     use crate::types::{CancelReason, Phase, Side, Timestamp};
 
-    /// The first one to be named.
+    /// The first principal that is granted a role.
     const ROOT: PrincipalId = PrincipalId(1);
 
     fn name(text: &str) -> PrincipalName {
-        PrincipalName::new(text).expect("a name")
+        PrincipalName::new(text).expect("valid name")
     }
 
     fn set_role(who: &str, role: Role, over: Over, granted: bool) -> Body {
@@ -215,7 +217,8 @@ mod tests {
         Body::SuspendPrincipal(Box::new(SuspendPrincipal { principal: name(who), suspended }))
     }
 
-    /// Rights are asked for; `root` administers, `ann` trades for her account, `desk` is a group with Bob's, in which `eve` is.
+    /// Creates an exchange with access control enabled. `root` is the administrator, `ann` trades for her own account,
+    /// and `eve` is a member of the group `desk`, which trades for Bob's account.
     fn guarded() -> Exchange {
         let mut exchange = Exchange::new();
         for body in [
@@ -248,14 +251,14 @@ mod tests {
         assert!(matches!(as_principal(&mut exchange, 2, pay(ANN, BOB))[..], [EventBody::Transferred(_)]));
         assert!(
             matches!(as_principal(&mut exchange, 4, pay(BOB, ANN))[..], [EventBody::Transferred(_)]),
-            "by her group"
+            "allowed through her group"
         );
         assert_eq!(as_principal(&mut exchange, 4, pay(ANN, BOB)), lacks(Role::Trader, Over::Account(ANN)));
-        assert_eq!(as_principal(&mut exchange, 0, pay(ANN, BOB)), lacks(Role::Trader, Over::Account(ANN)), "nobody");
+        assert_eq!(as_principal(&mut exchange, 0, pay(ANN, BOB)), lacks(Role::Trader, Over::Account(ANN)), "anonymous");
         let order = Body::NewOrder(limit(BOB, Side::Buy, 1, 1));
         assert_eq!(as_principal(&mut exchange, 4, order), lacks(Role::Trader, Over::Market(BOLT_USD)));
         let halt = Body::SetMarketPhase(SetMarketPhase { market: BOLT_USD, phase: Phase::Halted });
-        assert_eq!(as_principal(&mut exchange, 1, halt), lacks(Role::Operator, Over::Market(BOLT_USD)), "root, too");
+        assert_eq!(as_principal(&mut exchange, 1, halt), lacks(Role::Operator, Over::Market(BOLT_USD)), "even root");
     }
 
     #[test]
@@ -306,9 +309,9 @@ mod tests {
             let callers = vec![crate::command::CallerRun { by: PrincipalId(by), commands: 1 }];
             exchange.apply(&Proposal { callers, ..Proposal::new(Timestamp(0), vec![command.clone()]) }).remove(0)
         };
-        let Outcome::Applied { .. } = give(2) else { panic!("it is new") };
+        let Outcome::Applied { .. } = give(2) else { panic!("the command is new") };
         assert!(matches!(give(2), Outcome::Duplicate { .. }));
-        assert!(matches!(give(4), Outcome::IdReused { .. }), "another one learns nothing");
+        assert!(matches!(give(4), Outcome::IdReused { .. }), "another caller must not get the result");
     }
 
     #[test]
@@ -332,8 +335,8 @@ mod tests {
         let stored: Vec<(RecordKeyOf, Vec<u8>)> =
             exchange.ledger.records().map(|key| encoded(&exchange.ledger, key)).collect();
         let mut back = Ledger::restore(stored.iter().map(|(key, bytes)| (*key, &bytes[..])), HashSeed::default());
-        let back = back.as_mut().expect("a state");
-        assert_eq!(back.take_changed_principals().len(), 4, "whoever reads it learns of all");
+        let back = back.as_mut().expect("valid state");
+        assert_eq!(back.take_changed_principals().len(), 4, "a restored ledger reports all principals");
         assert!(back.asks_for_rights());
         exchange.accept(Body::RemoveToken(RemoveToken { token }));
         assert_eq!(exchange.refuse(Body::RemoveToken(RemoveToken { token })), Rejection::UnknownToken);

@@ -1,11 +1,12 @@
-//! What a command needs: the one table that says it.
+//! The table of permissions that each command requires.
 
 use crate::command::{Body, BuyPurchase, IssueStock, MoveStock, NewOrder, ReceivePurchase, ReceiveStock, Transfer};
 use crate::event::Right;
 use crate::ledger::Ledger;
 use crate::types::{AccountId, CommandId, MarketId, Over, PlanId, PlantId, PrincipalId, PurchaseId, Role, WorkOrderId};
 
-/// Rights of which a command needs all. What there is not needs none: the command is refused for that.
+/// The permissions that a command requires, all of which the caller must have. A resource that does not exist requires
+/// none, because the command is rejected as unknown anyway.
 type Needed = [Option<Right>; 3];
 
 const fn over(role: Role, over: Over) -> Option<Right> {
@@ -25,7 +26,7 @@ const fn operator(of: Over) -> Needed {
 }
 
 impl Ledger {
-    /// The first right that a caller lacks for a command; `None` when it may give it.
+    /// Returns the first permission that the caller is missing for a command, or `None` if the command is allowed.
     pub(crate) fn lacking(&self, by: PrincipalId, body: &Body) -> Option<Right> {
         let caller = self.access.principal(by);
         let may = |right: &Right| caller.is_some_and(|it| it.may(*right, |id| self.access.principal(id)));
@@ -55,18 +56,18 @@ impl Ledger {
             Body::BuyPurchase(BuyPurchase { purchase, order: NewOrder { account, market, .. } }) => {
                 [trader(*account), trades(*market), self.buyer(*purchase)]
             }
-            // What was entered can be changed and ended, also when the market's right was withdrawn since.
+            // An existing order can be replaced or cancelled even if the permission for its market was revoked.
             Body::ReplaceOrder(it) => one(trader(it.account)),
             Body::CancelOrder(it) => one(trader(it.account)),
             Body::MassCancel(it) => one(trader(it.account)),
             Body::CancelAllAfter(it) => one(trader(it.account)),
             Body::SetCalendar(it) => one(planner(it.plant)),
             Body::SetWorkCentre(it) => one(planner(it.key.plant)),
-            // A transfer becomes demand of the plant that gives.
+            // A replenishment transfer creates demand at the supplying plant.
             Body::SetStockPolicy(it) => {
                 [planner(it.key.plant), it.policy.and_then(|policy| self.keeper(policy.from?)), None]
             }
-            // Items, their lots and bills of materials are common to all plants.
+            // Items, their lots and bills of materials are shared by all plants.
             Body::DefineItem(_) | Body::DescribeItem(_) | Body::DefineBom(_) | Body::SetLot(_) => {
                 one(over(Role::Planner, Over::Everything))
             }
@@ -105,7 +106,7 @@ impl Ledger {
             | Body::AddToken(_)
             | Body::RemoveToken(_)
             | Body::SetAccess(_) => one(over(Role::Administrator, Over::Everything)),
-            // Whether it comes from a node is asked before it gets into the log.
+            // The server verifies that this command comes from a node before it enters the log.
             Body::AddAuditEntry(_) => one(None),
         }
     }
@@ -114,7 +115,7 @@ impl Ledger {
         self.pending(transfer).map(|pending| pending.debit)
     }
 
-    /// Over the plant that has this location.
+    /// Returns the planner permission for the plant that owns this location.
     fn keeper(&self, location: AccountId) -> Option<Right> {
         self.plant_of(location).ok().and_then(|plant| planner(plant.id))
     }
@@ -132,12 +133,13 @@ impl Ledger {
     }
 }
 
-/// To enter orders in a market, besides the right over the account that they are for.
+/// Returns the permission to enter orders in a market. It is required in addition to the permission for the account.
 const fn trades(market: MarketId) -> Option<Right> {
     over(Role::Trader, Over::Market(market))
 }
 
-/// Goods come out of an account, and could be anybody's, or money: so a planner needs the role over suppliers, too.
+/// Returns the permission to receive goods from an account. A receipt debits that account, which could hold anyone's
+/// goods or money, so a planner also needs the role over the supplier's account.
 const fn supplier(account: AccountId) -> Option<Right> {
     over(Role::Planner, Over::Account(account))
 }

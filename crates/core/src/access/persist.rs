@@ -1,4 +1,4 @@
-//! Access as records, and from records.
+//! Encodes the access control state as records, and restores it from them.
 
 use super::PrincipalEntry;
 use super::records::{Grant, Principal, Token};
@@ -8,7 +8,7 @@ use crate::ledger::slots::Slab;
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::Slot;
 
-/// Records as they come, by table.
+/// The decoded records, grouped by table.
 #[derive(Default)]
 pub struct Rows {
     principals: Vec<(Slot, Principal)>,
@@ -17,19 +17,19 @@ pub struct Rows {
 }
 
 impl Rows {
-    /// Reads one record of one of these tables.
+    /// Decodes one record of an access control table.
     pub fn read(&mut self, key: RecordKey, bytes: &[u8]) -> Result<(), RestoreError> {
         match key.table {
             Table::Principal => read_into(&mut self.principals, key, bytes),
             Table::Grant => read_into(&mut self.grants, key, bytes),
             Table::Token => read_into(&mut self.tokens, key, bytes),
-            table => Err(wrong(table, key.slot, "is no record of access")),
+            table => Err(wrong(table, key.slot, "not an access control record")),
         }
     }
 }
 
 impl Ledger {
-    /// Appends the bytes of a record of one of these tables; none when the slot is empty.
+    /// Appends the encoding of an access control record. Appends nothing if the slot is empty.
     pub(crate) fn encode_access(&self, RecordKey { table, slot }: RecordKey, out: &mut Vec<u8>) {
         match table {
             Table::Principal => put(self.access.principals.get(slot).map(|entry| &entry.principal), out),
@@ -39,7 +39,7 @@ impl Ledger {
         }
     }
 
-    /// The places of its records.
+    /// Returns the keys of all access control records.
     pub(crate) fn access_records(&self) -> impl Iterator<Item = RecordKey> {
         let in_table = |table| move |slot| RecordKey { table, slot };
         let grants = self.access.grants.iter().map(|(slot, _)| slot);
@@ -53,7 +53,7 @@ impl Ledger {
     pub(crate) fn restore_access(&mut self, rows: Rows) -> Result<(), RestoreError> {
         for (slot, principal) in dense(Table::Principal, rows.principals)? {
             if principal.id.0 != slot + 1 || self.access.principals.slot(principal.name).is_some() {
-                return Err(wrong(Table::Principal, slot, "its number or name is not its own"));
+                return Err(wrong(Table::Principal, slot, "wrong principal id or duplicate name"));
             }
             self.access.principals.push(PrincipalEntry::new(principal));
             self.access.changed.insert(principal.id);
@@ -62,7 +62,7 @@ impl Ledger {
         for (slot, grant) in &grants {
             let entry = self.access.principal(grant.principal);
             if entry.is_none_or(|entry| entry.roles.contains_key(&(grant.role, grant.over))) {
-                return Err(wrong(Table::Grant, *slot, "its principal is missing, or it stands twice"));
+                return Err(wrong(Table::Grant, *slot, "unknown principal or duplicate grant"));
             }
             self.access.principals[grant.principal.0 - 1].roles.insert((grant.role, grant.over), *slot);
         }
@@ -70,7 +70,7 @@ impl Ledger {
         let tokens = in_order(Table::Token, rows.tokens)?;
         for (slot, token) in &tokens {
             if self.access.principal(token.principal).is_none_or(|entry| entry.tokens.contains_key(&token.id)) {
-                return Err(wrong(Table::Token, *slot, "its principal is missing, or it stands twice"));
+                return Err(wrong(Table::Token, *slot, "unknown principal or duplicate token"));
             }
             self.access.principals[token.principal.0 - 1].tokens.insert(token.id, *token);
         }

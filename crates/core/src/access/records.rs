@@ -1,45 +1,45 @@
-//! The records of access, as they are in memory and on disk.
+//! The access control records, as stored in memory and on disk.
 
 use crate::codec::record;
 use crate::types::{CommandId, Over, PrincipalId, PrincipalName, Role, Timestamp};
 
 record! {
-    /// Somebody who has, or had, a role.
+    /// A principal that has, or once had, a role.
     #[derive(Copy)]
     pub struct Principal {
-        /// Its number.
+        /// The principal's id.
         pub id: PrincipalId,
-        /// What its certificate or token shows.
+        /// The name that the principal's certificate or token authenticates.
         pub name: PrincipalName,
-        /// May do nothing until it is let in again.
+        /// Whether all permissions are denied until the principal is reinstated.
         pub suspended: bool,
     }
 }
 
 record! {
-    /// A role that somebody has.
+    /// A role granted to a principal.
     #[derive(Copy)]
     pub struct Grant {
-        /// Who.
+        /// The principal.
         pub principal: PrincipalId,
-        /// Which.
+        /// The role.
         pub role: Role,
-        /// Over what.
+        /// The resource that the role applies to.
         pub over: Over,
     }
 }
 
 record! {
-    /// What stands for a certificate. Of its secret only a hash is kept.
+    /// A bearer token, which is an alternative to a certificate. Only the hash of its secret is stored.
     #[derive(Copy)]
     pub struct Token {
-        /// The command that added it.
+        /// The id of the command that added the token.
         pub id: CommandId,
-        /// Whom it shows.
+        /// The principal that the token authenticates.
         pub principal: PrincipalId,
-        /// BLAKE3 of its secret.
+        /// The BLAKE3 hash of the secret.
         pub hash: [u8; 32],
-        /// When it ends by itself.
+        /// The expiry time, if any.
         pub expires_at: Option<Timestamp>,
     }
 }

@@ -1,4 +1,4 @@
-//! Commands that say who may do what.
+//! Applies the commands that manage roles, tokens and suspensions.
 
 use super::PrincipalEntry;
 use super::records::{Grant, Principal, Token};
@@ -10,12 +10,12 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CancelReason, CommandId, Over, PrincipalId, PrincipalName, Role};
 
-/// Roles and tokens that one principal may have.
+/// The maximum number of roles per principal. The same limit applies to tokens.
 const ROLES_MAX: usize = 1 << 12;
-/// Principals that there may be.
+/// The maximum number of principals.
 const PRINCIPALS_MAX: u32 = 1 << 20;
 
-/// What somebody has to have who could let the others in again.
+/// The permission that is needed to restore access for other principals.
 const ADMINISTERS: Right = Right { role: Role::Administrator, over: Over::Everything };
 
 impl Ledger {
@@ -44,7 +44,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Refuses a role over what there is not.
+    /// Rejects a role over a resource that does not exist.
     fn check_over(&self, name: PrincipalName, over: Over) -> Result<(), Rejection> {
         let (is_there, reason) = match over {
             Over::Everything => return Ok(()),
@@ -86,7 +86,7 @@ impl Ledger {
         self.access.changed.insert(grant.principal);
     }
 
-    /// Whether somebody could let others in, or nobody is asked for rights.
+    /// Returns whether an active administrator exists or access control is disabled.
     fn is_administered(&self) -> bool {
         !self.header.access_enabled || self.is_administrable()
     }
@@ -117,7 +117,7 @@ impl Ledger {
         if suspend.suspended {
             let all = self.orders.entries.iter();
             open.extend(all.filter(|(_, entry)| entry.order.entered_by == principal).map(|(slot, _)| slot));
-            // Slots are storage: the order is that of the ids.
+            // Sort by id, because slots may differ between replicas.
             open.sort_unstable_by_key(|&slot| self.orders.entries[slot].order.id);
         }
         let left = open.len().saturating_sub(SuspendPrincipal::ORDERS_MAX) as u32;
@@ -165,7 +165,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Rights are not asked for as long as nobody could give them.
+    /// Enables or disables access control. Enabling it requires an active administrator.
     pub(crate) fn set_access(&mut self, set: &SetAccess, effects: &mut Effects) -> Result<(), Rejection> {
         if set.enabled && !self.is_administrable() {
             return Err(Rejection::NobodyAdministers);

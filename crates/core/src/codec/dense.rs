@@ -1,37 +1,37 @@
-//! The same values in fewer bytes, for what is kept for ever.
+//! A compact encoding with variable-length integers, for data that is stored permanently.
 //!
-//! An integer below 240 is one byte. A larger one is a byte of 239 and how many bytes follow, then these, the
-//! lowest first, as few as hold it. One with a sign is [folded](Integer::fold) first. Amounts, slots and
-//! sequences are small numbers in wide types: a transfer's record is less than half as long as with integers
-//! of fixed width, and so takes about half the time to hash and to write.
+//! An integer below 240 takes one byte. A larger integer is a prefix byte, 239 + n, followed by the n little-endian
+//! bytes of its shortest form. Signed integers are [zigzag-encoded](Integer::fold) first. Amounts, slots and sequences
+//! are small numbers in wide types, so a transfer's record is less than half its fixed-width size and takes about half
+//! the time to hash and write.
 
 use super::{DecodeError, Encode, Input, Integer, Output, Reader};
 
-/// An integer below this is one byte; so many bytes less one follow one that is not.
+/// Integers below this value take one byte. A first byte `b` at or above it is followed by `b - INLINE_END + 1` bytes.
 const INLINE_END: u8 = 240;
 
-/// The longest integer: how many bytes follow, and these.
+/// The size of the longest integer, including its prefix byte.
 const INTEGER_BYTES_MAX: usize = 1 + size_of::<u128>();
 
-/// How much room is made at once, in bytes.
+/// The number of spare bytes added each time the buffer grows.
 const ROOM_BYTES: usize = 256;
 
-/// Appends values to a vector, in dense bytes.
+/// Appends values to a vector in the dense encoding.
 #[derive(Debug)]
 pub struct DenseOutput<'a> {
-    /// Written up to `len`; behind it is room.
+    /// The buffer. Bytes from `len` onwards are spare space.
     bytes: &'a mut Vec<u8>,
     len: usize,
 }
 
 impl<'a> DenseOutput<'a> {
-    /// Begins at the end of `bytes`.
+    /// Creates an output that appends to `bytes`.
     pub fn at_end_of(bytes: &'a mut Vec<u8>) -> Self {
         let len = bytes.len();
         Self { bytes, len }
     }
 
-    /// Makes room for so many bytes and more behind what is written.
+    /// Grows the buffer to fit `count` more bytes, plus spare space.
     #[cold]
     fn make_room(&mut self, count: usize) {
         self.bytes.resize(self.len + count + ROOM_BYTES, 0);
@@ -70,28 +70,28 @@ impl Output for DenseOutput<'_> {
             let count = size_of::<u128>() - folded.leading_zeros() as usize / 8;
             let [first, rest @ ..] = room;
             *first = INLINE_END - 1 + count as u8;
-            // All bytes are written, however many count: that is one store, where to copy some would be a call.
+            // Always write all 16 bytes: that is one store, whereas a variable-length copy is a function call.
             *rest = folded.to_le_bytes();
             self.len += 1 + count;
         }
     }
 }
 
-/// Reads values from dense bytes.
+/// Decodes values from the dense encoding.
 #[derive(Debug, Clone)]
 pub struct DenseReader<'a>(Reader<'a>);
 
 impl<'a> DenseReader<'a> {
-    /// Starts at the first of `bytes`.
+    /// Creates a reader at the start of `bytes`.
     #[must_use]
     pub fn new(bytes: &'a [u8]) -> Self {
         Self(Reader::new(bytes))
     }
 
-    /// Refuses bytes behind the last value.
+    /// Checks that all input has been read.
     ///
     /// # Errors
-    /// [`DecodeError::TrailingBytes`].
+    /// Returns [`DecodeError::TrailingBytes`] if any bytes remain.
     pub fn finish(self) -> Result<(), DecodeError> {
         self.0.finish()
     }
@@ -128,7 +128,7 @@ impl Input for DenseReader<'_> {
     }
 }
 
-/// The dense bytes of a value.
+/// Returns the dense encoding of a value.
 #[must_use]
 pub fn to_dense(value: &impl Encode) -> Vec<u8> {
     let mut bytes = Vec::new();

@@ -1,93 +1,94 @@
-//! Who may do what, as commands.
+//! Access control commands.
 
 use crate::codec::record;
 use crate::types::{AuditAct, CommandId, Over, PrincipalId, PrincipalName, Role, Text, Timestamp};
 
 record! {
-    /// Gives somebody a role, or takes it away.
+    /// Grants or revokes a role.
     pub struct SetRole {
-        /// Whom; new ones are added.
+        /// The principal, which is created if it does not exist.
         pub principal: PrincipalName,
-        /// Which role.
+        /// The role.
         pub role: Role,
-        /// Over what.
+        /// The resource that the role applies to.
         pub over: Over,
-        /// Whether the principal has it from now on.
+        /// `true` to grant the role, `false` to revoke it.
         pub granted: bool,
     }
 }
 
 record! {
-    /// Suspends somebody, or lets them in again. Open orders that a suspended principal entered are cancelled: up to
-    /// [`SuspendPrincipal::ORDERS_MAX`] by one command.
+    /// Suspends or reinstates a principal. Suspension cancels the open orders that the principal entered, up to
+    /// [`SuspendPrincipal::ORDERS_MAX`] per command.
     pub struct SuspendPrincipal {
-        /// Whom.
+        /// The principal.
         pub principal: PrincipalName,
-        /// Whether the principal may do nothing from now on.
+        /// `true` to suspend the principal, which denies it every permission.
         pub suspended: bool,
     }
 }
 
 impl SuspendPrincipal {
-    /// What one command cancels has to fit one record.
+    /// The maximum number of orders that one command cancels. All cancellations must fit in one record.
     pub const ORDERS_MAX: usize = 1 << 16;
 }
 
 record! {
-    /// Adds a token for somebody who has a role. The command's id is the token's.
+    /// Adds a token for a principal that has been granted a role. The command id becomes the token id.
     pub struct AddToken {
-        /// Whom it shows.
+        /// The principal that the token authenticates.
         pub principal: PrincipalName,
-        /// BLAKE3 of its secret.
+        /// The BLAKE3 hash of the secret.
         pub hash: [u8; 32],
-        /// When it ends by itself; never, when `None`.
+        /// The expiry time. `None` means no expiry.
         pub expires_at: Option<Timestamp>,
     }
 }
 
 record! {
-    /// Ends a token.
+    /// Revokes a token.
     pub struct RemoveToken {
-        /// Which.
+        /// The token id.
         pub token: CommandId,
     }
 }
 
 record! {
-    /// Says whether rights are asked for.
+    /// Enables or disables access control.
     pub struct SetAccess {
-        /// Whether they are from now on.
+        /// Whether access control is enabled.
         pub enabled: bool,
     }
 }
 
 record! {
-    /// Tells the audit trail what somebody did besides giving commands. Only nodes do, each of what it was asked.
+    /// Records an action other than a command in the audit trail. Only nodes submit this command, each for the requests
+    /// that it received.
     pub struct AddAuditEntry {
-        /// What it was.
+        /// The kind of action.
         pub act: AuditAct,
-        /// Who: what the certificate or the token showed; empty without either.
+        /// The principal named by the certificate or token. Empty if the caller presented neither.
         pub principal: Text,
-        /// From where.
+        /// The caller's network address.
         pub address: Text,
-        /// What was asked for.
+        /// A description of the request.
         pub what: Text,
-        /// Why it was refused, if it was.
+        /// The reason for the denial, if the request was denied.
         pub why: Text,
-        /// How many times the same was asked for, in one go.
+        /// The number of identical requests that this entry covers.
         pub count: u32,
-        /// The node that was asked.
+        /// The node that received the request.
         pub node: u64,
     }
 }
 
 record! {
-    /// Commands that follow each other and came from one caller.
+    /// A run of consecutive commands from one caller.
     #[derive(Copy)]
     pub struct CallerRun {
-        /// Who.
+        /// The caller.
         pub by: PrincipalId,
-        /// How many commands.
+        /// The number of commands.
         pub commands: u32,
     }
 }

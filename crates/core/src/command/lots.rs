@@ -1,29 +1,30 @@
-//! What can be said of a lot, wherever its units are.
+//! Commands that apply to a whole lot, wherever its units are stored.
 
 use crate::codec::{record, tagged};
 use crate::types::{AssetId, Code, Day};
 
 record! {
-    /// Says something of a lot. It need not be there yet: what is said before the goods come holds for them.
+    /// Changes a lot's expiry date or quarantine status. The lot need not exist yet: the change also applies to goods
+    /// that arrive later.
     pub struct SetLot {
-        /// Of what; its lots are tracked.
+        /// The asset, which must be lot-tracked.
         pub asset: AssetId,
         /// The lot number.
         pub lot: Code,
-        /// What is said.
+        /// The change to apply.
         pub change: LotChange,
     }
 }
 
 tagged! {
-    /// What is said of a lot.
+    /// A change to a lot.
     #[derive(Copy)]
     pub enum LotChange {
-        /// The last day on which it may be used; none when it does not expire.
+        /// Sets the last day on which the lot may be used. `None` means no expiry.
         1 => Expires(Option<Day>),
-        /// It must not be used, for this reason.
+        /// Quarantines the lot, with a reason code.
         2 => Quarantine(Code),
-        /// It may be used again, for this reason.
+        /// Releases the lot from quarantine, with a reason code.
         3 => Release(Code),
     }
 }

@@ -1,33 +1,33 @@
-//! What planners know of items, places and work centres, beyond what defines them.
+//! Additional planning master data for items, locations and work centres.
 
 use crate::codec::record;
 use crate::types::{AccountId, AssetId, Code, Day, LongText, PlantId, Price, Quantity, Text, UnitName};
 
 record! {
-    /// Says more of an item. What is left out stays as it is; a list takes the place of the one before.
+    /// Sets additional master data of an item. Omitted fields are unchanged, and a list replaces the previous list.
     #[derive(Default)]
     pub struct DescribeItem {
         /// The item.
         pub asset: AssetId,
-        /// What people call it.
+        /// The display name.
         pub name: Option<LongText>,
-        /// What else there is to say.
+        /// A free-text description.
         pub description: Option<LongText>,
-        /// What it is measured in.
+        /// The units of measure.
         pub units: Option<Units>,
-        /// What can be used in its place, the best first.
+        /// The substitutes, in order of preference.
         pub substitutes: Option<Vec<Substitute>>,
-        /// Who sells it. Plans count on the first.
+        /// The suppliers. Planning uses the first.
         pub suppliers: Option<Vec<Supplier>>,
-        /// Its standard cost in millionths of the currency's smallest unit, until it is defined anew.
+        /// The standard cost in millionths of the currency's smallest unit. It applies until the item is redefined.
         pub fine_cost: Option<u64>,
     }
 }
 
 impl DescribeItem {
-    /// Substitutes of one item.
+    /// The maximum number of substitutes per item.
     pub const SUBSTITUTES_MAX: usize = 16;
-    /// Suppliers of one item.
+    /// The maximum number of suppliers per item.
     pub const SUPPLIERS_MAX: usize = 16;
 }
 
@@ -35,53 +35,53 @@ record! {
     /// The units of measure of an item.
     #[derive(Default)]
     pub struct Units {
-        /// What one whole unit of its asset is; empty for pieces, and when nobody has said.
+        /// The name of one whole unit of the asset. Empty for pieces, or if not specified.
         pub stock: UnitName,
-        /// Other units that it is bought, used or counted in.
+        /// Other units in which the item is bought, used or counted.
         pub conversions: Vec<Conversion>,
     }
 }
 
 impl Units {
-    /// Conversions of one item.
+    /// The maximum number of conversions per item.
     pub const CONVERSIONS_MAX: usize = 16;
 }
 
 record! {
-    /// A further unit of an item.
+    /// An alternative unit of measure for an item.
     pub struct Conversion {
-        /// Its name.
+        /// The name of the unit.
         pub unit: UnitName,
-        /// What one of it is.
+        /// The quantity of the item in one such unit.
         pub quantity: Quantity,
     }
 }
 
 record! {
-    /// What can be used in the place of an item.
+    /// An item that can be used instead of another.
     #[derive(Copy)]
     pub struct Substitute {
-        /// The other item.
+        /// The substitute item.
         pub item: AssetId,
-        /// So much of it…
+        /// The quantity of the substitute that replaces `per` of the original item.
         pub quantity: Quantity,
-        /// …takes the place of so much.
+        /// The quantity of the original item that `quantity` replaces.
         pub per: Quantity,
     }
 }
 
 record! {
-    /// On which terms somebody sells an item.
+    /// A supplier's terms for an item.
     pub struct Supplier {
         /// The account that the goods come from.
         pub account: AccountId,
-        /// What the supplier calls the item.
+        /// The supplier's code for the item.
         pub code: Text,
-        /// Working days from order to receipt, where they are not the item's.
+        /// The working days from order to receipt, if they differ from the item's lead time.
         pub lead_days: Option<u32>,
-        /// The least that is sold.
+        /// The minimum order quantity.
         pub minimum: Quantity,
-        /// It is sold in multiples of this; zero is any.
+        /// The order multiple. Zero allows any quantity.
         pub multiple: Quantity,
         /// Price breaks, by ascending quantity.
         pub prices: Vec<PriceBreak>,
@@ -89,74 +89,74 @@ record! {
 }
 
 impl Supplier {
-    /// Price breaks of one supplier.
+    /// The maximum number of price breaks per supplier.
     pub const PRICES_MAX: usize = 16;
 }
 
 record! {
-    /// A price that holds from a quantity on.
+    /// A price that applies from a minimum quantity upwards.
     #[derive(Copy)]
     pub struct PriceBreak {
-        /// The least quantity of an order.
+        /// The minimum order quantity for this price.
         pub from: Quantity,
-        /// What one whole unit costs, in units of the item's currency.
+        /// The price of one whole unit, in units of the item's currency.
         pub price: Price,
     }
 }
 
 record! {
-    /// Says how much a plant, or one of its locations, keeps of an item.
+    /// Sets the stock policy of an item at a plant or at one of its locations.
     #[derive(Copy)]
     pub struct SetStockPolicy {
-        /// Where, and of what.
+        /// The item, plant and location.
         pub key: PolicyKey,
-        /// None takes it away.
+        /// The policy, or `None` to remove it.
         pub policy: Option<StockPolicy>,
     }
 }
 
 record! {
-    /// What a stock policy is for.
+    /// The item, plant and location that a stock policy applies to.
     #[derive(Copy, PartialOrd, Ord)]
     pub struct PolicyKey {
         /// The plant.
         pub plant: PlantId,
         /// The item.
         pub item: AssetId,
-        /// One of the plant's locations; none for all of them together.
+        /// One of the plant's locations, or `None` for the whole plant.
         pub location: Option<AccountId>,
     }
 }
 
 record! {
-    /// How much is kept of an item, and where more comes from.
+    /// The target stock levels of an item, and its source of replenishment.
     #[derive(Copy, Default)]
     pub struct StockPolicy {
-        /// What plans leave untouched.
+        /// The stock that plans do not consume.
         pub safety_stock: Quantity,
-        /// The minimum: at or below this it is to be replenished; never, when zero.
+        /// The minimum level: stock at or below it is due for replenishment. Zero disables the reorder point.
         pub reorder_point: Quantity,
-        /// What is replenished is filled up to this; zero is no more than is needed.
+        /// The level up to which stock is replenished. Zero replenishes only what is needed.
         pub maximum: Quantity,
-        /// The location that more is transferred from: for a plant one of another plant, for a location one of its own.
+        /// The location to replenish from. For a plant, it belongs to another plant; for a location, to the same plant.
         pub from: Option<AccountId>,
-        /// Working days of a transfer between plants.
+        /// The lead time of a transfer between plants, in working days.
         pub lead_days: u32,
     }
 }
 
 record! {
-    /// Says how long a work centre works.
+    /// Sets the capacity of a work centre.
     pub struct SetWorkCentre {
-        /// Which.
+        /// The work centre.
         pub key: WorkCentreKey,
-        /// Without one it works as long as its plant.
+        /// The capacity, or `None` to use the plant's working time.
         pub capacity: Option<Capacity>,
     }
 }
 
 impl SetWorkCentre {
-    /// Work centres of one plant that have a capacity of their own.
+    /// The maximum number of work centres per plant that have their own capacity.
     pub const WORK_CENTRES_MAX: usize = 1_000;
 }
 
@@ -166,7 +166,7 @@ record! {
     pub struct WorkCentreKey {
         /// The plant.
         pub plant: PlantId,
-        /// As operations name it.
+        /// The name by which operations refer to the work centre.
         pub name: Code,
     }
 }
@@ -174,15 +174,15 @@ record! {
 record! {
     /// The working time of a work centre.
     pub struct Capacity {
-        /// On each day that its plant works.
+        /// The working time on each of the plant's working days.
         pub seconds_per_day: u32,
-        /// On days that differ, be they the plant's working days or not; in order.
+        /// Exceptions for specific days, in date order. They need not be working days of the plant.
         pub days: Vec<DayCapacity>,
     }
 }
 
 impl Capacity {
-    /// Days that differ.
+    /// The maximum number of exception days.
     pub const DAYS_MAX: usize = 200;
 }
 
@@ -192,7 +192,7 @@ record! {
     pub struct DayCapacity {
         /// The day.
         pub day: Day,
-        /// How long.
+        /// The working time in seconds.
         pub seconds: u32,
     }
 }

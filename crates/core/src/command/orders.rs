@@ -1,4 +1,4 @@
-//! What traders ask: orders, their changes and their ends.
+//! Commands that enter, replace and cancel orders.
 
 use crate::codec::{record, tagged};
 use crate::types::{
@@ -6,14 +6,14 @@ use crate::types::{
 };
 
 tagged! {
-    /// What bounds the price of an order (FIX tag 40).
+    /// The order type and its price limit (FIX tag 40).
     #[derive(Copy)]
     pub enum Pricing {
-        /// Trades at this price or better, and rests at it.
+        /// Trades at this price or better. The remainder rests at this price.
         1 => Limit(Price),
-        /// Trades at this price or better; the rest is cancelled.
+        /// Trades at this price or better. The remainder is cancelled.
         2 => MarketToPrice(Price),
-        /// Buys for at most this much of the quote asset, fees included; the rest is cancelled.
+        /// Buys for at most this amount of the quote asset, including fees. The remainder is cancelled.
         3 => MarketForBudget(Amount),
     }
 }
@@ -21,29 +21,29 @@ tagged! {
 record! {
     /// Enters an order. The command's id is the client order id.
     pub struct NewOrder {
-        /// Who trades.
+        /// The trading account.
         pub account: AccountId,
-        /// Where.
+        /// The market.
         pub market: MarketId,
-        /// Which way.
+        /// The order side.
         pub side: Side,
-        /// How much of the base asset; for [`Pricing::MarketForBudget`] the most.
+        /// The quantity of the base asset. For [`Pricing::MarketForBudget`] it is an upper bound.
         pub quantity: Quantity,
-        /// At what price.
+        /// The order type and price.
         pub pricing: Pricing,
-        /// For how long. Market orders are [`TimeInForce::ImmediateOrCancel`] or [`TimeInForce::FillOrKill`].
+        /// The time in force. Market orders are [`TimeInForce::ImmediateOrCancel`] or [`TimeInForce::FillOrKill`].
         pub time_in_force: TimeInForce,
-        /// When a [`TimeInForce::GoodTillDate`] order ends; `None` for every other.
+        /// The expiry time of a [`TimeInForce::GoodTillDate`] order. `None` for all other orders.
         pub expires_at: Option<Timestamp>,
-        /// Refused when it would trade on entry.
+        /// Whether the order is rejected if it would trade on entry.
         pub post_only: bool,
-        /// What to do before it trades with its own account.
+        /// The action to take if the order would trade with another order of the same account.
         pub self_trade_prevention: SelfTradePrevention,
     }
 }
 
 impl NewOrder {
-    /// A limit order that stays until it is cancelled. The other terms are those of a client that names none.
+    /// Creates a good-till-cancel limit order. The other fields have the defaults that apply when a client omits them.
     #[must_use]
     pub const fn limit(account: AccountId, market: MarketId, side: Side, quantity: Quantity, price: Price) -> Self {
         Self {
@@ -61,32 +61,34 @@ impl NewOrder {
 }
 
 record! {
-    /// Enters an order with further terms.
+    /// Enters an order with additional terms.
     pub struct EnterOrder {
-        /// What it is like without them.
+        /// The basic order.
         pub order: NewOrder,
-        /// The terms: each kind once, in the order of their tags.
+        /// The additional terms, sorted by tag, with each kind at most once.
         pub terms: Vec<OrderTerm>,
     }
 }
 
 tagged! {
-    /// What few orders have.
+    /// An optional term that few orders have.
     #[derive(Copy)]
     pub enum OrderTerm {
-        /// Waits for a trade at this price or beyond it (FIX tag 99): above the market for a buy, below it for a sell.
+        /// A stop price (FIX tag 99). The order waits for a trade at or above it (buy), or at or below it (sell).
         1 => Stop(Price),
-        /// Shows so much of it at a time, and the next slice behind the others of its price (FIX tag 1138): an iceberg order.
+        /// The display quantity of an iceberg order (FIX tag 1138). Each new slice goes to the back of the queue at its
+        /// price.
         2 => Display(Quantity),
-        /// In place of a stop price: waits for a trade this far behind the best price since it came (FIX tag 1094, value 8).
+        /// A trailing distance, instead of a stop price (FIX tag 1094, value 8). The order waits for a trade this far
+        /// from the best price since its entry.
         3 => Trail(Price),
-        /// One cancels the other: the order stands in the book while it waits. When its stop is reached it leaves the book,
-        /// and what is open enters at this price.
+        /// The stop leg of a one-cancels-the-other order, which rests in the book while it waits. When the stop is
+        /// reached, the order leaves the book and its open quantity re-enters at this price.
         4 => StopLeg(Pricing),
     }
 }
 
-/// The terms of one order, by name.
+/// The terms of an order, as named fields.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct OrderTerms {
     /// See [`OrderTerm::Stop`].
@@ -100,7 +102,7 @@ pub struct OrderTerms {
 }
 
 impl OrderTerms {
-    /// Those of a list.
+    /// Collects the terms from a list.
     #[must_use]
     pub fn of(list: &[OrderTerm]) -> Self {
         let mut terms = Self::default();
@@ -115,13 +117,13 @@ impl OrderTerms {
         terms
     }
 
-    /// Whether a trade can trigger the order.
+    /// Returns whether the order has a stop that a trade can trigger.
     #[must_use]
     pub const fn has_stop(&self) -> bool {
         self.stop.is_some() || self.trail.is_some()
     }
 
-    /// Whether it stands in no book until then.
+    /// Returns whether the order stays out of the book until it is triggered.
     #[must_use]
     pub const fn waits(&self) -> bool {
         self.has_stop() && self.stop_leg.is_none()
@@ -129,28 +131,28 @@ impl OrderTerms {
 }
 
 tagged! {
-    /// How a command names an open order.
+    /// A reference to an open order.
     #[derive(Copy)]
     pub enum OrderRef {
-        /// By the ledger's id (FIX tag 37).
+        /// The order id that the ledger assigned (FIX tag 37).
         1 => OrderId(OrderId),
-        /// By the client order id it was entered with (FIX tag 41).
+        /// The client order id that the order was entered with (FIX tag 41).
         2 => ClientOrderId(CommandId),
     }
 }
 
 record! {
-    /// Changes price or quantity of an open order. The order keeps its ids; it keeps its priority
-    /// only when the price stays and the quantity does not grow.
+    /// Changes the price or quantity of an open order. The order keeps its ids. It keeps its priority only if the price
+    /// is unchanged and the quantity does not increase.
     pub struct ReplaceOrder {
-        /// Whose order.
+        /// The account that owns the order.
         pub account: AccountId,
-        /// Which order.
+        /// The order to replace.
         pub order: OrderRef,
-        /// The new total quantity, what is filled already included; what was filled meanwhile is
-        /// netted, and an order that it fills whole or more ends.
+        /// The new total quantity, including the quantity already filled. Fills that happen in the meantime count
+        /// towards it, and the order ends if they reach or exceed it.
         pub quantity: Quantity,
-        /// The new limit price; unchanged when `None`.
+        /// The new limit price, or `None` to keep the current price.
         pub price: Option<Price>,
     }
 }
@@ -158,37 +160,37 @@ record! {
 record! {
     /// Cancels an open order.
     pub struct CancelOrder {
-        /// Whose order.
+        /// The account that owns the order.
         pub account: AccountId,
-        /// Which order.
+        /// The order to cancel.
         pub order: OrderRef,
     }
 }
 
 record! {
-    /// Cancels every open order of an account, of one market and side where they are named.
+    /// Cancels all open orders of an account, optionally filtered by market and side.
     pub struct MassCancel {
-        /// Whose orders.
+        /// The account whose orders are cancelled.
         pub account: AccountId,
-        /// Of this market alone.
+        /// If set, cancels only orders in this market.
         pub market: Option<MarketId>,
-        /// Of this side alone.
+        /// If set, cancels only orders on this side.
         pub side: Option<Side>,
     }
 }
 
 record! {
-    /// Cancels every open order of an account after a time, unless it comes again before: the dead man's switch of who trades
-    /// by a connection that can fail.
+    /// Cancels all open orders of an account after a timeout, unless the command is repeated first. This is a dead
+    /// man's switch for traders whose connection can fail.
     pub struct CancelAllAfter {
-        /// Whose orders.
+        /// The account whose orders are cancelled.
         pub account: AccountId,
-        /// Seconds from now, at most [`CancelAllAfter::SECONDS_MAX`]; zero switches it off.
+        /// The timeout in seconds, at most [`CancelAllAfter::SECONDS_MAX`]. Zero disables the timer.
         pub seconds: u32,
     }
 }
 
 impl CancelAllAfter {
-    /// A day: who needs more wants orders that end by themselves.
+    /// The maximum timeout: one day. For longer periods, use orders with an expiry time.
     pub const SECONDS_MAX: u32 = 24 * 60 * 60;
 }

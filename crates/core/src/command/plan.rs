@@ -1,4 +1,4 @@
-//! Commands of production plans and of the purchases planned by them.
+//! Commands for production plans and planned purchases.
 
 use super::NewOrder;
 use crate::codec::record;
@@ -8,32 +8,32 @@ use crate::types::{
 };
 
 record! {
-    /// Adds a production plan, a draft without demand.
+    /// Creates a production plan as a draft with no demand.
     pub struct CreatePlan {
-        /// Where it is made.
+        /// The plant that the plan is for.
         pub plant: PlantId,
-        /// A short name, for people.
+        /// A short display name.
         pub name: Code,
     }
 }
 
 record! {
-    /// Sets and removes lines of a plan's demand, of a firmed one too: the next calculation sees it.
+    /// Sets and removes a plan's demand lines. The plan may be firmed; the change applies to the next calculation.
     pub struct SetPlanLines {
         /// The plan.
         pub plan: PlanId,
-        /// New lines, and lines that take the place of those of the same number.
+        /// The lines to add. Each replaces any existing line with the same number.
         pub set: Vec<DemandLine>,
-        /// Lines that are taken away. No line stands twice in the two lists, of at most
-        /// [`SetPlanLines::LINES_MAX`] together.
+        /// The lines to remove. A line may appear only once across both lists, which together hold at most
+        /// [`SetPlanLines::LINES_MAX`] lines.
         pub remove: Vec<PlanLineId>,
     }
 }
 
 impl SetPlanLines {
-    /// Lines that one command sets or removes.
+    /// The maximum number of lines that one command sets or removes.
     pub const LINES_MAX: usize = 1_000;
-    /// Lines that one plan has. It is closed in one step, which has to stay short.
+    /// The maximum number of lines per plan. A plan is closed in a single step, which must stay short.
     pub const PLAN_LINES_MAX: usize = 10_000;
 }
 
@@ -41,84 +41,85 @@ record! {
     /// A line of demand.
     #[derive(Copy)]
     pub struct DemandLine {
-        /// Its number.
+        /// The line number.
         pub line: PlanLineId,
-        /// What is asked for: an item, and one with a bill of materials if it is made.
+        /// The item in demand. A manufactured item must have a bill of materials.
         pub product: AssetId,
-        /// How much, at least 1.
+        /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// When, on a day on which the plant works.
+        /// The due date. At feature level 1 it must be a working day of the plant.
         pub due: Day,
     }
 }
 
 record! {
-    /// Makes planned work orders and planned purchases of what was calculated for a plan. A calculation
-    /// of many orders is firmed by several commands, all but the last with `more`.
+    /// Turns a plan's calculated orders into planned work orders and planned purchases. A calculation with many orders
+    /// is firmed by several commands, with `more` set on all but the last.
     pub struct FirmPlan {
         /// The plan.
         pub plan: PlanId,
-        /// The sequence of the state that the orders were calculated from. Refused when what plans are
-        /// made from has changed since: an item, a bill of materials, a calendar, the lines of this plan,
-        /// or the lines, orders or end of a firmed one.
+        /// The sequence of the state that the orders were calculated from. The command is rejected if a planning input
+        /// has changed since: an item, a bill of materials, a calendar, this plan's lines, or a firmed plan's lines or
+        /// orders, or a firmed plan was closed.
         pub computed_at: Sequence,
-        /// Work orders take their materials from this location of the plant; purchases come there.
+        /// The plant location that supplies materials to work orders and receives purchases.
         pub location: AccountId,
-        /// Products are put into this location of the plant.
+        /// The plant location that receives the products.
         pub output: AccountId,
-        /// Whether completing products consumes the materials they took.
+        /// Whether completing products automatically consumes their materials.
         pub backflush: bool,
         /// What happens when more is issued than a work order requires.
         pub over_issue: OverIssue,
         /// The orders, at most [`FirmPlan::ORDERS_MAX`], with at most [`FirmPlan::PEGS_MAX`] pegs.
         pub orders: Vec<OrderToFirm>,
-        /// Whether further orders of the same calculation follow.
+        /// Whether more orders of the same calculation follow.
         pub more: bool,
     }
 }
 
 impl FirmPlan {
-    /// Orders of one command: its record has to stay of a size that can be stored and sent.
+    /// The maximum number of orders per command. It keeps the command's record small enough to store and send.
     pub const ORDERS_MAX: usize = 1_000;
-    /// Pegs of all orders of one command.
+    /// The maximum number of pegs per command, across all orders.
     pub const PEGS_MAX: usize = 10_000;
-    /// How many pegs every order of a full command can have.
+    /// The number of pegs that each order can have when a command holds the maximum number of orders.
     pub const ORDER_PEGS: usize = Self::PEGS_MAX / Self::ORDERS_MAX;
 }
 
 record! {
-    /// An order that was calculated.
+    /// A calculated order.
     pub struct OrderToFirm {
-        /// What is made or bought.
+        /// The item to make or buy.
         pub item: AssetId,
-        /// By which version of its bill of materials it is made; without one it is bought.
+        /// The version of the bill of materials, or `None` if the item is bought.
         pub version: Option<BomVersion>,
-        /// How much, at least 1.
+        /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// The day on which it has to begin.
+        /// The day on which the order must start.
         pub release: Day,
-        /// The day on which it has to be there.
+        /// The day on which the goods are due.
         pub due: Day,
-        /// What it is for; less than the quantity where a lot rule or safety stock asks for the rest.
+        /// The demand that the order covers. The total is less than `quantity` if a lot rule or safety stock accounts
+        /// for the rest.
         pub pegs: Vec<DemandPeg>,
     }
 }
 
 record! {
-    /// A quantity of an order that is for a line of demand.
+    /// The part of an order that is pegged to a demand line.
     #[derive(Copy)]
     pub struct DemandPeg {
-        /// The line's plan: the firmed one, or another one that is served by the same calculation.
+        /// The line's plan: either the plan being firmed or another plan that the same calculation covers.
         pub plan: PlanId,
         /// The line.
         pub line: PlanLineId,
-        /// How much of the order, at least 1.
+        /// The pegged quantity, at least 1.
         pub quantity: Quantity,
     }
 }
 
 record! {
-    /// Ends a plan. What was ordered for it stays.
+    /// Closes a plan. Its orders remain.
     pub struct ClosePlan {
         /// The plan.
         pub plan: PlanId,
@@ -126,14 +127,14 @@ record! {
 }
 
 record! {
-    /// Says that goods of a planned purchase came. When all have, it ends.
+    /// Records a receipt against a planned purchase. The purchase ends when it is fully received.
     pub struct ReceivePurchase {
         /// The purchase.
         pub purchase: PurchaseId,
-        /// How much came, at least 1.
+        /// The quantity received, at least 1.
         pub quantity: Quantity,
-        /// Takes the goods in with the same command. Without it they are in the books already: bought on
-        /// a market, or received by themselves.
+        /// If set, the command also receives the goods into stock. Otherwise they are already in stock, because they
+        /// were bought on a market or received separately.
         pub receipt: Option<PurchaseReceipt>,
     }
 }
@@ -142,41 +143,40 @@ record! {
     /// The receipt of purchased goods into the purchase's location.
     #[derive(Copy)]
     pub struct PurchaseReceipt {
-        /// Who gives.
+        /// The account that the goods come from.
         pub from: AccountId,
-        /// Their lot number.
+        /// The lot number of the goods.
         pub lot: Option<Code>,
     }
 }
 
 record! {
-    /// Enters an order that buys a planned purchase: when it is accepted, every trade of it is also a receipt of
-    /// the purchase, from the first one on, which may come with its entry. An order that is refused buys nothing.
+    /// Enters an order that fulfils a planned purchase. Once the order is accepted, each of its trades is also a
+    /// receipt against the purchase, including trades on entry. A rejected order does not affect the purchase.
     pub struct BuyPurchase {
         /// The purchase.
         pub purchase: PurchaseId,
-        /// A buy order of the purchase's location, on a market of its item.
+        /// A buy order from the purchase's location, in a market for the purchase's item.
         pub order: NewOrder,
     }
 }
 
 record! {
-    /// Says which open order of its location buys a planned purchase. From then on every trade of that order
-    /// is also a receipt of the purchase; what the order bought before is not. It is a buy order of the
-    /// purchase's item; one that is not entered yet is named by [`BuyPurchase`].
+    /// Links a planned purchase to an open buy order of its location for its item. Each later trade of that order is
+    /// also a receipt against the purchase; earlier trades are not. To link a new order, use [`BuyPurchase`].
     ///
-    /// Nothing is said of it in the order itself, whose record is as small as it was, and who trades for no
-    /// purchase pays the look at an empty list.
+    /// The link is not stored in the order, so order records stay small, and unlinked trading pays only for a check of
+    /// an empty list.
     pub struct LinkPurchase {
         /// The purchase.
         pub purchase: PurchaseId,
-        /// The client order id; none any more, when `None`.
+        /// The client order id, or `None` to remove the link.
         pub order: Option<CommandId>,
     }
 }
 
 record! {
-    /// Ends a planned purchase of which no more will come.
+    /// Closes a planned purchase for which no more goods are expected.
     pub struct ClosePurchase {
         /// The purchase.
         pub purchase: PurchaseId,

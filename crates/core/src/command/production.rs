@@ -1,4 +1,4 @@
-//! Commands of production and inventory.
+//! Production and inventory commands.
 
 use crate::codec::record;
 use crate::types::{
@@ -7,39 +7,38 @@ use crate::types::{
 };
 
 record! {
-    /// Defines a plant, or defines it anew: which accounts are its stock, and where value goes when it
-    /// is made into something else.
+    /// Defines or redefines a plant: the accounts that hold its stock, and the accounts that value passes through
+    /// during production.
     pub struct DefinePlant {
         /// The plant's id.
         pub plant: PlantId,
-        /// A short name, no other plant's.
+        /// A short, unique name.
         pub name: Code,
-        /// What is consumed goes to this issuer, and what is yielded comes from it.
+        /// The issuer that receives consumed materials and supplies the products.
         pub production: AccountId,
-        /// What is thrown away goes to this issuer.
+        /// The issuer that receives scrap.
         pub scrap: AccountId,
-        /// Differences of counts and adjustments are booked against this issuer.
+        /// The issuer that count differences and adjustments are posted against.
         pub adjustment: AccountId,
-        /// The accounts that hold its stock, at most [`DefinePlant::LOCATIONS_MAX`]. Each belongs to
-        /// this plant alone, and stays.
+        /// The accounts that hold the plant's stock, at most [`DefinePlant::LOCATIONS_MAX`]. A location belongs to one
+        /// plant only and cannot be removed.
         pub locations: Vec<AccountId>,
     }
 }
 
 impl DefinePlant {
-    /// Locations of one plant, so that its record has a bounded size.
+    /// The maximum number of locations per plant. It bounds the size of the plant's record.
     pub const LOCATIONS_MAX: usize = 32;
 }
 
 record! {
-    /// Sets the days on which a plant works. Without one it works every day.
+    /// Sets a plant's working days. A plant without a calendar works every day.
     pub struct SetCalendar {
         /// The plant.
         pub plant: PlantId,
-        /// The days of the week on which it works: bit 0 is Monday. At least one.
+        /// A bit mask of working weekdays, where bit 0 is Monday. At least one bit must be set.
         pub weekdays: u8,
-        /// The days on which it does not work although it is such a day of the week, in order, at most
-        /// [`SetCalendar::HOLIDAYS_MAX`].
+        /// Non-working days that fall on working weekdays, in date order. At most [`SetCalendar::HOLIDAYS_MAX`].
         pub holidays: Vec<Day>,
         /// The working time of a day, in seconds; at least 1.
         pub seconds_per_day: u32,
@@ -47,260 +46,259 @@ record! {
 }
 
 impl SetCalendar {
-    /// Holidays of one calendar, so that its record has a bounded size.
+    /// The maximum number of holidays per calendar. It bounds the size of the calendar's record.
     pub const HOLIDAYS_MAX: usize = 366;
     /// Every day of the week.
     pub const EVERY_DAY: u8 = 0b111_1111;
 }
 
 record! {
-    /// Defines how an asset is planned, or defines it anew. Its currency, and whether its lots are
-    /// tracked, stay as they were first defined.
+    /// Defines or redefines how an asset is planned. The currency and lot tracking cannot change after the first
+    /// definition.
     pub struct DefineItem {
         /// The asset.
         pub asset: AssetId,
-        /// Whether it is made or bought.
+        /// Whether the item is made or bought.
         pub source: Source,
-        /// Working days from the order to the receipt of what is bought. What is made takes the days of its
-        /// operations, and no fewer than these.
+        /// The working days from order to receipt for a bought item. A manufactured item takes the duration of its
+        /// operations, but at least this many days.
         pub lead_days: u32,
-        /// How much is ordered at once.
+        /// The lot-sizing rule.
         pub lot_rule: LotRule,
-        /// Stock that plans leave untouched.
+        /// The stock that plans do not consume.
         pub safety_stock: Quantity,
-        /// At or below this the item is on the list of what to reorder; never, when zero.
+        /// The stock level at or below which the item appears on the reorder list. Zero disables the reorder point.
         pub reorder_point: Quantity,
-        /// Units of the currency for one whole unit.
+        /// The cost of one whole unit, in units of the currency.
         pub standard_cost: Price,
-        /// What it costs is counted in this asset.
+        /// The asset in which the item's cost is measured.
         pub currency: AssetId,
-        /// Whether it is never stocked as such: where it is a component, the lines of its own bill of
-        /// materials stand in its place.
+        /// Whether the item is never stocked. Wherever it is a component, it is replaced by the lines of its own bill
+        /// of materials.
         pub phantom: bool,
-        /// Whether its units are followed by lot number. Only before any account has had any of it.
+        /// Whether units are tracked by lot number. Can be set only before any account has held the asset.
         pub lot_tracked: bool,
     }
 }
 
 record! {
-    /// Adds a version of a product's bill of materials: what one run consumes and yields, and the
-    /// operations on the way. A version never changes.
+    /// Adds a version of a product's bill of materials: the inputs, outputs and operations of one run. Versions are
+    /// immutable.
     pub struct DefineBom {
-        /// What it makes, an item.
+        /// The product, which must be an item.
         pub product: AssetId,
         /// The new version's number.
         pub version: BomVersion,
-        /// The first day on which it is in effect, until the next version is; the first version is also
-        /// in effect before. No two versions of a product begin on one day.
+        /// The first effective day. A version is effective until the next version starts, and the first version also
+        /// covers all earlier days. No two versions of a product may start on the same day.
         pub from: Day,
-        /// What one run makes, at least 1.
+        /// The quantity that one run produces, at least 1.
         pub output: Quantity,
-        /// What one run needs, at most [`DefineBom::LINES_MAX`].
+        /// The components of one run, at most [`DefineBom::LINES_MAX`].
         pub lines: Vec<BomLine>,
-        /// What one run yields besides, at most [`DefineBom::BY_PRODUCTS_MAX`], each item once.
+        /// The by-products of one run, at most [`DefineBom::BY_PRODUCTS_MAX`], with each item listed once.
         pub by_products: Vec<ByProduct>,
-        /// What is done, in order, at most [`DefineBom::OPERATIONS_MAX`].
+        /// The operations, in order, at most [`DefineBom::OPERATIONS_MAX`].
         pub operations: Vec<Operation>,
     }
 }
 
 impl DefineBom {
-    /// Lines of one version. A command's record has to stay of a size that can be stored and sent.
+    /// The maximum number of lines per version. It keeps a command's record small enough to store and send.
     pub const LINES_MAX: usize = 512;
-    /// By-products of one version.
+    /// The maximum number of by-products per version.
     pub const BY_PRODUCTS_MAX: usize = 16;
-    /// Operations of one version.
+    /// The maximum number of operations per version.
     pub const OPERATIONS_MAX: usize = 64;
-    /// Levels below a product, which bounds every walk through them.
+    /// The maximum number of levels below a product. It bounds every traversal of the structure.
     pub const LEVELS_MAX: u32 = 32;
 }
 
 record! {
-    /// What one run needs of one component.
+    /// The requirement of one run for one component.
     #[derive(Copy)]
     pub struct BomLine {
-        /// The component, an item.
+        /// The component, which must be an item.
         pub component: AssetId,
-        /// How much one run needs, at least 1.
+        /// The quantity per run, at least 1.
         pub quantity: Quantity,
-        /// How much more, for what is lost on the way.
+        /// The allowance for losses during production.
         pub attrition: Attrition,
-        /// How much more, once per order, whatever its size.
+        /// An extra quantity that is required once per order, regardless of the order's size.
         pub setup: Quantity,
-        /// What is needed is rounded up to a multiple of this; not at all, when zero.
+        /// The requirement is rounded up to a multiple of this quantity. Zero disables rounding.
         pub multiple: Quantity,
-        /// Needed only by orders that ask for optional lines.
+        /// Whether the line applies only to orders that include optional lines.
         pub optional: bool,
     }
 }
 
 record! {
-    /// What one run yields besides the product.
+    /// An output of one run other than the product.
     #[derive(Copy)]
     pub struct ByProduct {
         /// The item.
         pub asset: AssetId,
-        /// How much one run yields, at least 1.
+        /// The quantity per run, at least 1.
         pub quantity: Quantity,
     }
 }
 
 record! {
-    /// A step of the work.
+    /// A step of the production process.
     #[derive(Copy)]
     pub struct Operation {
-        /// Where it is done.
+        /// The work centre that performs the operation.
         pub work_centre: Code,
-        /// Time to prepare, once per order, in seconds.
+        /// The setup time per order, in seconds.
         pub setup_seconds: u32,
         /// Time per run, in seconds.
         pub run_seconds: u32,
-        /// Working days on top: waiting, drying, the way to a subcontractor.
+        /// Additional working days, such as for waiting, drying or transport to a subcontractor.
         pub lead_days: u32,
-        /// What the work centre costs per hour, in the smallest unit of the product's currency; not below
-        /// zero.
+        /// The work centre's cost per hour, in the smallest unit of the product's currency. Must not be negative.
         pub hourly_cost: Amount,
     }
 }
 
 record! {
-    /// Takes goods in.
+    /// Receives goods into stock.
     pub struct ReceiveStock {
-        /// Where they are put.
+        /// The receiving location.
         pub location: AccountId,
-        /// What came.
+        /// The asset received.
         pub asset: AssetId,
-        /// How much, at least 1.
+        /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// Who gives them: an issuer such as a supplier, or any account that has them.
+        /// The source account: an issuer, such as a supplier, or any account that holds the goods.
         pub from: AccountId,
-        /// Their lot number. Without one, tracked goods of an issuer get one.
+        /// The lot number. If omitted, lot-tracked goods from an issuer get a generated number.
         pub lot: Option<Code>,
     }
 }
 
 record! {
-    /// Gives goods out.
+    /// Issues goods from stock.
     pub struct IssueStock {
-        /// Where they are taken.
+        /// The issuing location.
         pub location: AccountId,
-        /// What goes.
+        /// The asset to issue.
         pub asset: AssetId,
-        /// How much, at least 1.
+        /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// Who receives them.
+        /// The receiving account.
         pub to: AccountId,
-        /// Of this lot; of the oldest ones without.
+        /// The lot to issue from. If omitted, the oldest lots are used.
         pub lot: Option<Code>,
     }
 }
 
 record! {
-    /// Books a known difference.
+    /// Adjusts stock by a known difference.
     pub struct AdjustStock {
-        /// Where.
+        /// The location.
         pub location: AccountId,
-        /// Of what.
+        /// The asset.
         pub asset: AssetId,
-        /// How much more there is, or less; not zero.
+        /// The signed change in quantity. Must not be zero.
         pub difference: Amount,
-        /// Of this lot.
+        /// The lot to adjust.
         pub lot: Option<Code>,
-        /// Why.
+        /// The reason code.
         pub reason: Code,
     }
 }
 
 record! {
-    /// Says how much was counted; the difference is booked.
+    /// Records a stock count and posts the difference.
     pub struct CountStock {
-        /// Where.
+        /// The location.
         pub location: AccountId,
-        /// What was counted.
+        /// The asset that was counted.
         pub asset: AssetId,
-        /// How much there is, of the lot if one is named.
+        /// The counted quantity. If `lot` is set, it covers only that lot.
         pub counted: Quantity,
-        /// Of this lot alone.
+        /// The lot that was counted, if the count covers only one.
         pub lot: Option<Code>,
-        /// Why it was counted.
+        /// The reason for the count.
         pub reason: Code,
     }
 }
 
 record! {
-    /// Throws goods away.
+    /// Scraps goods.
     pub struct ScrapStock {
-        /// Where they are taken.
+        /// The location that holds the goods.
         pub location: AccountId,
-        /// What goes.
+        /// The asset to scrap.
         pub asset: AssetId,
-        /// How much, at least 1.
+        /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// Of this lot; of the oldest ones without.
+        /// The lot to scrap from. If omitted, the oldest lots are used.
         pub lot: Option<Code>,
-        /// Why.
+        /// The reason code.
         pub reason: Code,
     }
 }
 
 record! {
-    /// Moves goods between two locations, of one plant or of two.
+    /// Moves goods between two locations, within a plant or between plants.
     pub struct MoveStock {
-        /// Where they are taken.
+        /// The source location.
         pub from: AccountId,
-        /// Where they are put.
+        /// The destination location.
         pub to: AccountId,
-        /// What is moved.
+        /// The asset to move.
         pub asset: AssetId,
-        /// How much, at least 1.
+        /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// Of this lot; of the oldest ones without.
+        /// The lot to move from. If omitted, the oldest lots are used.
         pub lot: Option<Code>,
     }
 }
 
 record! {
-    /// Adds a work order. It holds nothing until it is released.
+    /// Creates a work order. It reserves nothing until it is released.
     pub struct CreateWorkOrder {
-        /// Where it is made.
+        /// The plant that makes the product.
         pub plant: PlantId,
-        /// What is made, an item that has a bill of materials.
+        /// The product, which must be an item with a bill of materials.
         pub product: AssetId,
-        /// How much, at least 1 and at most [`CreateWorkOrder::QUANTITY_MAX`].
+        /// The quantity, from 1 to [`CreateWorkOrder::QUANTITY_MAX`].
         pub quantity: Quantity,
-        /// By which version; by the one in effect on the due day without. It keeps this one.
+        /// The version of the bill of materials. Defaults to the version effective on the due date. The order keeps
+        /// this version.
         pub version: Option<BomVersion>,
-        /// Materials are taken from this location of the plant.
+        /// The plant location that supplies the materials.
         pub location: AccountId,
-        /// Products are put into this location of the plant.
+        /// The plant location that receives the products.
         pub output: AccountId,
         /// The first day of work.
         pub start: Day,
-        /// The day on which it is to be ready, not before the first.
+        /// The due date. Must not be before `start`.
         pub due: Day,
-        /// Whether completing products consumes the materials they took.
+        /// Whether completing products automatically consumes their materials.
         pub backflush: bool,
-        /// Whether the optional lines are needed.
+        /// Whether to include the optional lines of the bill of materials.
         pub optional: bool,
-        /// What happens when more is issued than it requires.
+        /// What happens when more is issued than the order requires.
         pub over_issue: OverIssue,
     }
 }
 
 impl CreateWorkOrder {
-    /// The most that one work order, planned purchase or line of demand is for, and the most that an order takes
-    /// of one component or yields of one by-product, in the smallest unit. A tenth of what a balance holds and
-    /// less: what one of them asks for never lets the sums of a plant's planning leave 63 bits by itself, and
-    /// dozens of them do not.
+    /// The maximum quantity, in the smallest unit, of a work order, planned purchase or demand line. It also limits an
+    /// order's requirement for one component and its yield of one by-product. It is less than a tenth of the maximum
+    /// balance, so that even dozens of such quantities do not overflow the 63-bit sums of a plant's planning.
     pub const QUANTITY_MAX: Quantity = Quantity(100_000_000_000_000_000);
 }
 
 record! {
-    /// Reserves a work order's materials; of an order released before, what is still missing.
+    /// Reserves a work order's materials. If the order is already released, reserves any that are still missing.
     pub struct ReleaseWorkOrder {
         /// The order.
         pub work_order: WorkOrderId,
-        /// Reserves what there is, instead of all or nothing.
+        /// Whether to reserve whatever is available, instead of all or nothing.
         pub partial: bool,
     }
 }
@@ -310,7 +308,7 @@ record! {
     pub struct SetWorkOrder {
         /// The order.
         pub work_order: WorkOrderId,
-        /// What is to become of it.
+        /// The state change to apply.
         pub change: WorkOrderChange,
     }
 }
@@ -319,32 +317,32 @@ record! {
     /// A quantity of a component that goes into a work order.
     #[derive(Copy)]
     pub struct Material {
-        /// The component, one that the order requires.
+        /// The component, which the order must require.
         pub component: AssetId,
-        /// How much, at least 1.
+        /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// Of this lot; of the oldest ones without.
+        /// The lot to use. If omitted, the oldest lots are used.
         pub lot: Option<Code>,
     }
 }
 
 record! {
-    /// Issues materials to a work order: from stock into production.
+    /// Issues materials from stock to a work order.
     pub struct IssueMaterials {
         /// The order.
         pub work_order: WorkOrderId,
-        /// What is issued, each component once; all that is still required, when empty.
+        /// The materials to issue, with each component listed once. If empty, issues all remaining requirements.
         pub materials: Vec<Material>,
     }
 }
 
 record! {
-    /// Brings issued material back into stock. It is not reserved again.
+    /// Returns issued material to stock. The material is not reserved again.
     pub struct ReturnMaterials {
         /// The order.
         pub work_order: WorkOrderId,
-        /// What comes back, at most what was issued; of a lot that is named, at most what was issued of it.
-        /// Without one, tracked goods are of the lots that were issued last.
+        /// The material to return, at most the quantity issued. If a lot is given, the limit is the quantity issued
+        /// from that lot. Otherwise lot-tracked goods return to the most recently issued lots.
         pub material: Material,
     }
 }
@@ -354,27 +352,28 @@ record! {
     pub struct ReportOperation {
         /// The order.
         pub work_order: WorkOrderId,
-        /// The operation's place in the bill of materials, from 0.
+        /// The zero-based index of the operation in the bill of materials.
         pub operation: u32,
-        /// Units that went through, on to the next operation.
+        /// The units that passed and move on to the next operation.
         pub good: Quantity,
-        /// Units that were spoilt there; the order makes them no more, and their by-products come now.
+        /// The units scrapped at this operation. The order no longer makes them, and their by-products are received
+        /// now.
         pub scrap: Quantity,
     }
 }
 
 record! {
-    /// Completes products of a work order: from production into stock.
+    /// Completes products of a work order, moving them from production into stock.
     pub struct CompleteWorkOrder {
         /// The order.
         pub work_order: WorkOrderId,
-        /// Good units, which are put into stock.
+        /// The good units, which go into stock.
         pub good: Quantity,
-        /// Finished units that are thrown away.
+        /// The finished units that are scrapped.
         pub scrap: Quantity,
-        /// Units that never came to be.
+        /// The units that were lost and never produced.
         pub loss: Quantity,
-        /// The good units' lot number. Without one, tracked goods get one.
+        /// The lot number of the good units. If omitted, lot-tracked goods get a generated number.
         pub lot: Option<Code>,
     }
 }

@@ -1,31 +1,31 @@
-//! What the leader puts into the log: commands, the time, and how they follow what came before.
+//! Proposals: the batches of commands that the leader appends to the log, with their timestamp and ordering.
 
 use super::{CallerRun, Command};
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, Reader, record};
 use crate::digest::hash64;
 use crate::types::{PrincipalId, Term, Timestamp};
 
-/// What the leader puts into one log entry: commands of any number of clients, and the time.
-/// Without commands it is a tick, which ends what is due.
+/// The payload of one log entry: a timestamp and commands from any number of clients. A proposal without commands is a
+/// tick, which only processes due deadlines.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Proposal {
-    /// The leader's clock.
+    /// The time on the leader's clock.
     pub time: Timestamp,
-    /// Its place among the leader's proposals; without one it follows whatever came before.
+    /// The position among the leader's proposals. Without a ticket, the proposal may follow any other.
     pub ticket: Option<Ticket>,
-    /// Raises the [feature level](crate::rules) to this, before anything else.
+    /// If set, raises the [feature level](crate::rules) to this value before anything else is applied.
     pub level: Option<u32>,
-    /// In the order of their arrival. A chain of linked commands is never cut.
+    /// The commands, in arrival order. A linked chain is never split across proposals.
     pub commands: Vec<Command>,
-    /// Who gave them, in the same order. Those at the end that it does not cover are nobody's in particular.
+    /// The callers of the commands, in the same order. Trailing commands that the list does not cover are anonymous.
     pub callers: Vec<CallerRun>,
 }
 
-/// The bits of the byte that says what stands between a proposal's time and its commands. The first release knows the
-/// first bit alone, as the mark of an `Option`.
+/// Bits of the flags byte, which marks the optional fields between a proposal's time and its commands. The first
+/// release knows only the first bit, which it treats as an `Option` tag.
 const HAS_TICKET: u8 = 1;
 const HAS_LEVEL: u8 = 2;
-/// Behind the commands stand their callers.
+/// The list of callers follows the commands.
 const HAS_CALLERS: u8 = 4;
 
 impl Encode for Proposal {
@@ -55,13 +55,13 @@ impl Decode for Proposal {
 }
 
 impl Proposal {
-    /// A proposal that follows whatever came before.
+    /// Creates a proposal without a ticket, which may follow any other.
     #[must_use]
     pub const fn new(time: Timestamp, commands: Vec<Command>) -> Self {
         Self { time, ticket: None, level: None, commands, callers: Vec::new() }
     }
 
-    /// What stands before the commands, and the bits that say what there is.
+    /// Decodes the fields before the commands. Also returns the flags byte.
     fn decode_head<I: Input>(input: &mut I) -> Result<(Self, u8), DecodeError> {
         let time = Timestamp::decode(input)?;
         let has = u8::decode(input)?;
@@ -73,10 +73,10 @@ impl Proposal {
         Ok((Self { ticket, level, ..Self::new(time, Vec::new()) }, has))
     }
 
-    /// The proposal that fills `bytes`, and the fingerprints of its commands, made of the bytes they stand in.
+    /// Decodes a proposal that spans all of `bytes`, and computes each command's fingerprint from its encoded bytes.
     ///
     /// # Errors
-    /// When the bytes are not those of a proposal.
+    /// Returns an error if `bytes` is not a valid proposal.
     pub fn from_bytes_fingerprinted(bytes: &[u8]) -> Result<(Self, Vec<u64>), DecodeError> {
         let mut input = Reader::new(bytes);
         let (head, has) = Self::decode_head(&mut input)?;
@@ -94,7 +94,7 @@ impl Proposal {
         Ok((Self { commands, callers, ..head }, fingerprints))
     }
 
-    /// The fingerprints of its commands.
+    /// Returns the fingerprints of the commands.
     #[must_use]
     pub fn fingerprints(&self) -> Vec<u64> {
         let mut bytes = Vec::new();
@@ -107,11 +107,11 @@ impl Proposal {
     }
 }
 
-/// Adds who gave the commands to the bytes of a proposal that says nothing of it yet. Only from feature level 2 on:
-/// builds before cannot read it.
+/// Appends the callers to an encoded proposal that has none yet. Requires feature level 2, because older builds cannot
+/// decode callers.
 ///
 /// # Panics
-/// When the bytes are those of no proposal.
+/// Panics if `proposal` is too short to be an encoded proposal.
 pub fn append_callers(proposal: &mut Vec<u8>, callers: &[CallerRun]) {
     proposal[Timestamp::BYTES_MIN] |= HAS_CALLERS;
     (callers.len() as u32).encode(proposal);
@@ -122,7 +122,7 @@ fn decode_callers<I: Input>(has: u8, input: &mut I) -> Result<Vec<CallerRun>, De
     if has & HAS_CALLERS == 0 { Ok(Vec::new()) } else { Vec::decode(input) }
 }
 
-/// Who gave the commands of a proposal, one by one.
+/// A cursor that yields the caller of each command in a proposal.
 #[derive(Debug)]
 pub(crate) struct Callers<'a> {
     runs: std::slice::Iter<'a, CallerRun>,
@@ -130,12 +130,12 @@ pub(crate) struct Callers<'a> {
 }
 
 impl<'a> Callers<'a> {
-    /// Begins with the first command.
+    /// Creates a cursor at the first command.
     pub fn new(runs: &'a [CallerRun]) -> Self {
         Self { runs: runs.iter(), run: CallerRun { by: PrincipalId(0), commands: 0 } }
     }
 
-    /// Who gave the next command.
+    /// Returns the caller of the next command.
     #[inline]
     pub fn next(&mut self) -> PrincipalId {
         while self.run.commands == 0 {
@@ -148,22 +148,22 @@ impl<'a> Callers<'a> {
 }
 
 record! {
-    /// A proposal's place among those of one leader.
+    /// The position of a proposal among those of one leader.
     ///
-    /// A leader proposes without waiting for what it proposed before, and Raft may refuse one and
-    /// take the next. Commands must not overtake one another so: a proposal whose predecessor is
-    /// missing is void. After a refusal the leader begins another run.
+    /// The leader pipelines proposals, and Raft may drop one proposal and accept the next. That must not reorder
+    /// commands, so a proposal whose predecessor is missing is void. After a failed proposal, the leader starts a new
+    /// run.
     #[derive(Copy)]
     pub struct Ticket {
-        /// The run, which is higher than the leader's runs before.
+        /// The run number, which is higher than that of the leader's earlier runs.
         pub run: u64,
-        /// The place in the run, from 0.
+        /// The zero-based index within the run.
         pub number: u64,
     }
 }
 
 impl Ticket {
-    /// Whether a proposal of this ticket in `term` may come after one of the `last` ticket.
+    /// Returns whether a proposal with this ticket in `term` may follow the proposal with the `last` ticket.
     #[must_use]
     pub fn follows(&self, term: Term, last: Option<(Term, Self)>) -> bool {
         match last {
@@ -240,11 +240,11 @@ mod tests {
         let last = Some((Term(2), ticket(5, 3)));
         assert!(ticket(0, 0).follows(Term(1), None) && !ticket(0, 1).follows(Term(1), None));
         assert!(ticket(5, 4).follows(Term(2), last));
-        assert!(!ticket(5, 5).follows(Term(2), last), "one is missing");
-        assert!(!ticket(5, 3).follows(Term(2), last), "it was there");
+        assert!(!ticket(5, 5).follows(Term(2), last), "a ticket was skipped");
+        assert!(!ticket(5, 3).follows(Term(2), last), "the ticket was already used");
         assert!(ticket(6, 0).follows(Term(2), last) && !ticket(6, 1).follows(Term(2), last));
         assert!(!ticket(4, 0).follows(Term(2), last), "an earlier run");
-        assert!(ticket(1, 0).follows(Term(3), last), "another leader counts for itself");
+        assert!(ticket(1, 0).follows(Term(3), last), "a new leader numbers its runs independently");
         assert!(!ticket(5, 4).follows(Term(3), last));
     }
 }

@@ -1,71 +1,72 @@
-//! Work orders that turn out otherwise than they were planned, and products that are taken apart.
+//! Commands for work orders that deviate from their plan, and for disassembly.
 
 use super::Material;
 use crate::codec::{record, tagged};
 use crate::types::{AccountId, AssetId, Code, Day, Quantity, WorkOrderId};
 
 record! {
-    /// Changes how much a work order is for, and its days, at whatever point it stands before its end.
+    /// Changes a work order's quantity and dates, at any time before the order ends.
     #[derive(Copy)]
     pub struct ReplanWorkOrder {
         /// The order.
         pub work_order: WorkOrderId,
-        /// How much it is for in all, what is done included.
+        /// The new total quantity, including the quantity already done.
         pub quantity: Quantity,
         /// The first day of work.
         pub start: Day,
-        /// The day on which it is to be ready, not before the first.
+        /// The due date. Must not be before `start`.
         pub due: Day,
     }
 }
 
 record! {
-    /// Takes back what was reported as completed by mistake, or not as it was. Materials that were consumed with it stay
-    /// issued, as they would be had it not been reported.
+    /// Reverses a completion that was reported by mistake or incorrectly. Materials consumed by the completion remain
+    /// issued, as they would be if it had not been reported.
     #[derive(Copy)]
     pub struct UndoCompletion {
         /// The order.
         pub work_order: WorkOrderId,
-        /// Good units, which are taken out of stock again.
+        /// The good units, which are removed from stock.
         pub good: Quantity,
-        /// Units that were thrown away.
+        /// The units that were reported as scrap.
         pub scrap: Quantity,
-        /// Units that were lost, not at an operation.
+        /// The units that were reported as lost, other than at an operation.
         pub loss: Quantity,
-        /// The good units' lot. Without one, tracked goods are of those that would go next.
+        /// The lot of the good units. If omitted, lot-tracked goods are taken from the lots that would be issued next.
         pub lot: Option<Code>,
     }
 }
 
 record! {
-    /// Changes what a released work order requires. It is then reserved, issued and planned for like any other material.
+    /// Changes a released work order's material requirements. The new material is then reserved, issued and planned
+    /// like any other.
     #[derive(Copy)]
     pub struct ChangeMaterials {
         /// The order.
         pub work_order: WorkOrderId,
-        /// The component, which its bill of materials need not have.
+        /// The component, which need not be in the order's bill of materials.
         pub component: AssetId,
-        /// What becomes of it.
+        /// The change to apply.
         pub change: MaterialChange,
     }
 }
 
 tagged! {
-    /// What becomes of a work order's component.
+    /// A change to a work order's requirement for one component.
     #[derive(Copy)]
     pub enum MaterialChange {
-        /// So much is required in all, what was issued included.
+        /// Sets the total required quantity, including the quantity already issued.
         1 => Require(Quantity),
-        /// One of its substitutes is required for some of it.
+        /// Replaces part of the requirement with one of the component's substitutes.
         2 => Substitute(Substitution),
     }
 }
 
 record! {
-    /// A substitute takes the place of some of a component.
+    /// The replacement of part of a component by a substitute.
     #[derive(Copy)]
     pub struct Substitution {
-        /// How much of the component, of what is not issued yet.
+        /// The quantity of the component to replace, out of the quantity not yet issued.
         pub quantity: Quantity,
         /// The substitute.
         pub by: AssetId,
@@ -73,13 +74,13 @@ record! {
 }
 
 record! {
-    /// Takes products apart.
+    /// Disassembles products.
     pub struct Disassemble {
-        /// Where they are, and where their parts are put.
+        /// The location that holds the products and receives the parts.
         pub location: AccountId,
-        /// What is taken apart. Its lot may be blocked.
+        /// The product to disassemble. Blocked lots are allowed.
         pub product: Material,
-        /// What can be used again, each item once.
+        /// The recovered parts, with each item listed once.
         pub recovered: Vec<Material>,
     }
 }

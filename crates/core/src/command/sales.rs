@@ -5,17 +5,17 @@ use crate::command::DemandLine;
 use crate::types::{AccountId, Code, PlantId};
 
 record! {
-    /// A customer orders goods of a plant. The order is a plan from then on, whose demand is used up by what this customer
-    /// gets: its lines are changed and it is closed as those of plans are.
+    /// Places a customer order with a plant. The order is stored as a plan whose demand is consumed by deliveries to
+    /// this customer. Use the plan commands to change its lines or close it.
     pub struct PlaceCustomerOrder {
-        /// Who delivers.
+        /// The plant that delivers.
         pub plant: PlantId,
-        /// Who gets the goods.
+        /// The customer's account.
         pub customer: AccountId,
-        /// The number that people know the order by.
+        /// The human-readable order number.
         pub number: Code,
-        /// What is ordered, and for when: at most [`SetPlanLines::LINES_MAX`](super::SetPlanLines::LINES_MAX), each
-        /// number once.
+        /// The ordered items and due dates: at most [`SetPlanLines::LINES_MAX`](super::SetPlanLines::LINES_MAX) lines,
+        /// with unique line numbers.
         pub lines: Vec<DemandLine>,
     }
 }

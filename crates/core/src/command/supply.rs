@@ -1,27 +1,27 @@
-//! Purchase orders: what a supplier is asked for, confirms, and gets back.
+//! Purchase order commands: ordering, supplier confirmation and returns.
 
 use crate::codec::record;
 use crate::types::{AccountId, AssetId, Code, Day, PlantId, Price, PurchaseId, Quantity};
 
 record! {
-    /// Orders goods of a supplier: planned purchases, others that are entered by hand, or both. Each line is a
-    /// purchase of its own from then on, and stays until it is closed.
+    /// Places a purchase order with a supplier, for planned purchases, manually entered lines, or both. Each line
+    /// becomes a separate purchase, which exists until it is closed.
     pub struct PlacePurchaseOrder {
-        /// For which plant.
+        /// The ordering plant.
         pub plant: PlantId,
-        /// Where the goods are to come in, a location of the plant.
+        /// The plant location that receives the goods.
         pub location: AccountId,
-        /// Who delivers: the account that goods come from and go back to.
+        /// The supplier's account, which goods come from and are returned to.
         pub supplier: AccountId,
-        /// The number that people know the order by.
+        /// The human-readable order number.
         pub number: Code,
-        /// What is ordered, at least one and at most [`PlacePurchaseOrder::LINES_MAX`].
+        /// The order lines, from 1 to [`PlacePurchaseOrder::LINES_MAX`].
         pub lines: Vec<PurchaseOrderLine>,
     }
 }
 
 impl PlacePurchaseOrder {
-    /// Lines of one order. Its record has to stay of a size that can be stored and sent.
+    /// The maximum number of lines per order. It keeps the command's record small enough to store and send.
     pub const LINES_MAX: usize = 1_000;
 }
 
@@ -29,45 +29,46 @@ record! {
     /// A line of a purchase order.
     #[derive(Copy)]
     pub struct PurchaseOrderLine {
-        /// The planned purchase that is ordered by it; none when it is entered by hand.
+        /// The planned purchase that this line orders, or `None` for a manually entered line.
         pub planned: Option<PurchaseId>,
-        /// What is bought.
+        /// The item to buy.
         pub item: AssetId,
-        /// How much.
+        /// The quantity.
         pub quantity: Quantity,
-        /// The day on which it is wanted.
+        /// The requested delivery date.
         pub due: Day,
-        /// What one whole unit costs, in units of the item's currency; zero is the supplier's price, where one is known.
+        /// The price of one whole unit, in units of the item's currency. Zero uses the supplier's price, if there is
+        /// one.
         pub price: Price,
     }
 }
 
 record! {
-    /// Says what a supplier has confirmed. Plans count on that from then on.
+    /// Records a supplier's confirmation. Planning uses the confirmed values from then on.
     #[derive(Copy)]
     pub struct ConfirmPurchase {
-        /// The purchase, which is ordered.
+        /// The purchase, which must already be ordered.
         pub purchase: PurchaseId,
-        /// How much will come in all, what has come included.
+        /// The confirmed total quantity, including the quantity already received.
         pub quantity: Quantity,
-        /// When the rest comes.
+        /// The delivery date of the remaining quantity.
         pub due: Day,
     }
 }
 
 record! {
-    /// Gives goods of an ordered purchase back to its supplier.
+    /// Returns goods of an ordered purchase to the supplier.
     #[derive(Copy)]
     pub struct ReturnPurchase {
         /// The purchase.
         pub purchase: PurchaseId,
-        /// How much, at most what came.
+        /// The quantity to return, at most the quantity received.
         pub quantity: Quantity,
-        /// Of this lot, which may be blocked; without one of those that would go next.
+        /// The lot to return, which may be blocked. If omitted, the lots that would be issued next are used.
         pub lot: Option<Code>,
-        /// Why.
+        /// The reason code.
         pub reason: Code,
-        /// Whether others are to come for them.
+        /// Whether the supplier is expected to send replacements.
         pub replace: bool,
     }
 }

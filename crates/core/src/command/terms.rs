@@ -1,30 +1,30 @@
-//! What an operator sets of markets and for those who trade there: hours, price bands, trading limits.
+//! Operator commands for markets and traders: schedules, price bands and trading limits.
 
 use crate::codec::record;
 use crate::types::{AccountId, Amount, AssetId, MarketId, Phase, Timestamp};
 
 record! {
-    /// Sets all changes of a market's phase that are to come, in place of those that were set before.
+    /// Replaces a market's schedule of future phase changes.
     pub struct SetMarketSchedule {
         /// The market.
         pub market: MarketId,
-        /// The changes by time, each at another one; at most [`SetMarketSchedule::CHANGES_MAX`].
+        /// The changes, in strictly increasing time order. At most [`SetMarketSchedule::CHANGES_MAX`].
         pub changes: Vec<PhaseChange>,
     }
 }
 
 impl SetMarketSchedule {
-    /// Four a day for four years.
+    /// The maximum number of scheduled changes: four per trading day for four years.
     pub const CHANGES_MAX: usize = 1 << 12;
 }
 
 record! {
-    /// A market's phase changes at a time.
+    /// A scheduled change of a market's phase.
     #[derive(Copy)]
     pub struct PhaseChange {
-        /// When.
+        /// The time of the change.
         pub at: Timestamp,
-        /// The phase from then on.
+        /// The new phase.
         pub phase: Phase,
     }
 }
@@ -34,29 +34,31 @@ record! {
     pub struct SetPriceBands {
         /// The market.
         pub market: MarketId,
-        /// They; all zero lifts them.
+        /// The new bands. All zeros removes them.
         pub bands: PriceBands,
     }
 }
 
 record! {
-    /// How far from a reference an order may trade, and what happens when it would go further.
+    /// How far from a reference price an order may trade, and what happens if it would trade further away.
     #[derive(Copy, Default)]
     pub struct PriceBands {
-        /// From the price of the last auction, in parts of [`PriceBands::UNIT`]; zero is no band.
+        /// The maximum distance from the last auction price, as a fraction of [`PriceBands::UNIT`]. Zero disables the
+        /// band.
         pub static_band: u32,
-        /// From the price of the last trade before the order came, likewise.
+        /// The maximum distance from the last trade price before the order arrived, in the same units. Zero disables
+        /// the band.
         pub dynamic_band: u32,
-        /// The market collects orders for so many seconds then, and goes on with an auction. When zero the order's rest is
-        /// cancelled instead.
+        /// The duration in seconds of the auction that starts when an order would breach a band. If zero, the remainder
+        /// of the order is cancelled instead.
         pub auction_seconds: u32,
     }
 }
 
 impl PriceBands {
-    /// The whole of a price.
+    /// The band value that equals 100% of the reference price.
     pub const UNIT: u32 = 1_000_000;
-    /// The longest auction.
+    /// The maximum auction duration.
     pub const SECONDS_MAX: u32 = 24 * 60 * 60;
 }
 
@@ -67,20 +69,20 @@ record! {
         pub account: AccountId,
         /// The asset.
         pub asset: AssetId,
-        /// They; all zero lifts them.
+        /// The new limits. All zeros removes them.
         pub limits: TradingLimits,
     }
 }
 
 record! {
-    /// How much of an asset an account may trade at most. Zero is no limit.
+    /// An account's trading limits for one asset. Zero means no limit.
     #[derive(Copy, Default)]
     pub struct TradingLimits {
-        /// What one order may hold of it.
+        /// The maximum amount that one order may reserve.
         pub order_max: Amount,
-        /// What may be held of it in all when an order comes in.
+        /// The maximum total reserved amount, checked when an order is entered.
         pub open_max: Amount,
-        /// What the account may have of it, with all that its open orders would buy.
+        /// The maximum position: the account's balance plus everything that its open orders would buy.
         pub position_max: Amount,
     }
 }

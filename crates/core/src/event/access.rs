@@ -1,36 +1,36 @@
-//! What happened to who may do what.
+//! Access control events.
 
 use crate::codec::record;
 use crate::types::{CommandId, Over, PrincipalId, PrincipalName, Role, Timestamp};
 
 record! {
-    /// Somebody has a role from now on, or has it no more.
+    /// A role was granted or revoked.
     pub struct RoleSet {
-        /// Who.
+        /// The principal.
         pub principal: PrincipalId,
-        /// What they are called.
+        /// The principal's name.
         pub name: PrincipalName,
-        /// Which role.
+        /// The role.
         pub role: Role,
-        /// Over what.
+        /// The resource that the role applies to.
         pub over: Over,
-        /// Whether they have it.
+        /// `true` if the role was granted, `false` if it was revoked.
         pub granted: bool,
     }
 }
 
 record! {
-    /// Somebody was suspended, or let in again.
+    /// A principal was suspended or reinstated.
     pub struct PrincipalSuspended {
-        /// Who.
+        /// The principal.
         pub principal: PrincipalId,
-        /// What they are called.
+        /// The principal's name.
         pub name: PrincipalName,
-        /// Whether they may do nothing.
+        /// Whether the principal is now suspended.
         pub suspended: bool,
-        /// Orders of theirs that the events before cancelled.
+        /// The number of the principal's orders that the preceding events cancelled.
         pub cancelled: u32,
-        /// Orders of theirs that are still open: the same asked again ends these.
+        /// The number of the principal's orders that are still open. Suspend the principal again to cancel them.
         pub left: u32,
     }
 }
@@ -38,42 +38,42 @@ record! {
 record! {
     /// A token was added.
     pub struct TokenAdded {
-        /// Its id.
+        /// The token id.
         pub token: CommandId,
-        /// Whom it shows.
+        /// The principal that the token authenticates.
         pub principal: PrincipalId,
-        /// What they are called.
+        /// The principal's name.
         pub name: PrincipalName,
-        /// When it ends by itself.
+        /// The expiry time, if any.
         pub expires_at: Option<Timestamp>,
     }
 }
 
 record! {
-    /// A token was ended.
+    /// A token was revoked.
     pub struct TokenRemoved {
-        /// Its id.
+        /// The token id.
         pub token: CommandId,
-        /// Whom it showed.
+        /// The principal that the token authenticated.
         pub principal: PrincipalId,
     }
 }
 
 record! {
-    /// Rights are asked for from now on, or not any more.
+    /// Access control was enabled or disabled.
     pub struct AccessSet {
-        /// Whether they are.
+        /// Whether access control is now enabled.
         pub enabled: bool,
     }
 }
 
 record! {
-    /// A role over something.
+    /// A permission: a role over a resource.
     #[derive(Copy)]
     pub struct Right {
-        /// Which role.
+        /// The role.
         pub role: Role,
-        /// Over what.
+        /// The resource that the role applies to.
         pub over: Over,
     }
 }

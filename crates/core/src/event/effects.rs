@@ -1,34 +1,34 @@
-//! What applying a proposal leaves behind.
+//! The output of applying a proposal.
 
 use super::{Event, EventBody, Origin, Posting, RecordView};
 use crate::types::{Sequence, Stamp};
 
-/// What became of one command.
+/// The outcome of one command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Outcome {
-    /// It was applied now, or rejected now: its record is this one of the [`Effects`].
+    /// The command was new and was applied or rejected. Its record is in the [`Effects`].
     Applied {
-        /// The place in [`Effects::records`].
+        /// The index into [`Effects::records`].
         record: u32,
     },
-    /// It had been applied before: the record that begins at this sequence is its answer.
+    /// The command was applied earlier. Its result is the record that starts at this sequence.
     Duplicate {
-        /// The first event of the first answer.
+        /// The first event of the original record.
         sequence: Sequence,
     },
-    /// It is refused without a record: its id belongs to a command of other content.
+    /// The command is rejected without a record, because a different command already used its id.
     IdReused {
-        /// The first event of the command that has the id.
+        /// The first event of the command that used the id.
         sequence: Sequence,
     },
 }
 
-/// Everything that applying one proposal did. Kept and cleared, so that the hot path does not allocate.
+/// Everything that applying one proposal produced. It is cleared and reused so that the hot path does not allocate.
 #[derive(Debug, Clone, Default)]
 pub struct Effects {
-    /// One per command, in order. None when the proposal was void.
+    /// One outcome per command, in order. Empty if the proposal was void.
     pub outcomes: Vec<Outcome>,
-    /// The proposal was void: its predecessor is missing.
+    /// Whether the proposal was void because its predecessor is missing.
     pub void: bool,
     begun: Vec<BegunRecord>,
     events: Vec<Event>,
@@ -44,7 +44,7 @@ struct BegunRecord {
     postings_start: u32,
 }
 
-/// How much an [`Effects`] held at some point.
+/// The size of an [`Effects`] at some point, for rolling back to that point.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct EffectsMark {
     begun: usize,
@@ -53,14 +53,14 @@ pub(crate) struct EffectsMark {
 }
 
 impl EffectsMark {
-    /// The place of the record that is begun next.
+    /// Returns the index of the first record after the mark.
     pub(crate) fn record_count(&self) -> u32 {
         self.begun as u32
     }
 }
 
 impl Effects {
-    /// Forgets everything, keeps the memory.
+    /// Removes all contents but keeps the allocated memory.
     pub fn clear(&mut self) {
         self.outcomes.clear();
         self.void = false;
@@ -69,16 +69,16 @@ impl Effects {
         self.postings.clear();
     }
 
-    /// How many records there are.
+    /// Returns the number of records.
     #[must_use]
     pub fn record_count(&self) -> usize {
         self.begun.len()
     }
 
-    /// The record at this place.
+    /// Returns the record at this index.
     ///
     /// # Panics
-    /// When there is no such record.
+    /// Panics if the index is out of range.
     #[must_use]
     pub fn record(&self, place: usize) -> RecordView<'_> {
         let record = &self.begun[place];
@@ -95,12 +95,12 @@ impl Effects {
         }
     }
 
-    /// The record that was begun last, as far as it went.
+    /// Returns the most recently started record, which may be incomplete.
     pub(crate) fn last_record(&self) -> Option<RecordView<'_>> {
         self.begun.len().checked_sub(1).map(|last| self.record(last))
     }
 
-    /// The last event of a kind, with its postings.
+    /// Returns the last event that matches the predicate, with its postings.
     pub(crate) fn last_event(&self, is_it: impl Fn(&EventBody) -> bool) -> Option<(&EventBody, &[Posting])> {
         let place = self.events.iter().rposition(|event| is_it(&event.body))?;
         let start = self.events[..place].last().map_or(0, |before| before.postings_end);
@@ -108,17 +108,17 @@ impl Effects {
         Some((&event.body, &self.postings[start as usize..event.postings_end as usize]))
     }
 
-    /// The first event of the record at this place.
+    /// Returns the sequence of the first event of the record at this index.
     pub(crate) fn sequence_of(&self, record: u32) -> Sequence {
         self.begun[record as usize].sequence
     }
 
-    /// Every record, in order.
+    /// Returns all records, in order.
     pub fn records(&self) -> impl Iterator<Item = RecordView<'_>> {
         (0..self.begun.len()).map(|place| self.record(place))
     }
 
-    /// Begins a record; the events pushed from now on are its own. Returns its place.
+    /// Starts a record and returns its index. Events pushed from now on belong to it.
     pub(crate) fn begin_record(&mut self, sequence: Sequence, stamp: Stamp, origin: Option<Origin>) -> u32 {
         self.begun.push(BegunRecord {
             sequence,
@@ -130,17 +130,17 @@ impl Effects {
         (self.begun.len() - 1) as u32
     }
 
-    /// A point to [`Self::rewind`] to.
+    /// Returns a point to [`Self::rewind`] to.
     pub(crate) fn mark(&self) -> EffectsMark {
         EffectsMark { begun: self.begun.len(), events: self.events.len(), postings: self.postings.len() }
     }
 
-    /// The postings pushed since the mark, in order.
+    /// Returns the postings pushed since the mark, in order.
     pub(crate) fn postings_since(&self, mark: &EffectsMark) -> &[Posting] {
         &self.postings[mark.postings..]
     }
 
-    /// Forgets the records, events and postings pushed since the mark.
+    /// Discards the records, events and postings pushed since the mark.
     pub(crate) fn rewind(&mut self, mark: &EffectsMark) {
         self.begun.truncate(mark.begun);
         self.events.truncate(mark.events);
@@ -152,7 +152,7 @@ impl Effects {
         self.postings.push(posting);
     }
 
-    /// Adds an event, with the postings pushed since the last one.
+    /// Adds an event, with the postings pushed since the previous event.
     pub(crate) fn push_event(&mut self, body: EventBody) {
         self.events.push(Event { body, postings_end: self.postings.len() as u32 });
     }

@@ -1,61 +1,61 @@
-//! What events do to orders, in one form. Whoever follows orders through the journal reads it here.
+//! A uniform view of how events affect orders, for code that tracks orders through the journal.
 
 use super::EventBody;
 use crate::types::{AccountId, Amount, CancelReason, MarketId, OrderId, Price, Quantity};
 
-/// What an event did to one order (FIX 35=8, an execution report).
+/// The effect of an event on one order (FIX 35=8, an execution report).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Execution {
     /// The order.
     pub order: OrderId,
-    /// Its account.
+    /// The order's account.
     pub account: AccountId,
-    /// Its market.
+    /// The order's market.
     pub market: MarketId,
-    /// What is open after the event.
+    /// The open quantity after the event.
     pub open: Quantity,
-    /// What happened.
+    /// The kind of execution.
     pub exec: ExecType,
 }
 
 /// The kind of an [`Execution`] (FIX tag 150).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ExecType {
-    /// It traded.
+    /// The order traded.
     Trade {
-        /// How much.
+        /// The traded quantity.
         quantity: Quantity,
         /// Price × quantity, in quote units.
         notional: Amount,
-        /// What it paid, in quote units; negative is a rebate.
+        /// The order's fee, in quote units. A negative fee is a rebate.
         fee: Amount,
-        /// It was the incoming order.
+        /// Whether the order was the incoming order.
         as_taker: bool,
     },
-    /// Its owner changed it.
+    /// The owner replaced the order.
     Replaced {
-        /// Its total quantity now.
+        /// The new total quantity.
         quantity: Quantity,
-        /// Its limit price now.
+        /// The new limit price.
         price: Price,
-        /// Whether it kept its place in the queue.
+        /// Whether the order kept its position in the queue.
         priority_kept: bool,
     },
-    /// It waited for its stop price, and enters (FIX 150=L).
+    /// The stop order was triggered (FIX 150=L).
     Triggered,
-    /// The ledger took so much off it, and it stays open.
+    /// The ledger reduced the order by this quantity, and the order stays open.
     Restated(Quantity),
-    /// It ended before all of it was filled.
+    /// The order ended before it was fully filled.
     Cancelled {
-        /// Why.
+        /// The reason.
         reason: CancelReason,
-        /// What was open.
+        /// The open quantity before the cancellation.
         open_before: Quantity,
     },
 }
 
 impl EventBody {
-    /// What it did to orders that had been accepted: to both sides of a trade.
+    /// Returns the event's effects on previously accepted orders. A trade yields one execution for each side.
     #[inline]
     pub fn executions(&self) -> impl Iterator<Item = Execution> {
         let (one, other) = match self {

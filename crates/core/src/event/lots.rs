@@ -1,23 +1,23 @@
-//! Events of what is known of lots.
+//! Events for lot expiry and quarantine.
 
 use crate::codec::record;
 use crate::command::LotChange;
 use crate::production::records::LotTerms;
 
 record! {
-    /// Something was said of a lot.
+    /// A lot's expiry date or quarantine status changed.
     pub struct LotSet {
-        /// What is known of it now.
+        /// The lot's terms after the change.
         pub terms: LotTerms,
-        /// What was said.
+        /// The change that was applied.
         pub change: LotChange,
     }
 }
 
 record! {
-    /// The last day on which a lot may be used is over.
+    /// A lot's last usable day has passed.
     pub struct LotExpired {
-        /// What is known of it now.
+        /// The lot's terms after expiry.
         pub terms: LotTerms,
     }
 }

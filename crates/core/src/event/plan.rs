@@ -1,37 +1,37 @@
-//! Events of production plans and planned purchases. The work orders of a plan are created as others are.
+//! Events for production plans and planned purchases. A plan's work orders use the ordinary work order events.
 
 use crate::codec::record;
 use crate::production::records::{ProductionPlan, Purchase};
 use crate::types::{AccountId, AssetId, PlanId, PlanLineId, Quantity, Sequence};
 
 record! {
-    /// A plan was added; the event's sequence is its id.
+    /// A plan was created; the event's sequence is its id.
     pub struct PlanCreated {
-        /// What it is.
+        /// The new plan.
         pub plan: ProductionPlan,
     }
 }
 
 record! {
-    /// Orders were made for a plan, by the events before this one of the same record.
+    /// A plan was firmed. The preceding events of the same record created its orders.
     pub struct PlanFirmed {
-        /// What it is now.
+        /// The plan after the event.
         pub plan: ProductionPlan,
-        /// The state that they were calculated from.
+        /// The sequence of the state that the orders were calculated from.
         pub computed_at: Sequence,
-        /// Where work orders take their materials, and purchases come in.
+        /// The location that supplies materials to work orders and receives purchases.
         pub location: AccountId,
-        /// Where products are put.
+        /// The location that receives the products.
         pub output: AccountId,
-        /// How many orders were made.
+        /// The number of orders created.
         pub orders: u32,
-        /// What they are for.
+        /// The demand that the orders cover.
         pub pegs: Vec<OrderPeg>,
     }
 }
 
 record! {
-    /// A quantity of a planned order that is for a line of demand.
+    /// The part of a planned order that is pegged to a demand line.
     #[derive(Copy)]
     pub struct OrderPeg {
         /// The order: the id of a work order or of a purchase.
@@ -40,39 +40,39 @@ record! {
         pub plan: PlanId,
         /// The line.
         pub line: PlanLineId,
-        /// How much of the order.
+        /// The pegged quantity.
         pub quantity: Quantity,
     }
 }
 
 record! {
-    /// What the events before took out of a plant uses up demand of its firmed plans: what is due first, of one day
-    /// what the older plan and the lower number asks for.
+    /// Goods that left a plant in the preceding events consumed demand of its firmed plans. Lines are consumed by due
+    /// date, then by the age of the plan (oldest first), then by line number.
     pub struct DemandDelivered {
-        /// The lines, in the order in which they were used up: at most [`DemandDelivered::LINES_MAX`].
+        /// The lines, in the order in which they were consumed. At most [`DemandDelivered::LINES_MAX`].
         pub lines: Vec<DeliveredLine>,
     }
 }
 
 impl DemandDelivered {
-    /// Lines that one command uses up: its record has to stay of a size that can be stored and sent. What it delivers
-    /// beyond uses up nothing.
+    /// The maximum number of lines that one command consumes. It keeps the record small enough to store and send.
+    /// Anything delivered beyond that consumes no demand.
     pub const LINES_MAX: usize = 10_000;
 }
 
 record! {
-    /// What was delivered of one line of demand.
+    /// A delivery against one demand line.
     #[derive(Copy)]
     pub struct DeliveredLine {
         /// The line's plan.
         pub plan: PlanId,
         /// The line.
         pub line: PlanLineId,
-        /// What it asks for.
+        /// The line's product.
         pub product: AssetId,
-        /// How much was delivered now.
+        /// The quantity of this delivery.
         pub quantity: Quantity,
-        /// How much in all.
+        /// The total quantity delivered so far.
         pub delivered: Quantity,
     }
 }
@@ -80,7 +80,7 @@ record! {
 record! {
     /// A plan was closed.
     pub struct PlanClosed {
-        /// What it was.
+        /// The plan's final state.
         pub plan: ProductionPlan,
     }
 }
@@ -88,33 +88,34 @@ record! {
 record! {
     /// A purchase was planned; the event's sequence is its id.
     pub struct PurchasePlanned {
-        /// What it is.
+        /// The new purchase.
         pub purchase: Purchase,
     }
 }
 
 record! {
-    /// Goods of a purchase came, by a command that says so or by the trade before. It has ended when all have.
+    /// Goods were received against a purchase, by a command or by the preceding trade. The purchase ends when it is
+    /// fully received.
     pub struct PurchaseReceived {
-        /// What it is now.
+        /// The purchase after the event.
         pub purchase: Purchase,
-        /// How much came.
+        /// The quantity received.
         pub quantity: Quantity,
     }
 }
 
 record! {
-    /// It was said which order buys a purchase.
+    /// A purchase was linked to an order, or unlinked.
     pub struct PurchaseLinked {
-        /// What it is now.
+        /// The purchase after the event.
         pub purchase: Purchase,
     }
 }
 
 record! {
-    /// A purchase was ended before all of it came.
+    /// A purchase was closed before it was fully received.
     pub struct PurchaseClosed {
-        /// What it was.
+        /// The purchase's final state.
         pub purchase: Purchase,
     }
 }

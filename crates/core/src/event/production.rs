@@ -1,4 +1,4 @@
-//! Events of production and inventory.
+//! Production and inventory events.
 
 use crate::codec::record;
 use crate::command::ByProduct;
@@ -6,32 +6,32 @@ use crate::production::records::{OrderYield, Requirement, WorkOrder};
 use crate::types::{AccountId, AssetId, Code, Quantity, StockMoveKind, WorkOrderChange, WorkOrderId};
 
 record! {
-    /// Goods were received, issued, adjusted, counted, scrapped or moved. The postings say what it left.
+    /// Goods were received, issued, adjusted, counted, scrapped or moved. The postings give the resulting balances.
     pub struct StockMoved {
-        /// What it was.
+        /// The kind of movement.
         pub kind: StockMoveKind,
-        /// The location it is about; of a move the one that gave.
+        /// The affected location. For a move, this is the source.
         pub location: AccountId,
-        /// Gave.
+        /// The source account.
         pub from: AccountId,
-        /// Received.
+        /// The destination account.
         pub to: AccountId,
-        /// Of what.
+        /// The asset.
         pub asset: AssetId,
-        /// How much was moved; nothing, when a count found what the books said.
+        /// The quantity moved. Zero if a count matched the books.
         pub quantity: Quantity,
-        /// How much was counted, of a count.
+        /// The counted quantity, for a count.
         pub counted: Option<Quantity>,
-        /// The lot that was named.
+        /// The lot that the command specified.
         pub lot: Option<Code>,
-        /// Why, of an adjustment, a count or scrap.
+        /// The reason code, for an adjustment, a count or scrap.
         pub reason: Option<Code>,
     }
 }
 
 record! {
-    /// Which lots went where in the event before, of the assets whose lots are tracked. An event of its
-    /// own, so that a posting is as small as it is.
+    /// The lot movements of the preceding event, for lot-tracked assets. They are a separate event so that postings
+    /// stay small.
     pub struct LotsMoved {
         /// The movements, in order.
         pub moves: Vec<LotMove>,
@@ -39,67 +39,68 @@ record! {
 }
 
 record! {
-    /// A part of one lot went from one account to another.
+    /// A movement of part of a lot from one account to another.
     #[derive(Copy)]
     pub struct LotMove {
-        /// Of what.
+        /// The asset.
         pub asset: AssetId,
         /// The lot number.
         pub lot: Code,
-        /// Gave. An issuer keeps no lots: what comes from one is new, what goes to one is gone.
+        /// The source account. Issuers do not track lots: goods from an issuer are new, and goods sent to one are no
+        /// longer tracked.
         pub from: AccountId,
-        /// Received.
+        /// The destination account.
         pub to: AccountId,
-        /// How much.
+        /// The quantity.
         pub quantity: Quantity,
-        /// The lot that the receiver counts it to, when it keeps as many lots apart as it may.
+        /// The lot that the quantity was merged into, if the destination already holds the maximum number of lots.
         pub counted_to: Option<Code>,
     }
 }
 
 record! {
-    /// A work order was added.
+    /// A work order was created.
     pub struct WorkOrderCreated {
-        /// What it is.
+        /// The new work order.
         pub order: WorkOrder,
     }
 }
 
 record! {
-    /// A work order's materials were reserved, as far as the postings say.
+    /// A work order's materials were reserved. The postings give the reserved quantities.
     pub struct WorkOrderReleased {
-        /// What it is now.
+        /// The work order after the event.
         pub order: WorkOrder,
-        /// What it requires, and holds now, of each component.
+        /// The required and reserved quantity of each component.
         pub lines: Vec<Requirement>,
-        /// What its units yield besides.
+        /// The order's by-products.
         pub yields: Vec<OrderYield>,
     }
 }
 
 record! {
-    /// A work order was started, held, resumed or ended. What it held is given back when it ends.
+    /// A work order was started, held, resumed or ended. Ending it releases its reservations.
     pub struct WorkOrderChanged {
-        /// What it is now.
+        /// The work order after the event.
         pub order: WorkOrder,
-        /// What was done.
+        /// The change that was applied.
         pub change: WorkOrderChange,
     }
 }
 
 record! {
-    /// A quantity of a component that went into production, or came back.
+    /// A quantity of a component that was issued to production or returned from it.
     #[derive(Copy)]
     pub struct MaterialMoved {
         /// The component.
         pub component: AssetId,
-        /// How much.
+        /// The quantity.
         pub quantity: Quantity,
-        /// How much of it was more than the order requires.
+        /// The part of the quantity that exceeds the order's requirement.
         pub over: Quantity,
-        /// The lot that was named.
+        /// The lot that the command specified.
         pub lot: Option<Code>,
-        /// What it costs, in 10⁻¹² units of the product's currency.
+        /// The cost, in 10⁻¹² units of the product's currency.
         pub cost: i128,
     }
 }
@@ -107,92 +108,92 @@ record! {
 record! {
     /// Materials were issued to a work order.
     pub struct MaterialsIssued {
-        /// What it is now.
+        /// The work order after the event.
         pub order: WorkOrder,
-        /// What was issued.
+        /// The issued materials.
         pub materials: Vec<MaterialMoved>,
     }
 }
 
 record! {
-    /// Material came back from a work order.
+    /// Material was returned from a work order.
     pub struct MaterialsReturned {
-        /// What it is now.
+        /// The work order after the event.
         pub order: WorkOrder,
-        /// What came back.
+        /// The returned material.
         pub material: MaterialMoved,
     }
 }
 
 record! {
-    /// Work on an operation was reported. When it leaves nothing to make, the order is completed and
-    /// gives back what it holds.
+    /// Work on an operation was reported. If nothing is left to make, the order is completed and releases its
+    /// reservations.
     pub struct OperationReported {
-        /// What the order is now.
+        /// The work order after the event.
         pub order: WorkOrder,
-        /// The operation's place.
+        /// The index of the operation.
         pub operation: u32,
-        /// Units that went through.
+        /// The units that passed.
         pub good: Quantity,
-        /// Units that were spoilt.
+        /// The units that were scrapped.
         pub scrap: Quantity,
-        /// What was consumed with those.
+        /// The materials consumed with the scrapped units.
         pub materials: Vec<MaterialMoved>,
-        /// What those yielded besides.
+        /// The by-products of the scrapped units.
         pub by_products: Vec<ByProduct>,
     }
 }
 
 record! {
-    /// Products of a work order were completed. When it leaves nothing to make, the order is completed
-    /// and gives back what it holds.
+    /// Products of a work order were completed. If nothing is left to make, the order is completed and releases its
+    /// reservations.
     pub struct WorkOrderCompleted {
-        /// What the order is now.
+        /// The work order after the event.
         pub order: WorkOrder,
         /// Good units.
         pub good: Quantity,
-        /// Finished units that were thrown away.
+        /// Finished units that were scrapped.
         pub scrap: Quantity,
-        /// Units that never came to be.
+        /// Units that were lost and never produced.
         pub loss: Quantity,
-        /// The lot that was named for the good ones.
+        /// The lot that the command specified for the good units.
         pub lot: Option<Code>,
-        /// What was consumed with them.
+        /// The materials consumed.
         pub materials: Vec<MaterialMoved>,
-        /// What was yielded besides.
+        /// The by-products received.
         pub by_products: Vec<ByProduct>,
     }
 }
 
 record! {
-    /// Goods that a work order held were found gone: it lacks them from now on.
+    /// Goods that a work order had reserved were written off, so the order now has a shortage.
     pub struct ReservationLost {
-        /// What the order is now.
+        /// The work order after the event.
         pub order: WorkOrder,
-        /// What it requires and holds now of the component.
+        /// The component's required and reserved quantities after the event.
         pub line: Requirement,
-        /// How much it held no more.
+        /// The reserved quantity that was lost.
         pub lost: Quantity,
     }
 }
 
 record! {
-    /// The release before was refused for want of these materials. It changes nothing.
+    /// The material shortages that caused the preceding release to be rejected. This event changes no state.
     pub struct MaterialsMissing {
         /// The order.
         pub work_order: WorkOrderId,
-        /// What is missing, in the order in which the work order requires it.
+        /// The shortages, in the order of the work order's requirements.
         pub materials: Vec<MissingMaterial>,
     }
 }
 
 record! {
-    /// What is missing of one component.
+    /// The shortage of one component.
     #[derive(Copy)]
     pub struct MissingMaterial {
         /// The component.
         pub component: AssetId,
-        /// How much.
+        /// The missing quantity.
         pub quantity: Quantity,
     }
 }

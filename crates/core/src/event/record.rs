@@ -1,14 +1,15 @@
-//! The record of one command, and its bytes.
+//! The record of one command, and its encoding.
 //!
 //! ```text
 //! term, index, time, origin, sequence, count of events
 //! per event: its body, count of postings, the postings
-//! origin: 0, or 1, scope, id (16, big-endian), account, fingerprint (8); of a known caller 2, the same, and who
+//! origin: 0; or 1, scope, id (16, big-endian), account, fingerprint (8); or 2, the same fields, caller
 //! ```
 //!
-//! The rest is in [dense](crate::codec::dense) bytes: the journal keeps them for ever. What a record has in common with those
-//! around it comes first, which the journal leaves out: commands of one proposal have one stamp, and ids that rise with
-//! time begin alike. An event that repeats its command's id has it xored with that, which leaves zero.
+//! All other fields use the [dense](crate::codec::dense) encoding, because the journal stores records permanently.
+//! Fields that neighbouring records share come first, so that the journal can omit the common prefix: commands of one
+//! proposal have the same stamp, and time-ordered ids start with the same bytes. An id that is repeated in an event is
+//! xored with the command id, which gives zero.
 
 use super::{EventBody, OrderAccepted, Posting, Transferred};
 use crate::codec::dense::{DenseOutput, DenseReader};
@@ -16,32 +17,32 @@ use crate::codec::{Decode, DecodeError, Encode, Input, Output};
 use crate::command::{CommandKey, Scope};
 use crate::types::{AccountId, CommandId, PrincipalId, Sequence, Stamp};
 
-/// One event of a record: what happened, and where its postings end in the record's list.
+/// One event of a record: its body and the end of its postings in the record's list.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Event {
-    /// What happened.
+    /// The event's payload.
     pub body: EventBody,
-    /// The end of this event's postings; they begin where the event before ends.
+    /// The end index of this event's postings. They start where those of the previous event end.
     pub postings_end: u32,
 }
 
 impl Event {
-    /// The least dense bytes: those of a body without integers, such as a rejection's, and a count of no postings.
+    /// The minimum dense size: a body without integers, such as a rejection, plus a posting count of zero.
     const BYTES_MIN: usize = EventBody::BYTES_MIN + 1;
 }
 
-/// Which command a record answers.
+/// The command that produced a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Origin {
-    /// Its idempotency key.
+    /// The command's idempotency key.
     pub key: CommandKey,
-    /// Its content's digest; see [`Command::fingerprint`](crate::command::Command::fingerprint).
+    /// The hash of the command. See [`Command::fingerprint`](crate::command::Command::fingerprint).
     pub fingerprint: u64,
-    /// Who gave it.
+    /// The principal that submitted the command.
     pub by: PrincipalId,
 }
 
-/// What stands before an origin: there is none, it is nobody's in particular, or its caller stands behind it.
+/// The tag that precedes an origin: no origin, an anonymous origin, or an origin followed by its caller.
 const NO_ORIGIN: u8 = 0;
 const ORIGIN: u8 = 1;
 const ORIGIN_BY: u8 = 2;
@@ -95,8 +96,8 @@ impl Decode for Origin {
     }
 }
 
-/// The body with the id that it repeats xored with its command's, which leaves zero: one byte. Done again, it is as before.
-/// `None` when it repeats none.
+/// Returns a copy of `body` with its id xored with the command id. Equal ids give zero, which encodes as one byte.
+/// Applying the function twice restores the body. Returns `None` if the body does not repeat the id.
 #[inline]
 fn with_id_xored(body: &EventBody, origin: Option<Origin>) -> Option<EventBody> {
     let own = origin.map_or(0, |origin| origin.key.id.0);
@@ -112,16 +113,16 @@ fn with_id_xored(body: &EventBody, origin: Option<Origin>) -> Option<EventBody> 
     }
 }
 
-/// All that one command did; a time-out (an expiry) makes a record without an origin.
+/// All the events of one command. A deadline, such as an expiry, produces a record without an origin.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Record {
-    /// The number of its first event; the others follow without gaps.
+    /// The sequence of the first event. The others follow without gaps.
     pub sequence: Sequence,
-    /// Where in the log, and when.
+    /// The log position and time.
     pub stamp: Stamp,
-    /// The command, or `None` for what time brought about.
+    /// The command, or `None` if a deadline produced the record.
     pub origin: Option<Origin>,
-    /// What happened, in order. Never empty.
+    /// The events, in order. Never empty.
     pub events: Vec<Event>,
     /// The postings of all events, in order.
     pub postings: Vec<Posting>,
@@ -142,7 +143,7 @@ pub struct RecordView<'a> {
 }
 
 impl Record {
-    /// The same record, borrowed.
+    /// Returns a borrowed view of the record.
     #[must_use]
     pub fn view(&self) -> RecordView<'_> {
         RecordView {
@@ -157,19 +158,19 @@ impl Record {
 }
 
 impl<'a> RecordView<'a> {
-    /// How many events it holds.
+    /// Returns the number of events.
     #[must_use]
     pub fn event_count(&self) -> u64 {
         self.events.len() as u64
     }
 
-    /// The sequence of its last event.
+    /// Returns the sequence of the last event.
     #[must_use]
     pub fn last_sequence(&self) -> Sequence {
         Sequence(self.sequence.0 + self.event_count() - 1)
     }
 
-    /// Each event with its number and its postings.
+    /// Returns each event with its sequence and postings.
     pub fn events(self) -> impl Iterator<Item = (Sequence, &'a EventBody, &'a [Posting])> {
         let mut start = 0;
         self.events.iter().zip(self.sequence.0..).map(move |(event, sequence)| {
@@ -180,7 +181,7 @@ impl<'a> RecordView<'a> {
         })
     }
 
-    /// The event with this number and its postings, without a walk through those before it.
+    /// Returns the event with this sequence and its postings, in constant time.
     #[must_use]
     pub fn event(&self, sequence: Sequence) -> Option<(&'a EventBody, &'a [Posting])> {
         let place = usize::try_from(sequence.0.checked_sub(self.sequence.0)?).ok()?;
@@ -190,13 +191,13 @@ impl<'a> RecordView<'a> {
         Some((&event.body, &self.postings[start as usize..end as usize]))
     }
 
-    /// All postings, in order.
+    /// Returns all postings, in order.
     #[must_use]
     pub fn postings(&self) -> &'a [Posting] {
         self.postings
     }
 
-    /// An owned copy.
+    /// Returns an owned copy.
     #[must_use]
     pub fn to_record(self) -> Record {
         let events = self
@@ -212,7 +213,7 @@ impl<'a> RecordView<'a> {
         }
     }
 
-    /// Appends its bytes.
+    /// Appends the encoded record to `out`.
     pub fn encode(self, out: &mut Vec<u8>) {
         let mut out = DenseOutput::at_end_of(out);
         self.stamp.encode(&mut out);
@@ -231,7 +232,7 @@ impl<'a> RecordView<'a> {
         }
     }
 
-    /// Its bytes alone.
+    /// Encodes the record into a new vector.
     #[must_use]
     pub fn to_bytes(self) -> Vec<u8> {
         let mut out = Vec::new();
@@ -240,7 +241,7 @@ impl<'a> RecordView<'a> {
     }
 }
 
-/// What the first bytes of a record say.
+/// The header fields at the start of an encoded record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RecordHead {
     /// See [`Record::sequence`].
@@ -249,20 +250,20 @@ pub struct RecordHead {
     pub stamp: Stamp,
     /// See [`Record::origin`].
     pub origin: Option<Origin>,
-    /// How many events it holds, at least one.
+    /// The number of events, at least one.
     pub event_count: u32,
 }
 
 impl RecordHead {
-    /// Reads the head of the record that begins with these bytes, and nothing behind it.
+    /// Decodes only the header of an encoded record.
     ///
     /// # Errors
-    /// What keeps them from being those of one.
+    /// Returns an error if the bytes do not start with a valid header.
     pub fn read(record: &[u8]) -> Result<Self, DecodeError> {
         Self::decode(&mut DenseReader::new(record))
     }
 
-    /// The sequence of the record's last event.
+    /// Returns the sequence of the record's last event.
     #[must_use]
     pub fn last_sequence(&self) -> Sequence {
         Sequence(self.sequence.0 + u64::from(self.event_count) - 1)
@@ -281,10 +282,10 @@ impl RecordHead {
 }
 
 impl Record {
-    /// The record that fills `bytes`.
+    /// Decodes a record that spans all of `bytes`.
     ///
     /// # Errors
-    /// What keeps them from being those of one.
+    /// Returns an error if `bytes` is not a valid record.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut input = DenseReader::new(bytes);
         let RecordHead { sequence, stamp, origin, event_count } = RecordHead::decode(&mut input)?;
@@ -337,12 +338,12 @@ mod tests {
     fn a_record_reads_back_from_its_bytes() {
         let record = transfer();
         let bytes = record.view().to_bytes();
-        assert_eq!(bytes.len(), 101, "ARCHITECTURE.md names it");
-        let head = RecordHead::read(&bytes).expect("a head");
+        assert_eq!(bytes.len(), 101, "the documentation quotes this size");
+        let head = RecordHead::read(&bytes).expect("the header decodes");
         assert_eq!((head.sequence, head.stamp, head.origin), (record.sequence, record.stamp, record.origin));
         assert_eq!((head.event_count, head.last_sequence()), (1, record.sequence));
         for cut in 0..bytes.len() {
-            assert!(Record::from_bytes(&bytes[..cut]).is_err(), "cut at {cut}");
+            assert!(Record::from_bytes(&bytes[..cut]).is_err(), "truncated at {cut}");
         }
         assert_eq!(Record::from_bytes(&[&bytes[..], &[0]].concat()), Err(DecodeError::TrailingBytes(1)));
         assert_eq!(Record::from_bytes(&bytes).as_ref(), Ok(&record));
@@ -357,8 +358,8 @@ mod tests {
         record.sequence = Sequence(u64::MAX - 1);
         let mut bytes = record.view().to_bytes();
         assert_eq!(RecordHead::read(&bytes).map(|head| head.last_sequence()), Ok(record.sequence));
-        // The lowest byte of the sequence: its last event could have no successor.
-        let lowest = bytes.iter().position(|byte| *byte == u8::MAX - 1).expect("the sequence is there");
+        // Increment the lowest byte of the sequence, so that the sequence after the last event overflows.
+        let lowest = bytes.iter().position(|byte| *byte == u8::MAX - 1).expect("the bytes contain the sequence");
         bytes[lowest] = u8::MAX;
         assert!(RecordHead::read(&bytes).is_err());
         (record.events, record.postings) = (Vec::new(), Vec::new());
@@ -370,7 +371,7 @@ mod tests {
         let refused = Event { body: EventBody::Rejected(Rejection::UnknownAccount), postings_end: 0 };
         for count in [1, 2_000] {
             let record = Record { events: vec![refused.clone(); count], postings: Vec::new(), ..transfer() };
-            let decoded = Record::from_bytes(&record.view().to_bytes()).expect("a record");
+            let decoded = Record::from_bytes(&record.view().to_bytes()).expect("the record decodes");
             assert_eq!(decoded.events.capacity(), count);
             assert_eq!(decoded, record);
         }

@@ -1,4 +1,4 @@
-//! What events say of how much of a transfer can be reversed. The last one that says so of a transfer holds.
+//! The reversible amount of a transfer, derived from events. The latest event that concerns the transfer determines it.
 
 use super::{EventBody, Posting};
 use crate::codec::record;
@@ -6,32 +6,32 @@ use crate::command::{Transfer, TransferMode};
 use crate::types::{AccountId, Amount, AssetId, CommandId};
 
 record! {
-    /// What a transfer has moved, less what was given back.
+    /// The amount that a transfer moved, minus the amount already reversed.
     #[derive(Copy)]
     pub struct Reversible {
-        /// Who gave.
+        /// The transfer's debit account.
         pub debit: AccountId,
-        /// Who received.
+        /// The transfer's credit account.
         pub credit: AccountId,
-        /// What.
+        /// The asset.
         pub asset: AssetId,
-        /// How much of it is not reversed.
+        /// The amount that has not been reversed.
         pub amount: Amount,
     }
 }
 
 record! {
-    /// A transfer was reversed, whole or in part.
+    /// A transfer was reversed, in full or in part.
     pub struct TransferReversed {
-        /// Its id.
+        /// The id of the reversed transfer.
         pub original: CommandId,
-        /// What is left of it.
+        /// The part that can still be reversed.
         pub left: Reversible,
     }
 }
 
 impl EventBody {
-    /// The transfer that it settles or reverses.
+    /// Returns the id of the transfer that this event settles or reverses.
     #[must_use]
     pub fn settled_transfer(&self) -> Option<CommandId> {
         match self {
@@ -42,7 +42,8 @@ impl EventBody {
         }
     }
 
-    /// What can be reversed of a transfer after it, which has these postings; `None` when it does not say.
+    /// Returns the reversible part of `transfer` after this event, given the event's postings. Returns `None` if the
+    /// event does not settle or reverse that transfer.
     #[must_use]
     pub fn reversible(&self, transfer: CommandId, postings: &[Posting]) -> Option<Reversible> {
         match (self, postings) {

@@ -1,4 +1,4 @@
-//! Events of work orders that turn out otherwise than they were planned.
+//! Events for work orders that deviate from their plan.
 
 use crate::codec::record;
 use crate::command::{ByProduct, MaterialChange};
@@ -6,45 +6,45 @@ use crate::production::records::{OrderYield, Requirement, WorkOrder};
 use crate::types::{AssetId, Code, Quantity};
 
 record! {
-    /// A work order is for another quantity or has other days. What it holds beyond what it requires now is given back.
+    /// A work order's quantity or dates changed. Reservations beyond the new requirements are released.
     pub struct WorkOrderReplanned {
-        /// What it is now.
+        /// The work order after the event.
         pub order: WorkOrder,
-        /// What it requires and holds now of each component; nothing before it is released.
+        /// The required and reserved quantity of each component. Empty if the order is not released yet.
         pub lines: Vec<Requirement>,
-        /// What its units yield besides.
+        /// The order's by-products.
         pub yields: Vec<OrderYield>,
     }
 }
 
 record! {
-    /// Units that were reported as completed were not.
+    /// A reported completion was reversed.
     pub struct CompletionUndone {
-        /// What the order is now.
+        /// The work order after the event.
         pub order: WorkOrder,
         /// Good units.
         pub good: Quantity,
-        /// Units that were thrown away.
+        /// Units that were reported as scrap.
         pub scrap: Quantity,
-        /// Units that were lost.
+        /// Units that were reported as lost.
         pub loss: Quantity,
-        /// The lot that was named for the good ones.
+        /// The lot that the command specified for the good units.
         pub lot: Option<Code>,
-        /// What was yielded with them, and is taken back.
+        /// The by-products of these units, which are also reversed.
         pub by_products: Vec<ByProduct>,
     }
 }
 
 record! {
-    /// A work order requires other materials. What it holds beyond what it requires now is given back.
+    /// A work order's material requirements changed. Reservations beyond the new requirements are released.
     pub struct MaterialsChanged {
-        /// What it is now.
+        /// The work order after the event.
         pub order: WorkOrder,
-        /// The component that was named.
+        /// The component that the command specified.
         pub component: AssetId,
-        /// What became of it.
+        /// The change that was applied.
         pub change: MaterialChange,
-        /// What it requires and holds now of each component.
+        /// The required and reserved quantity of each component.
         pub lines: Vec<Requirement>,
     }
 }

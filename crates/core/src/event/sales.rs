@@ -1,4 +1,4 @@
-//! Events of customer orders.
+//! Customer order events.
 
 use crate::codec::record;
 use crate::command::DemandLine;
@@ -6,13 +6,13 @@ use crate::production::records::ProductionPlan;
 use crate::types::AccountId;
 
 record! {
-    /// A customer has ordered; the event's sequence is the id of the order, which is a plan.
+    /// A customer order was placed. It is stored as a plan, and the event's sequence is its id.
     pub struct CustomerOrderPlaced {
-        /// What it is.
+        /// The plan that represents the order.
         pub plan: ProductionPlan,
-        /// Who gets the goods.
+        /// The customer's account.
         pub customer: AccountId,
-        /// What is ordered.
+        /// The order lines.
         pub lines: Vec<DemandLine>,
     }
 }

@@ -1,11 +1,12 @@
-//! What events are about: the one place that says it for filters, rights and the index.
+//! The accounts, market and assets that each event concerns. Filters, permission checks and the index all use this
+//! mapping.
 
 use super::{AuctionCalled, AuctionEnded, EventBody};
 use crate::command::{SetMarketPhase, SetPriceBands, Transfer};
 use crate::production::records::{Purchase, PurchaseTerms, WorkOrder};
 use crate::types::{AccountId, AssetId, MarketId};
 
-/// What an event is about, besides its postings.
+/// The entities that an event concerns, in addition to those in its postings.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Subjects {
     /// Accounts.
@@ -39,7 +40,7 @@ impl Subjects {
 }
 
 impl EventBody {
-    /// What it is about.
+    /// Returns the entities that the event concerns.
     #[must_use]
     pub fn subjects(&self) -> Subjects {
         match self {
@@ -115,7 +116,7 @@ impl EventBody {
             Self::PurchaseOrdered(it) => Subjects::of_ordered(&it.purchase, &it.terms),
             Self::PurchaseConfirmed(it) => Subjects::of_ordered(&it.purchase, &it.terms),
             Self::PurchaseReturned(it) => Subjects::of_ordered(&it.purchase, &it.terms),
-            // These change balances, or nothing: their postings and their command say whose.
+            // These events are attributed only through their postings, if any, and their command.
             Self::Rejected(_)
             | Self::PlantDefined(_)
             | Self::CalendarSet(_)
@@ -141,7 +142,7 @@ impl EventBody {
         }
     }
 
-    /// What it says that a work order is after it.
+    /// Returns the state of the work order after this event, if the event carries one.
     #[must_use]
     pub fn work_order(&self) -> Option<&WorkOrder> {
         match self {

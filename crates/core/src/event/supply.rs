@@ -1,39 +1,39 @@
-//! Events of purchase orders.
+//! Purchase order events.
 
 use crate::codec::record;
 use crate::production::records::{Purchase, PurchaseTerms};
 use crate::types::Quantity;
 
 record! {
-    /// A purchase was ordered. The event's sequence is the id of one that was not planned.
+    /// A purchase was ordered. If it was not planned, the event's sequence is its id.
     pub struct PurchaseOrdered {
-        /// What it is now.
+        /// The purchase after the event.
         pub purchase: Purchase,
-        /// What was agreed with the supplier.
+        /// The terms agreed with the supplier.
         pub terms: PurchaseTerms,
     }
 }
 
 record! {
-    /// The supplier has confirmed a purchase.
+    /// The supplier confirmed a purchase.
     pub struct PurchaseConfirmed {
-        /// What it is now.
+        /// The purchase after the event.
         pub purchase: Purchase,
-        /// What was agreed with the supplier.
+        /// The terms agreed with the supplier.
         pub terms: PurchaseTerms,
     }
 }
 
 record! {
-    /// Goods of a purchase went back to the supplier, by the event before.
+    /// Goods were returned to the supplier. The preceding event moved the stock.
     pub struct PurchaseReturned {
-        /// What it is now.
+        /// The purchase after the event.
         pub purchase: Purchase,
-        /// What was agreed with the supplier.
+        /// The terms agreed with the supplier.
         pub terms: PurchaseTerms,
-        /// How much went back.
+        /// The quantity returned.
         pub quantity: Quantity,
-        /// Whether others are to come for them.
+        /// Whether the supplier is expected to send replacements.
         pub replace: bool,
     }
 }

@@ -1,4 +1,4 @@
-//! Assets, accounts and the terms between them.
+//! Assets, accounts, and each account's terms for an asset.
 
 use super::Ledger;
 use super::balances::OF_ACCOUNT;
@@ -13,21 +13,21 @@ use crate::table::Slot;
 use crate::trading::OF_OWNER;
 use crate::types::{AccountId, AccountState, Amount, AssetId, CancelReason, Sequence};
 
-/// An account in memory, with what belongs to it.
+/// An account in memory, with the lists of its balances, orders and pending transfers.
 #[derive(Debug)]
 pub struct AccountEntry {
     /// The record.
     pub account: Account,
-    /// Its balances, in the order in which it first touched the assets.
+    /// The account's balances, in the order in which it first used the assets.
     pub balances: List<OF_ACCOUNT>,
-    /// Its open orders, by id.
+    /// The account's open orders, in id order.
     pub orders: List<OF_OWNER>,
-    /// The pending transfers it is to give, oldest first.
+    /// The pending transfers that debit the account, oldest first.
     pub pendings: List<OF_DEBTOR>,
 }
 
 impl AccountEntry {
-    /// An account that nothing belongs to yet.
+    /// Creates an entry with empty lists.
     pub fn new(account: Account) -> Self {
         Self { account, balances: List::default(), orders: List::default(), pendings: List::default() }
     }
@@ -58,7 +58,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Adds an asset, if it is one that can be.
+    /// Validates and adds an asset.
     pub(super) fn add_asset(&mut self, asset: Asset) -> Result<Slot, Rejection> {
         if self.assets.slot(asset.id).is_some() || self.asset_by_code(asset.code).is_some() {
             return Err(Rejection::AssetExists);
@@ -90,9 +90,9 @@ impl Ledger {
         Ok(())
     }
 
-    /// Freezing cancels the account's open orders, as they could neither trade nor be allowed to:
-    /// no maker is ever frozen. Pending transfers stay, and can be voided or expire; they can be
-    /// posted again when both accounts are active.
+    /// Changes an account's state. Freezing cancels the account's open orders, which could no longer trade, so a maker
+    /// is never frozen. Pending transfers remain and can be voided or expire. They can be posted again once both
+    /// accounts are active.
     pub(super) fn set_account_state(&mut self, set: &SetAccountState, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.known_account(set.account)?;
         if self.accounts[slot].account.state == AccountState::Closed {
@@ -123,8 +123,9 @@ impl Ledger {
         Ok(())
     }
 
-    /// A permission that is withdrawn, as one never given, stops what would enter; what was admitted
-    /// before settles. A credit limit cannot be set below its use.
+    /// Sets an account's terms for an asset. Disallowing an asset blocks new incoming amounts, as if it had never been
+    /// allowed, but orders that were already accepted still settle. A credit limit cannot be set below the credit in
+    /// use.
     pub(super) fn set_account_asset(&mut self, set: &SetAccountAsset, effects: &mut Effects) -> Result<(), Rejection> {
         let owner = self.known_account(set.account)?;
         let asset = self.known_asset(set.asset)?;
@@ -151,23 +152,23 @@ impl Ledger {
         Ok(())
     }
 
-    /// Whether a market pays its fees to the account, in this asset or in any.
+    /// Returns whether the account collects a market's fees in `asset`, or in any asset if `asset` is `None`.
     fn collects_fees(&self, account: AccountId, asset: Option<AssetId>) -> bool {
         let (first, last) = asset.map_or((AssetId(0), AssetId(u32::MAX)), |asset| (asset, asset));
         self.fees_paid.range((account, first)..=(account, last)).next().is_some()
     }
 
-    /// The slot of an asset.
+    /// Returns the slot of an asset.
     pub(crate) fn known_asset(&self, id: AssetId) -> Result<Slot, Rejection> {
         self.assets.slot(id).ok_or(Rejection::UnknownAsset)
     }
 
-    /// The slot of an account, whatever its state.
+    /// Returns the slot of an account, regardless of its state.
     pub(crate) fn known_account(&self, id: AccountId) -> Result<Slot, Rejection> {
         self.account_slot(id).ok_or(Rejection::UnknownAccount)
     }
 
-    /// The slot of an account that may be used.
+    /// Returns the slot of an active account.
     pub(crate) fn active_account(&self, id: AccountId) -> Result<Slot, Rejection> {
         let slot = self.known_account(id)?;
         match self.accounts[slot].account.state {
@@ -177,7 +178,7 @@ impl Ledger {
         }
     }
 
-    /// Refuses an asset that a restricted account may not receive.
+    /// Rejects an asset that a restricted account may not receive.
     pub(crate) fn check_allowed(&self, owner: Slot, asset: AssetId) -> Result<(), Rejection> {
         let account = &self.accounts[owner].account;
         if !account.restricted || self.balance(account.id, asset).is_some_and(|balance| balance.allowed) {
@@ -186,7 +187,7 @@ impl Ledger {
         Err(Rejection::AssetNotAllowed)
     }
 
-    /// Refuses to let an account give or reserve more than it may; see [`super::balances`].
+    /// Checks that an account may spend or reserve `amount`. See [`super::balances`].
     pub(crate) fn check_spend(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
         let account = &self.accounts[owner].account;
         let balance = self.known_balance((account.id, self.assets[asset].id));
@@ -197,7 +198,7 @@ impl Ledger {
         }
     }
 
-    /// The slot of an account's balance of an asset, which is added when it is not there yet.
+    /// Returns the slot of an account's balance in an asset, and creates the balance if it does not exist.
     pub(crate) fn balance_slot(&mut self, owner: Slot, asset: Slot) -> Slot {
         let key = (self.accounts[owner].account.id, self.assets[asset].id);
         if let Some(slot) = self.known_balance(key) {
@@ -213,14 +214,14 @@ impl Ledger {
             postings: 0,
             last_posting: Sequence(0),
         };
-        let slot = self.balances.add(balance, asset).expect("nothing is in range");
+        let slot = self.balances.add(balance, asset).expect("a zero balance is in range");
         self.accounts[owner].balances.push_back(&mut self.balances.of_account, slot);
         self.touch_new(Table::Balance, slot);
         self.undo.balance_added(owner);
         slot
     }
 
-    /// Changes a balance, as a posting of the event that is emitted next.
+    /// Changes a balance, and adds the posting to the next emitted event.
     #[inline]
     pub(crate) fn post(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
         self.touch(Table::Balance, balance);
@@ -306,7 +307,7 @@ mod tests {
         exchange.accept(set_terms(EVE, USD, true, 0));
         exchange.accept(receive());
         let buy = || Body::NewOrder(limit(EVE, Side::Buy, 1, 90));
-        assert_eq!(exchange.refuse(buy()), Rejection::AssetNotAllowed, "it would receive the base asset");
+        assert_eq!(exchange.refuse(buy()), Rejection::AssetNotAllowed, "the order would receive the base asset");
         exchange.accept(set_terms(EVE, BOLT, true, 0));
         exchange.accept(buy());
         exchange.accept(set_terms(EVE, USD, false, 0));

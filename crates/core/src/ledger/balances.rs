@@ -1,17 +1,16 @@
-//! The balances, and the one function that changes one.
+//! Balances, and the single function that changes them.
 //!
-//! # Why no settlement can overflow
+//! # Why settlement cannot overflow
 //!
-//! The *debt* of an asset is the sum of what its accounts are below zero in `available`, that is
-//! `posted - reserved`. What an account gives or reserves is checked when it is asked for: it may
-//! raise the asset's debt to at most `i64::MAX`, or it is refused as an overflow. What follows from
-//! something already reserved (a trade, a posted pending transfer) takes `posted` and `reserved`
-//! down together, so it never raises the debt, and needs no check:
+//! The *debt* of an asset is the total by which its accounts' `available` balances (`posted - reserved`) are below
+//! zero. Spending and reserving are checked when they are requested: a request that would raise the asset's debt above
+//! `i64::MAX` is rejected as an overflow. Settling a reservation (a trade, or posting a pending transfer) lowers
+//! `posted` and `reserved` together, so it never raises the debt and needs no check:
 //!
-//! - `reserved` is never negative, so `posted >= available >= -debt >= -i64::MAX`;
-//! - an asset sums to zero, so the positive balances add up to what the negative ones lack, which is
-//!   at most the debt: `posted <= i64::MAX`, as long as debits are posted before their credits;
-//! - `reserved` grows only when it is asked for, where its own sum is checked.
+//! - `reserved` is never negative, so `posted >= available >= -debt >= -i64::MAX`.
+//! - An asset sums to zero, so the total of the positive balances equals that of the negative balances, which is at
+//!   most the debt. Hence `posted <= i64::MAX`, provided that debits are posted before their credits.
+//! - `reserved` grows only on request, and its sum is checked at that point.
 
 use super::slots::{Directory, Keyed, Links};
 use crate::event::Posting;
@@ -21,22 +20,22 @@ use crate::types::{AccountId, Amount, AssetId, Sequence};
 
 use super::records::Balance;
 
-/// The list of one account's balances.
+/// The list tag for an account's balances.
 pub const OF_ACCOUNT: u8 = 1;
 
-/// A balance in memory: one line of the processor's cache, since commands touch balances all over the memory.
+/// A balance in memory. It fills exactly one cache line, because commands access balances at random.
 #[derive(Debug)]
 #[repr(align(64))]
 pub struct BalanceEntry {
     /// The record.
     pub balance: Balance,
-    /// Its asset's slot.
+    /// The asset's slot.
     pub asset: Slot,
-    /// Whether its asset's lots are tracked.
+    /// Whether the asset is lot-tracked.
     pub tracks_lots: bool,
 }
 
-const _: () = assert!(size_of::<BalanceEntry>() == 64, "a balance is one line");
+const _: () = assert!(size_of::<BalanceEntry>() == 64, "a balance must fill exactly one cache line");
 
 impl Keyed for BalanceEntry {
     type Key = (AccountId, AssetId);
@@ -46,52 +45,52 @@ impl Keyed for BalanceEntry {
     }
 }
 
-/// Every balance, and every asset's debt.
+/// All balances, and the debt of each asset.
 #[derive(Debug)]
 pub struct Balances {
-    /// The balances, in the order in which accounts first touched assets.
+    /// The balances, in the order in which accounts first used assets.
     pub entries: Directory<BalanceEntry>,
-    /// Their neighbours among those of their accounts.
+    /// The links of the per-account balance lists.
     pub of_account: Links<OF_ACCOUNT>,
-    /// Per asset; see the module's text.
+    /// The debt of each asset. See the module documentation.
     debts: Vec<u64>,
-    /// Per asset: whether its lots are tracked, and how many balances of it there are.
+    /// For each asset, whether it is lot-tracked and how many balances it has.
     lots: Vec<(bool, u32)>,
 }
 
-/// What a balance takes part in its asset's debt.
+/// Returns a balance's contribution to its asset's debt.
 fn debt_of(available: i64) -> u64 {
     if available < 0 { available.unsigned_abs() } else { 0 }
 }
 
 impl Balances {
-    /// The highest debt of an asset.
+    /// The maximum debt of an asset.
     const DEBT_MAX: u64 = i64::MAX as u64;
 
-    /// No balances.
+    /// Creates an empty table.
     pub fn new(seed: HashSeed) -> Self {
         Self { entries: Directory::new(seed), of_account: Links::default(), debts: Vec::new(), lots: Vec::new() }
     }
 
-    /// Makes room for one more asset.
+    /// Adds the per-asset entries for a new asset.
     pub fn add_asset(&mut self) {
         self.debts.push(0);
         self.lots.push((false, 0));
     }
 
-    /// Tracks the lots of an asset from now on. Answers whether it does: not when there are balances.
+    /// Enables lot tracking for an asset, unless it already has balances. Returns whether the asset is now lot-tracked.
     pub fn track_lots(&mut self, asset: Slot) -> bool {
         let (tracked, balances) = &mut self.lots[asset as usize];
         *tracked |= *balances == 0;
         *tracked
     }
 
-    /// Whether the lots of an asset are tracked.
+    /// Returns whether an asset is lot-tracked.
     pub fn tracks_lots(&self, asset: Slot) -> bool {
         self.lots[asset as usize].0
     }
 
-    /// Adds a balance that is not there yet; `None` when it is out of range.
+    /// Adds a new balance. Returns `None` if its amounts are out of range.
     pub fn add(&mut self, balance: Balance, asset: Slot) -> Option<Slot> {
         let available = balance.posted.0.checked_sub(balance.reserved.0)?;
         let debt = self.debts[asset as usize].checked_add(debt_of(available))?;
@@ -104,23 +103,24 @@ impl Balances {
         Some(self.entries.push(BalanceEntry { balance, asset, tracks_lots: *tracks_lots }))
     }
 
-    /// Takes the balance that was added last, and has nothing, back.
+    /// Removes the most recently added balance, which must be zero.
     pub fn pop(&mut self) {
         if let Some(last) = self.entries.pop() {
             self.lots[last.asset as usize].1 -= 1;
         }
     }
 
-    /// The debt of an asset.
+    /// Returns the debt of an asset.
     pub fn debt(&self, asset: Slot) -> u64 {
         self.debts[asset as usize]
     }
 
-    /// Whether an account may give `amount` of an asset, or reserve it, beyond what it has reserved.
-    /// `balance` is `None` when it never had any; an issuer may go as low as it likes.
+    /// Checks that an account may spend or reserve `amount` of an asset, in addition to its existing reservations.
+    /// `balance` is `None` if the account has never held the asset. An issuer has no credit limit.
     ///
     /// # Errors
-    /// [`Rejection::InsufficientAvailable`], or [`Rejection::Overflow`] by the rule above.
+    /// Returns [`Rejection::InsufficientAvailable`] if the credit limit would be exceeded, or [`Rejection::Overflow`]
+    /// if the debt or the reserved total would exceed `i64::MAX`.
     pub fn check_spend(
         &self,
         balance: Option<Slot>,
@@ -145,11 +145,12 @@ impl Balances {
         Ok(())
     }
 
-    /// Changes one balance by a posting of this event. Nothing else does, but for [`Self::take_back`].
+    /// Changes a balance and returns the posting for `event`. Only this function and [`Self::take_back`] change a
+    /// balance's amounts.
     ///
     /// # Panics
-    /// When the balance would leave its range, which the checks at every entry rule out: the state
-    /// is broken, and the node must stop.
+    /// Panics if the balance would overflow. The checks on every command rule this out, so it means that the state is
+    /// corrupt and the node must stop.
     #[inline]
     pub fn post(&mut self, slot: Slot, amount: i64, hold: i64, event: Sequence) -> Posting {
         self.change(slot, amount, hold);
@@ -181,12 +182,13 @@ impl Balances {
         let entry = &mut self.entries[slot];
         let balance = &mut entry.balance;
         let before = balance.posted.0 - balance.reserved.0;
-        let posted = balance.posted.0.checked_add(amount).expect("bounded by the asset's debt");
-        let reserved = balance.reserved.0.checked_add(hold).expect("checked when it was reserved");
-        assert!(reserved >= 0, "more is released than is reserved");
+        let posted = balance.posted.0.checked_add(amount).expect("the asset's debt bounds the posted balance");
+        let reserved =
+            balance.reserved.0.checked_add(hold).expect("the reserved total was checked when the amount was reserved");
+        assert!(reserved >= 0, "released more than was reserved");
         balance.posted = Amount(posted);
         balance.reserved = Amount(reserved);
-        let after = posted.checked_sub(reserved).expect("bounded by the asset's debt");
+        let after = posted.checked_sub(reserved).expect("the asset's debt bounds the available balance");
         if before < 0 || after < 0 {
             let debt = &mut self.debts[entry.asset as usize];
             *debt = *debt - debt_of(before) + debt_of(after);
@@ -238,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "more is released than is reserved")]
+    #[should_panic(expected = "released more than was reserved")]
     fn releasing_more_than_is_reserved_stops_the_node() {
         balances_of(&[(5, 1, 0)]).change(0, 0, -2);
     }

@@ -1,7 +1,7 @@
-//! Linked chains: carried out whole or not at all.
+//! Linked chains, which are applied atomically.
 //!
-//! The members run in order. When one is refused, what the members before it did is taken back, step
-//! by step in reverse, from the postings they pushed and a short list of what else they changed.
+//! The commands of a chain run in order. If one is rejected, the effects of the earlier commands are rolled back in
+//! reverse order, using their postings and a short undo log of their other changes.
 
 use super::Ledger;
 use super::slots::Neighbours;
@@ -15,11 +15,11 @@ use crate::state::{History, Table};
 use crate::table::Slot;
 use crate::types::{CommandId, Quantity, Stamp};
 
-/// Steps that one chain may take. Lots take most: a transfer can move thousands, and the chain is carried out, told and taken back as
-/// a whole. Without lots no chain comes near.
+/// The maximum number of undo steps per chain, which is applied, reported and rolled back as a unit. Lots account for
+/// most steps, because one transfer can move thousands. A chain without lots never comes close.
 const STEPS_MAX: usize = 1 << 17;
 
-/// What a chain changed besides amounts, while one is carried out.
+/// The undo log of the current chain, for all changes other than balance amounts.
 #[derive(Debug, Default)]
 pub struct Undo {
     active: bool,
@@ -37,13 +37,13 @@ enum Step {
     LineDelivered { line: Slot, before: Quantity },
 }
 
-/// Why a chain is refused.
+/// The reason why a chain is rejected.
 #[derive(Debug, Clone, Copy)]
 struct Cause {
-    /// The member that is.
+    /// The index of the rejected command.
     place: usize,
     reason: Rejection,
-    /// What its caller lacks.
+    /// The permission that the command's caller is missing.
     right: Option<Right>,
 }
 
@@ -54,50 +54,50 @@ impl Undo {
         }
     }
 
-    /// Notes a new balance of this account.
+    /// Records that a balance was added to this account.
     pub fn balance_added(&mut self, owner: Slot) {
         self.push(Step::BalanceAdded { owner });
     }
 
-    /// Notes a new pending transfer.
+    /// Records that a pending transfer was added.
     pub fn pending_added(&mut self, slot: Slot) {
         self.push(Step::PendingAdded { slot });
     }
 
-    /// Notes an ended pending transfer.
+    /// Records that a pending transfer ended.
     pub fn pending_removed(&mut self, slot: Slot, stood: Neighbours, entry: &PendingEntry) {
         self.push(Step::PendingRemoved { slot, stood, entry: *entry });
     }
 
-    /// Notes a new lot of this balance.
+    /// Records that a lot was added to this balance.
     pub fn lot_added(&mut self, balance: Slot, slot: Slot) {
         self.push(Step::LotAdded { balance, slot });
     }
 
-    /// Notes that a lot is of another quantity now.
+    /// Records that a lot's quantity changed.
     pub fn lot_changed(&mut self, slot: Slot, before: Quantity) {
         self.push(Step::LotChanged { slot, before });
     }
 
-    /// Notes a lot of this balance that is used up.
+    /// Records that a lot of this balance was used up.
     pub fn lot_removed(&mut self, balance: Slot, slot: Slot, lot: Lot) {
         self.push(Step::LotRemoved { balance, slot, lot });
     }
 
-    /// Notes a line of demand of which something is delivered.
+    /// Records a delivery against a demand line.
     pub fn line_delivered(&mut self, line: Slot, before: Quantity) {
         self.push(Step::LineDelivered { line, before });
     }
 
-    /// Whether the chain has ended this pending transfer.
+    /// Returns whether the current chain has ended this pending transfer.
     pub fn ended_pending(&self, id: CommandId) -> bool {
         self.steps.iter().any(|step| matches!(step, Step::PendingRemoved { entry, .. } if entry.pending.id == id))
     }
 }
 
 impl Ledger {
-    /// Carries out a chain. It fails when a member is refused, and also when some of its members
-    /// were answered before and others were not: then it is not the chain that was sent first.
+    /// Applies a chain. The chain fails if any command is rejected. It also fails if only some of its commands were
+    /// applied before, because then it is not a retry of the original chain.
     pub(super) fn apply_chain(
         &mut self,
         stamp: Stamp,
@@ -154,13 +154,14 @@ impl Ledger {
             Body::ReverseTransfer(reverse) => self.reverse_transfer(command.id, reverse, history, effects),
             Body::PostPending(post) => self.post_pending(post, history, effects),
             Body::VoidPending(void) => self.void_pending(void, history, effects),
-            // Refused by its shape before; here so that what slips through changes nothing.
+            // Request validation already rejects other commands. If one gets through, it changes nothing.
             _ => Err(Rejection::LinkedChainFailed),
         }
     }
 
-    /// Answers the members that were answered before as they were, and refuses the others: the one
-    /// at the place of `cause` with its reason, the rest because of it. Who lacks a right learns of no answer.
+    /// Rejects a chain. Commands that were applied before return their original results. The command identified by
+    /// `cause` is rejected with its own reason, and the others with `LinkedChainFailed`. A caller that is missing a
+    /// permission gets no earlier results.
     fn refuse_chain(
         &mut self,
         stamp: Stamp,
@@ -188,7 +189,7 @@ impl Ledger {
     fn take_back(&mut self, mark: &EffectsMark, effects: &mut Effects) {
         for posting in effects.postings_since(mark).iter().rev() {
             let key = (posting.account, posting.asset);
-            let slot = self.balances.entries.slot(key).expect("a posting's balance is there");
+            let slot = self.balances.entries.slot(key).expect("every posting has a balance");
             self.balances.take_back(slot, posting);
         }
         effects.rewind(mark);
@@ -215,7 +216,7 @@ impl Ledger {
     }
 }
 
-/// Whether no member was answered before, and no id stands twice.
+/// Returns whether all of the chain's ids are unused and distinct.
 fn all_fresh(origins: &[Origin], history: &impl History) -> bool {
     let mut keys: Vec<_> = origins.iter().map(|origin| origin.key).collect();
     keys.sort_unstable();
@@ -223,7 +224,8 @@ fn all_fresh(origins: &[Origin], history: &impl History) -> bool {
 }
 
 impl Ledger {
-    /// The answer to a command whose id is used, if it is. Who `may` not give it learns of no answer.
+    /// Returns the outcome for a command whose id is already used, or `None` if the id is new. An unauthorized caller
+    /// (`may` is false) gets `IdReused` instead of the original result.
     #[inline]
     pub(super) fn answered(origin: &Origin, may: bool, history: &impl History) -> Option<Outcome> {
         let used = history.find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUnseen))?;
@@ -286,7 +288,7 @@ mod tests {
         assert_eq!(exchange.ledger.next_deadline(), Some(Timestamp(100)));
         let order: Vec<CommandId> = exchange.ledger.pendings(ANN).map(|pending| pending.id).collect();
         assert_eq!(order, held);
-        assert!(exchange.ledger.balance(FEES, BOLT).is_none(), "no trace of the balance that was added on the way");
+        assert!(exchange.ledger.balance(FEES, BOLT).is_none(), "the balance that the chain added is rolled back");
     }
 
     #[test]

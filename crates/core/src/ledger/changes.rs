@@ -1,35 +1,35 @@
-//! Which records changed since the last time somebody asked.
+//! Dirty tracking: the records that changed since they were last collected.
 
 use super::frozen::Frozen;
 use crate::prefetch::prefetch_at;
 use crate::state::{RecordKey, Table};
 use crate::table::Slot;
 
-/// The places of changed records, each once.
+/// The set of changed records.
 #[derive(Debug, Default)]
 pub struct Changes {
     tables: [Marks; Table::ALL.len()],
     count: usize,
-    /// The table at which the next look begins.
+    /// The table at which the next scan starts.
     next: usize,
-    /// What is read as it was before.
+    /// The copy-on-write view of the records.
     pub frozen: Frozen,
 }
 
-/// One bit for each slot of a table, and above them one for each word of these, so that a few changes in a large table
-/// are soon found.
+/// A two-level bitmap with one bit per slot, and one summary bit per word of slot bits. It finds a few changes in a
+/// large table quickly.
 #[derive(Debug, Default)]
 struct Marks {
     slots: Vec<u64>,
     words: Vec<u64>,
-    /// The word of `words` at which the next look begins.
+    /// The index into `words` at which the next scan starts.
     next: usize,
 }
 
 const BITS: usize = u64::BITS as usize;
 
 impl Changes {
-    /// Asks the memory for the record's mark.
+    /// Prefetches the record's dirty bit.
     #[inline]
     pub fn prefetch(&self, table: Table, slot: Slot) {
         prefetch_at(&self.tables[usize::from(table.number()) - 1].slots, slot as usize / BITS);
@@ -42,16 +42,16 @@ impl Changes {
         self.count += usize::from(is_new);
     }
 
-    /// How many are marked.
+    /// Returns the number of marked records.
     pub fn count(&self) -> usize {
         self.count
     }
 
-    /// Moves marks into `keys` until there are about `enough`, where the last call ended and round: table by table, in
-    /// the order of the slots.
+    /// Moves roughly `enough` marked records into `keys`. Scans table by table in slot order, resuming where the last
+    /// call stopped and wrapping around.
     pub fn take(&mut self, keys: &mut Vec<RecordKey>, enough: usize) {
         let before = keys.len();
-        // The first table once more, for what is before the place where it was left.
+        // Visit the first table twice, to cover the slots before the resume point.
         for _ in 0..=Table::ALL.len() {
             let (table, marks) = (Table::ALL[self.next], &mut self.tables[self.next]);
             let key = |slot: usize| RecordKey { table, slot: slot as Slot };
@@ -66,7 +66,7 @@ impl Changes {
 }
 
 impl Marks {
-    /// Answers whether the slot was not marked.
+    /// Marks a slot, and returns whether it was unmarked before.
     #[inline]
     fn mark(&mut self, slot: usize) -> bool {
         let (word, bit) = (slot / BITS, 1 << (slot % BITS));
@@ -80,7 +80,8 @@ impl Marks {
         is_new
     }
 
-    /// Hands over the next marks, at most those of 4,096 slots. Answers whether the end was not reached.
+    /// Clears the next group of marks, which covers at most 4,096 slots, and passes each slot to `take`. Returns
+    /// `false` at the end of the table.
     fn take(&mut self, mut take: impl FnMut(usize)) -> bool {
         while let Some(words) = self.words.get_mut(self.next) {
             let first = self.next * BITS;
@@ -97,7 +98,7 @@ impl Marks {
     }
 }
 
-/// The places of the bits that are set, the lowest first.
+/// Returns the indexes of the set bits, lowest first.
 fn ones(mut bits: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let lowest = (bits != 0).then(|| bits.trailing_zeros() as usize);
@@ -153,7 +154,7 @@ mod tests {
         assert_eq!(
             (first(Table::Balance), first(Table::Order)),
             (Some(12_288), Some(0)),
-            "what was looked at comes last"
+            "slots that were already scanned come last"
         );
         changes.take(&mut keys, usize::MAX);
         keys.sort_unstable();

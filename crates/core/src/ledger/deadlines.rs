@@ -1,56 +1,56 @@
-//! What time brings about: orders and pending transfers that end, lots that expire, and markets that change, by themselves.
+//! Deadlines: the expiry of orders, pending transfers and lots, and scheduled market changes.
 
 use super::Ledger;
 use crate::event::Effects;
 use crate::types::{AccountId, AssetId, CancelReason, Code, CommandId, MarketId, OrderId, Stamp, Timestamp};
 
-/// Something that happens at a time. Things due at one time happen in the order of this type.
+/// An action that is due at a given time. Deadlines with the same time are processed in this type's sort order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Deadline {
-    /// When.
+    /// The due time.
     pub at: Timestamp,
-    /// What.
+    /// The action.
     pub due: Due,
 }
 
-/// What happens: the end of most.
+/// The action at a deadline, which is usually an expiry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Due {
-    /// A phase of a market, by its schedule. It comes first: orders for the day take part in the auction that closes the market.
+    /// A scheduled phase change. It sorts first, so that day orders take part in the closing auction.
     Phase(MarketId),
-    /// An auction that a market's price bands have begun.
+    /// The end of an auction that a price band breach started.
     Auction(MarketId),
-    /// An open order.
+    /// The expiry of an open order.
     Order(OrderId),
-    /// A pending transfer.
+    /// The expiry of a pending transfer.
     Pending(CommandId),
-    /// All open orders of an account.
+    /// The expiry of an account's cancel-all timer.
     OrdersOf(AccountId),
-    /// The last day of a lot.
+    /// The expiry of a lot.
     Lot(AssetId, Code),
 }
 
-/// What ends in one step.
+/// The maximum number of deadlines processed in one step.
 const DUE_AT_ONCE: usize = 1 << 13;
 
 impl Ledger {
-    /// When something is due next: a pending transfer or an order ends, a market changes, or an order enters that was reached.
+    /// Returns the next time at which work is due: an expiry, a market change, or the triggering of a stop order.
     #[must_use]
     pub fn next_deadline(&self) -> Option<Timestamp> {
-        // Auctions go on, and orders that were reached enter, as soon as there is a proposal.
+        // Unfinished auctions and reached stop orders continue with the very next proposal.
         let is_now = self.has_reached() || !self.uncrossing.is_empty();
         if is_now { Some(self.header.time) } else { self.deadlines.first().map(|deadline| deadline.at) }
     }
 
-    /// Ends what is due at the time of a proposal that was [begun](Self::begin), each as a record of its own: some thousands at
-    /// most. Answers whether more is due.
+    /// Processes the deadlines that are due at the time of a [started](Self::begin) proposal, each in its own record.
+    /// Processes at most a few thousand per call, and returns whether more are due.
     pub fn end_due(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
         for _ in 0..DUE_AT_ONCE {
             if let Some(market) = self.uncrossing.first().copied() {
                 self.begin_record(stamp, None, effects);
                 self.uncross(market, effects);
                 self.use_up_demand(effects);
-                // Its record can be a large one.
+                // Stop here, because this record can be large.
                 return true;
             }
             if self.enter_next_reached(stamp, effects) {
@@ -64,7 +64,7 @@ impl Ledger {
                 Due::Phase(market) => self.change_as_scheduled(market, deadline.at, effects),
                 Due::Auction(market) => self.reopen(market, effects),
                 Due::Order(id) => {
-                    let slot = self.orders.slot(id).expect("an order leaves the deadlines when it ends");
+                    let slot = self.orders.slot(id).expect("an order's deadline is removed when the order ends");
                     self.cancel_resting(slot, CancelReason::Expired, effects);
                 }
                 Due::Pending(id) => self.expire_pending(id, effects),

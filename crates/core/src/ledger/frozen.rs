@@ -1,8 +1,9 @@
-//! Records as they were at one moment, read bit by bit while commands go on.
+//! A copy-on-write view of the records, which is read incrementally while commands continue.
 //!
-//! Who writes the state needs all of it as of one event, and the ledger cannot stand still until millions of records are
-//! read. So it freezes them: one that is to change before it was read is kept first. What is in [`Frozen::TABLES`] can
-//! be frozen: the tables that grow with accounts and what they do.
+//! Writing the state requires a consistent view as of one event, but the ledger cannot pause while millions of records
+//! are read. The writer therefore freezes the records: if a frozen record is about to change before it has been read,
+//! its old bytes are copied first. Only the tables in [`Frozen::TABLES`] can be frozen. They are the tables that grow
+//! with the number of accounts and their activity.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,14 +14,14 @@ use crate::table::Slot;
 
 const BITS: usize = u64::BITS as usize;
 
-/// What is frozen and was not read yet.
+/// The frozen records that have not been read yet.
 #[derive(Debug, Default)]
 pub struct Frozen {
-    /// How many records there are.
+    /// The number of unread records.
     left: usize,
-    /// By table: a bit for each slot whose record is still as it was.
+    /// For each table, a bitmap of the frozen slots whose records have not changed.
     unchanged: [Vec<u64>; Table::ALL.len()],
-    /// What others were before they changed.
+    /// The saved bytes of frozen records that have changed.
     kept: BTreeMap<RecordKey, Box<[u8]>>,
 }
 
@@ -33,7 +34,7 @@ impl Frozen {
     pub const TABLES: [Table; 6] =
         [Table::Account, Table::Balance, Table::Order, Table::Stop, Table::Pending, Table::Lot];
 
-    /// Whether the record has to be kept before it changes.
+    /// Returns whether the record must be copied before it changes.
     #[inline]
     pub fn needs(&self, table: Table, slot: Slot) -> bool {
         let (word, bit) = place_of(slot);
@@ -48,13 +49,13 @@ impl Frozen {
         while next < slots.end {
             let (word, first) = place_of(next);
             let end = slots.end.min((word as Slot + 1) * u64::BITS);
-            // As many ones as there are slots of this word, from the first on.
+            // Set one bit for each slot of the range in this word, starting at bit `first`.
             unchanged[word] |= (u64::MAX >> (u64::BITS - (end - next))) * first;
             next = end;
         }
     }
 
-    /// Takes a record's mark away; answers whether it had one.
+    /// Clears a record's bit, and returns whether it was set.
     fn clear(&mut self, RecordKey { table, slot }: RecordKey) -> bool {
         let had = self.needs(table, slot);
         if had {
@@ -66,25 +67,27 @@ impl Frozen {
 }
 
 impl Ledger {
-    /// Whether records of this table can be frozen.
+    /// Returns whether records of this table can be frozen.
     #[must_use]
     pub fn can_freeze(table: Table) -> bool {
         Frozen::TABLES.contains(&table)
     }
 
-    /// Freezes the records in these slots, of which none is frozen: [`Self::read_frozen`] gives each as it is now.
+    /// Freezes the records in these slots, so that [`Self::read_frozen`] later returns their current contents. None of
+    /// them may be frozen already.
     ///
     /// # Panics
-    /// When records of the table cannot be frozen.
+    /// Panics if the table cannot be frozen.
     pub fn freeze(&mut self, table: Table, slots: Range<Slot>) {
-        assert!(Self::can_freeze(table), "{table:?} changes without a word before");
+        assert!(Self::can_freeze(table), "table {table:?} cannot be frozen");
         self.changes.frozen.add(table, slots);
     }
 
-    /// Appends the bytes that a frozen record had, as [`Self::encode_record`] does. It is let go.
+    /// Appends the bytes that a record had when it was frozen, in the format of [`Self::encode_record`], and unfreezes
+    /// it.
     ///
     /// # Panics
-    /// When the record is not frozen, or was read.
+    /// Panics if the record is not frozen or was already read.
     pub fn read_frozen(&mut self, key: RecordKey, out: &mut Vec<u8>) {
         let frozen = &mut self.changes.frozen;
         let is_unchanged = frozen.clear(key);
@@ -92,10 +95,12 @@ impl Ledger {
         if is_unchanged {
             return self.encode_record(key, out);
         }
-        out.extend_from_slice(&frozen.kept.remove(&key).expect("a frozen record is read once"));
+        out.extend_from_slice(
+            &frozen.kept.remove(&key).expect("only frozen records can be read, and each is read once"),
+        );
     }
 
-    /// To be called before a record changes: it will be written, and whoever reads it as it was gets that.
+    /// Marks a record as changed, and saves its old bytes if it is frozen. Must be called before the record changes.
     #[inline]
     pub(crate) fn touch(&mut self, table: Table, slot: Slot) {
         if self.changes.frozen.needs(table, slot) {
@@ -106,7 +111,7 @@ impl Ledger {
         self.changes.mark(table, slot);
     }
 
-    /// To be called when a slot that was empty has got a record.
+    /// Marks a record as changed. Must be called when an empty slot has received a record.
     #[inline]
     pub(crate) fn touch_new(&mut self, table: Table, slot: Slot) {
         if self.changes.frozen.needs(table, slot) {
@@ -134,7 +139,7 @@ mod tests {
     use crate::shop::{GLUE, SHELF, SUPPLIER, Shop, YARD};
     use crate::types::{AccountId, AccountState, Amount, CommandId, Price, Quantity, Side};
 
-    /// More than there are of any table here.
+    /// More slots than any table has in these tests.
     const SLOTS: Slot = 70;
 
     fn encoded(ledger: &Ledger) -> Vec<Vec<u8>> {
@@ -147,7 +152,7 @@ mod tests {
         keys.map(encode).collect()
     }
 
-    /// Everything that changes such a record, also those that are new, and slots that are used again.
+    /// Runs every kind of command that changes a freezable record, including those that add records or reuse slots.
     fn change_all(exchange: &mut Exchange) {
         let (sold, _) = exchange.enter(limit(ANN, Side::Sell, 50, 120));
         exchange.enter(limit(BOB, Side::Buy, 10, 130));
@@ -156,7 +161,7 @@ mod tests {
         exchange.accept(Body::ReplaceOrder(smaller.clone()));
         exchange.accept(Body::ReplaceOrder(ReplaceOrder { price: Some(Price(91)), ..smaller }));
         exchange.accept(Body::CancelOrder(CancelOrder { account: ANN, order: OrderRef::OrderId(sold) }));
-        // One waits, and the one before it enters: a trade at 130 reaches it.
+        // Add a stop order, which is stored in the stop table.
         let (order, terms) = (limit(ANN, Side::Sell, 1, 125), vec![OrderTerm::Stop(Price(119))]);
         exchange.accept(Body::EnterOrder(Box::new(EnterOrder { order, terms })));
         exchange.accept(Body::Transfer(transfer(ISSUER, FEES, BOLT, 3)));
@@ -173,7 +178,7 @@ mod tests {
         exchange.accept(Body::Transfer(transfer(SHELF, YARD, GLUE, 4)));
     }
 
-    /// Those that were left before end; others come, of which two stay. What a chain changes is undone.
+    /// Ends the pending transfers of the previous call and adds two new ones. Also rolls back a failed chain.
     fn change_pendings(exchange: &mut Exchange) {
         let before: Vec<CommandId> =
             exchange.ledger.pendings.entries.iter().map(|(_, entry)| entry.pending.id).collect();

@@ -1,4 +1,4 @@
-//! What holds of every state, whatever commands led to it.
+//! The invariants that hold in every state, regardless of the commands that produced it.
 
 use super::accounts::AccountEntry;
 use super::{Deadline, Due, HEADER_SLOT, Ledger};
@@ -8,12 +8,12 @@ use crate::table::Slot;
 use crate::trading::{OrderEntry, reservation};
 use crate::types::{AccountState, Amount, FeeRate, Phase, Price, Quantity, Sequence, Side};
 
-/// An invariant that does not hold: the state is not one that the ledger could have made.
+/// A violated invariant. The ledger could not have produced such a state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BrokenInvariant {
-    /// Where.
+    /// The record that violates the invariant.
     pub key: RecordKey,
-    /// What is wrong there.
+    /// A description of the violation.
     pub reason: String,
 }
 
@@ -29,7 +29,7 @@ pub fn broken(table: Table, slot: Slot, reason: impl Into<String>) -> BrokenInva
     BrokenInvariant { key: RecordKey { table, slot }, reason: reason.into() }
 }
 
-/// Breaks off with a reason when the condition does not hold.
+/// Returns early with a violation if the condition does not hold.
 macro_rules! ensure {
     ($condition:expr, $table:ident, $slot:expr, $($reason:tt)+) => {
         if !$condition {
@@ -40,19 +40,20 @@ macro_rules! ensure {
 pub(crate) use ensure;
 
 impl Ledger {
-    /// Checks the whole state; takes time in proportion to its size.
+    /// Checks the whole state, in time proportional to its size:
     ///
-    /// - every asset sums to zero, and its debt is what its balances say and in range;
-    /// - `reserved` is the sum of what open orders, pending transfers and work orders hold;
-    /// - no account is further below zero than its credit limit, but issuers;
-    /// - no book is crossed where orders trade, every queue is in the order of priority, every sum is that of the orders;
-    /// - an order holds exactly what it must; filled and open do not exceed what was ordered;
-    /// - frozen and closed accounts have no open orders, closed ones no balances;
-    /// - locations, lots and work orders are in order, as `production/invariants.rs` says;
-    /// - deadlines are those of the open orders, pending transfers and lots, and lie ahead.
+    /// - Every asset sums to zero, and its debt matches its balances and is in range.
+    /// - `reserved` is the sum of the reservations of open orders, pending transfers and work orders.
+    /// - No account except an issuer exceeds its credit limit.
+    /// - No book is crossed during continuous trading, every queue is in priority order, and every total matches the
+    ///   orders.
+    /// - Every order reserves exactly the required amount, and filled plus open does not exceed the ordered quantity.
+    /// - Frozen and closed accounts have no open orders, and closed accounts have only zero balances.
+    /// - Locations, lots and work orders satisfy the invariants in `production/invariants.rs`.
+    /// - The deadlines match the open orders, pending transfers and lots, and are in the future.
     ///
     /// # Errors
-    /// The first invariant that does not hold.
+    /// Returns the first violated invariant.
     pub fn check_invariants(&self) -> Result<(), BrokenInvariant> {
         let mut held = vec![0_i128; self.balances.entries.len() as usize];
         self.check_orders(&mut held)?;
@@ -76,63 +77,68 @@ impl Ledger {
     fn check_order(&self, slot: Slot, entry: &OrderEntry) -> Result<(), BrokenInvariant> {
         let order = &entry.order;
         let market = self.markets.find(order.market);
-        let market = market.ok_or_else(|| broken(Table::Order, slot, "its market is missing"))?;
-        ensure!(order.id.0 <= self.header.sequence.0, Order, slot, "order {} is of the future", order.id);
-        ensure!(order.priority <= self.header.sequence, Order, slot, "its priority is of the future");
-        ensure!(order.waits() || order.priority.0 >= order.id.0, Order, slot, "its priority is older than itself");
+        let market = market.ok_or_else(|| broken(Table::Order, slot, "unknown market"))?;
+        ensure!(order.id.0 <= self.header.sequence.0, Order, slot, "order id {} is in the future", order.id);
+        ensure!(order.priority <= self.header.sequence, Order, slot, "priority is in the future");
+        ensure!(order.waits() || order.priority.0 >= order.id.0, Order, slot, "priority predates the order");
         ensure!(
             (order.waits() || order.has_stop_leg()) == self.orders.stops.contains_key(&slot),
             Order,
             slot,
-            "it waits for nothing, or does not"
+            "stop record is missing or unexpected"
         );
-        ensure!(order.open > Quantity(0), Order, slot, "order {} has nothing open", order.id);
+        ensure!(order.open > Quantity(0), Order, slot, "order {} has no open quantity", order.id);
         let accounted = u128::from(order.filled.0) + u128::from(order.open.0);
-        ensure!(accounted <= u128::from(order.quantity.0), Order, slot, "more filled and open than ordered");
+        ensure!(accounted <= u128::from(order.quantity.0), Order, slot, "filled plus open exceeds the quantity");
         let is_cut = order.hidden == Quantity(0) || (order.shown() <= order.display && !order.waits());
-        ensure!(order.hidden < order.open && is_cut, Order, slot, "it shows another part of itself than it should");
+        ensure!(order.hidden < order.open && is_cut, Order, slot, "invalid displayed or hidden quantity");
         let lot = market.market.lot.0;
         ensure!(
             order.open.0.is_multiple_of(lot) && order.filled.0.is_multiple_of(lot),
             Order,
             slot,
-            "is not in whole lots"
+            "quantity is not a multiple of the lot size"
         );
         let tick = market.market.tick.0;
         ensure!(
             order.limit().is_some_and(|price| price.0 > 0 && price.0.is_multiple_of(tick)),
             Order,
             slot,
-            "is on no tick"
+            "price is not a positive multiple of the tick size"
         );
         let rate_max = market.market.maker_fee.0.unsigned_abs().max(market.market.taker_fee.0.unsigned_abs());
         let mut accrued_max = u128::from(order.filled_notional.0.unsigned_abs()) * u128::from(rate_max);
         if market.fractions {
-            // Each of its trades can have been rounded by a unit.
+            // Each trade can have been rounded by one unit.
             accrued_max += u128::from(order.filled.0 / lot) * u128::from(FeeRate::UNIT.unsigned_abs());
         }
-        ensure!(market.accrued(order).unsigned_abs() <= accrued_max, Order, slot, "owes more than fees of its fills");
+        ensure!(
+            market.accrued(order).unsigned_abs() <= accrued_max,
+            Order,
+            slot,
+            "accrued fee is too large for the fills"
+        );
         let needed = reservation(order, market);
-        ensure!(Some(order.reserved) == needed, Order, slot, "holds {}, needs {needed:?}", order.reserved);
-        // What is left of a buy can be the rest of a unit that it has paid.
+        ensure!(Some(order.reserved) == needed, Order, slot, "reserves {}, requires {needed:?}", order.reserved);
+        // The remainder of a buy can be covered by a rounded-up unit that it has already paid.
         let may_hold_nothing = market.fractions && order.side == Side::Buy && order.filled > Quantity(0);
-        ensure!(order.reserved > Amount(0) || may_hold_nothing, Order, slot, "holds nothing");
+        ensure!(order.reserved > Amount(0) || may_hold_nothing, Order, slot, "order has no reservation");
         let by_ids = [self.orders.slot(order.id), self.orders.slot_by_client_id(order.account, order.client_order_id)];
-        ensure!(by_ids == [Some(slot); 2], Order, slot, "order {} is not found by its ids", order.id);
+        ensure!(by_ids == [Some(slot); 2], Order, slot, "order {} is not indexed by its ids", order.id);
         let balance = &self.balances.entries[entry.held_in];
         let key = (balance.balance.account, balance.asset);
-        ensure!(key == (order.account, market.given(order.side)), Order, slot, "is held in another balance");
+        ensure!(key == (order.account, market.given(order.side)), Order, slot, "reservation is in the wrong balance");
         Ok(())
     }
 
     fn check_pendings(&self, held: &mut [i128]) -> Result<(), BrokenInvariant> {
         for (slot, entry) in self.pendings.entries.iter() {
             let pending = &entry.pending;
-            ensure!(pending.amount > Amount(0), Pending, slot, "holds nothing");
-            ensure!(pending.sequence <= self.header.sequence, Pending, slot, "is of the future");
-            ensure!(self.pendings.slot(pending.id) == Some(slot), Pending, slot, "is not found by its id");
+            ensure!(pending.amount > Amount(0), Pending, slot, "amount is not positive");
+            ensure!(pending.sequence <= self.header.sequence, Pending, slot, "sequence is in the future");
+            ensure!(self.pendings.slot(pending.id) == Some(slot), Pending, slot, "not indexed by its id");
             let balance = self.balances.entries.slot((pending.debit, pending.asset));
-            let balance = balance.ok_or_else(|| broken(Table::Pending, slot, "its balance is missing"))?;
+            let balance = balance.ok_or_else(|| broken(Table::Pending, slot, "debit balance is missing"))?;
             held[balance as usize] += i128::from(pending.amount.0);
         }
         Ok(())
@@ -142,14 +148,14 @@ impl Ledger {
         for ((slot, entry), &held) in (0..).zip(self.balances.entries.iter()).zip(held) {
             let balance = &entry.balance;
             let reserved = balance.reserved;
-            ensure!(i128::from(reserved.0) == held, Balance, slot, "{reserved} is reserved, {held} is held");
+            ensure!(i128::from(reserved.0) == held, Balance, slot, "{reserved} is reserved, but holds total {held}");
             let is_issuer = self.account(balance.account).is_some_and(|account| account.issuer);
             let available = i128::from(balance.posted.0) - i128::from(reserved.0);
             let in_credit = available >= -i128::from(balance.credit_limit.0);
-            ensure!(is_issuer || in_credit, Balance, slot, "{available} is below its credit limit");
-            ensure!(balance.last_posting <= self.header.sequence, Balance, slot, "its last posting is of the future");
+            ensure!(is_issuer || in_credit, Balance, slot, "available balance {available} exceeds the credit limit");
+            ensure!(balance.last_posting <= self.header.sequence, Balance, slot, "last posting is in the future");
             let any = balance.last_posting > Sequence(0);
-            ensure!((balance.postings > 0) == any, Balance, slot, "its last posting does not fit their number");
+            ensure!((balance.postings > 0) == any, Balance, slot, "last posting and posting count disagree");
         }
         Ok(())
     }
@@ -163,10 +169,10 @@ impl Ledger {
             *debt += (i128::from(entry.balance.reserved.0) - posted).max(0);
         }
         for (slot, (sum, debt)) in (0..).zip(sums) {
-            ensure!(sum == 0, Asset, slot, "sums to {sum}");
+            ensure!(sum == 0, Asset, slot, "asset sums to {sum} instead of zero");
             let kept = self.balances.debt(slot);
-            ensure!(i128::from(kept) == debt, Asset, slot, "its debt is {debt}, kept as {kept}");
-            ensure!(debt <= i128::from(i64::MAX), Asset, slot, "its debt is out of range");
+            ensure!(i128::from(kept) == debt, Asset, slot, "debt is {debt}, but is tracked as {kept}");
+            ensure!(debt <= i128::from(i64::MAX), Asset, slot, "debt is out of range");
         }
         Ok(())
     }
@@ -179,7 +185,7 @@ impl Ledger {
             pendings += entry.pendings.len() as usize;
         }
         let lost = (orders, pendings) != (self.orders.entries.len(), self.pendings.entries.len());
-        ensure!(!lost, Header, HEADER_SLOT, "an order or pending transfer is in no account's list");
+        ensure!(!lost, Header, HEADER_SLOT, "an order or pending transfer is missing from its account's list");
         Ok(())
     }
 
@@ -187,14 +193,14 @@ impl Ledger {
         let id = entry.account.id;
         let state = entry.account.state;
         let may_trade = state == AccountState::Active;
-        ensure!(may_trade || entry.orders.len() == 0, Account, slot, "account {id} is {state:?}, with open orders");
+        ensure!(may_trade || entry.orders.len() == 0, Account, slot, "account {id} is {state:?} but has open orders");
         let is_empty = self.balances(id).all(|balance| (balance.posted, balance.reserved) == (Amount(0), Amount(0)));
-        ensure!(state != AccountState::Closed || is_empty, Account, slot, "account {id} is closed, with a balance");
+        ensure!(state != AccountState::Closed || is_empty, Account, slot, "closed account {id} has a nonzero balance");
         let own_orders = self.orders(id).all(|order| order.account == id);
-        ensure!(own_orders && self.orders(id).is_sorted_by_key(|order| order.id), Account, slot, "orders out of order");
+        ensure!(own_orders && self.orders(id).is_sorted_by_key(|order| order.id), Account, slot, "invalid order list");
         let own_pendings = self.pendings(id).all(|pending| pending.debit == id);
         let in_order = self.pendings(id).is_sorted_by_key(|pending| pending.sequence);
-        ensure!(own_pendings && in_order, Account, slot, "pending transfers out of order");
+        ensure!(own_pendings && in_order, Account, slot, "invalid pending transfer list");
         Ok(())
     }
 
@@ -210,16 +216,21 @@ impl Ledger {
             let [bid, ask] = [Side::Buy, Side::Sell].map(|side| entry.book.side(side).best_price());
             let trades = entry.market.phase == Phase::Continuous && !entry.market.is_uncrossing;
             let is_crossed = trades && bid.zip(ask).is_some_and(|(bid, ask)| bid >= ask);
-            ensure!(!is_crossed, Market, slot, "its book is crossed: bid {bid:?}, ask {ask:?}");
+            ensure!(!is_crossed, Market, slot, "book is crossed: bid {bid:?}, ask {ask:?}");
             let scheduled = self.schedule.of(entry.market.id).count();
-            ensure!(scheduled == usize::from(entry.market.scheduled), Market, slot, "a change of its phase is missing");
+            ensure!(
+                scheduled == usize::from(entry.market.scheduled),
+                Market,
+                slot,
+                "wrong number of scheduled phase changes"
+            );
             let active = self.active_account(entry.market.fee_account).is_ok();
-            ensure!(active, Market, slot, "its fee account is not active");
+            ensure!(active, Market, slot, "fee account is not active");
         }
         orders += self.reached.len();
-        // These stand in a book and wait, too.
+        // Orders with a stop leg are counted twice: in the book and among the stops.
         let twice = self.orders.stops.values().filter(|stop| stop.leg.is_some()).count();
-        ensure!(orders == self.orders.entries.len() + twice, Header, HEADER_SLOT, "an order is in no book");
+        ensure!(orders == self.orders.entries.len() + twice, Header, HEADER_SLOT, "an order is missing from its book");
         self.check_stops()
     }
 
@@ -230,11 +241,11 @@ impl Ledger {
             let Price(price) = stop.price.max(stop.trail);
             let on_tick = market.is_some_and(|market| price > 0 && price.is_multiple_of(market.tick.0));
             let is_fixed = stop.price > Price(0) || stop.reached > Sequence(0);
-            ensure!(is_fixed == (stop.trail == Price(0)), Stop, slot, "it trails and stands still");
+            ensure!(is_fixed == (stop.trail == Price(0)), Stop, slot, "stop must be either fixed or trailing");
             let has_leg = stop.leg.and_then(Pricing::limit).unwrap_or_default() == order.leg_price;
-            ensure!(has_leg && stop.leg.is_some() != order.waits(), Stop, slot, "its order has another leg");
-            ensure!(on_tick && order.id == stop.order, Stop, slot, "order {} waits for another price", order.id);
-            ensure!(stop.reached <= self.header.sequence, Stop, slot, "it was reached in the future");
+            ensure!(has_leg && stop.leg.is_some() != order.waits(), Stop, slot, "stop leg does not match the order");
+            ensure!(on_tick && order.id == stop.order, Stop, slot, "invalid stop price or id for order {}", order.id);
+            ensure!(stop.reached <= self.header.sequence, Stop, slot, "stop was reached in the future");
         }
         Ok(())
     }
@@ -256,7 +267,7 @@ impl Ledger {
             + self.orders.entries.iter().filter(|(_, entry)| entry.order.expires_at.is_some()).count()
             + self.pendings.entries.iter().filter(|(_, entry)| entry.pending.expires_at.is_some()).count();
         let complete = count == expected && self.deadlines.len() == expected;
-        ensure!(complete, Header, HEADER_SLOT, "the deadlines are not those of orders, pending transfers and lots");
+        ensure!(complete, Header, HEADER_SLOT, "deadlines do not match the orders, pending transfers and lots");
         let overdue = self.deadlines.first().filter(|deadline| deadline.at <= self.header.time);
         ensure!(overdue.is_none(), Header, HEADER_SLOT, "{overdue:?} is overdue");
         Ok(())
@@ -270,7 +281,7 @@ mod tests {
     use crate::fixture::{ANN, BOB, Exchange, USD, limit, pending};
     use crate::types::{OrderId, Price, Timestamp};
 
-    /// A state with two orders on each side and a pending transfer, broken in one way.
+    /// Builds a state with two orders on each side and a pending transfer, corrupts it, and returns the violation.
     fn check_after(breakage: impl Fn(&mut Ledger)) -> String {
         let mut exchange = Exchange::new();
         for (price, side) in [(120, Side::Sell), (120, Side::Sell), (90, Side::Buy), (80, Side::Buy)] {
@@ -278,7 +289,7 @@ mod tests {
         }
         exchange.accept(Body::Transfer(pending(BOB, ANN, USD, 10, Some(99))));
         breakage(&mut exchange.ledger);
-        exchange.ledger.check_invariants().expect_err("the breakage is found").reason
+        exchange.ledger.check_invariants().expect_err("the corruption is detected").reason
     }
 
     fn first_order(ledger: &mut Ledger) -> &mut OrderEntry {
@@ -288,7 +299,7 @@ mod tests {
 
     #[test]
     fn every_breakage_is_found() {
-        let ann_usd = |ledger: &Ledger| ledger.balances.entries.slot((ANN, USD)).expect("she has some");
+        let ann_usd = |ledger: &Ledger| ledger.balances.entries.slot((ANN, USD)).expect("Ann has a USD balance");
         let found = check_after(|ledger| {
             let slot = ann_usd(ledger);
             ledger.balances.entries[slot].balance.posted.0 += 1;
@@ -298,37 +309,37 @@ mod tests {
             let slot = ann_usd(ledger);
             ledger.balances.post(slot, 0, 1, ledger.header.sequence);
         });
-        assert!(found.contains("is held"), "{found}");
+        assert!(found.contains("holds total"), "{found}");
         let found = check_after(|ledger| {
             let slot = ann_usd(ledger);
             ledger.balances.entries[slot].balance.last_posting = ledger.header.sequence.plus(1);
         });
-        assert!(found.contains("last posting is of the future"), "{found}");
+        assert!(found.contains("last posting is in the future"), "{found}");
         let found = check_after(|ledger| first_order(ledger).order.open.0 -= 1);
-        assert!(found.contains("needs"), "{found}");
+        assert!(found.contains("requires"), "{found}");
         let found = check_after(|ledger| first_order(ledger).order.filled.0 += 1);
-        assert!(found.contains("more filled and open"), "{found}");
+        assert!(found.contains("filled plus open"), "{found}");
         let found = check_after(|ledger| first_order(ledger).order.priority = Sequence(u64::MAX));
-        assert!(found.contains("of the future"), "{found}");
+        assert!(found.contains("in the future"), "{found}");
         let found = check_after(|ledger| {
             let last = ledger.header.sequence;
             first_order(ledger).order.priority = last;
         });
-        assert!(found.contains("behind a younger one"), "{found}");
+        assert!(found.contains("after a newer order"), "{found}");
         let found = check_after(|ledger| first_order(ledger).order.id = OrderId(1));
-        assert!(found.contains("not found by its ids"), "{found}");
+        assert!(found.contains("not indexed by its ids"), "{found}");
         let found = check_after(|ledger| {
             first_order(ledger).order.pricing = Pricing::Limit(Price(80));
         });
-        assert!(found.contains("stands at price"), "{found}");
+        assert!(found.contains("in the wrong level"), "{found}");
         let found = check_after(|ledger| ledger.deadlines.clear());
         assert!(found.contains("deadlines"), "{found}");
         let found = check_after(|ledger| ledger.header.time = Timestamp(99));
         assert!(found.contains("overdue"), "{found}");
         let found = check_after(|ledger| {
-            let slot = ledger.accounts.slot(ANN).expect("she is there");
+            let slot = ledger.accounts.slot(ANN).expect("Ann's account exists");
             ledger.accounts[slot].account.state = AccountState::Frozen;
         });
-        assert!(found.contains("with open orders"), "{found}");
+        assert!(found.contains("has open orders"), "{found}");
     }
 }

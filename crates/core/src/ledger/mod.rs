@@ -1,8 +1,8 @@
-//! The ledger: the whole state, and the one function that changes it.
+//! The ledger: the whole state, and the single entry point that changes it.
 //!
-//! What is asked is first checked to the end, then done: a command that is refused has changed
-//! nothing. Balances change in one place (`balances.rs`), whoever asks: transfers here, trading in
-//! [`crate::trading`], stock and work orders in [`crate::production`].
+//! A command is fully validated before it is executed, so a rejected command changes nothing. All balance changes go
+//! through `balances.rs`, whether they come from transfers in this module, from [`crate::trading`], or from stock and
+//! work orders in [`crate::production`].
 
 mod accounts;
 mod balances;
@@ -51,25 +51,25 @@ pub use query::Hold;
 pub struct Ledger {
     pub(crate) header: Header,
     pub(crate) assets: Directory<Asset>,
-    /// The slots of assets by their codes.
+    /// The index of assets by code.
     asset_codes: Index,
     pub(crate) accounts: Directory<AccountEntry>,
     pub(crate) balances: Balances,
     pub(crate) markets: Directory<MarketEntry>,
-    /// The slots of markets by their symbols.
+    /// The index of markets by symbol.
     pub(crate) market_symbols: Index,
-    /// The accounts that markets pay their fees to, each with what they are paid in.
+    /// The fee accounts of all markets, each paired with the asset in which it collects fees.
     pub(crate) fees_paid: BTreeSet<(AccountId, AssetId)>,
     pub(crate) orders: Orders,
     pendings: Pendings,
     pub(crate) production: Production,
     pub(crate) access: Access,
-    /// Who gave the command that is carried out.
+    /// The caller of the command that is being applied.
     pub(crate) caller: PrincipalId,
     pub(crate) deadlines: BTreeSet<Deadline>,
-    /// Orders whose stop price was reached and that have not entered yet.
+    /// Orders whose stop price was reached but that have not been triggered yet.
     pub(crate) reached: BTreeSet<Reached>,
-    /// Markets in which collected orders still trade at the price of an auction.
+    /// Markets whose auction has not finished uncrossing.
     pub(crate) uncrossing: BTreeSet<MarketId>,
     pub(crate) schedule: Schedule,
     pub(crate) limits: Limits,
@@ -85,13 +85,13 @@ impl Default for Ledger {
 }
 
 impl Ledger {
-    /// The state before the first command.
+    /// Creates an empty ledger.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// The state before the first command, its hashes seeded.
+    /// Creates an empty ledger with the given hash seed.
     #[must_use]
     pub fn with_seed(seed: HashSeed) -> Self {
         Self {
@@ -126,22 +126,20 @@ impl Ledger {
         }
     }
 
-    /// Applies one proposal: first ends what is due at the stamp's time, then carries out the
-    /// commands in order, each as a whole and each linked chain as a whole.
+    /// Applies one proposal. First processes the deadlines that are due at the stamp's time, then applies the commands
+    /// in order. Each command and each linked chain is atomic.
     ///
-    /// A proposal whose predecessor is missing is void: nothing of it is done, no outcome is given,
-    /// and `effects` says so.
+    /// A proposal whose predecessor is missing is void: it has no effect and no outcomes, and `effects.void` is set.
     ///
-    /// `effects` is added to, not cleared. The records that changed can be had from
-    /// [`Self::take_changes`] afterwards.
+    /// Appends to `effects` without clearing it. Call [`Self::take_changes`] afterwards to get the changed records.
     pub fn apply(&mut self, stamp: Stamp, proposal: &Proposal, history: &mut impl History, effects: &mut Effects) {
         self.apply_fingerprinted(stamp, proposal, &proposal.fingerprints(), history, effects);
     }
 
-    /// The same with the fingerprints of the proposal's commands, as [`Proposal::from_bytes_fingerprinted`] gives them.
+    /// Like [`Self::apply`], but uses precomputed fingerprints from [`Proposal::from_bytes_fingerprinted`].
     ///
     /// # Panics
-    /// When there are fewer fingerprints than commands.
+    /// Panics if there are fewer fingerprints than commands.
     pub fn apply_fingerprinted(
         &mut self,
         stamp: Stamp,
@@ -156,9 +154,11 @@ impl Ledger {
         }
     }
 
-    /// The first step of [`Self::apply_fingerprinted`], for who takes the effects in between: a million orders may end at once.
-    /// Answers the stamp for the others, [`Self::end_due`] until nothing is due and then [`Self::apply_commands`]; `None`
-    /// when the proposal is void.
+    /// Runs the first step of [`Self::apply_fingerprinted`], for callers that drain the effects between steps, because
+    /// a million orders may expire at once.
+    ///
+    /// Returns the stamp for the remaining steps, or `None` if the proposal is void. Call [`Self::end_due`] until
+    /// nothing is due, and then [`Self::apply_commands`].
     pub fn begin(&mut self, stamp: Stamp, proposal: &Proposal, effects: &mut Effects) -> Option<Stamp> {
         if let Some(ticket) = proposal.ticket {
             let last = self.header.ticket.map(|last| (last.term, last.ticket));
@@ -177,10 +177,10 @@ impl Ledger {
         Some(stamp)
     }
 
-    /// Carries out the commands of a proposal that was begun, once nothing is due any more.
+    /// Applies the commands of a started proposal. Call it once no more deadlines are due.
     ///
     /// # Panics
-    /// When there are fewer fingerprints than commands.
+    /// Panics if there are fewer fingerprints than commands.
     pub fn apply_commands(
         &mut self,
         stamp: Stamp,
@@ -211,20 +211,20 @@ impl Ledger {
         history.applied(effects);
     }
 
-    /// The number of the last event.
+    /// Returns the sequence of the last event.
     #[must_use]
     pub fn sequence(&self) -> Sequence {
         self.header.sequence
     }
 
-    /// How many records changed since they were last taken.
+    /// Returns the number of changed records that have not been taken yet.
     #[must_use]
     pub fn change_count(&self) -> usize {
         self.changes.count()
     }
 
-    /// Moves the places of records that changed since they were last taken into `changes`, each once, until there are
-    /// about `enough`. Those that waited longest come first.
+    /// Moves the keys of roughly `enough` changed records into `changes`, without duplicates. The records that have
+    /// waited longest come first.
     pub fn take_changes(&mut self, changes: &mut Vec<RecordKey>, enough: usize) {
         self.changes.take(changes, enough);
     }
@@ -249,7 +249,7 @@ impl Ledger {
             return self.remember(origin, record, history, effects);
         }
         self.caller = origin.by;
-        // What a command before has reached is not this one's.
+        // Stop orders that an earlier command reached do not belong in this command's record.
         let is_busy = self.has_reached();
         match self.execute(command, history, effects) {
             Ok(()) => {
@@ -336,18 +336,18 @@ impl Ledger {
         }
     }
 
-    /// The right that a caller lacks for a command, where rights are asked for.
+    /// Returns the permission that the caller is missing for a command, if access control is enabled.
     #[inline]
     fn right_lacking(&self, by: PrincipalId, body: &Body) -> Option<Right> {
         if self.header.access_enabled { self.lacking(by, body) } else { None }
     }
 
-    /// The number of the event that is emitted next.
+    /// Returns the sequence of the next event.
     pub(crate) fn next_sequence(&self) -> Sequence {
         self.header.sequence.plus(1)
     }
 
-    /// Adds an event, with the postings since the one before.
+    /// Emits an event, with the postings made since the previous event.
     #[inline]
     pub(crate) fn emit(&mut self, body: EventBody, effects: &mut Effects) {
         self.header.sequence = self.next_sequence();
@@ -376,5 +376,5 @@ fn origin_of(command: &Command, fingerprint: u64, by: PrincipalId) -> Origin {
     Origin { key: command.key(), fingerprint, by }
 }
 
-/// The single record of [`Table::Header`].
+/// The slot of the single record in [`Table::Header`].
 const HEADER_SLOT: Slot = 0;

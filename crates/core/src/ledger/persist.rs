@@ -1,7 +1,7 @@
-//! The state as records, and from records.
+//! Encodes the state as records, and restores it from them.
 //!
-//! A record is its format version and its fields, padded with zeroes to the length that its table
-//! has. Books, lists, indexes and deadlines are not stored: they follow from the records.
+//! A record consists of its format version and its fields, padded with zeros to the table's record length. Books,
+//! lists, indexes and deadlines are not stored, because they are rebuilt from the records.
 
 use super::accounts::AccountEntry;
 use super::records::{Account, Asset, Balance, Header, Market, Order, Pending, ScheduledPhase, Stop};
@@ -15,12 +15,12 @@ use crate::trading::{Limits, OrderEntry, Orders, Schedule};
 use crate::types::{Quantity, TimeInForce};
 use crate::{access, production};
 
-/// The format of every record here.
+/// The format version of all records.
 const RECORD_VERSION: u8 = 1;
 
 impl Ledger {
-    /// Appends the bytes of one record: [`Table::record_len`](crate::Table::record_len) of
-    /// them, all zero when the slot is empty.
+    /// Appends the encoding of one record, which is [`Table::record_len`](crate::Table::record_len) bytes long. An
+    /// empty slot is all zeros.
     pub fn encode_record(&self, key: RecordKey, out: &mut Vec<u8>) {
         let start = out.len();
         let slot = key.slot;
@@ -39,11 +39,11 @@ impl Ledger {
             _ => self.encode_production(key, out),
         }
         let end = start + key.table.record_len();
-        assert!(out.len() <= end, "a record is longer than its table allows");
+        assert!(out.len() <= end, "the record exceeds its table's record length");
         out.resize(end, 0);
     }
 
-    /// The places of all records of the state, table by table.
+    /// Returns the keys of all records in the state, table by table.
     pub fn records(&self) -> impl Iterator<Item = RecordKey> {
         let in_table = |table| move |slot| RecordKey { table, slot };
         let orders = self.orders.entries.iter().map(|(slot, _)| slot);
@@ -65,12 +65,12 @@ impl Ledger {
             .chain(self.access_records())
     }
 
-    /// Builds the state from its records, in any order; empty slots may be left out. The header is
-    /// always there: no records at all are not a state.
+    /// Rebuilds the state from its records, which may be in any order. Empty slots may be omitted. The header is
+    /// required, so an empty set of records is not a valid state.
     ///
     /// # Errors
-    /// When the records are not a state: one that does not decode, names what is not there, or
-    /// stands twice; or when the state breaks an invariant, see [`Self::check_invariants`].
+    /// Returns an error if a record fails to decode, refers to something that does not exist, or is duplicated, or if
+    /// the state violates an invariant (see [`Self::check_invariants`]).
     pub fn restore<'a>(
         records: impl Iterator<Item = (RecordKey, &'a [u8])>,
         seed: HashSeed,
@@ -100,9 +100,9 @@ impl Ledger {
 
     fn restore_header(&mut self, rows: Vec<(Slot, Header)>) -> Result<(), RestoreError> {
         let mut rows = dense(Table::Header, rows)?.into_iter();
-        let (_, header) = rows.next().ok_or_else(|| wrong(Table::Header, HEADER_SLOT, "is missing"))?;
+        let (_, header) = rows.next().ok_or_else(|| wrong(Table::Header, HEADER_SLOT, "record is missing"))?;
         if let Some((slot, _)) = rows.next() {
-            return Err(wrong(Table::Header, slot, "stands twice"));
+            return Err(wrong(Table::Header, slot, "duplicate record"));
         }
         self.header = header;
         Ok(())
@@ -118,7 +118,7 @@ impl Ledger {
     fn restore_accounts(&mut self, rows: Vec<(Slot, Account)>) -> Result<(), RestoreError> {
         for (slot, account) in dense(Table::Account, rows)? {
             if self.accounts.slot(account.id).is_some() {
-                return Err(wrong(Table::Account, slot, "its id stands twice"));
+                return Err(wrong(Table::Account, slot, "duplicate account id"));
             }
             let due = Due::OrdersOf(account.id);
             self.deadlines.extend(account.cancel_all_at.map(|at| Deadline { at, due }));
@@ -131,13 +131,13 @@ impl Ledger {
         for (slot, balance) in dense(Table::Balance, rows)? {
             let owner = self.accounts.slot(balance.account);
             let (Some(owner), Some(asset)) = (owner, self.assets.slot(balance.asset)) else {
-                return Err(wrong(Table::Balance, slot, "its account or asset is missing"));
+                return Err(wrong(Table::Balance, slot, "unknown account or asset"));
             };
             if self.balance(balance.account, balance.asset).is_some() {
-                return Err(wrong(Table::Balance, slot, "stands twice"));
+                return Err(wrong(Table::Balance, slot, "duplicate balance"));
             }
             if self.balances.add(balance, asset).is_none() {
-                return Err(wrong(Table::Balance, slot, "is out of range"));
+                return Err(wrong(Table::Balance, slot, "balance is out of range"));
             }
             self.accounts[owner].balances.push_back(&mut self.balances.of_account, slot);
         }
@@ -157,11 +157,11 @@ impl Ledger {
         let rows = in_order(Table::PhaseChange, rows)?;
         for (slot, scheduled) in &rows {
             if self.markets.slot(scheduled.market).is_none() {
-                return Err(wrong(Table::PhaseChange, *slot, "its market is missing"));
+                return Err(wrong(Table::PhaseChange, *slot, "unknown market"));
             }
             self.deadlines.insert(scheduled.deadline());
         }
-        let twice = || wrong(Table::PhaseChange, 0, "a market has two changes at one time");
+        let twice = || wrong(Table::PhaseChange, 0, "a market has two phase changes at the same time");
         self.schedule = Schedule::with_rows(&rows).ok_or_else(twice)?;
         Ok(())
     }
@@ -170,10 +170,10 @@ impl Ledger {
         let rows = in_order(Table::TradingLimits, rows)?;
         for (slot, row) in &rows {
             if self.accounts.slot(row.account).is_none() || self.assets.slot(row.asset).is_none() {
-                return Err(wrong(Table::TradingLimits, *slot, "its account or asset is missing"));
+                return Err(wrong(Table::TradingLimits, *slot, "unknown account or asset"));
             }
         }
-        let twice = || wrong(Table::TradingLimits, 0, "an account has two of one asset");
+        let twice = || wrong(Table::TradingLimits, 0, "duplicate limits for an account and asset");
         self.limits = Limits::with_rows(&rows).ok_or_else(twice)?;
         Ok(())
     }
@@ -188,7 +188,7 @@ impl Ledger {
             let Order { id, account, client_order_id, .. } = entry.order;
             let by_client_id = self.orders.slot_by_client_id(account, client_order_id);
             if self.orders.slot(id) != Some(*slot) || by_client_id != Some(*slot) {
-                return Err(wrong(Table::Order, *slot, "one of its ids stands twice"));
+                return Err(wrong(Table::Order, *slot, "duplicate order id or client order id"));
             }
         }
         entries.sort_unstable_by_key(|(_, entry)| entry.order.id);
@@ -198,10 +198,11 @@ impl Ledger {
         }
         entries.sort_unstable_by_key(|(_, entry)| entry.order.priority);
         for (slot, entry) in entries.iter().filter(|(_, entry)| !entry.order.waits()) {
-            let market = self.markets.slot(entry.order.market).expect("looked up for its entry");
+            let market =
+                self.markets.slot(entry.order.market).expect("the market was checked when the entry was built");
             let side = self.markets[market].book.side_mut(entry.order.side);
             if side.open().checked_add(entry.order.open.0).is_none() {
-                return Err(wrong(Table::Order, *slot, "the open quantity of its book does not fit"));
+                return Err(wrong(Table::Order, *slot, "the book's open quantity overflows"));
             }
             side.insert(&mut self.orders, *slot);
             if entry.order.time_in_force == TimeInForce::GoodForAuction {
@@ -213,13 +214,13 @@ impl Ledger {
 
     fn restore_stops(&mut self, rows: Vec<(Slot, Stop)>) -> Result<(), RestoreError> {
         let mut rows = in_order(Table::Stop, rows)?;
-        // As they came: those that trail have their peaks from the younger ones.
+        // Restore in arrival order, because trailing stops derive their peaks from newer orders.
         rows.sort_unstable_by_key(|(_, stop)| stop.order);
         for (slot, stop) in rows {
             let order = self.orders.entries.get(slot).map(|entry| entry.order);
             let order = order.filter(|order| order.id == stop.order);
             let Some(market) = order.and_then(|order| self.markets.slot(order.market)) else {
-                return Err(wrong(Table::Stop, slot, "the order that waits for it is missing"));
+                return Err(wrong(Table::Stop, slot, "the stop's order is missing"));
             };
             self.add_stop(market, slot, stop);
         }
@@ -229,19 +230,19 @@ impl Ledger {
     fn order_entry(&self, slot: Slot, order: Order) -> Result<OrderEntry, RestoreError> {
         let owner = self.accounts.slot(order.account);
         let (Some(owner), Some(market)) = (owner, self.markets.find(order.market)) else {
-            return Err(wrong(Table::Order, slot, "its account or market is missing"));
+            return Err(wrong(Table::Order, slot, "unknown account or market"));
         };
         let is_bounded = order.waits() || order.time_in_force == TimeInForce::GoodForAuction;
         let has_limit = matches!(order.pricing, Pricing::Limit(_)) || (is_bounded && order.limit().is_some());
         if !has_limit {
-            return Err(wrong(Table::Order, slot, "has no limit to rest at"));
+            return Err(wrong(Table::Order, slot, "resting order has no limit price"));
         }
         if order.hidden > Quantity(0) && order.hidden >= order.open {
-            return Err(wrong(Table::Order, slot, "hides more than it has open"));
+            return Err(wrong(Table::Order, slot, "hidden quantity is not below the open quantity"));
         }
         let given = self.assets[market.given(order.side)].id;
         let Some(held_in) = self.balances.entries.slot((order.account, given)) else {
-            return Err(wrong(Table::Order, slot, "the balance that it is held in is missing"));
+            return Err(wrong(Table::Order, slot, "the balance for the order's reservation is missing"));
         };
         Ok(OrderEntry::new(order, owner, held_in))
     }
@@ -251,7 +252,7 @@ impl Ledger {
         for (slot, pending) in in_order(Table::Pending, rows)? {
             let owner = self.accounts.slot(pending.debit).filter(|_| self.accounts.slot(pending.credit).is_some());
             let (Some(debtor), Some(_)) = (owner, self.assets.slot(pending.asset)) else {
-                return Err(wrong(Table::Pending, slot, "an account or its asset is missing"));
+                return Err(wrong(Table::Pending, slot, "unknown account or asset"));
             };
             entries.push((slot, PendingEntry::new(pending, debtor)));
         }
@@ -259,7 +260,7 @@ impl Ledger {
         entries.sort_unstable_by_key(|(_, entry)| entry.pending.sequence);
         for (slot, entry) in &entries {
             if self.pendings.slot(entry.pending.id) != Some(*slot) {
-                return Err(wrong(Table::Pending, *slot, "its id stands twice"));
+                return Err(wrong(Table::Pending, *slot, "duplicate transfer id"));
             }
             self.accounts[entry.debtor].pendings.push_back(&mut self.pendings.of_debtor, *slot);
             self.deadlines.extend(entry.deadline());
@@ -279,7 +280,7 @@ pub fn wrong(table: Table, slot: Slot, reason: impl Into<String>) -> RestoreErro
     RestoreError { key: RecordKey { table, slot }, reason: reason.into() }
 }
 
-/// Records as they come, by table.
+/// The decoded records, grouped by table.
 #[derive(Default)]
 struct Rows {
     headers: Vec<(Slot, Header)>,
@@ -318,7 +319,7 @@ impl Rows {
 pub fn read_into<T: Decode>(rows: &mut Vec<(Slot, T)>, key: RecordKey, bytes: &[u8]) -> Result<(), RestoreError> {
     let RecordKey { table, slot } = key;
     if bytes.len() != table.record_len() {
-        return Err(wrong(table, slot, format!("is {} bytes long", bytes.len())));
+        return Err(wrong(table, slot, format!("invalid record length: {} bytes", bytes.len())));
     }
     let is_zero = |bytes: &[u8]| bytes.iter().all(|&byte| byte == 0);
     if is_zero(bytes) {
@@ -326,31 +327,31 @@ pub fn read_into<T: Decode>(rows: &mut Vec<(Slot, T)>, key: RecordKey, bytes: &[
     }
     let (version, rest) = (bytes[0], &bytes[1..]);
     if version != RECORD_VERSION {
-        return Err(wrong(table, slot, format!("has the unknown format {version}")));
+        return Err(wrong(table, slot, format!("unknown format version {version}")));
     }
     let mut input = Reader::new(rest);
     let record = T::decode(&mut input).map_err(|error| wrong(table, slot, error.to_string()))?;
     if !is_zero(input.remaining()) {
-        return Err(wrong(table, slot, "has bytes behind its end"));
+        return Err(wrong(table, slot, "nonzero bytes after the end of the record"));
     }
     rows.push((slot, record));
     Ok(())
 }
 
-/// The rows by slot, each slot once.
+/// Sorts the rows by slot, and fails if a slot appears twice.
 pub fn in_order<T>(table: Table, mut rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, T)>, RestoreError> {
     rows.sort_by_key(|(slot, _)| *slot);
     match rows.windows(2).find(|pair| pair[0].0 == pair[1].0) {
-        Some(pair) => Err(wrong(table, pair[0].0, "stands twice")),
+        Some(pair) => Err(wrong(table, pair[0].0, "duplicate record")),
         None => Ok(rows),
     }
 }
 
-/// The rows by slot, without a gap.
+/// Sorts the rows by slot, and fails on a duplicate or a gap.
 pub fn dense<T>(table: Table, rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, T)>, RestoreError> {
     let rows = in_order(table, rows)?;
     match (0..).zip(&rows).find(|(expected, (slot, _))| expected != slot) {
-        Some((expected, _)) => Err(wrong(table, expected, "is missing")),
+        Some((expected, _)) => Err(wrong(table, expected, "record is missing")),
         None => Ok(rows),
     }
 }
@@ -396,7 +397,7 @@ mod tests {
         let exchange = busy_exchange();
         let mut stored = store(&exchange.ledger);
         stored.reverse();
-        let restored = restore(&stored).expect("records of a state are a state");
+        let restored = restore(&stored).expect("the stored state restores");
         stored.reverse();
         assert_eq!(store(&restored), stored);
         assert_eq!(restored.next_deadline(), exchange.ledger.next_deadline());
@@ -414,11 +415,11 @@ mod tests {
     fn no_two_assets_have_one_code() {
         let mut stored = store(&busy_exchange().ledger);
         let assets: Vec<usize> = (0..stored.len()).filter(|place| stored[*place].0.table == Table::Asset).collect();
-        // The code stands behind the version and the id.
+        // The code follows the version and the id.
         let code = 5..5 + crate::types::Code::LEN_MAX;
         let first = stored[assets[0]].1[code.clone()].to_vec();
         stored[assets[1]].1[code].copy_from_slice(&first);
-        let error = restore(&stored).expect_err("found");
+        let error = restore(&stored).expect_err("the duplicate code is detected");
         assert_eq!((error.key.table, error.reason), (Table::Asset, crate::Rejection::AssetExists.code()));
     }
 
@@ -455,7 +456,7 @@ mod tests {
                 let mut changed = stored.clone();
                 changed[place].1[byte] ^= 0x41;
                 if let Ok(ledger) = restore(&changed) {
-                    assert_eq!(store(&ledger), changed, "a record is read as something else");
+                    assert_eq!(store(&ledger), changed, "a record changed in the round trip");
                 }
             }
         }

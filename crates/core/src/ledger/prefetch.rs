@@ -1,12 +1,13 @@
-//! Records that a proposal will touch, asked for ahead.
+//! Prefetches the records that a proposal's commands will access.
 //!
-//! In a large state nearly every record that a command touches is in no cache, and most of what a command waits
-//! for is known long before its turn. So what it needs is asked of the memory step by step: first its places in the
-//! indexes, then the records there, then what these lead to. Between two steps of one command other commands have
-//! their turns, all but the first ones of a proposal, so that the answers are there by the next step (Chen, Ailamaki,
-//! Gibbons and Mowry, "Improving hash join performance through prefetching", 2004, who call it software-pipelined
-//! prefetching). What was found is kept until the command's turn, which compares keys instead of looking the same
-//! records up again. Nothing here changes an outcome.
+//! In a large state, nearly every record access is a cache miss, and most accesses are known long before the command
+//! runs. Each command's data is therefore prefetched in three stages: the index buckets, then the records, then the
+//! data that the records point to. Other commands run between two stages (except at the start of a proposal), so the
+//! data has arrived by the next stage. This is software-pipelined prefetching (Chen, Ailamaki, Gibbons and Mowry,
+//! "Improving hash join performance through prefetching", 2004).
+//!
+//! The slots that were found are cached until the command runs, so the command compares keys instead of repeating the
+//! lookups. Nothing in this module affects an outcome.
 
 use super::Ledger;
 use super::records::Order;
@@ -17,34 +18,34 @@ use crate::table::{Hash, Slot};
 use crate::trading::book::BookSide;
 use crate::types::{AccountId, AssetId, CommandId, MarketId, Side};
 
-/// Balances above which the state outgrows the caches of one core. Tests look ahead in any state: what is found may
-/// not change what comes out.
+/// The number of balances above which the state outgrows one core's caches. Debug builds prefetch at any size, so that
+/// tests verify that prefetching does not affect results.
 const BALANCES_MIN: u32 = if cfg!(debug_assertions) { 0 } else { 4_000 };
 
-/// The steps that a command takes before its turn.
+/// The number of prefetch stages per command.
 const STEPS: usize = 3;
 
-/// How many turns lie between two steps, and between the last one and the command's own turn. By then, a microsecond or
-/// more later, the memory has answered, and what it gave is still in the nearest cache.
+/// The distance in commands between two stages, and between the last stage and execution. After that delay of a
+/// microsecond or more, the data has arrived and is still in the L1 cache.
 const APART: usize = 4;
 
-/// There is room for the commands that have taken the first step and have not had their turn.
+/// The size of the ring buffer for commands that have started prefetching but have not run yet.
 const ROOM: usize = (STEPS * APART + 1).next_power_of_two();
 
-/// The hashes of the keys that one command names.
+/// The hashes of the keys that one command refers to.
 #[derive(Debug, Default)]
 struct Hashes {
     accounts: [Option<Hash>; 2],
     balances: [Option<Hash>; 2],
     order: Option<Hash>,
-    /// Of the client order id, by which an order is named or will be.
+    /// The hash of the client order id of an existing or new order.
     client_order: Option<Hash>,
-    /// Of the price at which an order will rest.
+    /// The hash of the price at which an order will rest.
     level: Option<Hash>,
 }
 
-/// The slots of its records: a guess, since keys were not compared, and a command before it may have changed what is
-/// there.
+/// The likely slots of a command's records. They are only hints, because keys were not compared and an earlier command
+/// may have changed the slots.
 #[derive(Debug, Default)]
 struct Places {
     accounts: [Option<Slot>; 2],
@@ -53,14 +54,14 @@ struct Places {
     level: Option<Slot>,
 }
 
-/// The commands that are on their way to their turn, each at its place in the proposal modulo [`ROOM`].
+/// The prefetch pipeline. Each command is stored at its index in the proposal modulo [`ROOM`].
 #[derive(Debug, Default)]
 pub struct Ahead {
     hashes: [Hashes; ROOM],
     places: [Places; ROOM],
-    /// Whose turn it is.
+    /// The index of the command that is running.
     turn: usize,
-    /// Who takes the first step next.
+    /// The index of the next command to enter the first stage.
     next: usize,
 }
 
@@ -70,7 +71,7 @@ impl Ahead {
     }
 }
 
-/// The order that a command enters.
+/// Returns the order that a command enters, if any.
 fn entered(command: &Command) -> Option<&NewOrder> {
     match &command.body {
         Body::NewOrder(order) | Body::BuyPurchase(BuyPurchase { order, .. }) => Some(order),
@@ -79,7 +80,7 @@ fn entered(command: &Command) -> Option<&NewOrder> {
     }
 }
 
-/// The slot among these that has the key; else it is looked up.
+/// Returns the hinted slot whose record has the key, or falls back to an index lookup.
 #[inline]
 fn slot_among<T: Keyed>(places: [Option<Slot>; 2], rows: &Directory<T>, key: T::Key) -> Option<Slot> {
     let found = places.into_iter().flatten().find(|slot| rows.get(*slot).is_some_and(|row| row.key() == key));
@@ -87,10 +88,10 @@ fn slot_among<T: Keyed>(places: [Option<Slot>; 2], rows: &Directory<T>, key: T::
 }
 
 impl Ledger {
-    /// It is the turn of the command in this place. Those behind it go a step on.
+    /// Advances the pipeline before the command at index `turn` runs. Later commands move on by one stage.
     pub(super) fn look_ahead(&mut self, commands: &[Command], turn: usize, history: &impl History) {
         self.ahead.turn = turn;
-        // A long chain has its turn as a whole: those of its members that took no step yet need none.
+        // A long chain runs as a unit, so skip any of its commands that never entered the pipeline.
         self.ahead.next = if turn == 0 { 0 } else { self.ahead.next.max(turn) };
         let is_large = self.balances.entries.len() > BALANCES_MIN;
         while is_large && self.ahead.next <= turn + STEPS * APART {
@@ -113,7 +114,7 @@ impl Ledger {
         }
     }
 
-    /// The first step: hashes.
+    /// Stage 1: hashes the keys and prefetches the index buckets.
     fn prefetch_indexes(&self, command: &Command) -> Hashes {
         match &command.body {
             Body::Transfer(transfer) => Hashes {
@@ -153,7 +154,7 @@ impl Ledger {
         Hashes { accounts, order, client_order, ..Hashes::default() }
     }
 
-    /// The second step: from hashes to slots.
+    /// Stage 2: resolves the hashes to slots and prefetches the records.
     fn prefetch_records(&self, command: &Command, hashes: &Hashes) -> Places {
         let guess_balance = |hash| self.balances.entries.guess(hash).inspect(|slot| self.prefetch_mark(*slot));
         let by_client_id = || self.orders.guess_by_client_id(hashes.client_order?);
@@ -166,8 +167,8 @@ impl Ledger {
         }
     }
 
-    /// The third step: lists that an order joins or leaves, and the balance that holds its reservation. Answers the
-    /// command's balances.
+    /// Stage 3: prefetches the lists that an order joins or leaves, and the balance that holds its reservation. Returns
+    /// the slots of the command's balances.
     fn prefetch_lists(&self, command: &Command, places: &Places) -> [Option<Slot>; 2] {
         if let Some((slot, entry)) = places.order.and_then(|slot| Some((slot, self.orders.entries.get(slot)?))) {
             self.balances.entries.prefetch_slot(entry.held_in);
@@ -197,19 +198,19 @@ impl Ledger {
         Some(self.markets.find(market)?.book.side(side))
     }
 
-    /// The slot of an account.
+    /// Returns the slot of an account.
     #[inline]
     pub(super) fn account_slot(&self, id: AccountId) -> Option<Slot> {
         slot_among(self.ahead.places().accounts, &self.accounts, id)
     }
 
-    /// The slot of an account's balance of an asset, if it has one.
+    /// Returns the slot of an account's balance in an asset, if the balance exists.
     #[inline]
     pub(super) fn known_balance(&self, key: (AccountId, AssetId)) -> Option<Slot> {
         slot_among(self.ahead.places().balances, &self.balances.entries, key)
     }
 
-    /// The slot of an open order, which this account entered when it is named by its client order id.
+    /// Returns the slot of an open order. A client order id is looked up within `account`.
     #[inline]
     pub(crate) fn open_order(&self, account: AccountId, named: OrderRef) -> Option<Slot> {
         let is_named = |Order { id, account: owner, client_order_id, .. }: &Order| match named {
@@ -239,7 +240,7 @@ mod tests {
     fn an_order_is_found_among_others_of_the_same_hash() {
         let id = |number: u128| CommandId(number << 64 | u128::from(SECRETS[2]));
         let hashes = (1..=6).map(|number| (ANN, id(number)).hash(HashSeed::default()));
-        assert!(hashes.clone().all(|hash| Some(hash) == hashes.clone().next()), "every guess is the same order");
+        assert!(hashes.clone().all(|hash| Some(hash) == hashes.clone().next()), "all ids must collide");
 
         let mut exchange = Exchange::new();
         let enter = |number: u128| {

@@ -1,4 +1,4 @@
-//! The records of the state's tables, as they are in memory and on disk.
+//! The records of the state tables, as stored in memory and on disk.
 
 use crate::codec::record;
 use crate::command::{NewOrder, PhaseChange, PriceBands, Pricing, Ticket};
@@ -10,20 +10,20 @@ use crate::types::{
 };
 
 record! {
-    /// The singletons of the state.
+    /// The state's global values.
     pub struct Header {
-        /// The last event's number; zero before the first.
+        /// The sequence of the last event, or zero if there is none.
         pub sequence: Sequence,
-        /// The latest stamp's time.
+        /// The time of the latest stamp.
         pub time: Timestamp,
-        /// Which rules apply, see [`rules`](crate::rules).
+        /// The feature level. See [`rules`](crate::rules).
         pub feature_level: u32,
-        /// The last ticket that counted, and the term it counted in.
+        /// The last accepted ticket and its term.
         pub ticket: Option<TicketInTerm>,
-        /// The last event that changed what every plan is calculated from, see
+        /// The last event that changed a planning input shared by all plans. See
         /// [`FirmPlan`](crate::command::FirmPlan).
         pub planning_changed: Sequence,
-        /// Whether rights are asked for.
+        /// Whether access control is enabled.
         pub access_enabled: bool,
     }
 }
@@ -43,13 +43,13 @@ record! {
     /// An asset.
     #[derive(Copy)]
     pub struct Asset {
-        /// Its id.
+        /// The asset's id.
         pub id: AssetId,
-        /// Its unique code.
+        /// The asset's unique code.
         pub code: Code,
         /// Decimal places of a whole unit.
         pub scale: u8,
-        /// What it is.
+        /// The kind of asset.
         pub kind: AssetKind,
     }
 }
@@ -58,46 +58,47 @@ record! {
     /// An account.
     #[derive(Copy)]
     pub struct Account {
-        /// Its id.
+        /// The account's id.
         pub id: AccountId,
-        /// Whether it may be used.
+        /// Whether the account is active, frozen or closed.
         pub state: AccountState,
-        /// May go below zero in every asset.
+        /// Whether the account may go below zero in every asset.
         pub issuer: bool,
-        /// May hold only allowed assets.
+        /// Whether the account may hold only allowed assets.
         pub restricted: bool,
-        /// The client's own number.
+        /// A client-defined value.
         pub user_data: u128,
-        /// When its open orders end, unless it calls again before.
+        /// The time at which the account's open orders are cancelled, unless the timer is renewed.
         pub cancel_all_at: Option<Timestamp>,
     }
 }
 
 record! {
-    /// What one account has of one asset.
+    /// One account's balance in one asset.
     #[derive(Copy)]
     pub struct Balance {
         /// The account.
         pub account: AccountId,
         /// The asset.
         pub asset: AssetId,
-        /// Settled.
+        /// The settled amount.
         pub posted: Amount,
-        /// Held by open orders and pending transfers; never negative.
+        /// The amount reserved by open orders, pending transfers and work orders. Never negative.
         pub reserved: Amount,
         /// How far `posted - reserved` may go below zero.
         pub credit_limit: Amount,
         /// Whether a restricted account may hold the asset.
         pub allowed: bool,
-        /// How many postings changed it.
+        /// The number of postings to this balance.
         pub postings: u64,
-        /// The event of the last one, from which [`Posting::back`](crate::event::Posting::back) leads to all others.
+        /// The event of the last posting. [`Posting::back`](crate::event::Posting::back) links it to all earlier
+        /// postings.
         pub last_posting: Sequence,
     }
 }
 
 impl Balance {
-    /// `posted - reserved`: what can be spent, before any credit.
+    /// Returns `posted - reserved`, the amount that can be spent without using credit.
     #[must_use]
     pub fn available(&self) -> Amount {
         Amount(self.posted.0.saturating_sub(self.reserved.0))
@@ -108,52 +109,53 @@ record! {
     /// A market.
     #[derive(Copy)]
     pub struct Market {
-        /// Its id.
+        /// The market's id.
         pub id: MarketId,
-        /// Its unique symbol.
+        /// The market's unique symbol.
         pub symbol: Code,
-        /// What is traded.
+        /// The asset that is traded.
         pub base: AssetId,
-        /// What it is traded for.
+        /// The asset in which prices are quoted.
         pub quote: AssetId,
-        /// Prices are multiples of this.
+        /// The tick size. Prices are multiples of it.
         pub tick: Price,
-        /// Quantities are multiples of this.
+        /// The lot size. Quantities are multiples of it.
         pub lot: Quantity,
-        /// What the resting side pays.
+        /// The fee rate of the resting order.
         pub maker_fee: FeeRate,
-        /// What the incoming side pays.
+        /// The fee rate of the incoming order.
         pub taker_fee: FeeRate,
-        /// Where fees go.
+        /// The account that collects the fees.
         pub fee_account: AccountId,
-        /// The largest quantity of one order.
+        /// The maximum quantity of an order.
         pub quantity_max: Quantity,
-        /// The largest price × quantity of one order.
+        /// The maximum notional (price × quantity) of an order.
         pub notional_max: Amount,
         /// The trading phase.
         pub phase: Phase,
         /// The price of the last trade.
         pub last_price: Option<Price>,
-        /// How far from the prices of others an order may trade.
+        /// The price bands.
         pub bands: PriceBands,
-        /// What the market traded at after its last auction; during one that ends, its price.
+        /// The last trade price as of the end of the last auction. While an auction is uncrossing, this is its clearing
+        /// price.
         pub auction_price: Option<Price>,
-        /// When an auction ends that the bands have begun.
+        /// The end time of an auction that a price band breach started.
         pub reopens_at: Option<Timestamp>,
-        /// Whether collected orders still trade at the price of the last auction.
+        /// Whether the last auction is still executing its trades.
         pub is_uncrossing: bool,
-        /// How many changes of its phase are to come.
+        /// The number of scheduled phase changes.
         pub scheduled: u16,
     }
 }
 
 record! {
-    /// A change of a market's phase that is to come.
+    /// A scheduled change of a market's phase.
     #[derive(Copy)]
     pub struct ScheduledPhase {
         /// The market.
         pub market: MarketId,
-        /// What changes, and when.
+        /// The new phase and its start time.
         pub change: PhaseChange,
     }
 }
@@ -162,75 +164,78 @@ record! {
     /// An open order.
     #[derive(Copy)]
     pub struct Order {
-        /// Its id: the sequence of its acceptance.
+        /// The order id, which is the sequence of the event that accepted the order.
         pub id: OrderId,
         /// The client order id.
         pub client_order_id: CommandId,
-        /// Its owner.
+        /// The account that owns the order.
         pub account: AccountId,
-        /// Its market.
+        /// The order's market.
         pub market: MarketId,
-        /// Its side.
+        /// The order's side.
         pub side: Side,
-        /// What bounds its price. An order in the book has a limit.
+        /// The order type and price. An order in the book always has a limit price.
         pub pricing: Pricing,
-        /// How long it stays.
+        /// The time in force.
         pub time_in_force: TimeInForce,
-        /// When it ends.
+        /// The expiry time, if any.
         pub expires_at: Option<Timestamp>,
         /// Entered as post-only.
         pub post_only: bool,
-        /// What happens before it trades with its own account.
+        /// The action to take if the order would trade with another order of the same account.
         pub self_trade_prevention: SelfTradePrevention,
         /// Total quantity.
         pub quantity: Quantity,
-        /// Filled so far; the rest of `quantity` is open, but for what self-trade prevention took off at feature level 1.
+        /// The filled quantity. The rest of `quantity` is open, except for any part that self-trade prevention removed
+        /// at feature level 1.
         pub filled: Quantity,
-        /// Open now.
+        /// The open quantity.
         pub open: Quantity,
-        /// Price × quantity of its fills, in quote units.
+        /// The total notional of the fills, in quote units.
         pub filled_notional: Amount,
-        /// Fees of its fills before rounding, in 10⁻⁶ quote units. In a market of fractions (`trading/rounding.rs`) as many
-        /// digits follow as the base asset has decimal places: the part of a unit in the exact sum of its fills.
+        /// The unrounded fees of the fills, in 10⁻⁶ quote units. In a fractional market (`trading/rounding.rs`) the
+        /// value has extra low-order digits, one per decimal place of the base asset. They hold the fractional part of
+        /// the exact total of the fills.
         pub fee_accrued: i128,
         /// Fees paid, in quote units; negative is a rebate.
         pub fee_paid: Amount,
-        /// What it holds now: quote units of a buy, base units of a sell.
+        /// The current reservation, in quote units for a buy and base units for a sell.
         pub reserved: Amount,
-        /// Its place in the queue of its price: the sequence that gave it the place. Zero while it waits for its stop price.
+        /// The time priority: the sequence at which the order joined the queue at its price. Zero while the order waits
+        /// for its stop price.
         pub priority: Sequence,
-        /// Who entered it.
+        /// The principal that entered the order.
         pub entered_by: PrincipalId,
-        /// How much of it the book shows at a time; zero shows all.
+        /// The display quantity of an iceberg order. Zero displays the whole order.
         pub display: Quantity,
-        /// How much of what is open the book does not show.
+        /// The part of the open quantity that the book does not display.
         pub hidden: Quantity,
-        /// The price of its [`Stop::leg`], for which a buy holds too; zero without one.
+        /// The price of the order's [`Stop::leg`], which a buy's reservation also covers. Zero if there is no stop leg.
         pub leg_price: Price,
     }
 }
 
 record! {
-    /// What an order waits for; it stands in the slot of its order.
+    /// An order's stop condition. It is stored under the same slot number as the order.
     #[derive(Copy)]
     pub struct Stop {
         /// The order.
         pub order: OrderId,
-        /// The price of the trade that reaches it; zero while it trails.
+        /// The stop price. Zero while the stop is trailing.
         pub price: Price,
-        /// The trade that did; zero while there was none.
+        /// The sequence of the trade that reached the stop, or zero if none has.
         pub reached: Sequence,
-        /// How far it trails the best price; zero when it does not, or was reached.
+        /// The trailing distance from the best price. Zero for a fixed stop, or once the stop is reached.
         pub trail: Price,
-        /// A best price of this order and all older ones that trail on its side, see `trading/trailing.rs`.
+        /// A best price seen by this order and all older trailing orders on its side. See `trading/trailing.rs`.
         pub peak: u64,
-        /// Of an order that stands in the book meanwhile: the price at which it enters anew.
+        /// For an order that rests in the book while it waits, the price at which it re-enters when triggered.
         pub leg: Option<Pricing>,
     }
 }
 
 impl Pricing {
-    /// The worst price that it allows; none of a budget.
+    /// Returns the worst acceptable price, or `None` for a budget order.
     #[must_use]
     pub const fn limit(self) -> Option<Price> {
         match self {
@@ -239,7 +244,7 @@ impl Pricing {
         }
     }
 
-    /// The same at another price.
+    /// Returns the same order type with a different price. A budget order becomes a limit order.
     #[must_use]
     pub const fn at(self, price: Price) -> Self {
         match self {
@@ -250,19 +255,19 @@ impl Pricing {
 }
 
 impl Order {
-    /// Whether it waits for its stop price, and stands in no book.
+    /// Returns whether the order is waiting for its stop price outside the book.
     #[must_use]
     pub const fn waits(&self) -> bool {
         self.priority.0 == 0
     }
 
-    /// Whether it has a stop leg that is not triggered yet: one cancels the other.
+    /// Returns whether this is a one-cancels-the-other order whose stop leg has not been triggered.
     #[must_use]
     pub const fn has_stop_leg(&self) -> bool {
         self.leg_price.0 != 0
     }
 
-    /// The order that this command enters, as of the event that accepts it.
+    /// Creates the order for a command, as of the event that accepts it.
     #[must_use]
     pub fn entered(accepted: Sequence, client_order_id: CommandId, new: &NewOrder) -> Self {
         Self {
@@ -291,13 +296,14 @@ impl Order {
         }
     }
 
-    /// What the book shows of what is open.
+    /// Returns the part of the open quantity that the book displays.
     #[must_use]
     pub const fn shown(&self) -> Quantity {
         Quantity(self.open.0 - self.hidden.0)
     }
 
-    /// Takes in what an event did to it, for who knows the order by its events alone: what it holds they do not say.
+    /// Applies an execution, for code that reconstructs an order from its events. It does not update the reservation,
+    /// which executions do not report.
     pub fn follow(&mut self, execution: &Execution) {
         self.open = execution.open;
         match execution.exec {
@@ -316,7 +322,7 @@ impl Order {
         }
     }
 
-    /// Where it stands; `ended` says why, if it ended before all of it was filled.
+    /// Returns the order's status. `ended` is the cancel reason if the order ended before it was fully filled.
     #[must_use]
     pub fn status(&self, ended: Option<CancelReason>) -> OrderStatus {
         match (ended, self.open, self.filled) {
@@ -334,21 +340,21 @@ record! {
     pub struct Pending {
         /// The transfer's id.
         pub id: CommandId,
-        /// Gives.
+        /// The account that pays.
         pub debit: AccountId,
-        /// Receives.
+        /// The account that receives.
         pub credit: AccountId,
-        /// What is moved.
+        /// The asset to transfer.
         pub asset: AssetId,
-        /// How much is reserved.
+        /// The reserved amount.
         pub amount: Amount,
-        /// When it ends by itself.
+        /// The expiry time, if any.
         pub expires_at: Option<Timestamp>,
-        /// The client's own number.
+        /// A client-defined value.
         pub user_data: u128,
-        /// The client's own reason.
+        /// A client-defined reason code.
         pub code: u32,
-        /// The sequence of the event that reserved it.
+        /// The sequence of the event that reserved the amount.
         pub sequence: Sequence,
     }
 }

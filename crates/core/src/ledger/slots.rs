@@ -1,18 +1,18 @@
-//! Where records live in memory: directories that only grow, slabs whose slots are used again, and
-//! lists that run through either.
+//! In-memory containers for records: append-only keyed tables, slabs that reuse their slots, and linked lists over the
+//! slots of either.
 
 use std::ops::{Index as At, IndexMut as AtMut};
 
 use crate::prefetch::prefetch_at;
 use crate::table::{Hash, HashSeed, Index, Key, NO_SLOT, Slot};
 
-/// A table of this size reserves [`ROOM_BYTES`] of addresses, so that it never has to move again.
+/// A table that reaches this size reserves [`ROOM_BYTES`] of address space, so that it is never reallocated again.
 const LARGE_BYTES: usize = 1 << 20;
-/// More than a table ever needs. Addresses cost no memory until they are used.
+/// More than any table needs. Reserved address space uses no memory until it is touched.
 const ROOM_BYTES: usize = 1 << 36;
 
-/// Adds a row. A large table never moves: every command would wait for its copy. Where that many addresses are not to be
-/// had, it grows as any other.
+/// Appends a row. A large table avoids reallocation, because all commands would wait for the copy. If the address space
+/// cannot be reserved, the table grows normally.
 fn push<T>(rows: &mut Vec<T>, row: T) {
     if rows.len() == rows.capacity() && size_of_val(rows.as_slice()) >= LARGE_BYTES {
         let _ = rows.try_reserve_exact(ROOM_BYTES / size_of::<T>());
@@ -20,12 +20,12 @@ fn push<T>(rows: &mut Vec<T>, row: T) {
     rows.push(row);
 }
 
-/// A record that is found by a key.
+/// A record that is looked up by a key.
 pub trait Keyed {
     /// The key.
     type Key: Key;
 
-    /// The record's key.
+    /// Returns the record's key.
     fn key(&self) -> Self::Key;
 }
 
@@ -37,46 +37,46 @@ pub struct Directory<T: Keyed> {
 }
 
 impl<T: Keyed> Directory<T> {
-    /// An empty directory.
+    /// Creates an empty table.
     pub fn new(seed: HashSeed) -> Self {
         Self { rows: Vec::new(), index: Index::new(seed) }
     }
 
-    /// What its hashes depend on besides the keys.
+    /// Returns the hash seed.
     pub fn seed(&self) -> HashSeed {
         self.index.seed()
     }
 
-    /// The slot of the record with this key.
+    /// Returns the slot of the record with this key.
     #[inline]
     pub fn slot(&self, key: T::Key) -> Option<Slot> {
         self.index.find(key, |slot| self[slot].key() == key)
     }
 
-    /// Asks the memory for where the index has this key, for [`Self::guess`].
+    /// Prefetches the index bucket for this key, and returns the hash to pass to [`Self::guess`].
     #[inline]
     pub fn prefetch(&self, key: T::Key) -> Hash {
         self.index.prefetch(key)
     }
 
-    /// The slot of the record whose key very likely has this hash. The memory is asked for the record.
+    /// Returns the likely slot for a key's hash, and prefetches the record.
     #[inline]
     pub fn guess(&self, hash: Hash) -> Option<Slot> {
         self.index.guess(hash).inspect(|slot| self.prefetch_slot(*slot))
     }
 
-    /// Asks the memory for the record in this slot.
+    /// Prefetches the record in this slot.
     #[inline]
     pub fn prefetch_slot(&self, slot: Slot) {
         prefetch_at(&self.rows, slot as usize);
     }
 
-    /// The record with this key.
+    /// Returns the record with this key.
     pub fn find(&self, key: T::Key) -> Option<&T> {
         self.slot(key).map(|slot| &self[slot])
     }
 
-    /// The record in this slot.
+    /// Returns the record in this slot.
     pub fn get(&self, slot: Slot) -> Option<&T> {
         self.rows.get(slot as usize)
     }
@@ -89,19 +89,19 @@ impl<T: Keyed> Directory<T> {
         slot
     }
 
-    /// Takes the last record back.
+    /// Removes and returns the last record.
     pub fn pop(&mut self) -> Option<T> {
         let row = self.rows.pop()?;
         self.index.remove(row.key(), self.len());
         Some(row)
     }
 
-    /// How many records there are.
+    /// Returns the number of records.
     pub fn len(&self) -> Slot {
         self.rows.len() as Slot
     }
 
-    /// Every record, in the order of creation.
+    /// Returns all records, in creation order.
     pub fn iter(&self) -> std::slice::Iter<'_, T> {
         self.rows.iter()
     }
@@ -121,7 +121,7 @@ impl<T: Keyed> AtMut<Slot> for Directory<T> {
     }
 }
 
-/// Records that come and go. The slot that was freed last is used first.
+/// A table whose records can be removed. The most recently freed slot is reused first.
 #[derive(Debug)]
 pub struct Slab<T> {
     rows: Vec<Option<T>>,
@@ -135,7 +135,7 @@ impl<T> Default for Slab<T> {
 }
 
 impl<T> Slab<T> {
-    /// A slab with these records in these slots, each slot named once.
+    /// Creates a slab with these records in these slots. The slots must be distinct.
     pub fn with_rows(rows: impl Iterator<Item = (Slot, T)>) -> Self {
         let mut slab = Self::default();
         for (slot, row) in rows {
@@ -149,12 +149,12 @@ impl<T> Slab<T> {
         slab
     }
 
-    /// The record in this slot.
+    /// Returns the record in this slot.
     pub fn get(&self, slot: Slot) -> Option<&T> {
         self.rows.get(slot as usize)?.as_ref()
     }
 
-    /// Asks the memory for the record in this slot.
+    /// Prefetches the record in this slot.
     #[inline]
     pub fn prefetch(&self, slot: Slot) {
         prefetch_at(&self.rows, slot as usize);
@@ -170,31 +170,31 @@ impl<T> Slab<T> {
         (self.rows.len() - 1) as Slot
     }
 
-    /// Takes a record out.
+    /// Removes and returns a record.
     pub fn remove(&mut self, slot: Slot) -> T {
-        let row = self.rows[slot as usize].take().expect("a slot in use is taken out once");
+        let row = self.rows[slot as usize].take().expect("the slot to remove is occupied");
         self.free.push(slot);
         row
     }
 
-    /// Undoes the last [`Self::remove`] that is not undone yet.
+    /// Undoes the most recent [`Self::remove`] that has not been undone yet.
     pub fn put_back(&mut self, slot: Slot, row: T) {
         let last = self.free.pop();
         assert_eq!(last, Some(slot), "removals are undone in reverse order");
         self.rows[slot as usize] = Some(row);
     }
 
-    /// How many records there are.
+    /// Returns the number of records.
     pub fn len(&self) -> usize {
         self.rows.len() - self.free.len()
     }
 
-    /// How many slots there are, in use or free.
+    /// Returns the number of slots, both occupied and free.
     pub fn places(&self) -> Slot {
         self.rows.len() as Slot
     }
 
-    /// Every record with its slot.
+    /// Returns all records with their slots.
     pub fn iter(&self) -> impl Iterator<Item = (Slot, &T)> {
         (0..).zip(&self.rows).filter_map(|(slot, row)| row.as_ref().map(|row| (slot, row)))
     }
@@ -204,17 +204,17 @@ impl<T> At<Slot> for Slab<T> {
     type Output = T;
 
     fn index(&self, slot: Slot) -> &T {
-        self.rows[slot as usize].as_ref().expect("a slot that something names is in use")
+        self.rows[slot as usize].as_ref().expect("a referenced slot is occupied")
     }
 }
 
 impl<T> AtMut<Slot> for Slab<T> {
     fn index_mut(&mut self, slot: Slot) -> &mut T {
-        self.rows[slot as usize].as_mut().expect("a slot that something names is in use")
+        self.rows[slot as usize].as_mut().expect("a referenced slot is occupied")
     }
 }
 
-/// A record's neighbours in one list: where it stands, or stood.
+/// A record's previous and next slots in one list, which give its current or former position.
 #[derive(Debug, Clone, Copy)]
 #[repr(align(8))]
 pub struct Neighbours {
@@ -226,22 +226,22 @@ impl Neighbours {
     const NONE: Self = Self { prev: NO_SLOT, next: NO_SLOT };
 }
 
-/// The neighbours of every record of one table in the lists named `LIST`. They stand apart from the records, close
-/// together: a record that joins or leaves a list changes those beside it, which are all over the memory.
+/// The links of one table's records in the lists tagged `LIST`. They are stored compactly and separately from the
+/// records, because inserting or removing a record updates its neighbours, whose records are scattered in memory.
 #[derive(Debug, Default)]
 pub struct Links<const LIST: u8> {
-    /// By slot.
+    /// Indexed by slot.
     neighbours: Vec<Neighbours>,
 }
 
 impl<const LIST: u8> Links<LIST> {
-    /// Asks the memory for the record's links.
+    /// Prefetches the record's links.
     #[inline]
     pub fn prefetch(&self, slot: Slot) {
         prefetch_at(&self.neighbours, slot as usize);
     }
 
-    /// Asks the memory for what else changes here when the record leaves its list.
+    /// Prefetches the links of the record's neighbours, which change when the record is removed.
     #[inline]
     pub fn prefetch_beside(&self, slot: Slot) {
         if let Some(&Neighbours { prev, next }) = self.neighbours.get(slot as usize) {
@@ -267,7 +267,7 @@ impl<const LIST: u8> Links<LIST> {
     }
 }
 
-/// A doubly linked list of records, which run through the table's [`Links`]: a record leaves it in constant time.
+/// A doubly linked list of records, stored in the table's [`Links`]. Removal takes constant time.
 #[derive(Debug, Clone, Copy)]
 pub struct List<const LIST: u8> {
     head: Slot,
@@ -282,28 +282,28 @@ impl<const LIST: u8> Default for List<LIST> {
 }
 
 impl<const LIST: u8> List<LIST> {
-    /// The first record's slot.
+    /// Returns the first record's slot.
     pub fn head(&self) -> Option<Slot> {
         (self.head != NO_SLOT).then_some(self.head)
     }
 
-    /// Asks the memory for what changes when a record comes behind the last.
+    /// Prefetches the tail's links, which change when a record is appended.
     #[inline]
     pub fn prefetch_tail(&self, links: &Links<LIST>) {
         links.prefetch(self.tail);
     }
 
-    /// How many records stand in it.
+    /// Returns the number of records in the list.
     pub fn len(&self) -> u32 {
         self.len
     }
 
-    /// Adds a record behind the last.
+    /// Appends a record.
     pub fn push_back(&mut self, links: &mut Links<LIST>, slot: Slot) {
         self.put_back(links, slot, Neighbours { prev: self.tail, next: NO_SLOT });
     }
 
-    /// Takes a record out; answers where it stood.
+    /// Removes a record and returns its former neighbours.
     pub fn remove(&mut self, links: &mut Links<LIST>, slot: Slot) -> Neighbours {
         let stood @ Neighbours { prev, next } = links.at(slot);
         match prev {
@@ -318,7 +318,7 @@ impl<const LIST: u8> List<LIST> {
         stood
     }
 
-    /// Undoes the last [`Self::remove`] that is not undone yet.
+    /// Undoes the most recent [`Self::remove`] that has not been undone yet.
     pub fn put_back(&mut self, links: &mut Links<LIST>, slot: Slot, stood: Neighbours) {
         links.set(slot, stood);
         let Neighbours { prev, next } = stood;
@@ -333,12 +333,12 @@ impl<const LIST: u8> List<LIST> {
         self.len += 1;
     }
 
-    /// The slots in the list, in order.
+    /// Returns the slots in list order.
     pub fn iter(self, links: &Links<LIST>) -> impl Iterator<Item = Slot> + '_ {
         std::iter::successors(self.head(), |&slot| Some(links.at(slot).next).filter(|&next| next != NO_SLOT))
     }
 
-    /// The slots in the list, the last first.
+    /// Returns the slots in reverse order.
     pub fn iter_back(self, links: &Links<LIST>) -> impl Iterator<Item = Slot> + '_ {
         let tail = (self.tail != NO_SLOT).then_some(self.tail);
         std::iter::successors(tail, |&slot| Some(links.at(slot).prev).filter(|&prev| prev != NO_SLOT))

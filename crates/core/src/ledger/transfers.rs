@@ -1,4 +1,4 @@
-//! Transfers: at once, or reserved first and then posted, voided or expired.
+//! Transfers. A transfer is either immediate, or pending until it is posted, is voided, or expires.
 
 use super::Ledger;
 use super::deadlines::{Deadline, Due};
@@ -11,7 +11,7 @@ use crate::state::{History, Table};
 use crate::table::{HashSeed, Index, Slot};
 use crate::types::{AccountId, Amount, CommandId, Sequence, Timestamp};
 
-/// The list of the pending transfers that one account is to give.
+/// The list tag for the pending transfers that debit an account.
 pub const OF_DEBTOR: u8 = 2;
 
 /// A pending transfer in memory.
@@ -24,29 +24,29 @@ pub struct PendingEntry {
 }
 
 impl PendingEntry {
-    /// An entry that stands in no list yet.
+    /// Creates an entry that is not in any list yet.
     pub fn new(pending: Pending, debtor: Slot) -> Self {
         Self { pending, debtor }
     }
 
-    /// When the transfer ends by itself.
+    /// Returns the transfer's expiry deadline, if any.
     pub fn deadline(&self) -> Option<Deadline> {
         self.pending.expires_at.map(|at| Deadline { at, due: Due::Pending(self.pending.id) })
     }
 }
 
-/// Every pending transfer.
+/// All pending transfers.
 #[derive(Debug)]
 pub struct Pendings {
     /// The transfers.
     pub entries: Slab<PendingEntry>,
-    /// Their neighbours among those of their debit accounts.
+    /// The links of the per-debit-account lists.
     pub of_debtor: Links<OF_DEBTOR>,
     by_id: Index,
 }
 
 impl Pendings {
-    /// The pending transfers in these slots, each slot named once.
+    /// Creates the table with these transfers in these slots. The slots must be distinct.
     pub fn with_rows(rows: impl Iterator<Item = (Slot, PendingEntry)>, seed: HashSeed) -> Self {
         let entries = Slab::with_rows(rows);
         let mut by_id = Index::new(seed);
@@ -56,7 +56,7 @@ impl Pendings {
         Self { entries, of_debtor: Links::default(), by_id }
     }
 
-    /// The slot of the pending transfer with this id.
+    /// Returns the slot of the pending transfer with this id.
     pub fn slot(&self, id: CommandId) -> Option<Slot> {
         self.by_id.find(id, |slot| self.entries[slot].pending.id == id)
     }
@@ -101,7 +101,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// The state keeps no settled transfers, so that what is left of one is read from its last event.
+    /// Reverses a transfer. The state does not store settled transfers, so the reversible amount is read from the
+    /// transfer's latest event.
     #[cold]
     pub(super) fn reverse_transfer(
         &mut self,
@@ -115,7 +116,8 @@ impl Ledger {
             Some((body, postings)) => body.reversible(original, postings),
             None => history.reversible(original),
         };
-        // One answer for both, so that nobody learns of the transfers of others.
+        // A mismatch gets the same rejection as an unknown id, so that callers cannot probe for other accounts'
+        // transfers.
         let found = found.filter(|it| (it.credit, it.debit, it.asset) == (back.debit, back.credit, back.asset));
         let found = found.ok_or(Rejection::UnknownTransfer)?;
         if back.amount > found.amount {
@@ -127,8 +129,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Both accounts must be active and the receiver allowed the asset now, whatever held when the
-    /// amount was reserved.
+    /// Posts a pending transfer. Both accounts must be active now, and the credit account must be allowed to hold the
+    /// asset, regardless of their state when the amount was reserved.
     pub(super) fn post_pending(
         &mut self,
         post: &PostPending,
@@ -158,7 +160,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Goes on for frozen accounts too: what is reserved can always be released.
+    /// Voids a pending transfer. This also works for frozen accounts, because a reservation can always be released.
     pub(super) fn void_pending(
         &mut self,
         void: &VoidPending,
@@ -171,7 +173,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Voids pending transfers of an asset from an account, the youngest first, until they have given back so much.
+    /// Voids an account's pending transfers of an asset, newest first, until at least `missing` has been released.
     pub(crate) fn void_youngest(&mut self, debtor: Slot, asset: Slot, missing: u64, effects: &mut Effects) {
         let asset = self.assets[asset].id;
         let of_debtor = self.accounts[debtor].pendings.iter(&self.pendings.of_debtor);
@@ -190,12 +192,12 @@ impl Ledger {
     }
 
     pub(super) fn expire_pending(&mut self, id: CommandId, effects: &mut Effects) {
-        let slot = self.pendings.slot(id).expect("a pending transfer leaves the deadlines when it ends");
+        let slot = self.pendings.slot(id).expect("a pending transfer's deadline is removed when the transfer ends");
         let ended = self.release_pending(slot, effects);
         self.emit(EventBody::PendingExpired(ended), effects);
     }
 
-    /// Refuses a time that is not after now.
+    /// Rejects a time that is not in the future.
     pub(crate) fn check_future(&self, at: Timestamp) -> Result<(), Rejection> {
         if at <= self.header.time { Err(Rejection::AlreadyExpired) } else { Ok(()) }
     }
@@ -225,7 +227,7 @@ impl Ledger {
 
     fn release_pending(&mut self, slot: Slot, effects: &mut Effects) -> PendingEnded {
         let PendingEntry { pending, debtor, .. } = self.remove_pending(slot);
-        let asset = self.assets.slot(pending.asset).expect("assets stay for ever");
+        let asset = self.assets.slot(pending.asset).expect("assets are never removed");
         let balance = self.balance_slot(debtor, asset);
         self.post(balance, 0, -pending.amount.0, effects);
         PendingEnded { transfer: pending.id, amount: pending.amount }
@@ -254,7 +256,7 @@ impl Ledger {
         entry
     }
 
-    /// Undoes the last [`Self::remove_pending`] that is not undone yet.
+    /// Undoes the most recent [`Self::remove_pending`] that has not been undone yet.
     pub(super) fn put_pending_back(&mut self, slot: Slot, stood: Neighbours, entry: PendingEntry) {
         self.pendings.entries.put_back(slot, entry);
         self.touch_new(Table::Pending, slot);

@@ -1,10 +1,14 @@
-//! Auctions: orders are collected while none matches, and then trade at one price.
+//! Auctions: orders are collected without matching, and then trade at a single price.
 //!
-//! That price is the one at which most can trade; of several the one that leaves least over. Where all of these leave
-//! something to be bought, it is the highest of them, where all leave something to be sold, the lowest. Otherwise it is the one
-//! next to the price of the last trade, no lower than one that leaves something to be bought and no higher than one that leaves
-//! something to be sold. Market orders alone trade next to that price, whatever is left of them (Xetra Market Model, "Price
-//! determination in auctions"). Price and time decide who trades. In each trade the order that came later is the taker.
+//! The clearing price follows the Xetra Market Model, "Price determination in auctions":
+//!
+//! 1. Choose the prices with the highest executable quantity, and among them those with the lowest surplus.
+//! 2. If all of these have a buy surplus, use the highest. If all have a sell surplus, use the lowest.
+//! 3. Otherwise use the price closest to the last trade price that is not below any price with a buy surplus and not
+//!    above any price with a sell surplus.
+//!
+//! If only market orders cross, they trade as close to the last trade price as possible, regardless of the surplus.
+//! Orders execute in price-time priority. In each trade, the later order is the taker.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -19,21 +23,21 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CancelReason, MarketId, Phase, Price, Quantity, SelfTradePrevention, Side};
 
-/// What an auction would come to.
+/// The result that an auction would have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Clearing {
-    /// The price of all its trades.
+    /// The clearing price.
     pub price: Price,
-    /// What trades at it.
+    /// The quantity that trades at that price.
     pub quantity: Quantity,
-    /// What is left over at it: of the buyers when positive, of the sellers when negative.
+    /// The unmatched quantity at that price: positive for a buy surplus, negative for a sell surplus.
     pub surplus: i128,
 }
 
-/// What is open at each price.
+/// The open quantity at each price.
 type Levels = [(Price, u64)];
 
-/// What would trade at each price that an order names, lowest first. What is left over falls as prices rise.
+/// Returns the result at each order price, lowest price first. The surplus falls as the price rises.
 fn candidates(bids: &Levels, asks: &Levels) -> Vec<Clearing> {
     let prices: BTreeSet<Price> = bids.iter().chain(asks).map(|(price, _)| *price).collect();
     let mut demand: u64 = bids.iter().map(|(_, open)| open).sum();
@@ -51,13 +55,13 @@ fn candidates(bids: &Levels, asks: &Levels) -> Vec<Clearing> {
     prices.into_iter().map(at).collect()
 }
 
-/// At which price these orders trade. Both sides stand best first, and without the prices that meet nobody's. `has_limit`
-/// says whether one of the orders is a limit order.
+/// Determines the clearing price. Both sides must be sorted best first and contain only prices that cross. `has_limit`
+/// is whether any of the orders is a limit order.
 fn clear(bids: &Levels, asks: &Levels, last: Option<Price>, has_limit: bool) -> Option<Clearing> {
     let mut best = candidates(bids, asks);
     let quantity = best.iter().map(|it| it.quantity).max().filter(|most| *most > Quantity(0))?;
     best.retain(|it| it.quantity == quantity);
-    // A worst price protects a market order, and says nothing of what the goods are worth.
+    // A market order's worst price is only a protection, not a valuation.
     if has_limit || last.is_none() {
         let least = best.iter().map(|it| it.surplus.abs()).min()?;
         best.retain(|it| it.surplus.abs() == least);
@@ -76,13 +80,13 @@ fn clear(bids: &Levels, asks: &Levels, last: Option<Price>, has_limit: bool) -> 
 }
 
 impl MarketEntry {
-    /// Whether orders are collected: none matches when it comes.
+    /// Returns whether orders are collected instead of being matched on arrival.
     #[inline]
     pub(super) fn collects(&self) -> bool {
         self.market.phase == Phase::Auction || self.market.is_uncrossing
     }
 
-    /// Whether there are orders that an auction has not had yet.
+    /// Returns whether the book holds collected orders that still need an auction.
     pub(super) fn has_collected(&self) -> bool {
         let [bid, ask] = [Side::Buy, Side::Sell].map(|side| self.book.side(side).best_price());
         !self.for_auction.is_empty() || bid.zip(ask).is_some_and(|(bid, ask)| bid >= ask)
@@ -90,7 +94,7 @@ impl MarketEntry {
 }
 
 impl Ledger {
-    /// What an auction in a market would come to by what its book shows; `None` when nobody's orders meet.
+    /// Returns the indicative auction result from the displayed quantities, or `None` if no orders cross.
     #[must_use]
     pub fn indication(&self, market: MarketId) -> Option<Clearing> {
         let entry = self.markets.find(market)?;
@@ -100,7 +104,7 @@ impl Ledger {
         clear(&bids, &asks, entry.market.last_price, self.meets_limit(market, ask..=bid))
     }
 
-    /// The same with what is hidden.
+    /// Like [`Self::indication`], but includes hidden quantities.
     fn clearing(&self, market: MarketId) -> Option<Clearing> {
         let entry = self.markets.find(market)?;
         let [bids, asks] = [Side::Buy, Side::Sell].map(|side| entry.book.side(side));
@@ -110,7 +114,7 @@ impl Ledger {
         clear(&bids, &asks, entry.market.last_price, self.meets_limit(market, ask..=bid))
     }
 
-    /// Whether a limit order stands at the prices at which buyers and sellers meet.
+    /// Returns whether a limit order rests within the range of crossing prices.
     fn meets_limit(&self, market: MarketId, prices: RangeInclusive<Price>) -> bool {
         let Some(book) = self.book(market) else { return false };
         let meets = |order: &&Order| order.limit().is_some_and(|price| prices.contains(&price));
@@ -118,7 +122,7 @@ impl Ledger {
         meeting.any(|order| matches!(order.pricing, Pricing::Limit(_)))
     }
 
-    /// Finds the price of an auction, and begins to trade at it.
+    /// Determines an auction's clearing price and starts uncrossing.
     pub(super) fn end_auction(&mut self, market: Slot, effects: &mut Effects) {
         let id = self.markets[market].market.id;
         let clearing = self.clearing(id);
@@ -132,9 +136,9 @@ impl Ledger {
         self.uncross(id, effects);
     }
 
-    /// Lets collected orders trade, as many as one record can hold. The next proposal begins with the rest.
+    /// Executes as many auction trades as fit in one record. The next proposal starts with the rest.
     pub(crate) fn uncross(&mut self, id: MarketId, effects: &mut Effects) {
-        let market = self.markets.slot(id).expect("markets stay for ever");
+        let market = self.markets.slot(id).expect("markets are never removed");
         let mut matches = 0;
         while let Some((price, sides)) = self.next_pair(market) {
             if matches >= MATCHES_MAX {
@@ -147,18 +151,19 @@ impl Ledger {
                 return;
             }
             matches += 1;
-            let slot = self.orders.slot(order).expect("an order leaves the auction when it ends");
+            let slot = self.orders.slot(order).expect("an order is removed from the auction when it ends");
             self.cancel_resting(slot, CancelReason::NotFilled, effects);
         }
         self.touch(Table::Market, market);
         let entry = &mut self.markets[market].market;
-        // Where nobody traded, what orders were willing to pay is no reference.
+        // If the auction had no trades, its order prices are not a valid reference.
         (entry.is_uncrossing, entry.auction_price) = (false, entry.last_price);
         self.uncrossing.remove(&id);
     }
 
-    /// The buy and the sell that trade next, and their price: that of the auction. Others meet only where one was cancelled that
-    /// would have traded with its own account. They trade at the price of the order that came first, as they do outside of auctions.
+    /// Returns the next buy and sell to trade, and their price, which is normally the clearing price. Orders can cross
+    /// at other prices only after self-trade prevention has cancelled an order. They then trade at the earlier order's
+    /// price, as in continuous trading.
     fn next_pair(&self, market: Slot) -> Option<(Price, [Slot; 2])> {
         let entry = &self.markets[market];
         let (bid, buy) = entry.book.side(Side::Buy).first(|_| true)?;
@@ -169,12 +174,12 @@ impl Ledger {
         Some((price.unwrap_or(of_first), [buy, sell]))
     }
 
-    /// Trades between two orders of the book. Answers what else it moved, see [`Self::trade`].
+    /// Trades two resting orders. Returns the number of additional movements, as [`Self::trade`] does.
     fn cross(&mut self, market: Slot, [buy, sell]: [Slot; 2], price: Price, effects: &mut Effects) -> u32 {
         let entry = &self.markets[market];
         let [buyer, seller] = [buy, sell].map(|slot| &self.orders.entries[slot]);
         let quantity = buyer.order.shown().min(seller.order.shown());
-        // Who sold could not know how much others would pay.
+        // The seller's total can overflow, because the clearing price was unknown at order entry.
         let sum = entry.notional(price, quantity).and_then(|paid| paid.checked_add(1 + seller.order.filled_notional.0));
         if sum.is_none() {
             self.cancel_resting(sell, CancelReason::OutOfRange, effects);
@@ -198,7 +203,7 @@ impl Ledger {
         others
     }
 
-    /// Prevents two orders of one account from trading, as the later one wants it.
+    /// Applies the later order's self-trade prevention mode to two orders of the same account.
     fn part(&mut self, market: Slot, taker: Slot, maker: Slot, effects: &mut Effects) {
         let [newest, oldest] = [taker, maker].map(|slot| self.orders.entries[slot].order);
         let common = newest.open.min(oldest.open);
@@ -229,19 +234,19 @@ mod tests {
         Some((found.price.0, found.quantity.0, found.surplus))
     }
 
-    /// The cases of the Xetra Market Model.
+    /// The examples from the Xetra Market Model.
     #[test]
     fn the_price_is_where_most_trades_and_least_is_left() {
         assert_eq!(
             price(&[(202, 200), (201, 200), (200, 300)], &[(198, 200), (199, 300), (200, 200)], None),
             Some((200, 700, 0))
         );
-        // All prices leave something to be bought: the highest. To be sold: the lowest.
+        // A buy surplus at all prices selects the highest, and a sell surplus the lowest.
         assert_eq!(price(&[(202, 400), (201, 200)], &[(199, 300), (200, 200)], None), Some((201, 500, 100)));
         assert_eq!(price(&[(202, 300), (201, 200)], &[(199, 400), (200, 200)], None), Some((200, 500, -100)));
     }
 
-    /// One record holds some of the trades. Until the rest has traded, orders that come are collected.
+    /// One record holds only some of the trades. New orders are collected until the rest have executed.
     #[test]
     fn an_auction_of_very_many_orders_goes_on_with_the_next_proposal() {
         let mut exchange = Exchange::new();
@@ -253,7 +258,7 @@ mod tests {
         exchange.propose(false, vec![phase(Phase::Continuous), Body::NewOrder(limit(ANN, Side::Sell, 1, 1))]);
         assert_eq!(exchange.ledger.order_count(ISSUER), 10);
         assert_eq!(exchange.ledger.next_deadline(), Some(exchange.ledger.time()), "a tick is due");
-        exchange.ledger.check_invariants().expect("sound in between");
+        exchange.ledger.check_invariants().expect("the invariants hold between proposals");
         let rows: Vec<_> = exchange.ledger.records().collect();
         let bytes = |key: &RecordKey| {
             let mut bytes = Vec::new();
@@ -262,11 +267,11 @@ mod tests {
         };
         let stored: Vec<_> = rows.iter().map(bytes).collect();
         let stored = stored.iter().map(|(key, bytes)| (*key, bytes.as_slice()));
-        exchange.ledger = Ledger::restore(stored, HashSeed::default()).expect("a state");
+        exchange.ledger = Ledger::restore(stored, HashSeed::default()).expect("valid state");
         exchange.apply(&Proposal::new(Timestamp(0), Vec::new()));
         assert_eq!((exchange.ledger.order_count(ISSUER), exchange.ledger.order_count(ANN)), (0, 0));
         assert_eq!(exchange.ledger.next_deadline(), None);
-        exchange.ledger.check_invariants().expect("sound");
+        exchange.ledger.check_invariants().expect("the invariants hold");
     }
 
     #[test]

@@ -1,7 +1,7 @@
-//! Price bands: how far from the prices of others an order may trade at once.
+//! Price bands, which limit how far from the reference prices an order may trade.
 //!
-//! An order is measured by the prices before it came, however many orders it meets, so that a large one cannot take the
-//! band along with it (Xetra, "Volatility interruption").
+//! An order is checked against the reference prices from before its arrival, however many orders it matches, so that a
+//! large order cannot drag the band along (Xetra, "Volatility interruption").
 
 use std::ops::RangeInclusive;
 
@@ -15,11 +15,11 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CancelReason, MarketId, Phase, Price, Timestamp};
 
-/// In a second.
+/// Nanoseconds per second.
 const NANOSECONDS: u64 = 1_000_000_000;
 
 impl MarketEntry {
-    /// The prices at which an order that comes now may trade.
+    /// Returns the range of prices at which an order that arrives now may trade.
     #[inline]
     pub(super) fn price_range(&self) -> RangeInclusive<Price> {
         if self.market.bands == PriceBands::default() { Price(0)..=Price(u64::MAX) } else { self.banded() }
@@ -34,7 +34,7 @@ impl MarketEntry {
     }
 }
 
-/// The prices within a band of a reference.
+/// Returns the range of prices within `band` of a reference price.
 fn around(reference: Option<Price>, band: u32) -> RangeInclusive<Price> {
     let Some(Price(price)) = reference.filter(|_| band > 0) else { return Price(0)..=Price(u64::MAX) };
     let width = u128::from(price) * u128::from(band) / u128::from(PriceBands::UNIT);
@@ -51,11 +51,11 @@ impl Ledger {
         Ok(())
     }
 
-    /// What becomes of an order that would trade outside of the bands, and of its market.
+    /// Handles an order that would trade outside the bands: cancels the order or starts an auction.
     #[cold]
     pub(super) fn meet_band(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
         let seconds = self.markets[market].market.bands.auction_seconds;
-        // Who risks nothing stops nobody.
+        // An order that cannot rest takes no risk, so it must not be able to interrupt trading.
         if !taker.order.rests() || seconds == 0 {
             self.end_order(taker, CancelReason::PriceBand, effects);
         } else {
@@ -69,9 +69,9 @@ impl Ledger {
         }
     }
 
-    /// Ends an auction that the bands have begun.
+    /// Ends an auction that a price band breach started.
     pub(crate) fn reopen(&mut self, market: MarketId, effects: &mut Effects) {
-        let slot = self.markets.slot(market).expect("markets stay for ever");
+        let slot = self.markets.slot(market).expect("markets are never removed");
         self.change_phase(slot, Phase::Continuous, effects);
     }
 }

@@ -1,8 +1,8 @@
-//! One market's resting orders by price and time.
+//! The order book: one market's resting orders in price-time priority.
 //!
-//! A price level is a queue that runs through links beside the orders; an order knows its level, so
-//! that it leaves in constant time, and a level is found by its price. The prices of a side stand in an
-//! ordered map, too, which is touched only when a level appears or vanishes; the best level is kept at hand.
+//! Each price level is a linked queue of orders. An order stores its level, so it can be removed in constant time, and
+//! a hash index finds a level by its price. Each side also keeps its prices in an ordered map, which is accessed only
+//! when a level is added or removed. The best level is cached.
 
 use std::collections::BTreeMap;
 
@@ -12,14 +12,14 @@ use crate::ledger::slots::{List, Slab};
 use crate::table::{Hash, HashSeed, Index, Slot};
 use crate::types::{Price, Quantity, Side};
 
-/// One price of a book.
+/// One price level of a book.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BookLevel {
     /// The price.
     pub price: Price,
-    /// What is open at it, of all orders.
+    /// The total displayed quantity at this price.
     pub quantity: Quantity,
-    /// How many orders are open at it.
+    /// The number of orders at this price.
     pub orders: u32,
 }
 
@@ -35,13 +35,13 @@ pub struct Book {
 pub struct BookSide {
     side: Side,
     by_price: BTreeMap<Price, Slot>,
-    /// The same without their order.
+    /// An unordered hash index of the same levels.
     level_of: Index,
     levels: Slab<Level>,
     best: Option<Best>,
-    /// What is open in all.
+    /// The total open quantity.
     open: u64,
-    /// The part of it that is not shown.
+    /// The hidden part of the open quantity.
     hidden: u64,
     orders: u32,
 }
@@ -66,12 +66,12 @@ impl Level {
 }
 
 impl Book {
-    /// An empty book.
+    /// Creates an empty book.
     pub fn new(seed: HashSeed) -> Self {
         Self { bids: BookSide::new(Side::Buy, seed), asks: BookSide::new(Side::Sell, seed) }
     }
 
-    /// One side.
+    /// Returns one side.
     pub fn side(&self, side: Side) -> &BookSide {
         match side {
             Side::Buy => &self.bids,
@@ -79,7 +79,7 @@ impl Book {
         }
     }
 
-    /// One side, to change.
+    /// Returns one side, mutably.
     pub fn side_mut(&mut self, side: Side) -> &mut BookSide {
         match side {
             Side::Buy => &mut self.bids,
@@ -87,7 +87,7 @@ impl Book {
         }
     }
 
-    /// Whether the order would meet another one at once.
+    /// Returns whether the order would match immediately.
     pub fn would_trade(&self, order: &Order) -> bool {
         self.side(order.side.opposite()).best_price().is_some_and(|price| order.accepts(price))
     }
@@ -99,25 +99,25 @@ impl BookSide {
         Self { side, by_price, level_of, levels, best: None, open: 0, hidden: 0, orders: 0 }
     }
 
-    /// Asks the memory for where the index has this price, for [`Self::guess_level`].
+    /// Prefetches the index bucket for this price, and returns the hash to pass to [`Self::guess_level`].
     #[inline]
     pub fn prefetch_price(&self, price: Price) -> Hash {
         self.level_of.prefetch(price)
     }
 
-    /// The level whose price very likely has this hash. The memory is asked for it.
+    /// Returns the likely level for a price's hash, and prefetches the level.
     #[inline]
     pub fn guess_level(&self, hash: Hash) -> Option<Slot> {
         self.level_of.guess(hash).inspect(|&level| self.prefetch_level(level))
     }
 
-    /// Asks the memory for a level.
+    /// Prefetches a level.
     #[inline]
     pub fn prefetch_level(&self, level: Slot) {
         self.levels.prefetch(level);
     }
 
-    /// Asks the memory for what changes when an order comes behind the others of a level.
+    /// Prefetches the links that change when an order is appended to a level.
     #[inline]
     pub fn prefetch_tail(&self, level: Slot, orders: &Orders) {
         if let Some(level) = self.levels.get(level) {
@@ -125,34 +125,34 @@ impl BookSide {
         }
     }
 
-    /// What is open in all, shown or not.
+    /// Returns the total open quantity, both displayed and hidden.
     pub fn open(&self) -> u64 {
         self.open
     }
 
-    /// The part of it that is not shown.
+    /// Returns the hidden part of the open quantity.
     pub fn hidden(&self) -> u64 {
         self.hidden
     }
 
-    /// The best price.
+    /// Returns the best price.
     pub fn best_price(&self) -> Option<Price> {
         self.best.map(|best| best.price)
     }
 
-    /// The price and the slot of the order that trades next, when the price is accepted. For most incoming orders there is
-    /// none, and no queue is looked at.
+    /// Returns the price and slot of the next order to trade, if `accepts` allows its price. Most incoming orders do
+    /// not match, and then no queue is accessed.
     pub fn first(&self, accepts: impl Fn(Price) -> bool) -> Option<(Price, Slot)> {
         let best = self.best.filter(|best| accepts(best.price))?;
-        let head = self.levels[best.level].queue.head().expect("a level has an order");
+        let head = self.levels[best.level].queue.head().expect("a level is never empty");
         Some((best.price, head))
     }
 
-    /// Puts an order behind the others of its price. The caller has checked that [`Self::open`]
-    /// stays in 64 bits.
+    /// Appends an order to the queue at its price. The caller must have checked that [`Self::open`] stays within 64
+    /// bits.
     pub fn insert(&mut self, orders: &mut Orders, slot: Slot) {
         let order = &orders.entries[slot].order;
-        let price = order.limit().expect("an order that rests has a limit");
+        let price = order.limit().expect("a resting order has a limit price");
         let (open, hidden) = (order.open.0, order.hidden.0);
         let level = self.level_at(price);
         self.open += open;
@@ -163,7 +163,7 @@ impl BookSide {
         orders.entries[slot].level = level;
     }
 
-    /// Takes an order out.
+    /// Removes an order.
     pub fn remove(&mut self, orders: &mut Orders, slot: Slot) {
         let entry = &orders.entries[slot];
         let (place, open, hidden) = (entry.level, entry.order.open.0, entry.order.hidden.0);
@@ -184,13 +184,13 @@ impl BookSide {
         }
     }
 
-    /// Takes quantity off what an order of this level shows, which stays.
+    /// Reduces a level's displayed quantity, for an order that stays in the book.
     pub fn reduce(&mut self, level: Slot, quantity: Quantity) {
         self.open -= quantity.0;
         self.levels[level].open -= quantity.0;
     }
 
-    /// Takes quantity off what an order does not show.
+    /// Reduces the side's hidden quantity.
     pub fn reduce_hidden(&mut self, quantity: Quantity) {
         self.open -= quantity.0;
         self.hidden -= quantity.0;
@@ -228,7 +228,7 @@ impl BookSide {
         first.map(|(&price, &level)| Best { price, level })
     }
 
-    /// The levels' slots, best price first.
+    /// Returns the slots of the levels, best price first.
     fn places(&self) -> impl Iterator<Item = Slot> + '_ {
         let (falling, rising) = match self.side {
             Side::Buy => (Some(self.by_price.values().rev()), None),
@@ -237,18 +237,18 @@ impl BookSide {
         falling.into_iter().flatten().chain(rising.into_iter().flatten()).copied()
     }
 
-    /// The levels, best price first.
+    /// Returns the levels, best price first.
     pub fn levels(&self) -> impl Iterator<Item = BookLevel> + '_ {
         self.places().map(|place| self.levels[place].to_read())
     }
 
-    /// What is shown at the best prices, down to the first that is not accepted.
+    /// Returns the displayed quantity per price, from the best price until `accepts` fails.
     pub fn shown_to(&self, accepts: impl Fn(Price) -> bool) -> Vec<(Price, u64)> {
         let levels = self.levels().take_while(|level| accepts(level.price));
         levels.map(|level| (level.price, level.quantity.0)).collect()
     }
 
-    /// What is open at the best prices, shown or not, down to the first that is not accepted.
+    /// Returns the open quantity per price, including hidden quantity, from the best price until `accepts` fails.
     pub fn open_to(&self, orders: &Orders, accepts: impl Fn(Price) -> bool) -> Vec<(Price, u64)> {
         let levels = self.places().map(|place| &self.levels[place]).take_while(|level| accepts(level.price));
         let open = |level: &Level| match self.hidden {
@@ -258,8 +258,8 @@ impl BookSide {
         levels.map(|level| (level.price, open(level))).collect()
     }
 
-    /// What the orders offer, in the order in which it trades: at each price first what is shown, then what is not. Each with
-    /// the number of slices that it comes in.
+    /// Returns the available quantities in matching order: at each price, first the displayed and then the hidden
+    /// quantities. Each item includes the number of slices that it trades in.
     pub fn offers<'a>(&'a self, orders: &'a Orders) -> impl Iterator<Item = (Slot, Quantity, u32)> + 'a {
         self.places().flat_map(move |place| {
             let queue =
@@ -271,14 +271,14 @@ impl BookSide {
         })
     }
 
-    /// The slots of the orders, in the order in which they would trade.
+    /// Returns the slots of the orders, in matching order.
     pub fn slots<'a>(&'a self, orders: &'a Orders) -> impl Iterator<Item = Slot> + 'a {
         self.places().flat_map(|place| self.levels[place].queue.iter(&orders.of_level))
     }
 }
 
 impl BookSide {
-    /// Checks that the levels and their sums are those of the orders, and the queues in priority.
+    /// Checks that the levels and their totals match the orders, and that each queue is in priority order.
     pub fn check(&self, orders: &Orders) -> Result<(), String> {
         let (mut open, mut count) = (u128::from(self.hidden), 0);
         for (&price, &place) in &self.by_price {
@@ -289,11 +289,11 @@ impl BookSide {
             count += level.queue.len();
         }
         if (open, count, self.levels.len()) != (u128::from(self.open), self.orders, self.by_price.len()) {
-            return Err(format!("{:?} side: sums differ from the levels", self.side));
+            return Err(format!("{:?} side: totals do not match the levels", self.side));
         }
         let best = self.find_best().map(|best| (best.price, best.level));
         if best != self.best.map(|best| (best.price, best.level)) {
-            return Err(format!("{:?} side: the best price is another", self.side));
+            return Err(format!("{:?} side: the cached best price is wrong", self.side));
         }
         Ok(())
     }
@@ -304,23 +304,23 @@ impl BookSide {
             let entry = &orders.entries[slot];
             let order = &entry.order;
             if (order.limit(), order.side, entry.level) != (Some(level.price), self.side, place) {
-                return Err(format!("order {} stands at price {}", order.id, level.price));
+                return Err(format!("order {} is in the wrong level, at price {}", order.id, level.price));
             }
             if last >= Some(order.priority) {
-                return Err(format!("order {} stands behind a younger one", order.id));
+                return Err(format!("order {} is queued after a newer order", order.id));
             }
             last = Some(order.priority);
             open += u128::from(order.shown().0);
             count += 1;
         }
         if (open, count) != (u128::from(level.open), level.queue.len()) || count == 0 {
-            return Err(format!("price {}: sums differ from the orders", level.price));
+            return Err(format!("price {}: totals do not match the orders", level.price));
         }
         Ok(())
     }
 }
 
-/// A market's book, to read.
+/// A read-only view of a market's book.
 #[derive(Clone, Copy)]
 pub struct BookView<'a> {
     book: &'a Book,
@@ -332,29 +332,29 @@ impl<'a> BookView<'a> {
         Self { book, orders }
     }
 
-    /// The best price of a side.
+    /// Returns the best price of a side.
     #[must_use]
     pub fn best(self, side: Side) -> Option<Price> {
         self.book.side(side).best_price()
     }
 
-    /// The levels of a side, best price first.
+    /// Returns the levels of a side, best price first.
     pub fn levels(self, side: Side) -> impl Iterator<Item = BookLevel> + 'a {
         self.book.side(side).levels()
     }
 
-    /// The orders of a side in the order in which they would trade.
+    /// Returns the orders of a side, in matching order.
     pub fn orders(self, side: Side) -> impl Iterator<Item = &'a Order> + 'a {
         self.book.side(side).slots(self.orders).map(|slot| &self.orders.entries[slot].order)
     }
 
-    /// How many orders rest on a side.
+    /// Returns the number of resting orders on a side.
     #[must_use]
     pub fn order_count(self, side: Side) -> usize {
         self.book.side(side).orders as usize
     }
 
-    /// What is open on a side, of all orders.
+    /// Returns the total open quantity of a side.
     #[must_use]
     pub fn open(self, side: Side) -> Quantity {
         Quantity(self.book.side(side).open())

@@ -1,4 +1,4 @@
-//! The end of orders before they are filled, and the books' bookkeeping for all that come and go.
+//! Order cancellation, and the bookkeeping for adding orders to the book and removing them.
 
 use super::orders::OrderEntry;
 use crate::command::{CancelAllAfter, CancelOrder, CommandKey, MassCancel, OrderRef, Scope};
@@ -11,11 +11,11 @@ use crate::state::{History, Table};
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, CancelReason, OrderId, Quantity, TimeInForce, Timestamp};
 
-/// In a second.
+/// Nanoseconds per second.
 const NANOSECONDS: u64 = 1_000_000_000;
 
 impl Ledger {
-    /// Goes on in every phase of the market.
+    /// Cancels an order. This is allowed in every market phase.
     pub(crate) fn cancel_order(
         &mut self,
         cancel: &CancelOrder,
@@ -28,7 +28,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Cancels in the order of the order ids.
+    /// Cancels the matching orders, in id order.
     pub(crate) fn mass_cancel(&mut self, cancel: &MassCancel, effects: &mut Effects) -> Result<(), Rejection> {
         let owner = self.known_account(cancel.account)?;
         if cancel.market.is_some_and(|market| self.markets.slot(market).is_none()) {
@@ -44,7 +44,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Sets when an account's open orders end, or that they do not.
+    /// Sets or clears an account's cancel-all timer.
     pub(crate) fn cancel_all_after(&mut self, set: &CancelAllAfter, effects: &mut Effects) -> Result<(), Rejection> {
         let owner = self.known_account(set.account)?;
         let time = u64::from(set.seconds) * NANOSECONDS;
@@ -66,16 +66,16 @@ impl Ledger {
         self.deadlines.extend(next);
     }
 
-    /// Cancels the open orders of an account that has not called again.
+    /// Cancels the open orders of an account whose cancel-all timer has expired.
     pub(crate) fn cancel_uncalled(&mut self, account: AccountId, effects: &mut Effects) {
-        let owner = self.accounts.slot(account).expect("accounts stay for ever");
+        let owner = self.accounts.slot(account).expect("accounts are never removed");
         self.set_cancel_all(owner, None);
         let count = self.cancel_all(owner, |_| true, CancelReason::NotCalledAgain, effects);
         let (market, side) = (None, None);
         self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
     }
 
-    /// Cancels an account's open orders that `is_named`, by order id; answers how many.
+    /// Cancels an account's open orders that satisfy `is_named`, in id order. Returns the number cancelled.
     pub(crate) fn cancel_all(
         &mut self,
         owner: Slot,
@@ -91,14 +91,14 @@ impl Ledger {
         named.len() as u32
     }
 
-    /// Takes an order out of the book and ends it.
+    /// Removes an order from the book and cancels it.
     pub(crate) fn cancel_resting(&mut self, slot: Slot, reason: CancelReason, effects: &mut Effects) {
-        let market = self.markets.slot(self.orders.entries[slot].order.market).expect("markets stay for ever");
+        let market = self.markets.slot(self.orders.entries[slot].order.market).expect("markets are never removed");
         let mut entry = self.delist(market, slot);
         self.end_order(&mut entry, reason, effects);
     }
 
-    /// Ends an order that is in no book: gives back what it holds, and says so.
+    /// Cancels an order that is not in the book: releases its reservation and emits the event.
     pub(super) fn end_order(&mut self, entry: &mut OrderEntry, reason: CancelReason, effects: &mut Effects) {
         let Order { id, account, market, open, .. } = entry.order;
         self.give_back(entry, effects);
@@ -107,7 +107,7 @@ impl Ledger {
         self.emit(EventBody::OrderCancelled(OrderCancelled { order: id, account, market, open, reason }), effects);
     }
 
-    /// Gives back all that an order holds.
+    /// Releases an order's whole reservation.
     pub(super) fn give_back(&mut self, entry: &OrderEntry, effects: &mut Effects) {
         let reserved = entry.order.reserved;
         if reserved != Amount(0) && !injected_bugs::is_active(Bug::ReservationKept) {
@@ -115,12 +115,12 @@ impl Ledger {
         }
     }
 
-    /// The slot of an account's open order.
+    /// Returns the slot of an account's open order.
     ///
     /// # Errors
-    /// [`Rejection::OrderNotOpen`] for what was there once: the ledger keeps no closed orders, so
-    /// any event's number up to now counts as one. [`Rejection::UnknownOrder`] otherwise, and for
-    /// the open order of another account.
+    /// Returns [`Rejection::OrderNotOpen`] if the order may once have existed. The ledger does not store closed orders,
+    /// so any past sequence counts as such an order id. Returns [`Rejection::UnknownOrder`] otherwise, or if the open
+    /// order belongs to another account.
     pub(crate) fn find_open(
         &self,
         account: AccountId,
@@ -138,13 +138,13 @@ impl Ledger {
         }
     }
 
-    /// Puts an order that is open after matching among the open ones and into the book.
+    /// Adds an order that is still open after matching to the open orders and to the book.
     pub(super) fn enlist(&mut self, market: Slot, entry: OrderEntry, effects: &mut Effects) {
         let slot = self.keep(entry);
         self.enqueue(market, slot, effects);
     }
 
-    /// Puts an order among the open ones, and into no book yet.
+    /// Adds an order to the open orders, but not to the book.
     pub(super) fn keep(&mut self, entry: OrderEntry) -> Slot {
         let slot = self.orders.insert(entry);
         self.touch_new(Table::Order, slot);
@@ -153,7 +153,7 @@ impl Ledger {
         slot
     }
 
-    /// Puts an order back into the book that was open and has been matched anew, or lets it go.
+    /// Returns an existing order to the book after it was matched again, or removes it if nothing is left open.
     pub(super) fn stay_or_go(&mut self, market: Slot, slot: Slot, matched: &OrderEntry, effects: &mut Effects) {
         if matched.order.open > Quantity(0) {
             self.touch(Table::Order, slot);
@@ -164,7 +164,7 @@ impl Ledger {
         }
     }
 
-    /// Puts an open order into the book, behind the others of its price.
+    /// Adds an open order to the book, at the back of the queue at its price.
     pub(super) fn enqueue(&mut self, market: Slot, slot: Slot, effects: &mut Effects) {
         let Order { id, side, display, time_in_force, .. } = self.orders.entries[slot].order;
         if display > Quantity(0) {
@@ -176,7 +176,7 @@ impl Ledger {
         self.markets[market].book.side_mut(side).insert(&mut self.orders, slot);
     }
 
-    /// Takes an open order out of the book, or from among those that wait; it stays open.
+    /// Removes an order from the book or from the waiting stop orders. The order stays open.
     pub(super) fn dequeue(&mut self, market: Slot, slot: Slot) {
         let order = &self.orders.entries[slot].order;
         if order.waits() {
@@ -190,13 +190,13 @@ impl Ledger {
         self.markets[market].book.side_mut(side).remove(&mut self.orders, slot);
     }
 
-    /// Takes an order out of the book and from among the open ones.
+    /// Removes an order from the book and from the open orders.
     pub(super) fn delist(&mut self, market: Slot, slot: Slot) -> OrderEntry {
         self.dequeue(market, slot);
         self.forget(slot)
     }
 
-    /// Takes an order that is in no book from among the open ones.
+    /// Removes an order that is not in the book from the open orders.
     pub(super) fn forget(&mut self, slot: Slot) -> OrderEntry {
         if self.orders.entries[slot].order.has_stop_leg() {
             self.drop_stop_leg(slot);

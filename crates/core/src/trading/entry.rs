@@ -1,9 +1,8 @@
-//! Order entry: everything is checked before anything changes.
+//! Order entry. All checks run before anything changes.
 //!
-//! The checks run in this order, and the first that fails is the reason: account, market and its
-//! phase, closing time, quantity, price, size, expiry, permission for the asset it would receive, the account's
-//! number of open orders, post-only, range of the sums it takes part in, buying power or stock,
-//! trading limits, fill-or-kill.
+//! The checks run in this order, and the first failure is the rejection reason: account, market and phase, closing
+//! time, quantity, price, size, expiry, whether the account may hold the received asset, number of open orders,
+//! post-only, overflow of totals, buying power or stock, trading limits, fill-or-kill.
 
 use super::iceberg::check_display;
 use super::markets::MarketEntry;
@@ -17,12 +16,12 @@ use crate::rejection::Rejection;
 use crate::table::{NO_SLOT, Slot};
 use crate::types::{Amount, CommandId, Price, Quantity, Side, TimeInForce};
 
-/// Open orders that one account may have. A mass cancel ends them all in one record, which has to stay
-/// of a size that can be stored and sent.
+/// The maximum number of open orders per account. A mass cancel ends them all in one record, which must stay small
+/// enough to store and send.
 pub const OPEN_ORDERS_MAX: u32 = 1 << 16;
 
 impl Ledger {
-    /// Of a planned purchase that it buys, its trades are receipts from the first one on.
+    /// Enters an order. If `purchase` is set, all of the order's trades are receipts against that planned purchase.
     pub(crate) fn new_order(
         &mut self,
         id: CommandId,
@@ -45,7 +44,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Enters an order with further terms.
+    /// Enters an order with additional terms.
     pub(crate) fn enter_order(
         &mut self,
         id: CommandId,
@@ -73,7 +72,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Matches an order that was accepted, and lets the rest of it stay.
+    /// Matches an accepted order, and adds any remainder to the book.
     #[inline]
     fn match_new(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
         self.match_incoming(market, taker, effects);
@@ -82,7 +81,7 @@ impl Ledger {
         }
     }
 
-    /// The market and the order that a command enters, if it may: it holds nothing yet.
+    /// Validates a new order, and returns its market's slot and its entry. Nothing is reserved yet.
     #[inline(always)]
     pub(super) fn admit(
         &self,
@@ -100,7 +99,7 @@ impl Ledger {
         if order.time_in_force == TimeInForce::Day {
             order.expires_at = Some(self.closing_time(new.market).ok_or(Rejection::NoClosingTime)?);
         }
-        // Where the index will have it, if it stays: the id is known only now.
+        // Prefetch the index bucket in case the order rests. Its id was not known earlier.
         self.orders.prefetch(order.id);
         entry.check_phase(&order, waits)?;
         check_terms(entry, &order)?;
@@ -117,10 +116,14 @@ impl Ledger {
         Ok((market, OrderEntry::new(order, owner, NO_SLOT)))
     }
 
-    /// Accepts an order that was admitted: from here on it holds what it could cost.
+    /// Accepts a validated order and reserves its maximum cost.
     #[inline(always)]
     pub(super) fn accept(&mut self, id: CommandId, new: &NewOrder, entry: &mut OrderEntry, effects: &mut Effects) {
-        let given = self.markets.find(new.market).map(|market| market.given(new.side)).expect("it was admitted there");
+        let given = self
+            .markets
+            .find(new.market)
+            .map(|market| market.given(new.side))
+            .expect("the market was checked on admission");
         entry.held_in = self.balance_slot(entry.owner, given);
         self.post(entry.held_in, 0, entry.order.reserved.0, effects);
         let mut order = new.clone();
@@ -131,10 +134,10 @@ impl Ledger {
     }
 }
 
-/// Refuses a stop price, a trail or a stop leg that the market does not trade.
+/// Rejects a stop price, trailing distance or stop leg that is not valid in this market.
 fn check_stop(entry: &MarketEntry, order: &Order, terms: &OrderTerms) -> Result<(), Rejection> {
     let is_on_tick = |price: Price| price.0 > 0 && price.0.is_multiple_of(entry.market.tick.0);
-    // All but the tick is refused by its shape before.
+    // Request validation has already checked everything except the tick size.
     let is_sound = match (terms.stop, terms.trail) {
         (None, None) => terms.stop_leg.is_none(),
         (Some(price), None) | (None, Some(price)) => is_on_tick(price) && order.limit().is_some(),
@@ -149,7 +152,7 @@ fn check_stop(entry: &MarketEntry, order: &Order, terms: &OrderTerms) -> Result<
     }
 }
 
-/// Refuses a quantity or a price that the market does not trade.
+/// Rejects a quantity or price that is not valid in this market.
 pub(super) fn check_terms(entry: &MarketEntry, order: &Order) -> Result<(), Rejection> {
     let market = &entry.market;
     if i64::try_from(order.quantity.0).is_err() {
@@ -172,7 +175,7 @@ pub(super) fn check_terms(entry: &MarketEntry, order: &Order) -> Result<(), Reje
             entry.notional(price, order.quantity).ok_or(Rejection::Overflow)?
         }
         (Pricing::MarketForBudget(budget), Side::Buy) if budget.0 > 0 => budget.0,
-        // Refused by its shape before: a budget buys, and is more than nothing.
+        // Request validation already rejects this: a budget must be positive and is valid only for a buy.
         (Pricing::MarketForBudget(_), _) => return Err(Rejection::PriceNotOnTick),
     };
     if notional > market.notional_max.0 {
@@ -181,12 +184,12 @@ pub(super) fn check_terms(entry: &MarketEntry, order: &Order) -> Result<(), Reje
     Ok(())
 }
 
-/// Refuses an order that must not trade and would, or whose sums could leave their range; answers
-/// what it has to reserve. `resting` is what it has open in the book already.
+/// Rejects a post-only order that would trade, and an order that could overflow a total. Returns the amount to reserve.
+/// `resting` is the quantity that the order already has in the book.
 ///
-/// The sums are the book's open quantity, and the order's own filled notional: a sell trades at best
-/// at the first bid, or as a maker at its limit, and what is filled and what is open at the better
-/// of these fits 63 bits together. A buy trades at its limit at worst, which its reservation covers.
+/// The totals are the book's open quantity and the order's filled notional. A sell trades at no more than the best bid,
+/// or at its limit as a maker, so its filled notional plus its open quantity at the higher of these prices must fit in
+/// 63 bits. A buy trades at no more than its limit, which its reservation covers.
 pub(super) fn check_room(entry: &MarketEntry, order: &Order, resting: Quantity) -> Result<Amount, Rejection> {
     if order.post_only && entry.book.would_trade(order) {
         return Err(Rejection::PostOnlyWouldTrade);
@@ -197,7 +200,7 @@ pub(super) fn check_room(entry: &MarketEntry, order: &Order, resting: Quantity) 
         let best_bid = entry.book.side(Side::Buy).best_price().filter(|_| order.side == Side::Sell);
         let dearest = best_bid.map_or(limit, |bid| bid.max(limit));
         let most = entry.notional(dearest, order.open).ok_or(Rejection::Overflow)?;
-        // Each of its trades can be rounded up by a unit.
+        // Each trade can be rounded up by one unit.
         let rounded = if entry.fractions { order.open.0 / entry.market.lot.0 } else { 0 };
         let most = most.checked_add_unsigned(rounded).ok_or(Rejection::Overflow)?;
         most.checked_add(order.filled_notional.0).ok_or(Rejection::Overflow)?;
@@ -271,7 +274,7 @@ mod tests {
     fn market(tick: u64, lot: u64, maker: i32, taker: i32) -> Body {
         Body::CreateMarket(CreateMarket {
             market: MarketId(2),
-            symbol: Code::new("USD/BOLT").expect("a code"),
+            symbol: Code::new("USD/BOLT").expect("valid code"),
             base: USD,
             quote: BOLT,
             tick: Price(tick),
@@ -319,7 +322,7 @@ mod tests {
     #[test]
     fn what_is_open_on_one_side_stays_in_64_bits() {
         let mut exchange = Exchange::new();
-        // An issuer can offer without end; the sum of its reservations ends at 63 bits.
+        // An issuer can offer any quantity, but its total reservations are limited to 63 bits.
         exchange.enter(limit(ISSUER, Side::Sell, i64::MAX as u64 - 2 * FUNDS as u64, 1));
         assert_eq!(refused(&mut exchange, limit(ISSUER, Side::Sell, 1, 1)), Rejection::Overflow);
         assert_eq!(exchange.balance(ISSUER, BOLT).1, i64::MAX - 2 * FUNDS);

@@ -1,26 +1,26 @@
-//! Fees. They accrue per order in 10⁻⁶ quote units and are rounded up once, over all its fills: an
-//! order filled in a hundred parts pays what it would have paid in one.
+//! Trading fees. They accrue per order in 10⁻⁶ quote units and are rounded up once across all fills, so an order that
+//! fills in a hundred parts pays the same as if it filled in one.
 //!
-//! What an order has paid is never less than what has accrued, rounded up. So a fill of notional `n`
-//! at rate `r` costs at most `⌈nr⌉ ≤ n`: what a sell earns always covers its fee.
+//! An order has always paid at least its accrued fee, rounded up. A fill of notional `n` at rate `r` therefore costs at
+//! most `⌈nr⌉ ≤ n`, so a sell's proceeds always cover its fee.
 //!
-//! A maker's rebate is paid out of what the taker pays in the same trade and is limited to it; the
-//! rest stays accrued and lowers the order's later fees. The fee account never pays.
+//! A maker's rebate is paid from the taker's fee in the same trade, and is capped at that fee. The rest stays accrued
+//! and lowers the order's later fees. The fee account never pays a rebate from its own balance.
 
 use super::markets::MarketEntry;
 use crate::ledger::records::{Market, Order};
 use crate::types::{Amount, FeeRate};
 
-/// What one side of a trade pays, and has accrued then.
+/// The fee of one side of a trade, and the order's accrued fee afterwards.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Fee {
-    /// In quote units; negative is a rebate.
+    /// The fee paid, in quote units. A negative fee is a rebate.
     pub paid: Amount,
-    /// What the order has accrued then, see [`Order::fee_accrued`].
+    /// The order's accrued fee after the trade. See [`Order::fee_accrued`].
     pub accrued: i128,
 }
 
-/// What the taker and the maker pay for a trade of this notional.
+/// Returns the taker's and the maker's fees for a trade with this notional.
 pub fn of_trade(market: &Market, taker: &Order, maker: &Order, notional: i64) -> (Fee, Fee) {
     let taker_fee = fee_of(taker, notional, market.taker_fee, 0);
     let maker_fee = fee_of(maker, notional, market.maker_fee, -taker_fee.paid.0);
@@ -34,16 +34,16 @@ fn fee_of(order: &Order, notional: i64, rate: FeeRate, paid_min: i64) -> Fee {
     Fee { paid: Amount(paid), accrued }
 }
 
-/// What an order owes after another fill, beyond what it has paid; negative when it has paid more.
+/// Returns the fee that an order would still owe after another fill. Negative if the order has overpaid.
 pub fn due_after(market: &MarketEntry, order: &Order, notional: i64, rate: i32) -> i128 {
     rounded_up(market.accrued(order) + i128::from(notional) * i128::from(rate)) - i128::from(order.fee_paid.0)
 }
 
-/// Quote units of an accrued fee, rounded up.
+/// Converts an accrued fee to quote units, rounding up.
 pub fn rounded_up(accrued: i128) -> i128 {
     let unit = FeeRate::UNIT;
     match i64::try_from(accrued) {
-        // The same in the machine's own words, which is several times faster.
+        // Fast path: 64-bit division is several times faster.
         Ok(small) => i128::from(small.div_euclid(unit)) + i128::from(small.rem_euclid(unit) != 0),
         Err(_) => accrued.div_euclid(i128::from(unit)) + i128::from(accrued.rem_euclid(i128::from(unit)) != 0),
     }

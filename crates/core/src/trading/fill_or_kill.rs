@@ -1,5 +1,5 @@
-//! Whether a fill-or-kill order can be filled whole: asked before it is accepted, so that one that
-//! cannot leaves no trace but its rejection.
+//! Checks whether a fill-or-kill order can be filled completely. The check runs before the order is accepted, so an
+//! unfillable order leaves nothing but its rejection.
 
 use super::markets::MarketEntry;
 use super::matching::{MATCHES_MAX, fill_quantity};
@@ -8,16 +8,16 @@ use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::types::{Quantity, SelfTradePrevention};
 
-/// Lots of which a trade takes a part: one of each side, and one that maker and fee account share.
+/// The number of lots that a trade can split: one on each side, and one shared by the maker and the fee account.
 const LOTS_SPLIT: u32 = 3;
 
 impl Ledger {
-    /// Goes through the book as matching would. Meeting an order of its own account ends it, except
-    /// when that one is to be cancelled and the incoming goes on.
+    /// Simulates matching and returns whether the order would be filled. Reaching an order of the same account fails
+    /// the check, unless self-trade prevention would cancel only the resting order.
     pub(super) fn can_fill(&self, market: &MarketEntry, order: &Order, buys_purchase: bool) -> bool {
         let others = market.book.side(order.side.opposite());
-        // Levels are few: refuse by their sums before looking at single orders. Each has an order at least, so that more of them
-        // than matching may meet do not count.
+        // Levels are few, so check their totals before examining single orders. Each level has at least one order, so
+        // levels beyond the match limit do not count.
         let mut missing = order.open.0.saturating_sub(others.hidden());
         for level in others.levels().take_while(|level| order.accepts(level.price)).take(MATCHES_MAX as usize) {
             if missing == 0 {
@@ -30,7 +30,8 @@ impl Ledger {
         }
         let mut taker = *order;
         let within_bands = market.price_range();
-        // At most what matching will count, lots and receipts included: it does not stop before the order is filled.
+        // `met` is an upper bound on what matching will count, including lots and receipts, so matching cannot hit its
+        // limit before the order is filled.
         let tracked = [market.base, market.quote].into_iter().any(|asset| self.balances.tracks_lots(asset));
         let given = self.assets[market.given(order.side)].id;
         let own = self.balances.entries.slot((order.account, given));
@@ -58,7 +59,7 @@ impl Ledger {
             if quantity != offered.min(taker.open) {
                 return false;
             }
-            // Whether the fee account gives back a unit changes nothing of how much is filled.
+            // A rounding refund from the fee account does not affect the filled quantity.
             let (notional, [fee, _]) = terms(market, [&taker, maker], price, quantity, 0);
             taker.fill(market, quantity, notional, fee);
             if taker.open == Quantity(0) {

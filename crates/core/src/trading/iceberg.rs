@@ -1,8 +1,8 @@
-//! Orders that show a part of themselves at a time (FIX tag 1138).
+//! Iceberg orders, which display only part of their quantity at a time (FIX tag 1138).
 //!
-//! Of such an order the book shows a slice. When it is traded, the next one comes behind the others of its price. The rest
-//! trades when everything that is shown at the price is gone, since each slice has to wait for its turn. As an incoming
-//! order it trades with all it has; what rests afterwards is cut into slices.
+//! The book displays one slice of the order. When that slice has traded, the next slice goes to the back of the queue
+//! at its price. Hidden quantity therefore trades only after all displayed quantity at that price. An incoming iceberg
+//! order matches with its full quantity, and only the resting remainder is sliced.
 
 use super::orders::OrderEntry;
 use crate::event::{Effects, EventBody, OrderDisplayed};
@@ -12,10 +12,11 @@ use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::Quantity;
 
-/// Slices that an order may have. Who takes all of a large one meets every slice, and may meet a bounded number of orders.
+/// The maximum number of slices per order. Each slice counts towards the match limit of an order that takes the whole
+/// iceberg.
 const SLICES_MAX: u64 = 100;
 
-/// Refuses an order that shows more of itself than there is, or too little.
+/// Rejects a display quantity that is not a multiple of the lot size, or that would give too many slices.
 pub(super) fn check_display(order: &Order, lot: Quantity) -> Result<(), Rejection> {
     let Order { display, quantity, .. } = *order;
     if display == Quantity(0) {
@@ -29,7 +30,7 @@ pub(super) fn check_display(order: &Order, lot: Quantity) -> Result<(), Rejectio
 }
 
 impl Ledger {
-    /// Cuts a slice of an order that is about to rest: the book will show no more.
+    /// Hides everything except one slice of an order that is about to rest.
     #[cold]
     pub(super) fn cut_slice(&mut self, slot: Slot, effects: &mut Effects) {
         let priority = self.next_sequence();
@@ -39,15 +40,15 @@ impl Ledger {
         self.emit(displayed(&self.orders.entries[slot].order, true), effects);
     }
 
-    /// Shows the next slice of a resting order whose last one has traded.
+    /// Displays the next slice of a resting order whose current slice has traded.
     #[cold]
     pub(super) fn show_next(&mut self, market: Slot, slot: Slot, effects: &mut Effects) {
         self.dequeue(market, slot);
         self.enqueue(market, slot, effects);
     }
 
-    /// Takes quantity off the book that a resting order is about to lose: first what nobody sees. Answers whether there was
-    /// any of that, which [`displayed`] has to tell then.
+    /// Removes quantity of a resting order from the book, hidden quantity first. Returns whether the hidden quantity
+    /// changed, in which case the caller must emit [`displayed`].
     pub(super) fn reduce_in_book(&mut self, market: Slot, entry: &mut OrderEntry, by: Quantity) -> bool {
         let hidden = by.min(entry.order.hidden);
         entry.order.hidden.0 -= hidden.0;
@@ -58,7 +59,7 @@ impl Ledger {
     }
 }
 
-/// What an order shows of itself, as an event.
+/// Builds the event that reports an order's displayed quantity.
 pub(super) fn displayed(order: &Order, queued: bool) -> EventBody {
     let (Order { id, account, market, open, .. }, shown) = (*order, order.shown());
     EventBody::OrderDisplayed(Box::new(OrderDisplayed { order: id, account, market, shown, open, queued }))
@@ -82,10 +83,10 @@ mod tests {
         OrderId(before.0 + 1)
     }
 
-    /// What the book shows: price and quantity of each sell in the order in which they trade.
+    /// Returns the price and displayed quantity of each sell, in matching order.
     fn asks(exchange: &Exchange) -> Vec<(u64, u64)> {
-        let book = exchange.ledger.book(BOLT_USD).expect("it is there");
-        book.orders(Side::Sell).map(|order| (order.limit().expect("it rests").0, order.shown().0)).collect()
+        let book = exchange.ledger.book(BOLT_USD).expect("the market exists");
+        book.orders(Side::Sell).map(|order| (order.limit().expect("a limit price").0, order.shown().0)).collect()
     }
 
     #[test]
@@ -95,7 +96,7 @@ mod tests {
         exchange.enter(limit(ISSUER, Side::Sell, 4, 100));
         assert_eq!(asks(&exchange), [(100, 10), (100, 4)]);
         exchange.enter(limit(BOB, Side::Buy, 10, 100));
-        assert_eq!(asks(&exchange), [(100, 4), (100, 10)], "behind the other");
+        assert_eq!(asks(&exchange), [(100, 4), (100, 10)], "the new slice is queued last");
         exchange.enter(limit(BOB, Side::Buy, 16, 100));
         assert_eq!(asks(&exchange), [(100, 3)]);
         assert_eq!(exchange.balance(ANN, BOLT), (FUNDS - 22, 3));
@@ -134,7 +135,7 @@ mod tests {
         assert_eq!(asks(&exchange), [(100, 7), (100, 4)]);
         assert_eq!(exchange.refuse(to(1_001)), Rejection::DisplayTooSmall);
         exchange.accept(to(30));
-        assert_eq!(asks(&exchange), [(100, 4), (100, 10)], "more of it comes anew");
+        assert_eq!(asks(&exchange), [(100, 4), (100, 10)], "an increase loses priority");
         let own = NewOrder { self_trade_prevention: SelfTradePrevention::Decrement, ..limit(ANN, Side::Buy, 27, 100) };
         exchange.enter(own);
         assert_eq!(asks(&exchange), [(100, 7)]);
@@ -149,6 +150,6 @@ mod tests {
         enter(&mut exchange, iceberg(ANN, 1_000, 100, 10));
         enter(&mut exchange, iceberg(ANN, 5, 101, 10));
         assert_eq!(asks(&exchange), [(100, 10), (101, 5)]);
-        assert_eq!(exchange.ledger.book(BOLT_USD).expect("it is there").best(Side::Sell), Some(Price(100)));
+        assert_eq!(exchange.ledger.book(BOLT_USD).expect("the market exists").best(Side::Sell), Some(Price(100)));
     }
 }

@@ -1,6 +1,6 @@
-//! What an operator lets an account trade at most, of one asset.
+//! Trading limits, which an operator sets per account and asset.
 //!
-//! Limits are asked for when an order comes in or grows. What stands already goes on when they are lowered.
+//! Limits are checked when an order is entered or increased. Lowering a limit does not affect existing orders.
 
 use std::collections::BTreeMap;
 
@@ -15,38 +15,39 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, Quantity, Side};
 
-/// Open orders that an account may have while its position is limited: each buy looks at all of them.
+/// The maximum number of open orders for an account with a position limit, because each buy scans all of them.
 const LIMITED_ORDERS_MAX: usize = 1 << 12;
 
-/// The limits of all accounts that have some.
+/// The trading limits of all accounts.
 #[derive(Debug, Default)]
 pub struct Limits {
-    /// They.
+    /// The limit records.
     pub entries: Slab<SetTradingLimits>,
     by_key: BTreeMap<(AccountId, AssetId), Slot>,
 }
 
 impl Limits {
-    /// The limits in these slots, each slot named once; `None` when an account has two of one asset.
+    /// Creates the table with these limits in these distinct slots. Returns `None` if an account has two records for
+    /// one asset.
     pub fn with_rows(rows: &[(Slot, SetTradingLimits)]) -> Option<Self> {
         let by_key: BTreeMap<_, _> = rows.iter().map(|(slot, row)| ((row.account, row.asset), *slot)).collect();
         (by_key.len() == rows.len()).then(|| Self { entries: Slab::with_rows(rows.iter().cloned()), by_key })
     }
 
-    /// All of an account, by asset.
+    /// Returns all limits of an account, in asset order.
     pub fn of_account(&self, account: AccountId) -> impl Iterator<Item = &SetTradingLimits> {
         let all = (account, AssetId(0))..=(account, AssetId(u32::MAX));
         self.by_key.range(all).map(|(_, slot)| &self.entries[*slot])
     }
 
-    /// Those of an account and an asset.
+    /// Returns the limits for an account and an asset.
     pub fn of(&self, account: AccountId, asset: AssetId) -> Option<TradingLimits> {
         self.by_key.get(&(account, asset)).map(|slot| self.entries[*slot].limits)
     }
 }
 
 impl TradingLimits {
-    /// Whether an amount is above one of them; zero is no limit.
+    /// Returns whether `amount` exceeds `limit`. Zero means no limit.
     fn is_passed(limit: Amount, amount: i128) -> bool {
         limit > Amount(0) && amount > i128::from(limit.0)
     }
@@ -74,7 +75,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Refuses an order that would pass a limit of its account; `before` is the same order as it stood, if it did.
+    /// Rejects an order that would exceed one of its account's limits. For a replace, `before` is the existing order.
     #[inline]
     pub(super) fn check_limits(
         &self,

@@ -1,4 +1,4 @@
-//! Markets: their creation, their exact products.
+//! Markets: creation, phase checks and notional calculation.
 
 use std::collections::BTreeSet;
 
@@ -26,15 +26,15 @@ pub struct MarketEntry {
     pub quote: Slot,
     /// The fee account's slot.
     pub fee_account: Slot,
-    /// 10^base-scale: smallest units of a whole base unit.
+    /// The number of smallest units in one whole base unit: 10^base-scale.
     pub base_unit: u64,
-    /// Whether price × quantity can be a part of a quote unit, see [`rounding`](super::rounding).
+    /// Whether price × quantity can be a fraction of a quote unit. See [`rounding`](super::rounding).
     pub fractions: bool,
     /// The resting orders.
     pub book: Book,
-    /// Those that wait for a trade.
+    /// The stop orders that are waiting for a trade.
     pub stops: Stops,
-    /// Those of them in the book that end with the auction.
+    /// The good-for-auction orders in the book, which end with the auction.
     pub for_auction: BTreeSet<OrderId>,
 }
 
@@ -47,21 +47,21 @@ impl Keyed for MarketEntry {
 }
 
 impl MarketEntry {
-    /// Price × quantity in quote units, of a price on a tick and whole lots; `None` when it does not
-    /// fit 63 bits. Exact where `tick × lot` divides by the base unit, rounded up elsewhere.
+    /// Returns price × quantity in quote units for a valid price and quantity, or `None` if it does not fit in 63 bits.
+    /// The result is exact if `tick × lot` is divisible by the base unit, and rounded up otherwise.
     pub fn notional(&self, price: Price, quantity: Quantity) -> Option<i64> {
         let product = u128::from(price.0).checked_mul(u128::from(quantity.0))?;
         if self.fractions {
             return self.rounded_up(product);
         }
         match u64::try_from(product) {
-            // The same in the machine's own words, which is several times faster.
+            // Fast path: 64-bit division is several times faster.
             Ok(small) => i64::try_from(small / self.base_unit).ok(),
             Err(_) => i64::try_from(product / u128::from(self.base_unit)).ok(),
         }
     }
 
-    /// The slot of the asset that an order of this side gives.
+    /// Returns the slot of the asset that an order on this side pays or delivers.
     pub fn given(&self, side: Side) -> Slot {
         match side {
             Side::Buy => self.quote,
@@ -69,7 +69,7 @@ impl MarketEntry {
         }
     }
 
-    /// The id of the asset that an order of this side receives.
+    /// Returns the id of the asset that an order on this side receives.
     pub fn received_asset(&self, side: Side) -> AssetId {
         match side {
             Side::Buy => self.market.base,
@@ -77,7 +77,7 @@ impl MarketEntry {
         }
     }
 
-    /// Refuses an order in a phase that does not take it. One that waits for its price has no part in an auction yet.
+    /// Rejects an order that is not valid in the current phase. A waiting stop order does not take part in an auction.
     #[inline]
     pub(super) fn check_phase(&self, order: &Order, waits: bool) -> Result<(), Rejection> {
         let is_for_auction = order.time_in_force == TimeInForce::GoodForAuction;
@@ -97,7 +97,7 @@ impl MarketEntry {
     }
 }
 
-/// Refuses fees above the whole, and rebates above what the taker pays.
+/// Rejects fee rates above 100%, and a rebate that exceeds the taker's fee.
 fn check_fees(maker: FeeRate, taker: FeeRate) -> Result<(), Rejection> {
     let (maker, taker) = (i64::from(maker.0), i64::from(taker.0));
     let in_range = (-FeeRate::UNIT..=FeeRate::UNIT).contains(&maker) && (0..=FeeRate::UNIT).contains(&taker);
@@ -131,7 +131,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Adds a market, with an empty book, if it is one that can be.
+    /// Validates a market and adds it with an empty book.
     pub(crate) fn add_market(&mut self, market: Market) -> Result<Slot, Rejection> {
         if self.markets.slot(market.id).is_some() || self.market_by_symbol(market.symbol).is_some() {
             return Err(Rejection::MarketExists);
@@ -160,7 +160,7 @@ impl Ledger {
         Ok(slot)
     }
 
-    /// The slot of a market that takes orders.
+    /// Returns the slot of a market that accepts orders.
     pub(super) fn open_market(&self, id: MarketId) -> Result<Slot, Rejection> {
         let slot = self.markets.slot(id).ok_or(Rejection::UnknownMarket)?;
         self.markets[slot].check_open()?;

@@ -1,4 +1,4 @@
-//! Matching: the incoming order against the other side of the book, best price first, then oldest.
+//! Matches an incoming order against the opposite side of the book, in price-time priority.
 
 use super::iceberg::displayed;
 use super::markets::MarketEntry;
@@ -12,13 +12,13 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CancelReason, Price, Quantity, SelfTradePrevention};
 
-/// Resting orders that one incoming order may meet, and lots that its trades may move: what it does is
-/// one record, which has to stay of a size that can be stored and sent.
+/// The maximum number of resting orders that one incoming order may match, plus the lots that its trades move. All of
+/// its events form one record, which must stay small enough to store and send.
 pub(super) const MATCHES_MAX: u32 = 1 << 16;
 
 impl Ledger {
-    /// Matches an accepted order that is in no book. What must not rest is cancelled; what is open
-    /// afterwards is to be put into the book.
+    /// Matches an accepted order that is not in the book, and cancels any remainder that may not rest. The caller must
+    /// add any quantity that is still open to the book.
     pub(super) fn match_incoming(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
         if self.markets[market].collects() {
             return;
@@ -33,7 +33,8 @@ impl Ledger {
                 return self.meet_band(market, taker, effects);
             }
             let maker = &self.orders.entries[slot];
-            // First whether they would trade: a budget that pays for no lot harms no order of its own.
+            // First check whether the orders would trade at all: a budget that cannot pay for one lot must not trigger
+            // self-trade prevention.
             let quantity = fill_quantity(entry, &taker.order, price, maker.order.shown());
             if quantity == Quantity(0) {
                 let reason = self.reason_without_budget(&taker.order);
@@ -42,7 +43,7 @@ impl Ledger {
             }
             matches += 1;
             if matches > MATCHES_MAX {
-                // Resting, it would cross the book.
+                // The remainder cannot rest, because it would cross the book.
                 self.end_order(taker, CancelReason::MatchLimit, effects);
                 break;
             }
@@ -60,7 +61,7 @@ impl Ledger {
         }
     }
 
-    /// Why an order ends whose budget pays for no more.
+    /// Returns the cancel reason for an order whose budget cannot pay for another lot.
     fn reason_without_budget(&self, order: &Order) -> CancelReason {
         match order.filled {
             _ if !self.has(Rule::BudgetSpent) => CancelReason::NotFilled,
@@ -69,8 +70,7 @@ impl Ledger {
         }
     }
 
-    /// Takes quantity off the incoming order, off the account's own resting order, or off both, so
-    /// that they do not meet.
+    /// Prevents a self-trade by reducing or cancelling the incoming order, the resting order, or both.
     fn prevent_self_trade(&mut self, market: Slot, taker: &mut OrderEntry, maker: Slot, effects: &mut Effects) {
         match taker.order.self_trade_prevention {
             SelfTradePrevention::CancelNewest => self.end_order(taker, CancelReason::SelfTrade, effects),
@@ -91,7 +91,7 @@ impl Ledger {
         }
     }
 
-    /// Takes so much off an order of the book that it does not meet one of its own account.
+    /// Reduces a resting order by `less` for self-trade prevention, and cancels it if nothing remains.
     pub(super) fn prevent_resting(&mut self, market: Slot, slot: Slot, less: Quantity, effects: &mut Effects) {
         if less == self.orders.entries[slot].order.open {
             self.cancel_resting(slot, CancelReason::SelfTrade, effects);
@@ -117,7 +117,7 @@ impl Ledger {
         self.emit(EventBody::OrderReduced(OrderReduced { order: id, account, market, reduced: by, open }), effects);
     }
 
-    /// Gives back what an order holds beyond what it needs now.
+    /// Releases the part of an order's reservation that it no longer needs.
     pub(super) fn release_excess(&mut self, market: Slot, entry: &mut OrderEntry, effects: &mut Effects) {
         let change = entry.order.reserve_anew(&self.markets[market]);
         if change != 0 {
@@ -126,8 +126,8 @@ impl Ledger {
     }
 }
 
-/// How much the incoming order takes of what is offered: all that it has open, or as many whole lots as its budget pays
-/// for, fee included.
+/// Returns how much of the offered quantity the incoming order fills: up to its open quantity, or as many whole lots as
+/// its budget covers, including fees.
 pub(super) fn fill_quantity(entry: &MarketEntry, taker: &Order, price: Price, offered: Quantity) -> Quantity {
     let most = taker.open.min(offered);
     let Pricing::MarketForBudget(budget) = taker.pricing else {
@@ -141,7 +141,7 @@ pub(super) fn fill_quantity(entry: &MarketEntry, taker: &Order, price: Price, of
     if is_affordable(most) {
         return most;
     }
-    // The cost rises with the quantity: halve the lots between what is affordable and what is not.
+    // The cost rises with the quantity, so binary search for the largest affordable number of lots.
     let lot = entry.market.lot.0;
     let (mut affordable, mut too_many) = (0, most.0 / lot);
     while too_many - affordable > 1 {
@@ -206,7 +206,7 @@ mod tests {
         let mut exchange = Exchange::new();
         exchange.enter(limit(ANN, Side::Sell, 20, 100));
         let (_, events) = exchange.enter(budget(3, 100_000));
-        assert_eq!(events.len(), 1, "a trade and nothing to cancel");
+        assert_eq!(events.len(), 1, "one trade and no cancellation");
         assert_eq!(exchange.balance(BOB, USD), (FUNDS - 300, 0));
     }
 
@@ -227,7 +227,7 @@ mod tests {
         let Some(EventBody::OrderCancelled(end)) = bodies.last() else { panic!("{:?}", bodies.last()) };
         assert_eq!((end.open, end.reason), (Quantity(1), CancelReason::MatchLimit));
         assert_eq!(exchange.balance(BOB, USD).1, 0);
-        exchange.ledger.check_invariants().expect("sound");
+        exchange.ledger.check_invariants().expect("the invariants hold");
 
         let (_, record) = sweep(TimeInForce::FillOrKill);
         assert_eq!(
@@ -248,7 +248,7 @@ mod tests {
             (entered[0], Price(102), Quantity(3)),
         ];
         assert_eq!(trades(&events), expected);
-        let levels: Vec<_> = exchange.ledger.book(BOLT_USD).expect("it is there").levels(Side::Sell).collect();
+        let levels: Vec<_> = exchange.ledger.book(BOLT_USD).expect("the market exists").levels(Side::Sell).collect();
         assert_eq!(
             levels.iter().map(|level| (level.price.0, level.quantity.0)).collect::<Vec<_>>(),
             [(102, 2), (103, 5)]
@@ -287,7 +287,7 @@ mod tests {
             exchange.enter(limit(ANN, Side::Sell, 10, 100));
             exchange.enter(limit(ANN, Side::Sell, 10, 102));
             let order = NewOrder { time_in_force: TimeInForce::FillOrKill, ..budget(15, money) };
-            // 1,000 + 510, and 15.1 of fees rounded up.
+            // 1,000 + 510, plus a fee of 15.1 rounded up.
             let record = exchange.send(Body::NewOrder(order));
             assert_eq!(!matches!(record.events[0].body, EventBody::Rejected(_)), is_filled);
         }

@@ -1,8 +1,8 @@
-//! Trading: markets, order entry, the book, matching and settlement.
+//! Trading: markets, order entry, the order book, matching and settlement.
 //!
-//! All of it is the ledger's: an order reserves what it could cost through the ledger's postings when
-//! it enters (`entry`, `replace`), trades settle through them (`matching`, `settle`), and
-//! what ends gives the rest back (`cancel`). Nothing here holds money or stock of its own.
+//! All funds stay in the ledger and move through its postings. An order reserves its maximum cost on entry (`entry`,
+//! `replace`), trades settle against the reservation (`matching`, `settle`), and an order that ends releases the rest
+//! (`cancel`). This module holds no money or stock of its own.
 
 mod auction;
 mod bands;

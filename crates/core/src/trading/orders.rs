@@ -1,4 +1,4 @@
-//! Open orders in memory, and what follows from an order alone: its limit, what it accepts.
+//! The in-memory table of open orders, and properties of a single order, such as its limit price.
 
 use std::collections::BTreeMap;
 
@@ -9,44 +9,44 @@ use crate::ledger::{Deadline, Due};
 use crate::table::{Hash, HashSeed, Index, NO_SLOT, Slot};
 use crate::types::{AccountId, Amount, CommandId, OrderId, Price, Side, TimeInForce};
 
-/// The list of one account's open orders.
+/// The list tag for an account's open orders.
 pub const OF_OWNER: u8 = 3;
-/// The queue of the orders at one price.
+/// The list tag for the queue of orders at one price.
 pub const OF_LEVEL: u8 = 4;
 
-/// An order in memory: one that rests in a book, or the incoming one while it is matched.
+/// An order in memory: either a resting order, or the incoming order during matching.
 #[derive(Debug, Clone, Copy)]
 pub struct OrderEntry {
     /// The record.
     pub order: Order,
     /// The account's slot.
     pub owner: Slot,
-    /// The slot of the balance that holds its reservation.
+    /// The slot of the balance that holds the order's reservation.
     pub held_in: Slot,
-    /// Its price level while it rests in the book.
+    /// The order's price level while it rests in the book.
     pub level: Slot,
 }
 
 impl OrderEntry {
-    /// An entry that stands nowhere yet.
+    /// Creates an entry that is not in a book yet.
     pub fn new(order: Order, owner: Slot, held_in: Slot) -> Self {
         Self { order, owner, held_in, level: NO_SLOT }
     }
 
-    /// When the order ends by itself.
+    /// Returns the order's expiry deadline, if any.
     pub fn deadline(&self) -> Option<Deadline> {
         self.order.expires_at.map(|at| Deadline { at, due: Due::Order(self.order.id) })
     }
 }
 
 impl Order {
-    /// The worst price it trades at; none for a market order with a budget.
+    /// Returns the worst price at which the order trades, or `None` for a market order with a budget.
     #[must_use]
     pub fn limit(&self) -> Option<Price> {
         self.pricing.limit()
     }
 
-    /// Whether it trades at this price.
+    /// Returns whether the order may trade at this price.
     pub(super) fn accepts(&self, price: Price) -> bool {
         match (self.limit(), self.side) {
             (None, _) => true,
@@ -55,7 +55,7 @@ impl Order {
         }
     }
 
-    /// Whether what does not trade at once stays in the book.
+    /// Returns whether the order's unfilled remainder rests in the book.
     pub(super) fn rests(&self) -> bool {
         match self.time_in_force {
             TimeInForce::GoodTillCancel | TimeInForce::GoodTillDate | TimeInForce::Day => {
@@ -66,29 +66,29 @@ impl Order {
         }
     }
 
-    /// What a market order may still spend of its budget.
+    /// Returns the unspent part of a market order's budget.
     pub(super) fn budget_left(&self, budget: Amount) -> i64 {
         budget.0 - self.filled_notional.0 - self.fee_paid.0
     }
 }
 
-/// Every open order, with its indexes.
+/// All open orders, with their indexes.
 #[derive(Debug)]
 pub struct Orders {
     /// The orders.
     pub entries: Slab<OrderEntry>,
-    /// Their neighbours among the open orders of their accounts.
+    /// The links of the per-account order lists.
     pub of_owner: Links<OF_OWNER>,
-    /// Their neighbours in the queues of their prices.
+    /// The links of the per-price queues.
     pub of_level: Links<OF_LEVEL>,
-    /// What some of them wait for.
+    /// The stop conditions of the orders that have one.
     pub stops: BTreeMap<Slot, Stop>,
     by_id: Index,
     by_client_id: Index,
 }
 
 impl Orders {
-    /// The orders in these slots, each slot named once, in no list or book yet.
+    /// Creates the table with these orders in these distinct slots. The orders are not in any list or book yet.
     pub fn with_rows(rows: impl Iterator<Item = (Slot, OrderEntry)>, seed: HashSeed) -> Self {
         let (by_id, by_client_id) = (Index::new(seed), Index::new(seed));
         let (entries, of_owner, of_level) = (Slab::with_rows(rows), Links::default(), Links::default());
@@ -100,12 +100,12 @@ impl Orders {
         orders
     }
 
-    /// The slot of the order with this id.
+    /// Returns the slot of the order with this id.
     pub fn slot(&self, id: OrderId) -> Option<Slot> {
         self.by_id.find(id, |slot| self.entries[slot].order.id == id)
     }
 
-    /// The slot of the order that the account entered under this id.
+    /// Returns the slot of the account's order with this client order id.
     pub fn slot_by_client_id(&self, account: AccountId, id: CommandId) -> Option<Slot> {
         self.by_client_id.find((account, id), |slot| {
             let order = &self.entries[slot].order;
@@ -113,25 +113,26 @@ impl Orders {
         })
     }
 
-    /// Asks the memory for where the index has this order, for [`Self::guess`].
+    /// Prefetches the index bucket for this order id, and returns the hash to pass to [`Self::guess`].
     #[inline]
     pub fn prefetch(&self, id: OrderId) -> Hash {
         self.by_id.prefetch(id)
     }
 
-    /// The same by the id under which the account entered it, for [`Self::guess_by_client_id`].
+    /// Prefetches the index bucket for this client order id, and returns the hash to pass to
+    /// [`Self::guess_by_client_id`].
     #[inline]
     pub fn prefetch_client_id(&self, account: AccountId, id: CommandId) -> Hash {
         self.by_client_id.prefetch((account, id))
     }
 
-    /// The slot of the order whose id very likely has this hash. The memory is asked for the order and its links.
+    /// Returns the likely slot for an order id's hash, and prefetches the order and its links.
     #[inline]
     pub fn guess(&self, hash: Hash) -> Option<Slot> {
         self.by_id.guess(hash).inspect(|slot| self.prefetch_slot(*slot))
     }
 
-    /// The same by the hash of the account and the client order id.
+    /// Like [`Self::guess`], but for the hash of an account and a client order id.
     #[inline]
     pub fn guess_by_client_id(&self, hash: Hash) -> Option<Slot> {
         self.by_client_id.guess(hash).inspect(|slot| self.prefetch_slot(*slot))
@@ -143,7 +144,7 @@ impl Orders {
         self.of_level.prefetch(slot);
     }
 
-    /// Asks the memory for what else changes when the order in this slot is removed.
+    /// Prefetches the other data that changes when the order in this slot is removed.
     #[inline]
     pub fn prefetch_removal(&self, slot: Slot) {
         if let Some(entry) = self.entries.get(slot) {
@@ -162,7 +163,7 @@ impl Orders {
         slot
     }
 
-    /// Takes an order out.
+    /// Removes and returns an order.
     pub fn remove(&mut self, slot: Slot) -> OrderEntry {
         let entry = self.entries.remove(slot);
         self.by_id.remove(entry.order.id, slot);

@@ -1,4 +1,5 @@
-//! Replacing an open order: in place when that harms nobody behind it, as a new arrival otherwise.
+//! Replaces an open order: in place if that does not disadvantage later orders in the queue, and otherwise as a new
+//! arrival.
 
 use super::entry::{check_room, check_terms};
 use super::iceberg::{check_display, displayed};
@@ -14,9 +15,8 @@ use crate::table::Slot;
 use crate::types::{CancelReason, Quantity};
 
 impl Ledger {
-    /// The quantity asked for is the new total: what is filled already is part of it, so that a fill
-    /// on the way never makes the order larger than its owner meant. When nothing is left to be
-    /// open, the order ends.
+    /// Replaces an order. The requested quantity is the new total, including the filled quantity, so that a concurrent
+    /// fill never makes the order larger than its owner intended. If no open quantity remains, the order ends.
     pub(crate) fn replace_order(
         &mut self,
         replace: &ReplaceOrder,
@@ -65,15 +65,15 @@ impl Ledger {
         Ok(())
     }
 
-    /// Ends an order that wants no more than it got.
+    /// Ends an order whose new quantity does not exceed its filled quantity.
     fn end_filled(&mut self, slot: Slot, new: Order, effects: &mut Effects) {
-        let market = self.markets.slot(new.market).expect("markets stay for ever");
+        let market = self.markets.slot(new.market).expect("markets are never removed");
         let entry = self.delist(market, slot);
         self.give_back(&entry, effects);
         self.emit(replaced(&new, new.pricing == entry.order.pricing), effects);
     }
 
-    /// Lowers the quantity of an order that keeps its place.
+    /// Reduces an order's quantity without changing its priority.
     fn shrink(&mut self, market: Slot, slot: Slot, new: Order, effects: &mut Effects) {
         let mut entry = self.orders.entries[slot];
         let less = Quantity(entry.order.open.0 - new.open.0);
@@ -88,7 +88,7 @@ impl Ledger {
         }
     }
 
-    /// Takes an order out of the book and matches it as if it came now.
+    /// Removes an order from the book and matches it as a new arrival.
     fn arrive_anew(&mut self, market: Slot, slot: Slot, mut new: Order, effects: &mut Effects) {
         self.dequeue(market, slot);
         new.priority = self.next_sequence();
@@ -104,7 +104,7 @@ impl Ledger {
         self.stay_or_go(market, slot, &taker, effects);
     }
 
-    /// Changes an order that waits for its stop price: it has no place in a queue that it could lose.
+    /// Replaces a waiting stop order, which has no queue position to lose.
     fn replace_waiting(
         &mut self,
         owner: Slot,
@@ -139,7 +139,7 @@ fn replaced(order: &Order, priority_kept: bool) -> EventBody {
         market: order.market,
         side: order.side,
         quantity: order.quantity,
-        price: order.limit().expect("an order that rests has a limit"),
+        price: order.limit().expect("a resting order has a limit price"),
         open: order.open,
         priority_kept,
     })
@@ -206,7 +206,7 @@ mod tests {
         exchange.enter(limit(BOB, Side::Sell, 4, 95));
         let events = exchange.accept(replace(ANN, buy, 10, Some(96)));
         assert!(matches!(&events[1], EventBody::Trade(trade) if trade.price == Price(95) && trade.taker == buy));
-        let order = exchange.ledger.order(buy).copied().expect("it rests");
+        let order = exchange.ledger.order(buy).copied().expect("the order rests");
         assert_eq!((order.open, order.filled, order.reserved.0), (Quantity(6), Quantity(4), 6 * 96));
     }
 

@@ -1,4 +1,4 @@
-//! What an open order holds.
+//! The amount that an open order reserves.
 
 use super::fees;
 use super::markets::MarketEntry;
@@ -6,22 +6,23 @@ use crate::command::Pricing;
 use crate::ledger::records::Order;
 use crate::types::{Amount, Quantity, Side};
 
-/// What an open order holds: base units of a sell, quote units of a buy; `None` when that does not
-/// fit 63 bits. It follows from the order alone, and never grows by a fill or a reduction.
+/// Returns the amount that an open order reserves: base units for a sell, and quote units for a buy. Returns `None` if
+/// it does not fit in 63 bits. The amount depends only on the order and its market's terms, and a fill or reduction
+/// never increases it.
 ///
-/// - A sell holds what is open. Its fee is part of what it earns, see [`fees`].
-/// - A buy holds what is open at its limit, and the fee that this could still cost at the higher of
-///   the market's rates, since a resting rest pays the maker's and a replaced one the taker's.
-/// - A buy with a stop leg holds for the dearer of its two prices: only one of them trades.
-/// - A market buy with a budget holds what is left of it.
+/// - A sell reserves its open quantity. Its fee is deducted from its proceeds (see [`fees`]).
+/// - A buy reserves its open quantity at its limit price, plus the remaining fee at the higher of the market's two
+///   rates, because a resting remainder pays the maker rate and a replaced order can pay the taker rate.
+/// - A buy with a stop leg reserves at the higher of its two prices, because only one leg trades.
+/// - A market buy with a budget reserves the unspent budget.
 ///
-/// Why it is enough for a buy. Let `N` be the notional of what is open at the limit, `w` the higher
-/// rate, `A` the fee accrued and `F` the fee paid, so that it holds `N + max(0, C - F)` with
-/// `C = ⌈A + Nw⌉`. A fill of notional `n` at rate `r ≤ w` takes at least `n` from `N`, so it leaves
-/// `C' = ⌈A + nr + N'w⌉ ≤ C`, and the fee then paid in all is at most `max(F, C)`. What it costs and
-/// what it leaves to hold is `n + F' - F + N' + max(0, C' - F') = n + N' - F + max(F', C')`, at most
-/// `N - F + max(F, C)`, which is what it held. Where notionals are rounded, too, all of this holds of the rounded ones:
-/// two fills cost what one of both would, see [`rounding`](super::rounding).
+/// Proof that a buy's reservation is sufficient: let `N` be the notional of the open quantity at the limit, `w` the
+/// higher rate, `A` the accrued fee and `F` the fee paid. The order reserves `N + max(0, C - F)`, where `C = ⌈A + Nw⌉`.
+/// A fill of notional `n` at rate `r ≤ w` reduces `N` by at least `n`, so `C' = ⌈A + nr + N'w⌉ ≤ C`, and the total fee
+/// paid is then at most `max(F, C)`. The cost of the fill plus the new reservation is
+/// `n + F' - F + N' + max(0, C' - F') = n + N' - F + max(F', C')`. This is at most `N - F + max(F, C)`, the old
+/// reservation. In a fractional market, the same argument applies to the rounded notionals, because two fills cost the
+/// same as one combined fill (see [`rounding`](super::rounding)).
 #[must_use]
 pub fn reservation(order: &Order, market: &MarketEntry) -> Option<Amount> {
     if order.open == Quantity(0) {
@@ -40,10 +41,11 @@ pub fn reservation(order: &Order, market: &MarketEntry) -> Option<Amount> {
 }
 
 impl Order {
-    /// Sets what an order holds to what it needs now, after a fill or a reduction; answers the change.
+    /// Recomputes the order's reservation after a fill or a reduction, and returns the change.
     pub(super) fn reserve_anew(&mut self, market: &MarketEntry) -> i64 {
         let before = self.reserved;
-        self.reserved = reservation(self, market).expect("what is open less was in range when it was more");
+        self.reserved =
+            reservation(self, market).expect("a reservation cannot overflow when the open quantity shrinks");
         self.reserved.0 - before.0
     }
 }
@@ -58,18 +60,18 @@ mod tests {
     fn a_buy_holds_its_cost_at_the_higher_rate_and_ends_holding_nothing() {
         let mut exchange = Exchange::with_fees(-1_000, 10_000);
         let (buy, _) = exchange.enter(limit(BOB, Side::Buy, 30, 101));
-        // 30 × 101 = 3,030; 1 % of it is 30.3, rounded up.
+        // 30 × 101 = 3,030. The 1% fee is 30.3, rounded up.
         assert_eq!(exchange.balance(BOB, USD), (FUNDS, 3_061));
         for quantity in [1, 9, 20] {
             exchange.enter(limit(ANN, Side::Sell, quantity, 101));
             let order = exchange.ledger.order(buy).copied();
-            assert!(order.is_none_or(|order| order.fee_paid <= Amount(0)), "a maker here earns");
+            assert!(order.is_none_or(|order| order.fee_paid <= Amount(0)), "the maker earns a rebate");
         }
-        // A tenth of a per cent back: 3.03, rounded against the maker over all its fills.
+        // The 0.1% rebate is 3.03, rounded against the maker across all its fills.
         assert_eq!(exchange.balance(BOB, USD), (FUNDS - 3_030 + 3, 0));
         let (fees, _) = exchange.balance(FEES, USD);
         let (ann, _) = exchange.balance(ANN, USD);
-        assert_eq!((ann - FUNDS) + fees, 3_027, "what Bob paid");
+        assert_eq!((ann - FUNDS) + fees, 3_027, "the total that Bob paid");
     }
 
     #[test]
@@ -79,7 +81,7 @@ mod tests {
             exchange.enter(limit(ANN, Side::Sell, 1, 101));
         }
         exchange.enter(limit(BOB, Side::Buy, 10, 101));
-        // 1,010 at one basis point is 0.101: one unit, not one for each of the ten trades.
+        // One basis point of 1,010 is 0.101: one unit in total, not one for each of the ten trades.
         assert_eq!(exchange.balance(FEES, USD), (1, 0));
     }
 
@@ -88,15 +90,15 @@ mod tests {
         let mut exchange = Exchange::with_fees(-10_000, 10_000);
         let (maker, _) = exchange.enter(limit(ANN, Side::Sell, 3, 50));
         let earned = |exchange: &Exchange| exchange.ledger.order(maker).map(|order| -order.fee_paid.0);
-        // Half a unit accrues on either side: the taker pays one, the maker gets none yet.
+        // Half a unit accrues on each side. The taker pays one unit, and the maker gets nothing yet.
         exchange.enter(limit(BOB, Side::Buy, 1, 50));
         assert_eq!((exchange.balance(FEES, USD), earned(&exchange)), ((1, 0), Some(0)));
-        // This taker's unit goes with its first trade, at 49: the second costs it nothing, so that
-        // there is nothing to pay the maker's whole unit from.
+        // This taker pays its unit in its first trade, at 49. Its second trade has no fee, so nothing can fund the
+        // maker's rebate of one unit.
         exchange.enter(limit(ANN, Side::Sell, 1, 49));
         exchange.enter(limit(BOB, Side::Buy, 2, 50));
         assert_eq!((exchange.balance(FEES, USD), earned(&exchange)), ((2, 0), Some(0)));
-        // The next one pays a unit, and the maker gets what has waited.
+        // The next taker pays a unit, and the maker receives the deferred rebate.
         exchange.enter(limit(BOB, Side::Buy, 1, 50));
         assert_eq!(exchange.balance(FEES, USD), (2, 0));
         assert_eq!(exchange.balance(ANN, USD), (FUNDS + 3 * 50 + 49 + 1, 0));
@@ -115,7 +117,7 @@ mod tests {
     fn a_replaced_order_that_paid_ahead_pays_less_later() {
         let mut exchange = Exchange::with_fees(0, 5_000);
         exchange.enter(limit(ANN, Side::Sell, 1, 100));
-        // Half a unit is due, one is paid.
+        // Half a unit is due, and one unit is paid.
         let (buy, _) = exchange.enter(limit(BOB, Side::Buy, 2, 100));
         assert_eq!(exchange.balance(FEES, USD), (1, 0));
         exchange.enter(limit(ANN, Side::Sell, 1, 101));
@@ -125,7 +127,7 @@ mod tests {
             quantity: Quantity(2),
             price: Some(Price(101)),
         }));
-        // 201 in all at half a per cent: 1.005, so one unit more.
+        // 0.5% of the total of 201 is 1.005, so one more unit is due.
         assert_eq!(exchange.balance(FEES, USD), (2, 0));
         assert_eq!(exchange.balance(BOB, USD), (FUNDS - 203, 0));
     }

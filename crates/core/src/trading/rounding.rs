@@ -1,20 +1,21 @@
-//! Markets of fractions: where price × quantity can be a part of a quote unit, as for bitcoins, which are counted in
-//! 10⁻⁸, and dollars, which are counted in cents.
+//! Rounding in fractional markets, where price × quantity can be a fraction of a quote unit. An example is bitcoin,
+//! counted in units of 10⁻⁸, traded for dollars, counted in cents.
 //!
-//! Less than a unit cannot change hands. Were each trade rounded by itself, whoever splits an order, or takes one in
-//! small bites, would choose the direction. So it is done per order, over all its fills:
+//! Fractions of a unit cannot be transferred. If each trade were rounded separately, a trader could exploit the
+//! rounding by splitting an order or by filling one in small pieces. Rounding is therefore done per order, across all
+//! its fills:
 //!
-//! - a buy has paid the exact sum of its fills, rounded up;
-//! - a sell has got the exact sum of its fills, rounded down;
-//! - the fee account has the difference.
+//! - A buy pays the exact total of its fills, rounded up.
+//! - A sell receives the exact total of its fills, rounded down.
+//! - The fee account receives the difference.
 //!
-//! So nobody ever pays less, or gets more, than the prices say, however small the pieces, and an order loses less than
-//! a unit, however often others bite. An order that would be worth less than a unit as a whole is refused.
+//! No trader ever pays less or receives more than the exact price, however small the fills, and an order loses less
+//! than one unit to rounding, however many fills it has. An order whose total value is less than one unit is rejected.
 //!
-//! The notional of a trade is what its buyer pays. What the seller gets less of it is part of the seller's fee. Now and
-//! then a seller gets a unit more, which was kept back at an earlier fill. It comes from the fee account, which has it
-//! from there: over all trades of a market that account never gives more than it got. Where it was emptied meanwhile, the
-//! unit stays due, as a rebate does.
+//! The notional of a trade is the amount that the buyer pays. If the seller receives less, the difference is part of
+//! the seller's fee. Occasionally a seller receives one extra unit that was withheld in an earlier fill. The fee
+//! account refunds it, and across all trades of a market it never refunds more than it withheld. If the fee account has
+//! been emptied in the meantime, the unit remains owed, like a rebate.
 
 use super::fees::{Fee, rounded_up};
 use super::markets::MarketEntry;
@@ -24,30 +25,32 @@ use crate::ledger::records::Order;
 use crate::table::Slot;
 use crate::types::{Amount, FeeRate, Price, Quantity, Side};
 
-/// The most that the fee account gives back in one trade.
+/// The maximum amount that the fee account refunds in one trade.
 const KEPT_BACK: i64 = 1;
 
 impl MarketEntry {
-    /// An order's fees of all its fills before rounding, in 10⁻⁶ quote units.
+    /// Returns the unrounded fees of all of an order's fills, in 10⁻⁶ quote units.
     pub(crate) fn accrued(&self, order: &Order) -> i128 {
         if self.fractions { self.split(order).0 } else { order.fee_accrued }
     }
 
-    /// An order's fees, and the part of a quote unit in the exact sum of its fills, in 1 / [`MarketEntry::base_unit`].
+    /// Returns an order's accrued fees, and the fractional part of the exact total of its fills, in units of 1 /
+    /// [`MarketEntry::base_unit`].
     #[cold]
     fn split(&self, order: &Order) -> (i128, u128) {
         let unit = i128::from(self.base_unit);
         (order.fee_accrued.div_euclid(unit), order.fee_accrued.rem_euclid(unit).unsigned_abs())
     }
 
-    /// What an order that buys pays for one more fill, before fees; `None` when it does not fit 63 bits.
+    /// Returns what a buy order pays for one more fill, before fees, or `None` if it does not fit in 63 bits.
     ///
-    /// That is `⌈C + pq⌉ - ⌈C⌉`, where `C` is the exact sum until then. So two fills cost what one of both would.
+    /// The cost is `⌈C + pq⌉ - ⌈C⌉`, where `C` is the exact total so far. Two fills therefore cost the same as one
+    /// combined fill.
     pub(super) fn cost(&self, buyer: &Order, price: Price, quantity: Quantity) -> Option<i64> {
         if self.fractions { self.rounded_cost(buyer, price, quantity) } else { self.notional(price, quantity) }
     }
 
-    /// Whole quote units of a price times a quantity.
+    /// Converts a product of price and quantity to whole quote units, rounding up.
     #[cold]
     pub(super) fn rounded_up(&self, product: u128) -> Option<i64> {
         i64::try_from(product.div_ceil(self.base_unit.into())).ok()
@@ -60,8 +63,8 @@ impl MarketEntry {
         i64::try_from(exact.div_ceil(self.base_unit.into()) - u128::from(part > 0)).ok()
     }
 
-    /// Whether an order is worth a quote unit at its limit. Of a market order that sells the limit is but a bound, and the
-    /// best bid says what it is worth.
+    /// Returns whether an order is worth at least one quote unit at its limit. For a market sell, the limit is only a
+    /// lower bound, so a higher best bid is used instead.
     pub(super) fn is_worth_a_unit(&self, order: &Order, limit: Price) -> bool {
         if !self.fractions {
             return true;
@@ -74,18 +77,19 @@ impl MarketEntry {
 }
 
 impl Ledger {
-    /// What the fee account of a market of fractions can give back in a trade.
+    /// Returns the amount that the fee account of a fractional market can refund in a trade.
     #[cold]
     pub(super) fn kept_back(&self, market: Slot) -> i64 {
         let market = &self.markets[market];
-        // It would be one more account whose lots a trade splits, see `fill_or_kill`.
+        // With a lot-tracked quote asset, a refund would split the lots of one more account. See `fill_or_kill`.
         let gives = !self.balances.tracks_lots(market.quote)
             && self.check_spend(market.fee_account, market.quote, KEPT_BACK).is_ok();
         if gives { KEPT_BACK } else { 0 }
     }
 }
 
-/// The notional of a trade, and what taker and maker pay of it. `kept_back` is what the fee account can give.
+/// Returns a trade's notional and the taker's and maker's fees. `kept_back` is the amount that the fee account can
+/// refund.
 #[cold]
 #[inline(never)]
 pub(super) fn terms(
@@ -96,7 +100,7 @@ pub(super) fn terms(
     kept_back: i64,
 ) -> (i64, [Fee; 2]) {
     let buyer = if taker.side == Side::Buy { taker } else { maker };
-    let notional = market.cost(buyer, price, quantity).expect("part of what the buyer holds");
+    let notional = market.cost(buyer, price, quantity).expect("the cost is within the buyer's reservation");
     let exact = u128::from(price.0) * u128::from(quantity.0);
     let fill = Fill { market, exact, notional };
     let (taker_rate, maker_rate) = (market.market.taker_fee, market.market.maker_fee);
@@ -108,13 +112,14 @@ pub(super) fn terms(
 
 struct Fill<'a> {
     market: &'a MarketEntry,
-    /// Price × quantity, in 1 / [`MarketEntry::base_unit`].
+    /// Price × quantity, in units of 1 / [`MarketEntry::base_unit`].
     exact: u128,
     notional: i64,
 }
 
 impl Fill<'_> {
-    /// What one side pays, `least` or more. A sell never pays more than the trade brings; the rest stays due.
+    /// Returns one side's fee, which is at least `least`. A sell never pays more than the trade's proceeds, and the
+    /// rest remains owed.
     fn fee(&self, order: &Order, FeeRate(rate): FeeRate, least: i64) -> Fee {
         let unit = u128::from(self.market.base_unit);
         let (fees, part) = self.market.split(order);
@@ -145,15 +150,16 @@ mod tests {
     const LOT: u64 = 1_000;
     const UNIT: u64 = 100_000_000;
 
-    /// Coins of eight places for cents, by 0.01 and 0.00001. Ann has ten thousand coins.
+    /// Creates a market for a coin with 8 decimal places, priced in cents, with a tick of 0.01 and a lot of 0.00001.
+    /// Ann has 10,000 coins.
     fn coins(maker: i32, taker: i32) -> Exchange {
         let mut exchange = Exchange::new();
         exchange.apply(&Proposal { level: Some(LEVEL_NEWEST), ..Proposal::new(Timestamp(0), Vec::new()) });
-        let code = Code::new("COIN").expect("a code");
+        let code = Code::new("COIN").expect("valid code");
         exchange.accept(Body::CreateAsset(CreateAsset { asset: COIN, code, scale: 8, kind: AssetKind::Currency }));
         exchange.accept(Body::CreateMarket(CreateMarket {
             market: MarketId(2),
-            symbol: Code::new("COIN/USD").expect("a code"),
+            symbol: Code::new("COIN/USD").expect("valid code"),
             base: COIN,
             quote: USD,
             tick: Price(1),
@@ -190,7 +196,7 @@ mod tests {
                 }
                 let exact = 100 * LOT * price;
                 let [ann, bob, fees] = usd(&exchange);
-                // What the whole is worth, rounded against whoever it is.
+                // The exact total, rounded against the order's owner.
                 let expected = match side {
                     Side::Buy => -(exact.div_ceil(UNIT) as i64),
                     Side::Sell => (exact / UNIT) as i64,
@@ -206,7 +212,7 @@ mod tests {
     fn a_unit_that_was_kept_back_is_given_later_and_waits_for_an_empty_fee_account() {
         for is_emptied in [false, true] {
             let mut exchange = coins(0, 0);
-            // A lot is worth one and a half cents, and each of two sells has half a cent to come.
+            // A lot is worth 1.5 cents, so each of the two sells is owed half a cent.
             let (id, _) = exchange.enter(order(ANN, Side::Sell, 2, 150_000));
             exchange.enter(order(BOB, Side::Buy, 1, 150_000));
             exchange.enter(order(ISSUER, Side::Sell, 2, 150_000));
@@ -218,7 +224,7 @@ mod tests {
             if is_emptied {
                 exchange.accept(Body::Transfer(transfer(FEES, ISSUER, USD, 2)));
             }
-            // Three cents for two lots, and each of the sells should have two.
+            // Two lots cost 3 cents, but each of the two sells is due 2 cents.
             exchange.enter(order(BOB, Side::Buy, 2, 150_000));
             assert_eq!(usd(&exchange), if is_emptied { [2, -7, 0] } else { [3, -7, 1] });
             exchange.enter(order(BOB, Side::Buy, 1, 150_000));
@@ -247,7 +253,7 @@ mod tests {
     #[test]
     fn what_is_left_of_a_buy_can_be_paid_already() {
         let mut exchange = coins(0, 0);
-        // Six lots are worth 1.8 cents, and four of them 1.2.
+        // Six lots are worth 1.8 cents, and four lots 1.2 cents.
         let (id, _) = exchange.enter(order(BOB, Side::Buy, 6, 30_000));
         assert_eq!(exchange.balance(BOB, USD), (FUNDS, 2));
         exchange.enter(order(ANN, Side::Sell, 4, 30_000));
@@ -262,7 +268,8 @@ mod tests {
         let mut exchange = coins(-1_000, 2_000);
         exchange.enter(order(ANN, Side::Sell, 100, 6_432_107));
         exchange.enter(order(BOB, Side::Buy, 100, 6_432_107));
-        // 6,432.107 cents: 6,433 and 12.866 of fees; 6,432 and 6.433 back.
+        // The trade is worth 6,432.107 cents. The buyer pays 6,433 plus a fee of 12.866. The seller receives 6,432 plus
+        // a rebate of 6.433.
         assert_eq!(usd(&exchange), [6_438, -6_446, 8]);
     }
 }

@@ -1,4 +1,4 @@
-//! The phases of markets, and when they change by themselves.
+//! Market phases and their schedules.
 
 use std::collections::BTreeMap;
 
@@ -12,23 +12,24 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{MarketId, Phase, Timestamp};
 
-/// The changes of all markets that are to come.
+/// The scheduled phase changes of all markets.
 #[derive(Debug, Default)]
 pub struct Schedule {
-    /// They.
+    /// The schedule records.
     pub entries: Slab<ScheduledPhase>,
     by_time: BTreeMap<(MarketId, Timestamp), Slot>,
 }
 
 impl Schedule {
-    /// The changes in these slots, each slot named once; `None` when a market has two at one time.
+    /// Creates the schedule with these changes in these distinct slots. Returns `None` if a market has two changes at
+    /// the same time.
     pub fn with_rows(rows: &[(Slot, ScheduledPhase)]) -> Option<Self> {
         let key = |(slot, row): &(Slot, ScheduledPhase)| ((row.market, row.change.at), *slot);
         let by_time: BTreeMap<_, _> = rows.iter().map(key).collect();
         (by_time.len() == rows.len()).then(|| Self { entries: Slab::with_rows(rows.iter().copied()), by_time })
     }
 
-    /// A market's changes by time.
+    /// Returns a market's scheduled changes, in time order.
     pub fn of(&self, market: MarketId) -> impl Iterator<Item = PhaseChange> + '_ {
         let all = (market, Timestamp(0))..=(market, Timestamp(u64::MAX));
         self.by_time.range(all).map(|(_, slot)| self.entries[*slot].change)
@@ -36,14 +37,14 @@ impl Schedule {
 }
 
 impl ScheduledPhase {
-    /// When it is due.
+    /// Returns the deadline of this change.
     pub fn deadline(&self) -> Deadline {
         Deadline { at: self.change.at, due: Due::Phase(self.market) }
     }
 }
 
 impl Market {
-    /// When an auction is due to end that the price bands have begun.
+    /// Returns the end deadline of an auction that a price band breach started.
     pub fn reopening(&self) -> Option<Deadline> {
         self.reopens_at.map(|at| Deadline { at, due: Due::Auction(self.id) })
     }
@@ -71,43 +72,45 @@ impl Ledger {
             self.touch_new(Table::PhaseChange, slot);
         }
         self.touch(Table::Market, market);
-        self.markets[market].market.scheduled = u16::try_from(set.changes.len()).expect("they are bounded");
+        self.markets[market].market.scheduled =
+            u16::try_from(set.changes.len()).expect("the schedule length is bounded");
         self.emit(EventBody::MarketScheduleSet(Box::new(set.clone())), effects);
         Ok(())
     }
 
     fn take_scheduled(&mut self, market: MarketId, at: Timestamp) -> PhaseChange {
-        let slot = self.schedule.by_time.remove(&(market, at)).expect("it is to come");
+        let slot = self.schedule.by_time.remove(&(market, at)).expect("the change is scheduled");
         self.touch(Table::PhaseChange, slot);
         let scheduled = self.schedule.entries.remove(slot);
         self.deadlines.remove(&scheduled.deadline());
         scheduled.change
     }
 
-    /// Changes a market's phase because its time has come.
+    /// Applies a scheduled phase change that is due.
     pub(crate) fn change_as_scheduled(&mut self, market: MarketId, at: Timestamp, effects: &mut Effects) {
         let change = self.take_scheduled(market, at);
-        let slot = self.markets.slot(market).expect("markets stay for ever");
+        let slot = self.markets.slot(market).expect("markets are never removed");
         self.touch(Table::Market, slot);
         self.markets[slot].market.scheduled -= 1;
-        // Who halted the market says when it goes on. It closes all the same.
+        // The schedule does not lift a halt, because that is the operator's decision. A scheduled close still applies.
         let is_kept = self.markets[slot].market.phase == Phase::Halted && change.phase != Phase::Closed;
         self.change_phase(slot, if is_kept { Phase::Halted } else { change.phase }, effects);
     }
 
-    /// When the schedule closes a market next.
+    /// Returns the market's next scheduled closing time.
     pub(super) fn closing_time(&self, market: MarketId) -> Option<Timestamp> {
         self.schedule.of(market).find(|change| change.phase == Phase::Closed).map(|change| change.at)
     }
 
-    /// Any phase can follow any other. Orders stay; in a phase that does not trade they can only be cancelled or expire.
+    /// Sets a market's phase. Any phase can follow any other. Orders remain, but in a halted or closed market they can
+    /// only be cancelled or expire.
     pub(crate) fn set_market_phase(&mut self, set: &SetMarketPhase, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.markets.slot(set.market).ok_or(Rejection::UnknownMarket)?;
         self.change_phase(slot, set.phase, effects);
         Ok(())
     }
 
-    /// Moves a market to another phase. Orders that were collected trade when it trades or closes after the auction.
+    /// Moves a market to another phase. The orders of an auction are uncrossed when the market then opens or closes.
     pub(super) fn change_phase(&mut self, market: Slot, phase: Phase, effects: &mut Effects) {
         self.touch(Table::Market, market);
         let entry = &mut self.markets[market];
@@ -119,7 +122,7 @@ impl Ledger {
         let id = entry.market.id;
         self.emit(EventBody::MarketPhaseSet(SetMarketPhase { market: id, phase }), effects);
         let ends_auction = match phase {
-            // A halt can have come between.
+            // A halt may have interrupted the auction.
             Phase::Continuous => before == Phase::Auction || self.markets[market].has_collected(),
             Phase::Closed => before == Phase::Auction,
             Phase::Halted | Phase::Auction => false,

@@ -1,7 +1,7 @@
-//! A trade, and its settlement in the same event.
+//! Executes a trade and settles it in the same event.
 //!
-//! Debits are posted before credits, and each settles what was reserved: see
-//! [`crate::ledger`]'s balances for why nothing here can overflow or fall short.
+//! Debits are posted before credits, and each debit settles against a reservation. The `balances` module of
+//! [`crate::ledger`] explains why settlement can never overflow or run short of funds.
 
 use super::fees::{self, Fee};
 use super::markets::MarketEntry;
@@ -19,13 +19,13 @@ struct Leg {
     owner: Slot,
     held_in: Slot,
     fee: i64,
-    /// The change of what the order holds; never positive.
+    /// The change in the order's reservation. Never positive.
     hold: i64,
 }
 
 impl Ledger {
-    /// Trades at a price that both accept, and settles. A maker that is filled leaves the book. Answers how many
-    /// lots the settlement moved, and one more where it was a receipt.
+    /// Executes and settles a trade at a price that both orders accept. A fully filled maker leaves the book. Returns
+    /// the number of lots that the settlement moved, plus one if the trade was a purchase receipt.
     pub(super) fn trade(
         &mut self,
         market: Slot,
@@ -80,7 +80,7 @@ impl Ledger {
         effects: &mut Effects,
     ) {
         let MarketEntry { base, quote, fee_account, .. } = self.markets[market];
-        let quantity = i64::try_from(quantity.0).expect("checked when the orders entered");
+        let quantity = i64::try_from(quantity.0).expect("the quantity was checked at order entry");
         let (paid, mut fees) = (notional + buyer.fee, buyer.fee + seller.fee);
         self.post(seller.held_in, -quantity, seller.hold, effects);
         if (paid, buyer.hold) == (0, 0) || fees < 0 {
@@ -94,8 +94,9 @@ impl Ledger {
         self.receive(fee_account, quote, fees, effects);
     }
 
-    /// The money's debits where notionals are rounded: of a fraction that the buyer has paid already a fill costs nothing
-    /// more, and the fee account can give, too. Apart, so that other markets do not pay for the code.
+    /// Posts the quote debits for the special cases of a fractional market: a fill that the buyer has already paid for
+    /// through rounding, and a refund from the fee account. It is kept out of line so that other markets do not pay for
+    /// the code.
     #[cold]
     #[inline(never)]
     fn settle_fraction(
@@ -122,8 +123,8 @@ impl Ledger {
     }
 }
 
-/// The notional of a trade, and what taker and maker pay of it. `kept_back` is what the fee account can give, see
-/// [`rounding`].
+/// Returns a trade's notional and the taker's and maker's fees. `kept_back` is the amount that the fee account can
+/// refund (see [`rounding`]).
 #[inline]
 pub(super) fn terms(
     market: &MarketEntry,
@@ -135,7 +136,7 @@ pub(super) fn terms(
     if market.fractions {
         return rounding::terms(market, [taker, maker], price, quantity, kept_back);
     }
-    let notional = market.notional(price, quantity).expect("part of what the maker was admitted with");
+    let notional = market.notional(price, quantity).expect("the maker's notional was checked at order entry");
     (notional, fees::of_trade(&market.market, taker, maker, notional).into())
 }
 
@@ -145,7 +146,7 @@ fn fill(market: &MarketEntry, entry: &mut OrderEntry, quantity: Quantity, notion
 }
 
 impl Order {
-    /// Fills a part of what is open; answers the change of what the order holds.
+    /// Fills part of the open quantity, and returns the change in the order's reservation.
     pub(super) fn fill(&mut self, market: &MarketEntry, quantity: Quantity, notional: i64, fee: Fee) -> i64 {
         self.filled.0 += quantity.0;
         self.open.0 -= quantity.0;
@@ -155,7 +156,7 @@ impl Order {
         self.reserve_anew(market)
     }
 
-    /// What a fill as taker costs a buyer, fee included.
+    /// Returns a buyer's cost for a fill as the taker, including the fee.
     pub(super) fn cost_of(&self, notional: i64, market: &MarketEntry) -> i128 {
         let FeeRate(rate) = market.market.taker_fee;
         i128::from(notional) + fees::due_after(market, self, notional, rate).max(0)

@@ -1,13 +1,15 @@
-//! Orders that wait for their stop price (FIX tag 99).
+//! Stop orders (FIX tag 99).
 //!
-//! A waiting order holds what it could cost, and stands in no book. A trade at its stop price or beyond it reaches it. Then it
-//! enters behind the command that made the trade: of several the one first whose price the market passed first, then the
-//! oldest. What it trades can reach others. A command is followed by some of them in its own record; the next proposal
-//! begins with the rest, each in a record of its own. When the market does not trade at that moment, the order waits for
-//! the next trade at its price.
+//! A waiting stop order reserves its maximum cost but is not in the book. A trade at or beyond its stop price *reaches*
+//! it. The order is then *triggered* after the command that caused the trade. Reached orders are triggered in the order
+//! in which the market passed their stop prices, and then oldest first. Their trades can reach further stops.
 //!
-//! An order with a stop leg (one cancels the other) stands in the book at its limit while it waits. Both legs are one order
-//! with one open quantity, so that they hold once and can never trade more than that together.
+//! A limited number of orders are triggered within the command's own record. The next proposal starts with the rest,
+//! each in its own record. If the market is not in continuous trading at that point, the order waits for the next trade
+//! at its stop price.
+//!
+//! An order with a stop leg (one-cancels-the-other) rests in the book at its limit price while it waits. Both legs are
+//! one order with one open quantity, so they share one reservation and together never trade more than that quantity.
 
 use std::collections::BTreeMap;
 
@@ -22,33 +24,33 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CancelReason, OrderId, Phase, Price, Quantity, Sequence, Side, Stamp, TimeInForce};
 
-/// Events of reached orders in the record of the command that reached them, about: it has to stay of a size that can be
-/// stored and sent.
+/// The approximate maximum number of events that triggered orders add to the record of the command that reached them.
+/// It keeps the record small enough to store and send.
 const EVENTS_FOLLOWING: u64 = 1 << 12;
 
-/// The orders of one market that wait for a trade.
+/// The waiting stop orders of one market.
 #[derive(Debug, Default)]
 pub struct Stops {
-    /// Buys by their stop prices: the lowest is reached first.
+    /// Buy stops by stop price. The lowest is reached first.
     buys: BTreeMap<(Price, OrderId), Slot>,
-    /// Sells: the highest is reached first.
+    /// Sell stops by stop price. The highest is reached first.
     sells: BTreeMap<(Price, OrderId), Slot>,
-    /// Buys and sells whose stop follows the market.
+    /// Trailing buy stops and trailing sell stops.
     trailing: [Trailing; 2],
 }
 
-/// An order that was reached and has not entered yet. They enter in the order of this type.
+/// An order whose stop was reached but that has not been triggered yet. Orders are triggered in this type's sort order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Reached {
-    /// The trade that reached it.
+    /// The trade that reached the stop.
     at: Sequence,
-    /// Grows with the distance that the market went to reach it.
+    /// A sort key that grows with the distance that the market moved to reach the stop.
     distance: u64,
     order: OrderId,
 }
 
 impl Reached {
-    /// An order's place among those that one trade reached.
+    /// Creates the queue entry for an order whose stop was reached.
     pub fn new(order: &Order, stop: &Stop) -> Self {
         let distance = match order.side {
             Side::Buy => stop.price.0,
@@ -74,7 +76,7 @@ impl Stops {
         &mut self.trailing[usize::from(side == Side::Sell)]
     }
 
-    /// Whether a trade at this price can reach an order, or move the stop of one.
+    /// Returns whether a trade at this price can reach a stop or move a trailing stop.
     #[inline]
     pub(super) fn are_moved_by(&self, price: Price) -> bool {
         self.len() > 0 && self.is_near(price)
@@ -86,13 +88,13 @@ impl Stops {
             || [Side::Buy, Side::Sell].into_iter().any(|side| self.trailing(side).is_moved_by(side, price))
     }
 
-    /// How many orders wait.
+    /// Returns the number of waiting orders.
     #[inline]
     pub fn len(&self) -> usize {
         self.buys.len() + self.sells.len() + self.trailing[0].len() + self.trailing[1].len()
     }
 
-    /// Takes out the next order that a trade at this price reaches.
+    /// Removes and returns the next order that a trade at this price reaches.
     fn reach(&mut self, price: Price) -> Option<Slot> {
         if let Some(entry) = self.buys.first_entry().filter(|entry| entry.key().0 <= price) {
             return Some(entry.remove());
@@ -102,7 +104,8 @@ impl Stops {
 }
 
 impl Ledger {
-    /// Lets an order in that has a stop and was accepted: at once, when the last trade was beyond it already.
+    /// Enters an accepted order that has a stop. It is triggered immediately if the last trade price is already at or
+    /// beyond the stop price.
     pub(super) fn enter_stop(
         &mut self,
         market: Slot,
@@ -112,14 +115,14 @@ impl Ledger {
     ) {
         let Order { id: order, side, .. } = entry.order;
         let last = self.markets[market].market.last_price;
-        // An auction has its price first.
+        // During an auction, stops wait for the clearing price.
         let is_past = !self.markets[market].collects()
             && last.zip(terms.stop).is_some_and(|(last, price)| match side {
                 Side::Buy => last >= price,
                 Side::Sell => last <= price,
             });
         if terms.waits() {
-            // It comes behind what came before it in any case: there is no queue yet in which it has a place.
+            // A waiting order is in no queue yet. When triggered, it is queued after all earlier orders.
             entry.order.priority = Sequence(0);
         }
         let (slot, leg) = (self.keep(entry), terms.stop_leg);
@@ -135,20 +138,20 @@ impl Ledger {
         }
     }
 
-    /// Ends the stop leg of an order that ends before it was triggered.
+    /// Removes the stop leg of an order that ends before it is triggered.
     #[cold]
     pub(super) fn drop_stop_leg(&mut self, slot: Slot) {
-        let market = self.markets.slot(self.orders.entries[slot].order.market).expect("markets stay for ever");
+        let market = self.markets.slot(self.orders.entries[slot].order.market).expect("markets are never removed");
         self.end_wait(market, slot);
     }
 
-    /// Has an open order wait for its stop price.
+    /// Makes an open order wait for its stop price.
     pub(super) fn wait(&mut self, market: Slot, slot: Slot, stop: Stop) {
         self.touch_new(Table::Stop, slot);
         self.add_stop(market, slot, stop);
     }
 
-    /// Puts an order among the waiting ones, or among the reached.
+    /// Adds an order to the waiting orders, or to the reached orders if its stop was reached.
     pub(crate) fn add_stop(&mut self, market: Slot, slot: Slot, stop: Stop) {
         let order = &self.orders.entries[slot].order;
         if stop.trail > Price(0) {
@@ -161,10 +164,10 @@ impl Ledger {
         self.orders.stops.insert(slot, stop);
     }
 
-    /// Takes an order from among the waiting ones; it stays open.
+    /// Removes and returns an order's stop. The order stays open.
     pub(super) fn end_wait(&mut self, market: Slot, slot: Slot) -> Stop {
         self.touch(Table::Stop, slot);
-        let stop = self.orders.stops.remove(&slot).expect("an order that waits has a stop price");
+        let stop = self.orders.stops.remove(&slot).expect("a waiting order has a stop");
         let order = &self.orders.entries[slot].order;
         if stop.trail > Price(0) {
             self.end_trail(market, order.side, &stop);
@@ -176,26 +179,26 @@ impl Ledger {
         stop
     }
 
-    /// Notes which orders the last trade has reached.
+    /// Marks the orders whose stops the last trade reached.
     #[cold]
     pub(super) fn reach_stops(&mut self, market: Slot, price: Price) {
         self.follow_trade(market, price);
         let at = self.sequence();
         while let Some(slot) = self.markets[market].stops.reach(price) {
             self.touch(Table::Stop, slot);
-            let stop = self.orders.stops.get_mut(&slot).expect("an order that waits has a stop price");
+            let stop = self.orders.stops.get_mut(&slot).expect("a waiting order has a stop");
             stop.reached = at;
             self.reached.insert(Reached::new(&self.orders.entries[slot].order, stop));
         }
     }
 
-    /// Whether orders were reached that have not entered yet.
+    /// Returns whether any reached orders have not been triggered yet.
     #[inline]
     pub(crate) fn has_reached(&self) -> bool {
         !self.reached.is_empty()
     }
 
-    /// Lets orders in that the command at hand has reached, in its record.
+    /// Triggers the orders that the current command reached, within the command's record.
     #[cold]
     pub(crate) fn follow_up(&mut self, effects: &mut Effects) {
         let begun = self.sequence();
@@ -207,7 +210,7 @@ impl Ledger {
         }
     }
 
-    /// Lets an order in that an earlier command has reached, in a record of its own. Answers whether there was one.
+    /// Triggers one order that an earlier command reached, in its own record. Returns whether there was such an order.
     pub(crate) fn enter_next_reached(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
         let Some(next) = self.reached.first().copied() else { return false };
         let enters = self.market_of(next).1 == Phase::Continuous;
@@ -215,7 +218,7 @@ impl Ledger {
             self.begin_record(stamp, None, effects);
         }
         self.enter_reached(next, effects);
-        // One that waits anew has no record of its own.
+        // An order that goes back to waiting has no record.
         if enters {
             self.use_up_demand(effects);
         }
@@ -223,14 +226,14 @@ impl Ledger {
     }
 
     fn market_of(&self, reached: Reached) -> (Slot, Phase) {
-        let order = self.order(reached.order).expect("an order that ends is reached no more");
-        let market = self.markets.slot(order.market).expect("markets stay for ever");
+        let order = self.order(reached.order).expect("an order is removed from the reached set when it ends");
+        let market = self.markets.slot(order.market).expect("markets are never removed");
         (market, self.markets[market].market.phase)
     }
 
     fn enter_reached(&mut self, reached: Reached, effects: &mut Effects) {
         let (market, phase) = self.market_of(reached);
-        let slot = self.orders.slot(reached.order).expect("it is open");
+        let slot = self.orders.slot(reached.order).expect("a reached order is open");
         let stop = self.end_wait(market, slot);
         if phase == Phase::Continuous {
             if stop.leg.is_some() {
@@ -242,7 +245,7 @@ impl Ledger {
         }
     }
 
-    /// Lets an open order in that stands in no book and waits for nothing.
+    /// Triggers and matches an open order that is neither in the book nor waiting.
     fn trigger(&mut self, market: Slot, slot: Slot, leg: Option<Pricing>, effects: &mut Effects) {
         let mut taker = self.orders.entries[slot];
         if let Some(pricing) = leg {
@@ -278,7 +281,7 @@ mod tests {
     use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, ISSUER, limit};
     use crate::types::Timestamp;
 
-    /// So many orders of Ann's that a trade at 100 reaches, and one buyer for all of them.
+    /// Creates `count` stop orders for Ann that a trade at 100 reaches, and one buy order that can fill them all.
     fn waiting(count: u32) -> Exchange {
         let mut exchange = Exchange::new();
         exchange.enter(limit(BOB, Side::Buy, 5_000, 100));
@@ -296,10 +299,10 @@ mod tests {
         let left = exchange.ledger.order_count(ANN);
         assert!((1..3_000).contains(&left), "{left}");
         assert_eq!(exchange.ledger.next_deadline(), Some(exchange.ledger.time()), "a tick is due");
-        exchange.ledger.check_invariants().expect("sound in between");
+        exchange.ledger.check_invariants().expect("the invariants hold between proposals");
         exchange.apply(&Proposal::new(Timestamp(0), Vec::new()));
         assert_eq!((exchange.ledger.order_count(ANN), exchange.ledger.next_deadline()), (0, None));
-        exchange.ledger.check_invariants().expect("sound");
+        exchange.ledger.check_invariants().expect("the invariants hold");
     }
 
     #[test]
@@ -313,6 +316,6 @@ mod tests {
         assert!(left > 0);
         exchange.enter(limit(ISSUER, Side::Sell, 1, 100));
         assert!(exchange.ledger.order_count(ANN) < left);
-        exchange.ledger.check_invariants().expect("sound");
+        exchange.ledger.check_invariants().expect("the invariants hold");
     }
 }

@@ -1,10 +1,11 @@
-//! Stops that trail the market: a sell is reached by a trade so far below the highest price since it came, a buy so far
-//! above the lowest.
+//! Trailing stops. A sell is reached by a trade that is the trailing distance below the highest price since its entry,
+//! and a buy by a trade that distance above the lowest price.
 //!
-//! One trade can move the stops of all orders, and must not cost a step for each. But an older order has seen every price
-//! that a younger one has. So peaks fall with the order id, the orders of one peak are neighbours, and a new peak joins
-//! the youngest such cohorts into one. For the same reason a trade is stored in one record, that of the youngest order: an
-//! order's peak is the greatest [`Stop::peak`] from itself on.
+//! One trade can move the stops of all orders, and must not take time per order. An older order has seen every price
+//! that a newer order has, so peaks never increase with the order id. Orders with the same peak are therefore adjacent
+//! and form a *cohort*, and a new peak merges the newest cohorts into one. For the same reason, a new peak is stored
+//! only in the record of the newest order: an order's peak is the maximum [`Stop::peak`] of itself and all newer
+//! orders.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +15,8 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{OrderId, Price, Side};
 
-/// A price so that more is better for the side, and back. Zero is the peak of who has seen no trade.
+/// Maps a price to a *height*, where higher is better for the side. The function is its own inverse. A peak of zero
+/// means that the order has seen no trade.
 pub(super) const fn height(side: Side, price: u64) -> u64 {
     match side {
         Side::Buy => u64::MAX - price,
@@ -22,13 +24,13 @@ pub(super) const fn height(side: Side, price: u64) -> u64 {
     }
 }
 
-/// The orders of one side of a market that trail.
+/// The trailing stop orders on one side of a market.
 #[derive(Debug, Default)]
 pub(super) struct Trailing {
     slots: BTreeMap<OrderId, Slot>,
-    /// By the id from which on orders belong to them.
+    /// The cohorts, keyed by the order id at which each starts.
     cohorts: BTreeMap<OrderId, Cohort>,
-    /// Of each cohort the order that is reached first, by the height of its stop.
+    /// For each cohort, the order that is reached first, keyed by the height of its stop.
     nearest: BTreeSet<(u64, OrderId)>,
 }
 
@@ -40,7 +42,8 @@ struct Cohort {
 }
 
 impl Cohort {
-    /// `None` when no price is so far from the peak.
+    /// Returns the stop height and id of the order that is reached first, or `None` if no price is that far from the
+    /// peak.
     fn nearest(&self) -> Option<(u64, OrderId)> {
         let (trail, order) = self.by_trail.first()?;
         Some((self.peak.checked_sub(trail.0)?, *order))
@@ -53,7 +56,7 @@ impl Trailing {
         self.slots.len()
     }
 
-    /// Whether a trade is a new peak of an order, or reaches one.
+    /// Returns whether a trade at this price sets a new peak or reaches an order.
     pub(super) fn is_moved_by(&self, side: Side, price: Price) -> bool {
         let at = height(side, price.0);
         self.is_peak(at) || self.reached(at).is_some()
@@ -63,29 +66,29 @@ impl Trailing {
         self.cohorts.last_key_value().is_some_and(|(_, youngest)| youngest.peak < at)
     }
 
-    /// An order that a trade at this height reaches, with the height of its stop.
+    /// Returns an order that a trade at this height reaches, with the height of its stop.
     fn reached(&self, at: u64) -> Option<(Slot, u64)> {
         self.nearest.last().filter(|(stop, _)| *stop >= at).map(|(stop, order)| (self.slots[order], *stop))
     }
 
-    /// Adds an order that is younger than all others.
+    /// Adds an order, which must be newer than all others.
     pub(super) fn push(&mut self, slot: Slot, stop: &Stop) {
         self.slots.insert(stop.order, slot);
         self.join(stop.order, Cohort { peak: stop.peak, by_trail: BTreeSet::from([(stop.trail, stop.order)]) });
     }
 
-    /// Gives a new peak to all whose own is lower. Answers the youngest order.
+    /// Raises all lower peaks to `peak`. Returns the slot of the newest order if any peak changed.
     fn rise(&mut self, peak: u64) -> Option<Slot> {
         let (&order, &slot) = self.slots.last_key_value().filter(|_| self.is_peak(peak))?;
         self.join(order, Cohort { peak, by_trail: BTreeSet::new() });
         Some(slot)
     }
 
-    /// Adds a cohort as the youngest, together with those that have no higher peak.
+    /// Adds a cohort as the newest, and merges into it all cohorts whose peak is not higher.
     fn join(&mut self, mut first: OrderId, mut cohort: Cohort) {
         while let Some((&older, _)) = self.cohorts.last_key_value().filter(|(_, older)| older.peak <= cohort.peak) {
             let mut others = self.take(older).by_trail;
-            // The fewer move, so that an order moves a logarithmic number of times.
+            // Merge the smaller set into the larger, so that each order moves O(log n) times.
             if others.len() > cohort.by_trail.len() {
                 std::mem::swap(&mut others, &mut cohort.by_trail);
             }
@@ -95,7 +98,7 @@ impl Trailing {
         self.put(first, cohort);
     }
 
-    /// Takes an order out. Answers the next older one.
+    /// Removes an order, and returns the slot of the next older order.
     fn remove(&mut self, stop: &Stop) -> Option<Slot> {
         let first = *self.cohort_of(stop.order).0;
         let mut cohort = self.take(first);
@@ -108,11 +111,11 @@ impl Trailing {
     }
 
     fn cohort_of(&self, order: OrderId) -> (&OrderId, &Cohort) {
-        self.cohorts.range(..=order).next_back().expect("an order that trails is in a cohort")
+        self.cohorts.range(..=order).next_back().expect("every trailing order is in a cohort")
     }
 
     fn take(&mut self, first: OrderId) -> Cohort {
-        let cohort = self.cohorts.remove(&first).expect("it was found by this id");
+        let cohort = self.cohorts.remove(&first).expect("a cohort starts at this id");
         if let Some(nearest) = cohort.nearest() {
             self.nearest.remove(&nearest);
         }
@@ -126,7 +129,8 @@ impl Trailing {
 }
 
 impl Ledger {
-    /// The price that an open order waits for now; `None` also of one that trails and has seen no trade.
+    /// Returns an open order's current stop price. Returns `None` if the order has no stop, or has a trailing stop and
+    /// has seen no trade.
     #[must_use]
     pub fn stop_price(&self, id: OrderId) -> Option<Price> {
         let (order, stop) = (self.order(id)?, self.orders.stops.get(&self.orders.slot(id)?)?);
@@ -137,7 +141,7 @@ impl Ledger {
         Some(Price(height(order.side, cohort.peak.checked_sub(stop.trail.0)?)))
     }
 
-    /// Moves stops behind a trade. Those that it reaches stand still from now on, like any other stop.
+    /// Updates the trailing stops after a trade. Those that the trade reaches become fixed stops.
     pub(super) fn follow_trade(&mut self, market: Slot, price: Price) {
         for side in [Side::Buy, Side::Sell] {
             let at = height(side, price.0);
@@ -151,7 +155,8 @@ impl Ledger {
         }
     }
 
-    /// Takes an order from among those that trail. The peak that it stored holds for the older ones still.
+    /// Removes a trailing order. The peak that it stored still applies to older orders, so it moves to the next older
+    /// order.
     pub(super) fn end_trail(&mut self, market: Slot, side: Side, stop: &Stop) {
         if let Some(older) = self.markets[market].stops.trailing_mut(side).remove(stop) {
             self.store_peak(older, stop.peak);
@@ -160,7 +165,7 @@ impl Ledger {
 
     fn store_peak(&mut self, slot: Slot, peak: u64) {
         self.touch(Table::Stop, slot);
-        let stop = self.orders.stops.get_mut(&slot).expect("an order that trails has a stop");
+        let stop = self.orders.stops.get_mut(&slot).expect("a trailing order has a stop");
         stop.peak = stop.peak.max(peak);
     }
 }

@@ -1,4 +1,4 @@
-//! The words of access: who asks, and what they may do.
+//! Access control types: principals, roles and resources.
 
 use std::fmt;
 
@@ -6,19 +6,20 @@ use super::{AccountId, MarketId, PlantId};
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, newtype, numbered};
 
 newtype! {
-    /// Somebody who was named in a grant: 1, 2, 3 … in the order of their first one. Zero is nobody in particular.
+    /// A principal id: 1, 2, 3 … in the order of each principal's first grant. Zero means anonymous.
     pub struct PrincipalId(u32);
 }
 
-/// The name that a certificate or a token shows: UTF-8 without control characters, padded with zero bytes.
+/// The name that a certificate or token authenticates: UTF-8 without control characters, padded with zero bytes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PrincipalName([u8; PrincipalName::LEN_MAX]);
 
 impl PrincipalName {
-    /// The longest name, in bytes: as long as a common name may be (RFC 5280, A.1).
+    /// The maximum length in bytes, which is that of a certificate's common name (RFC 5280, A.1).
     pub const LEN_MAX: usize = 64;
 
-    /// The name with this text; `None` when it is empty, too long, or has control characters or spaces around it.
+    /// Creates a name. Returns `None` if the text is empty, is too long, or has control characters or leading or
+    /// trailing whitespace.
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
         let legal = !text.is_empty() && text.len() <= Self::LEN_MAX && text.trim() == text;
@@ -29,14 +30,14 @@ impl PrincipalName {
         })
     }
 
-    /// The text.
+    /// Returns the text.
     #[must_use]
     pub fn as_str(&self) -> &str {
         let len = self.0.iter().position(|&byte| byte == 0).unwrap_or(Self::LEN_MAX);
         std::str::from_utf8(&self.0[..len]).unwrap_or_default()
     }
 
-    /// Its bytes, for a hash.
+    /// Returns the padded bytes, for hashing.
     pub(crate) const fn bytes(&self) -> &[u8] {
         &self.0
     }
@@ -72,37 +73,37 @@ impl Decode for PrincipalName {
 }
 
 numbered! {
-    /// What somebody may do.
+    /// A role that can be granted to a principal.
     pub enum Role {
-        /// Read.
+        /// May read. Every other role includes this one.
         Reader = 1,
-        /// Move money and goods, and trade. May read, too, as every role may.
+        /// May transfer money and goods, and trade.
         Trader = 2,
-        /// Keep stock, plan and make.
+        /// May manage stock, planning and production.
         Planner = 3,
-        /// Keep assets, accounts, markets and plants, and run the cluster.
+        /// May manage assets, accounts, markets and plants, and operate the cluster.
         Operator = 4,
-        /// Say who may do what.
+        /// May manage access control.
         Administrator = 5,
     }
 }
 
 numbered! {
-    /// What somebody did who is named in the audit trail, besides giving commands.
+    /// An action other than a command that is recorded in the audit trail.
     pub enum AuditAct {
-        /// Asked for what it has no right to.
+        /// A request was denied because of a missing permission.
         Refused = 1,
-        /// Ran the cluster: changed its members, took a backup.
+        /// The caller operated the cluster, for example by changing its membership or taking a backup.
         Operated = 2,
-        /// Read the audit trail.
+        /// The caller read the audit trail.
         Audited = 3,
     }
 }
 
-/// What a role is over.
+/// The resource that a role applies to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Over {
-    /// All there is.
+    /// All resources.
     Everything,
     /// An account.
     Account(AccountId),
@@ -110,7 +111,7 @@ pub enum Over {
     Market(MarketId),
     /// A plant.
     Plant(PlantId),
-    /// Whatever another principal has the same role over: a group that is named once.
+    /// Every resource over which another principal has the same role. That principal acts as a group.
     SameAs(PrincipalId),
 }
 
@@ -171,15 +172,15 @@ mod tests {
     #[test]
     fn a_name_is_text_that_people_can_read() {
         for name in ["alice", "Ana María", "CN of 64 letters".repeat(4).as_str(), "spiffe://bank/desk/7"] {
-            let name = PrincipalName::new(name).expect("a name");
+            let name = PrincipalName::new(name).expect("valid name");
             assert_eq!(PrincipalName::from_bytes(&name.to_bytes()), Ok(name));
         }
         for bad in ["", " alice", "alice\n", "a\0b", "x".repeat(65).as_str()] {
             assert_eq!(PrincipalName::new(bad), None, "{bad:?}");
         }
-        let mut padded = PrincipalName::new("bob").expect("a name").to_bytes();
+        let mut padded = PrincipalName::new("bob").expect("valid name").to_bytes();
         padded[10] = b'x';
-        assert!(PrincipalName::from_bytes(&padded).is_err(), "nothing stands behind the end");
+        assert!(PrincipalName::from_bytes(&padded).is_err(), "the padding must be zero");
     }
 
     #[test]
@@ -194,7 +195,7 @@ mod tests {
         for over in all {
             assert_eq!(Over::from_bytes(&over.to_bytes()), Ok(over));
         }
-        assert!(Over::from_bytes(&[3, 0, 0, 0, 0, 1, 0, 0, 0]).is_err(), "no market has such an id");
+        assert!(Over::from_bytes(&[3, 0, 0, 0, 0, 1, 0, 0, 0]).is_err(), "the market id exceeds 32 bits");
         assert!(Over::from_bytes(&[1, 1, 0, 0, 0, 0, 0, 0, 0]).is_err());
     }
 }

@@ -1,65 +1,66 @@
-//! The words of production and inventory.
+//! Production and inventory types.
 
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, newtype, numbered};
 
 use super::{Quantity, Timestamp};
 
 newtype! {
-    /// A plant, numbered by the client that defines it. Never zero.
+    /// A plant id, chosen by the client that defines the plant. Never zero.
     pub struct PlantId(u32);
 }
 newtype! {
-    /// A version of a product's bill of materials, numbered by the client that defines it.
+    /// The version number of a product's bill of materials, chosen by the client that defines it.
     pub struct BomVersion(u32);
 }
 newtype! {
-    /// A work order: the [`Sequence`](super::Sequence) of the event that created it.
+    /// A work order id: the [`Sequence`](super::Sequence) of the event that created the order.
     pub struct WorkOrderId(u64);
 }
 newtype! {
-    /// A production plan: the [`Sequence`](super::Sequence) of the event that created it.
+    /// A production plan id: the [`Sequence`](super::Sequence) of the event that created the plan.
     pub struct PlanId(u64);
 }
 newtype! {
-    /// A line of demand of one plan, numbered by the client. Of lines that are due on one day, the lower
-    /// number is served first.
+    /// The number of a demand line within a plan, chosen by the client. Among lines with the same due date, lower
+    /// numbers are served first.
     pub struct PlanLineId(u32);
 }
 newtype! {
-    /// A planned purchase: the [`Sequence`](super::Sequence) of the event that planned it.
+    /// A planned purchase id: the [`Sequence`](super::Sequence) of the event that planned the purchase.
     pub struct PurchaseId(u64);
 }
 newtype! {
-    /// Days since 1970-01-01: the calendar's unit. A plant's day begins when the plant says so.
+    /// A calendar date, as days since 1970-01-01. Each plant decides when its day starts.
     pub struct Day(i32);
 }
 newtype! {
-    /// What is lost of a component on the way into the product, in millionths of what is needed.
+    /// The loss of a component during production, in millionths of the required quantity.
     pub struct Attrition(u32);
 }
 
 impl Attrition {
-    /// The denominator: all that is needed once more.
+    /// The denominator. An attrition of this value doubles the requirement.
     pub const UNIT: u32 = 1_000_000;
 }
 
 const DAY_NANOSECONDS: u64 = 24 * 60 * 60 * 1_000_000_000;
 
 impl Day {
-    /// The day of the week: 0 is a Monday. 1970-01-01 was a Thursday.
+    /// Returns the day of the week, where 0 is Monday. 1970-01-01 was a Thursday.
     #[must_use]
     pub const fn weekday(self) -> u32 {
         (self.0.rem_euclid(7) as u32 + 3) % 7
     }
 
-    /// The day of a time in UTC.
+    /// Returns the UTC day that contains `time`.
     #[must_use]
     pub const fn of(time: Timestamp) -> Self {
         // 2^64 nanoseconds are 213,503 days.
         Self((time.0 / DAY_NANOSECONDS) as i32)
     }
 
-    /// When it is over in UTC: the first moment of the next one. What lies beyond all times is over at the last.
+    /// Returns the end of the day in UTC, which is the first instant of the next day. Saturates to the range of
+    /// `Timestamp`.
     #[must_use]
     pub const fn end(self) -> Timestamp {
         let next = self.0 as i64 + 1;
@@ -70,25 +71,25 @@ impl Day {
 numbered! {
     /// Where an item comes from.
     pub enum Source {
-        /// Work orders make it, by its bill of materials.
+        /// The item is made by work orders, according to its bill of materials.
         Make = 1,
-        /// It is bought.
+        /// The item is bought.
         Buy = 2,
     }
 }
 
-/// How much is ordered at once to cover what is needed.
+/// A lot-sizing rule: how much to order to cover a requirement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LotRule {
-    /// What is needed, no more.
+    /// Exactly the required quantity.
     LotForLot,
-    /// So many times this quantity.
+    /// A whole number of lots of this size.
     Fixed(Quantity),
-    /// What is needed, at least `minimum`, rounded up to a multiple.
+    /// The required quantity, raised to `minimum` and rounded up to a multiple.
     Multiple {
-        /// The least that is ordered.
+        /// The minimum order quantity.
         minimum: Quantity,
-        /// Quantities are multiples of this, at least 1.
+        /// The order multiple, at least 1.
         multiple: Quantity,
     },
 }
@@ -124,33 +125,33 @@ impl Decode for LotRule {
 }
 
 numbered! {
-    /// Where a production plan stands. One that is closed is in no table.
+    /// The state of a production plan. Closed plans are removed from the state.
     pub enum PlanState {
-        /// Its demand concerns nobody yet but who calculates with it.
+        /// The plan's demand affects only calculations that explicitly include the plan.
         Draft = 1,
-        /// Orders were made for it; its demand is part of every calculation of its plant.
+        /// Orders were created for the plan. Its demand is part of every calculation for its plant.
         Firmed = 2,
     }
 }
 
 numbered! {
-    /// What a movement of stock is.
+    /// The kind of a stock movement.
     pub enum StockMoveKind {
-        /// Goods came in.
+        /// Goods were received.
         Receipt = 1,
-        /// Goods went out.
+        /// Goods were issued.
         Issue = 2,
-        /// A difference was booked, with its reason.
+        /// A known difference was posted, with a reason.
         Adjustment = 3,
-        /// A count found this much there; the difference was booked.
+        /// Stock was counted, and the difference was posted.
         Count = 4,
-        /// Goods were thrown away.
+        /// Goods were scrapped.
         Scrap = 5,
-        /// Goods went from one location to another.
+        /// Goods were moved between locations.
         Move = 6,
-        /// Goods went back to who had supplied them.
+        /// Goods were returned to their supplier.
         Return = 7,
-        /// A product went into production to be taken apart, or a part of it came back from there.
+        /// A product was issued for disassembly, or a part was recovered from it.
         Disassembly = 8,
     }
 }
@@ -158,43 +159,44 @@ numbered! {
 numbered! {
     /// What happens when more is issued to a work order than it requires.
     pub enum OverIssue {
-        /// The issue is refused.
+        /// The issue is rejected.
         Refuse = 1,
-        /// It is carried out, and its event says how much was too much. Such an order may also make more than it is for.
+        /// The issue is applied, and its event reports the excess. Such an order may also produce more than its
+        /// quantity.
         Warn = 2,
     }
 }
 
 numbered! {
-    /// Where a work order stands.
+    /// The state of a work order.
     pub enum WorkOrderState {
-        /// Known, and holds nothing.
+        /// Created, with nothing reserved.
         Planned = 1,
-        /// Its materials are reserved.
+        /// The materials are reserved.
         Released = 2,
         /// Materials were issued, operations reported, or products completed.
         InProgress = 3,
         /// Nothing is left to make. Materials can still be returned.
         Completed = 4,
-        /// Ended after work on it; holds nothing.
+        /// Ended after work had started. Nothing is reserved.
         Closed = 5,
-        /// Ended before it was completed; holds nothing.
+        /// Ended before completion. Nothing is reserved.
         Cancelled = 6,
     }
 }
 
 numbered! {
-    /// What becomes of a work order by itself.
+    /// An explicit change to a work order's state.
     pub enum WorkOrderChange {
-        /// Work on it begins. A report of work says so too.
+        /// Starts the order. Reporting work also starts it.
         Start = 1,
-        /// It stops, and keeps what it holds: until it is resumed it can only be ended.
+        /// Puts the order on hold and keeps its reservations. Until it is resumed, it can only be ended.
         Hold = 2,
-        /// It goes on.
+        /// Resumes the order.
         Resume = 3,
-        /// It ends with what was made of it, and gives back what it holds.
+        /// Closes the order with the quantity made so far, and releases its reservations.
         Close = 4,
-        /// It ends before it is completed, and gives back what it holds.
+        /// Cancels the order before completion, and releases its reservations.
         Cancel = 5,
     }
 }

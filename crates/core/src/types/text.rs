@@ -1,4 +1,4 @@
-//! Text that people write, as the ledger keeps it.
+//! Length-limited, human-readable text that is stored in the ledger.
 
 use std::fmt;
 
@@ -16,24 +16,24 @@ pub type LongText = Line<2_048>;
 pub type UnitName = Line<32>;
 
 impl<const MAX: usize> Line<MAX> {
-    /// The longest text, in bytes.
+    /// The maximum length in bytes.
     pub const LEN_MAX: usize = MAX;
 
-    /// The line with this text; `None` when it is too long or has control characters.
+    /// Creates a line. Returns `None` if the text is too long or has control characters.
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
         let legal = text.len() <= Self::LEN_MAX && !text.chars().any(char::is_control);
         legal.then(|| Self(text.into()))
     }
 
-    /// As much of a text as makes a line.
+    /// Creates a line from any text by truncating it and removing control characters.
     #[must_use]
     pub fn cut(text: &str) -> Self {
         let text = &text[..text.floor_char_boundary(Self::LEN_MAX)];
         Self(text.chars().filter(|letter| !letter.is_control()).collect())
     }
 
-    /// The text.
+    /// Returns the text.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -76,7 +76,7 @@ mod tests {
     #[test]
     fn a_line_reads_back_and_anything_can_be_cut_to_one() {
         for text in ["", "AddMember: node 4", "Ÿ".repeat(128).as_str()] {
-            let text = Text::new(text).expect("a line");
+            let text = Text::new(text).expect("valid line");
             assert_eq!(Text::from_bytes(&text.to_bytes()), Ok(text));
         }
         for (text, cut) in [("a\nb", "ab".to_owned()), (&"ü".repeat(200), "ü".repeat(128)), ("", String::new())] {
