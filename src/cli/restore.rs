@@ -6,11 +6,12 @@ use std::time::Duration;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
 
+use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::backup::Target;
 use super::certs::way_back_in;
 use super::table::{list, time};
-use super::{CliError, dates};
+use crate::client::dates;
 use crate::config::Config;
 use crate::core::types::{Sequence, Timestamp};
 use crate::node::cluster_id;
@@ -18,10 +19,11 @@ use crate::node::restore::{Restore, RestoreError, RestoreReport};
 use crate::store::backup::plan::Goal;
 use crate::store::backup::{BackupError, Control, parse_time};
 
-/// Restores a backup, whole or to a point, as the first node of a new cluster. The configuration is the
-/// new node's: a new `cluster.name`, so that old and new can never be mixed up, and a data folder that
-/// does not exist. Start the node with it, and add others with `ctl cluster add`. What was broken off goes on
-/// where it was when it is run again.
+/// Restore a backup, fully or to a point in time, as the first node of a new cluster
+///
+/// Pass the new node's configuration. It must have a new `cluster.name`, so that old and new nodes cannot be mixed up,
+/// and a data directory that does not exist yet. Afterwards, start the node with that configuration and add more nodes
+/// with `ctl cluster add`. An interrupted restore resumes when you run it again.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(flatten)]
@@ -30,25 +32,25 @@ pub struct Args {
     source: ConfigSource,
     #[command(flatten)]
     point: Point,
-    /// Only say what would be read, and what point that is
+    /// Only print which backups would be read and which point would be reached
     #[arg(long)]
     dry_run: bool,
-    /// How the outcome is printed
+    /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
 
-/// Which point; the newest when none is named.
+/// The point to restore to; the newest one by default.
 #[derive(Debug, clap::Args)]
 #[group(multiple = false)]
 struct Point {
-    /// Behind the command that made this event
+    /// Stop after the command that produced this event
     #[arg(long, value_name = "SEQUENCE")]
     to_sequence: Option<u64>,
-    /// Behind the last event at or before this time: 2026-05-04T03:02:01Z, or nanoseconds since 1970
+    /// Stop after the last event at or before this time: 2026-05-04T03:02:01Z, or nanoseconds since 1970
     #[arg(long, value_name = "TIME")]
     to_time: Option<String>,
-    /// Where this backup ends
+    /// Stop at the end of this backup
     #[arg(long, value_name = "ID")]
     backup: Option<String>,
 }

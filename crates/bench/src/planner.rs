@@ -65,7 +65,7 @@ pub async fn run(
             Ok(runtime) => runtime.block_on(async { calculate(&connect()?, lines, start, end).await }),
             Err(error) => Err(BenchError::Run(format!("failed to start the planner's runtime: {error}"))),
         };
-        // The receiver is gone only if the run has already failed.
+        // Sending fails only if the run has already failed and dropped the receiver.
         let _ = done.send(result);
     });
     told.await.unwrap_or_else(|_| Err(BenchError::Run("the planner thread exited without a result".to_owned())))

@@ -16,57 +16,57 @@ use super::stage::Stage;
 use counterfoil_client::api;
 use counterfoil_core::types::Side;
 
-/// What was counted.
+/// The counts of a replay. The field names are keys of the JSON output.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct Tally {
-    /// Rows of the file that were played.
+    /// The number of recorded events replayed.
     pub events: u64,
-    /// Commands that were answered.
+    /// The number of commands that returned a result.
     pub commands: u64,
-    /// Of these, those that had been answered before this run.
+    /// The number of commands that had already been applied before this run.
     pub duplicates: u64,
-    /// Of these, those that the ledger refused.
+    /// The number of commands that the ledger rejected.
     pub rejected: u64,
-    /// Orders that stand for what the file does not show.
+    /// The number of seed orders, which substitute for orders whose entry was not recorded.
     pub seeds: u64,
-    /// Sides of the book that were compared: two an event.
+    /// The number of book sides compared: two per event.
     pub sides_total: u64,
-    /// Of these, those with the recorded prices and sizes.
+    /// The number of book sides that had the recorded prices and sizes.
     pub sides_equal: u64,
-    /// Executions of orders that the file showed entering.
+    /// The number of executions of orders whose entry was recorded.
     pub executions_known: u64,
-    /// Executions of other orders.
+    /// The number of executions of other orders.
     pub executions_unknown: u64,
-    /// Known executions in which the cluster matched the order that Nasdaq executed, and no other.
+    /// The number of known executions in which the cluster matched only the order that Nasdaq executed.
     pub makers_equal: u64,
-    /// The other known executions.
+    /// The number of remaining known executions.
     pub makers_differ: u64,
-    /// Records of the market that this replay did not cause.
+    /// The number of records in the market that this replay did not cause.
     pub foreign_records: u64,
 }
 
-/// The comparison, event by event.
+/// The state of the comparison.
 #[derive(Debug)]
 pub struct Checker<'a> {
     day: &'a Day,
-    /// The book that the cluster's records make.
+    /// The book rebuilt from the cluster's records.
     pub book: Book,
     orders: HashMap<Step, u64>,
-    /// What was counted so far.
+    /// The counts so far.
     pub tally: Tally,
-    /// The invariants, of a day with random orders.
+    /// The invariant audit, if the replay has random orders.
     pub audit: Option<Audit>,
 }
 
 impl<'a> Checker<'a> {
-    /// Starts before the first event.
+    /// Creates a checker positioned before the first event.
     #[must_use]
     pub fn new(day: &'a Day, stage: &Stage) -> Self {
         let audit = stage.seed.map(|_| Audit::new(stage));
         Self { day, book: Book::default(), orders: HashMap::new(), tally: Tally::default(), audit }
     }
 
-    /// Counts an answer. A command that was added at random is not planned.
+    /// Counts a command's result. `planned` is `None` for a random command.
     pub fn answer(&mut self, planned: Option<&Planned>, result: &api::CommandResult) {
         self.tally.commands += 1;
         self.tally.duplicates += u64::from(result.duplicate);
@@ -75,7 +75,7 @@ impl<'a> Checker<'a> {
             u64::from(matches!(planned, Some(Planned { action: Action::Enter { seed: true, .. }, .. })));
     }
 
-    /// Takes in the record of a command that was carried out.
+    /// Processes the record of an accepted command.
     pub fn record(&mut self, planned: Option<&Planned>, record: &api::Record) {
         self.follow(record);
         let Some(planned) = planned else { return };
@@ -109,10 +109,10 @@ impl<'a> Checker<'a> {
         self.tally.makers_differ += u64::from(!equal);
     }
 
-    /// Takes in a record that this replay did not cause.
+    /// Processes a record that this replay did not cause.
     pub fn foreign(&mut self, record: &api::Record) {
         let refused = |event: &api::Event| matches!(event.body, Some(api::event::Body::Rejected(_)));
-        // Time ends the auctions that the random price bands begin.
+        // The auctions that random price bands trigger end on a timer, in a record without a command.
         let is_due = record.command_id.is_empty() && self.audit.is_some();
         if !is_due && !record.events.iter().all(refused) {
             self.tally.foreign_records += 1;
@@ -127,7 +127,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Compares the book after the commands of an event with the recorded one.
+    /// Compares the book after an event's commands with the recorded book.
     pub fn end_of_event(&mut self, event: u32) {
         let row = &self.day.rows[event as usize];
         for side in [Side::Buy, Side::Sell] {

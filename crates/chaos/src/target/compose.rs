@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_published_port_of_a_container_is_found() {
+    fn endpoint_uses_the_published_port() {
         let text = r#"[{"Id": "abc", "Config": {"Labels": {"com.docker.compose.service": "node1"}, "Env": []},
             "NetworkSettings": {"Ports": {"7400/tcp": [{"HostIp": "127.0.0.1", "HostPort": "7401"}], "7500/tcp": null},
             "Networks": {"project_default": {"Aliases": ["node1"]}}}}]"#;
