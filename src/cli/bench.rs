@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::ValueEnum;
-use counterfoil_bench::{AnswerCounts, BenchError, Latency, Options, Phase, Planned, Report};
+use counterfoil_bench::{BenchError, Latency, Options, Phase, PlannerReport, Report, ResultCounts};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::args::{Connection, Output};
@@ -220,7 +220,7 @@ fn print(output: Output, report: &Report) -> Result<(), CliError> {
     let mut rows = vec![
         ("load", load),
         ("commands", format!("{} in {} s, {:.0}/s", report.commands, options.seconds, report.commands_per_second)),
-        ("errors", report.told.errors.to_string()),
+        ("errors", report.counts.errors.to_string()),
         ("p50", milliseconds(p50)),
         ("p90", milliseconds(p90)),
         ("p99", milliseconds(p99)),
@@ -228,14 +228,14 @@ fn print(output: Output, report: &Report) -> Result<(), CliError> {
         ("max", milliseconds(max)),
     ];
     if options.workload.trades() {
-        let AnswerCounts { trades, too_late, .. } = report.told;
+        let ResultCounts { trades, too_late, .. } = report.counts;
         rows.insert(3, ("trades", format!("{trades}; {too_late} cancels and replacements came too late")));
     }
     // Ignore up to 1%: some commands are always due just before the end.
     if report.unsent > report.commands / 100 {
         rows.push(("not sent", format!("{}: the cluster cannot sustain --rate", report.unsent)));
     }
-    if let Some(Planned { lines, calculations, longest_ms }) = report.requirements {
+    if let Some(PlannerReport { lines, calculations, longest_ms }) = report.requirements {
         rows.push(("plans", format!("{calculations} calculations of {lines} lines, the longest {longest_ms} ms")));
     }
     rows.extend(report.nodes.iter().map(|node| {

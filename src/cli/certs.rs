@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::path::PathBuf;
 
-use counterfoil_certs::{AUTHORITY_DAYS, CertError, Files, Folder, Kind};
+use counterfoil_certs::{CA_DAYS, CertDir, CertError, Files, Kind};
 
 use super::CliError;
 use super::table::{Column, table};
@@ -15,7 +15,7 @@ pub struct Args {
     #[arg(long, global = true, value_name = "DIR", default_value = "certificates")]
     dir: PathBuf,
     /// Validity of issued certificates, in days
-    #[arg(long, global = true, value_name = "DAYS", default_value_t = 365, value_parser = clap::value_parser!(u64).range(1..=AUTHORITY_DAYS))]
+    #[arg(long, global = true, value_name = "DAYS", default_value_t = 365, value_parser = clap::value_parser!(u64).range(1..=CA_DAYS))]
     days: u64,
     #[command(subcommand)]
     verb: Verb,
@@ -56,24 +56,24 @@ impl From<CertError> for CliError {
 }
 
 pub fn run(args: &Args) -> Result<(), CliError> {
-    let folder = Folder::at(&args.dir);
+    let certs = CertDir::at(&args.dir);
     let mut out = std::io::stdout().lock();
-    if !matches!(args.verb, Verb::List) && folder.prepare()? {
+    if !matches!(args.verb, Verb::List) && certs.prepare()? {
         writeln!(out, "certificate authorities: created in {}", args.dir.display())?;
     }
-    let mut tell = |issued: &Files| {
+    let mut print = |issued: &Files| {
         writeln!(out, "certificate: {}\nkey:         {}", issued.certificate.display(), issued.key.display())
     };
     match &args.verb {
-        Verb::Node { name, host } => tell(&folder.issue_new(Kind::Node, name, host, args.days)?)?,
-        Verb::Client { name } => tell(&folder.issue_new(Kind::Client, name, &[], args.days)?)?,
+        Verb::Node { name, host } => print(&certs.issue_new(Kind::Node, name, host, args.days)?)?,
+        Verb::Client { name } => print(&certs.issue_new(Kind::Client, name, &[], args.days)?)?,
         Verb::Renew { within } => {
-            for old in folder.expiring(*within)? {
-                tell(&folder.issue(old.kind, &old.name, &old.hosts, args.days)?)?;
+            for old in certs.expiring(*within)? {
+                print(&certs.issue(old.kind, &old.name, &old.hosts, args.days)?)?;
             }
         }
         Verb::List => {
-            let rows = folder.list()?.into_iter();
+            let rows = certs.list()?.into_iter();
             let rows = rows.map(|it| vec![it.name, it.kind.word().to_owned(), it.valid_until, it.hosts.join(", ")]);
             let columns = ["name", "kind", "valid until", "hosts"].map(Column::Text);
             writeln!(out, "{}", table(&columns, rows))?;
@@ -84,7 +84,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
 
 /// Returns instructions for the administrator `name` to regain access to a cluster that was restored or recovered with
 /// `config`.
-pub fn way_back_in(config: &Config, name: &str) -> String {
+pub fn access_instructions(config: &Config, name: &str) -> String {
     let authority = match config.tls.is_on() {
         true => format!("It must be issued by a CA in {}", config.tls.client_ca_file.display()),
         false => "This configuration has no [tls] section, so no client can authenticate".to_owned(),
@@ -104,9 +104,9 @@ mod tests {
     #[test]
     fn access_instructions_reflect_the_tls_configuration() {
         let mut config = Config::default();
-        assert!(way_back_in(&config, "ann").contains("has no [tls]"));
+        assert!(access_instructions(&config, "ann").contains("has no [tls]"));
         (config.tls.certificate_file, config.tls.client_ca_file) = ("node.pem".into(), "clients.pem".into());
-        let told = way_back_in(&config, "ann");
-        assert!(told.contains("CA in clients.pem") && told.contains("certs client ann"), "{told}");
+        let text = access_instructions(&config, "ann");
+        assert!(text.contains("CA in clients.pem") && text.contains("certs client ann"), "{text}");
     }
 }

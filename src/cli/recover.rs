@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::CliError;
 use super::args::{ConfigSource, Output};
-use super::certs::way_back_in;
+use super::certs::access_instructions;
 use crate::config::Config;
 use crate::node::restore::Recovery;
 use crate::replication::membership::recover::Survivor;
@@ -38,7 +38,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     let recovery = Recovery::open(&mut config)?;
     let mut out = std::io::stdout().lock();
     match args.output {
-        Output::Table => writeln!(out, "{}", words(&config, &recovery.survivor))?,
+        Output::Table => writeln!(out, "{}", warning(&config, &recovery.survivor))?,
         Output::Json => writeln!(out, "{:#}", facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss))?,
     }
     out.flush()?;
@@ -56,22 +56,22 @@ pub fn run(args: &Args) -> Result<(), CliError> {
              If access control was enabled, it still is, and the administrator authenticates with the same NAME. {}",
             config.node.id,
             config.cluster.name,
-            way_back_in(&config, "NAME")
+            access_instructions(&config, "NAME")
         )?;
     }
     Ok(())
 }
 
-fn words(config: &Config, survivor: &Survivor) -> String {
+fn warning(config: &Config, survivor: &Survivor) -> String {
     let Survivor { voters, last, committed, identity, under_repair, .. } = survivor;
-    let lacks = under_repair.as_ref().map_or_else(String::new, |damage| {
+    let repair_note = under_repair.as_ref().map_or_else(String::new, |damage| {
         format!(
             "This node was being repaired: its log is missing entries that it had acknowledged ({damage}). Prefer any \
              other node's data directory.\n"
         )
     });
     let voters: Vec<String> = voters.iter().map(u64::to_string).collect();
-    let appears = if last > committed {
+    let uncommitted_note = if last > committed {
         format!(
             "Unacknowledged commands may take effect: commands after log entry {committed} will be applied, although their \
              clients may never have received a response. A retry with the same id returns the original result.\n"
@@ -88,7 +88,7 @@ fn words(config: &Config, survivor: &Survivor) -> String {
          \n\
          Possible data loss: any command that the other nodes acknowledged after log entry {last}. Clients saw those \
          commands succeed, but the recovered cluster will not have them. Reconcile against client records.\n\
-         {lacks}{appears}\
+         {repair_note}{uncommitted_note}\
          If another surviving node has a more recent log, recover that node instead.",
         node = identity.node,
         name = config.cluster.name,

@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use counterfoil_replay::check::Tally;
+use counterfoil_replay::check::Counts;
 use counterfoil_replay::lobster::Day;
 use counterfoil_replay::{Options, ReplayError, Report};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -108,7 +108,7 @@ fn print(args: &Args, report: &Report) -> Result<(), CliError> {
         writeln!(out, "{:#}", serde_json::to_value(report).unwrap_or_default())?;
         return Ok(());
     }
-    let Tally { events, commands, duplicates, rejected, seeds, .. } = report.tally;
+    let Counts { events, commands, duplicates, rejected, seeds, .. } = report.tally;
     let mut rows = vec![
         ("market", report.market.clone()),
         ("events", events.to_string()),

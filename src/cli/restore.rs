@@ -9,7 +9,7 @@ use serde_json::json;
 use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::backup::Target;
-use super::certs::way_back_in;
+use super::certs::access_instructions;
 use super::table::{list, time};
 use crate::client::dates;
 use crate::config::Config;
@@ -91,7 +91,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
 }
 
 fn restore_with_progress(restore: &Restore<'_>) -> Result<RestoreReport, RestoreError> {
-    const LOOK_EVERY: Duration = Duration::from_millis(200);
+    const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
     let control = Control::default();
     let bar = ProgressBar::no_length();
     if let Ok(style) = ProgressStyle::with_template("{spinner} {bytes} restored in {elapsed}") {
@@ -101,16 +101,16 @@ fn restore_with_progress(restore: &Restore<'_>) -> Result<RestoreReport, Restore
         let (sender, done) = std::sync::mpsc::sync_channel::<()>(1);
         let (bar, control) = (&bar, &control);
         threads.spawn(move || {
-            while done.recv_timeout(LOOK_EVERY) == Err(std::sync::mpsc::RecvTimeoutError::Timeout) {
+            while done.recv_timeout(REFRESH_INTERVAL) == Err(std::sync::mpsc::RecvTimeoutError::Timeout) {
                 bar.set_position(control.bytes());
                 bar.tick();
             }
             bar.finish_and_clear();
         });
-        let passed = |problem: &BackupError| {
+        let on_skip = |problem: &BackupError| {
             bar.suspend(|| eprintln!("counterfoil: {problem}; using another backup that holds the same data"));
         };
-        let restored = restore.run(control, &passed);
+        let restored = restore.run(control, &on_skip);
         drop(sender);
         restored
     })
@@ -167,7 +167,7 @@ fn print(output: Output, report: RestoreReport, config: &Config) -> Result<(), C
         writeln!(
             out,
             "\nAccess control is enabled, and {name} is an administrator. {}",
-            way_back_in(config, name.as_str())
+            access_instructions(config, name.as_str())
         )?;
     }
     Ok(out.flush()?)

@@ -10,7 +10,7 @@ const TICKS_PER_SECOND: f64 = 100.0;
 
 /// The resource usage of one node during a run.
 #[derive(Debug, Clone, Serialize)]
-pub struct NodeCost {
+pub struct NodeUsage {
     /// The node's id.
     pub id: u16,
     /// The CPU time, user plus system.
@@ -24,7 +24,7 @@ pub struct NodeCost {
     pub memory_bytes: u64,
 }
 
-impl NodeCost {
+impl NodeUsage {
     /// Reads the usage of process `pid` since it started. Values that the kernel does not provide are 0.
     pub fn of(id: u16, pid: u32) -> Self {
         let process = Path::new("/proc").join(pid.to_string());
@@ -65,8 +65,8 @@ impl NodeCost {
 }
 
 /// Returns the name and CPU seconds of the process or thread with this `/proc` directory.
-fn cpu(folder: &Path) -> Option<(String, f64)> {
-    let stat = std::fs::read_to_string(folder.join("stat")).ok()?;
+fn cpu(dir: &Path) -> Option<(String, f64)> {
+    let stat = std::fs::read_to_string(dir.join("stat")).ok()?;
     // The name is in parentheses and may itself contain parentheses.
     let (name, rest) = stat.split_once('(')?.1.rsplit_once(')')?;
     // User and system time are fields 14 and 15.

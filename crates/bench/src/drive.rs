@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use hdrhistogram::Histogram;
 use tokio::sync::{Mutex, mpsc};
 
-use super::workload::{AnswerCounts, Traffic};
+use super::workload::{ResultCounts, Traffic};
 use crate::BenchError;
 use counterfoil_client::{Client, ClientError, Session, SessionOptions};
 
@@ -74,25 +74,25 @@ impl Pace {
 
 /// The measurements of all clients together.
 #[derive(Debug)]
-pub struct Measured {
+pub struct Measurements {
     /// One latency for each command that was due during the measurement, whenever it completed. Latency counts from the
     /// due time, so in an open loop a stall shows in every command that it delayed (no coordinated omission).
     pub latencies: Histogram<u64>,
     /// The number of commands or reads that completed during the measurement.
     pub commands: u64,
     /// The rejections and trades among their results.
-    pub told: AnswerCounts,
+    pub counts: ResultCounts,
     /// The number of commands sent, including the warm-up.
     pub sent: u64,
 }
 
-impl Measured {
+impl Measurements {
     /// Creates empty measurements.
     pub fn new() -> Result<Self, BenchError> {
         let latencies = Histogram::new_with_bounds(1, LATENCY_US_MAX, 3);
         let latencies =
             latencies.map_err(|error| BenchError::Run(format!("failed to create the latency histogram: {error}")))?;
-        Ok(Self { latencies, commands: 0, told: AnswerCounts::default(), sent: 0 })
+        Ok(Self { latencies, commands: 0, counts: ResultCounts::default(), sent: 0 })
     }
 
     /// Records commands that were never sent. They are assumed to have been due evenly over the final `late` of the
@@ -106,7 +106,7 @@ impl Measured {
         }
     }
 
-    fn note(&mut self, plan: &Plan, due: Instant, commands: u64, told: AnswerCounts) {
+    fn note(&mut self, plan: &Plan, due: Instant, commands: u64, counts: ResultCounts) {
         let (now, measured) = (Instant::now(), plan.start..plan.end);
         if measured.contains(&due) {
             let latency = u64::try_from(now.saturating_duration_since(due).as_micros()).unwrap_or(u64::MAX);
@@ -114,7 +114,7 @@ impl Measured {
         }
         if measured.contains(&now) {
             self.commands += commands;
-            self.told += told;
+            self.counts += counts;
         }
     }
 }
@@ -125,30 +125,30 @@ pub async fn session(
     plan: Plan,
     pace: Pace,
     mut traffic: Traffic,
-    measured: &RefCell<Measured>,
+    measured: &RefCell<Measurements>,
 ) -> Result<(), BenchError> {
     let options = SessionOptions { in_flight: plan.in_flight as usize, ..SessionOptions::default() };
     let Session { mut sender, mut receiver } = client.session(options);
-    let mut asked = VecDeque::with_capacity(options.in_flight);
-    let mut goes_on = true;
-    while goes_on || !asked.is_empty() {
+    let mut pending = VecDeque::with_capacity(options.in_flight);
+    let mut sending = true;
+    while sending || !pending.is_empty() {
         tokio::select! {
             // Preferring sends cannot starve the responses, because the number of requests in flight is bounded.
             biased;
-            due = pace.next(&plan), if goes_on && asked.len() < options.in_flight => match due {
+            due = pace.next(&plan), if sending && pending.len() < options.in_flight => match due {
                 Some(due) => {
-                    asked.push_back(due);
+                    pending.push_back(due);
                     measured.borrow_mut().sent += u64::from(plan.batch);
                     sender.send(traffic.batch(plan.batch)).await?;
                 }
-                None => goes_on = false,
+                None => sending = false,
             },
-            answer = receiver.next(), if !asked.is_empty() => {
-                let (answer, due) = answer?.zip(asked.pop_front()).ok_or(ClientError::SessionEnded)?;
+            response = receiver.next(), if !pending.is_empty() => {
+                let (response, due) = response?.zip(pending.pop_front()).ok_or(ClientError::SessionEnded)?;
                 let refused = |refusal| BenchError::Run(format!("a batch failed: {refusal}"));
-                let results = answer.results.map_err(refused)?;
-                let told = traffic.learn(&results);
-                measured.borrow_mut().note(&plan, due, results.len() as u64, told);
+                let results = response.results.map_err(refused)?;
+                let counts = traffic.learn(&results);
+                measured.borrow_mut().note(&plan, due, results.len() as u64, counts);
             }
         }
     }
@@ -159,13 +159,13 @@ pub async fn session(
 pub async fn calls(
     plan: Plan,
     pace: Pace,
-    measured: &RefCell<Measured>,
-    mut call: impl AsyncFnMut() -> Result<AnswerCounts, ClientError>,
+    measured: &RefCell<Measurements>,
+    mut call: impl AsyncFnMut() -> Result<ResultCounts, ClientError>,
 ) -> Result<(), BenchError> {
     while let Some(due) = pace.next(&plan).await {
         measured.borrow_mut().sent += 1;
-        let told = call().await?;
-        measured.borrow_mut().note(&plan, due, 1, told);
+        let counts = call().await?;
+        measured.borrow_mut().note(&plan, due, 1, counts);
     }
     Ok(())
 }
@@ -203,9 +203,9 @@ mod tests {
     fn latency_counts_from_the_due_time_even_after_the_end() {
         let now = Instant::now();
         let plan = plan(now - 40 * MS, now - 10 * MS);
-        let mut measured = Measured::new().expect("a histogram");
+        let mut measured = Measurements::new().expect("a histogram");
         for due in [50, 30, 5] {
-            measured.note(&plan, now - due * MS, 2, AnswerCounts::default());
+            measured.note(&plan, now - due * MS, 2, ResultCounts::default());
         }
         // The first was due before the start and the last after the end. None completed during the measurement.
         assert_eq!((measured.latencies.len(), measured.commands), (2, 0));
@@ -214,7 +214,7 @@ mod tests {
 
     #[test]
     fn unsent_commands_count_as_waiting_until_the_end() {
-        let mut measured = Measured::new().expect("a histogram");
+        let mut measured = Measurements::new().expect("a histogram");
         measured.add_unsent(0, Duration::ZERO);
         assert!(measured.latencies.is_empty());
         measured.add_unsent(4_999, 2_000 * MS);

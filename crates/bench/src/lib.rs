@@ -23,12 +23,12 @@ use counterfoil_server::ServerConfig;
 use serde::Serialize;
 
 use accounts::Accounts;
-pub use cost::NodeCost;
-use drive::{Measured, Pace, Plan};
-pub use planner::Planned;
-use spawn::Spawned;
-pub use workload::AnswerCounts;
+pub use cost::NodeUsage;
+use drive::{Measurements, Pace, Plan};
+pub use planner::PlannerReport;
+use spawn::TempCluster;
 use workload::Fixture;
+pub use workload::ResultCounts;
 
 /// The kind of load.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -149,7 +149,7 @@ pub struct Report {
     pub commands_per_second: f64,
     /// The rejections and trades among the results.
     #[serde(flatten)]
-    pub told: AnswerCounts,
+    pub counts: ResultCounts,
     /// The number of commands that were due during the measurement but never sent, because the cluster could not sustain
     /// the rate.
     pub unsent: u64,
@@ -157,10 +157,10 @@ pub struct Report {
     pub latency_us: Latency,
     /// The concurrent requirements calculations.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub requirements: Option<Planned>,
+    pub requirements: Option<PlannerReport>,
     /// The resource usage of spawned nodes, including the warm-up.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub nodes: Vec<NodeCost>,
+    pub nodes: Vec<NodeUsage>,
 }
 
 /// An error from a run.
@@ -225,9 +225,9 @@ pub async fn run_spawned(
     progress: &dyn Fn(Phase),
 ) -> Result<Report, BenchError> {
     let options = &options.effective();
-    refuse_overload(options)?;
+    check_overload(options)?;
     machine::raise_open_files_limit();
-    let (mut spawned, client, layout) = Spawned::start(parent, options.secure).await?;
+    let (mut spawned, client, layout) = TempCluster::start(parent, options.secure).await?;
     let pids = spawned.pids();
     let connect = move |node: Option<&str>| -> Result<Client, BenchError> {
         let endpoints = node.map_or_else(|| layout.endpoints(), |node| vec![node.to_owned()]);
@@ -244,17 +244,17 @@ pub async fn run_spawned(
 
 /// Fails if the load would overflow a node's queue. The node would return errors and the clients would retry, so the
 /// run would measure retries instead of commands.
-fn refuse_overload(options: &Options) -> Result<(), BenchError> {
+fn check_overload(options: &Options) -> Result<(), BenchError> {
     if options.workload.reads() || options.rate.is_some() {
         return Ok(());
     }
-    let under_way = u64::from(options.clients) * u64::from(options.in_flight) * u64::from(options.batch);
+    let in_flight = u64::from(options.clients) * u64::from(options.in_flight) * u64::from(options.batch);
     let queued = ServerConfig::default().sequencer.queue_commands_max;
-    if under_way <= queued as u64 {
+    if in_flight <= queued as u64 {
         return Ok(());
     }
     let reason =
-        format!("with --clients and --in-flight, {under_way} commands are in flight, but a node queues only {queued}");
+        format!("with --clients and --in-flight, {in_flight} commands are in flight, but a node queues only {queued}");
     Err(BenchError::Usage { option: "--batch", reason })
 }
 
@@ -281,8 +281,8 @@ async fn measure(
         false => writers(client, options.clients, &fresh).await?,
     };
     progress(Phase::Running);
-    let costs = || pids.iter().map(|(id, pid)| NodeCost::of(*id, *pid));
-    let before: Vec<NodeCost> = costs().collect();
+    let costs = || pids.iter().map(|(id, pid)| NodeUsage::of(*id, *pid));
+    let before: Vec<NodeUsage> = costs().collect();
     let now = Instant::now();
     let start = now + Duration::from_secs(options.warm_up);
     let end = start + Duration::from_secs(options.seconds);
@@ -302,7 +302,7 @@ async fn measure(
             None => Ok(None),
         }
     };
-    let measured = RefCell::new(Measured::new()?);
+    let measured = RefCell::new(Measurements::new()?);
     let ((), requirements) = futures::try_join!(load(options, &fixture, &clients, plan, paces, &measured), planned)?;
     let nodes = costs().zip(&before).map(|(after, before)| after.since(before)).collect();
     let mut total = measured.into_inner();
@@ -317,7 +317,7 @@ async fn measure(
         load: *options,
         commands: total.commands,
         commands_per_second: total.commands as f64 / options.seconds as f64,
-        told: total.told,
+        counts: total.counts,
         unsent,
         latency_us: Latency { p50: at(0.5), p90: at(0.9), p99: at(0.99), p999: at(0.999), max: total.latencies.max() },
         requirements,
@@ -332,7 +332,7 @@ async fn load(
     clients: &[Client],
     plan: Plan,
     paces: Vec<Pace>,
-    measured: &RefCell<Measured>,
+    measured: &RefCell<Measurements>,
 ) -> Result<(), BenchError> {
     let clients = clients.iter().zip(paces);
     if !options.unary && !options.workload.reads() {
@@ -345,8 +345,8 @@ async fn load(
         drive::calls(plan, pace, measured, async move || {
             // Reads are linearizable by default.
             match options.workload {
-                Workload::Reads => client.list_balances(traffic.balances()).await.map(|_| AnswerCounts::default()),
-                Workload::Postings => client.list_postings(traffic.postings()).await.map(|_| AnswerCounts::default()),
+                Workload::Reads => client.list_balances(traffic.balances()).await.map(|_| ResultCounts::default()),
+                Workload::Postings => client.list_postings(traffic.postings()).await.map(|_| ResultCounts::default()),
                 _ => {
                     let result = client.execute(traffic.command()).await?;
                     Ok(traffic.learn(&[result]))
@@ -380,12 +380,12 @@ async fn readers(
     connect: impl Fn(Option<&str>) -> Result<Client, BenchError>,
 ) -> Result<Vec<Client>, BenchError> {
     let status = client.get_status(api::GetStatusRequest {}).await?;
-    let asked = |member: &&api::Member| match options.read_from {
+    let selected = |member: &&api::Member| match options.read_from {
         ReadFrom::Leader => member.node_id == status.leader_id,
         ReadFrom::Followers => member.node_id != status.leader_id,
         ReadFrom::All => true,
     };
-    let nodes: Vec<&api::Member> = status.members.iter().filter(asked).collect();
+    let nodes: Vec<&api::Member> = status.members.iter().filter(selected).collect();
     if nodes.is_empty() {
         return Err(BenchError::Run("no node matches --read-from".to_owned()));
     }

@@ -33,7 +33,7 @@ const DUE: std::ops::Range<u64> = 20..365;
 
 /// The results of the concurrent requirements calculations.
 #[derive(Debug, Clone, Serialize)]
-pub struct Planned {
+pub struct PlannerReport {
     /// The number of demand lines in each calculation.
     pub lines: u32,
     /// The number of calculations that started during the measurement.
@@ -58,8 +58,8 @@ pub async fn run(
     lines: u32,
     start: Instant,
     end: Instant,
-) -> Result<Planned, BenchError> {
-    let (done, told) = oneshot::channel();
+) -> Result<PlannerReport, BenchError> {
+    let (done, receiver) = oneshot::channel();
     thread::spawn(move || {
         let result = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
             Ok(runtime) => runtime.block_on(async { calculate(&connect()?, lines, start, end).await }),
@@ -68,11 +68,11 @@ pub async fn run(
         // Sending fails only if the run has already failed and dropped the receiver.
         let _ = done.send(result);
     });
-    told.await.unwrap_or_else(|_| Err(BenchError::Run("the planner thread exited without a result".to_owned())))
+    receiver.await.unwrap_or_else(|_| Err(BenchError::Run("the planner thread exited without a result".to_owned())))
 }
 
-async fn calculate(client: &Client, lines: u32, start: Instant, end: Instant) -> Result<Planned, BenchError> {
-    let mut planned = Planned { lines, calculations: 0, longest_ms: 0 };
+async fn calculate(client: &Client, lines: u32, start: Instant, end: Instant) -> Result<PlannerReport, BenchError> {
+    let mut planned = PlannerReport { lines, calculations: 0, longest_ms: 0 };
     while Instant::now() < end {
         let begin = Instant::now();
         client.get_requirements(api::GetRequirementsRequest { plant_id: PLANT, ..Default::default() }).await?;
@@ -110,7 +110,7 @@ async fn define(client: &Client) -> Result<(), BenchError> {
     let made = (0..PER_LEVEL * DEPTH).rev();
     bodies.extend(made.map(|number| Body::DefineBom(bom(number, &mut random))));
     let named: Vec<(String, Body)> =
-        (0..).zip(bodies).map(|(place, body): (u32, _)| (place.to_string(), body)).collect();
+        (0..).zip(bodies).map(|(index, body): (u32, _)| (index.to_string(), body)).collect();
     for part in named.chunks(BATCH) {
         send(client, part).await?;
     }
@@ -143,11 +143,11 @@ async fn send(client: &Client, named: &[(String, Body)]) -> Result<u64, BenchErr
         body: Some(body.clone()),
     };
     let commands = named.iter().map(command).collect();
-    let answer = client.submit(api::SubmitRequest { commands }).await?;
-    if let Some(result) = answer.results.iter().find(|result| result.rejection != 0) {
+    let response = client.submit(api::SubmitRequest { commands }).await?;
+    if let Some(result) = response.results.iter().find(|result| result.rejection != 0) {
         return Err(BenchError::Rejected(format!("creating the plans: {}", result.rejection().as_str_name())));
     }
-    let first = answer.results.first().and_then(|result| result.position);
+    let first = response.results.first().and_then(|result| result.position);
     Ok(first.map_or(0, |position| position.sequence))
 }
 
@@ -175,8 +175,8 @@ fn item(number: u64, random: &mut Rng) -> api::DefineItem {
 fn bom(number: u64, random: &mut Rng) -> api::DefineBom {
     let next_level = (number / PER_LEVEL + 1) * PER_LEVEL;
     let mut lines = Vec::new();
-    for place in 0..2 + random.below(4) {
-        let range = if place == 0 { PER_LEVEL } else { ITEMS - next_level };
+    for index in 0..2 + random.below(4) {
+        let range = if index == 0 { PER_LEVEL } else { ITEMS - next_level };
         let component_id = id_of(next_level + random.below(range));
         lines.push(api::BomLine { component_id, quantity: 1 + random.below(3), ..Default::default() });
     }

@@ -14,22 +14,22 @@ const NODES: u16 = 3;
 const PORT: u16 = 17_401;
 
 /// Three nodes in a temporary directory, which is removed when this value is dropped.
-pub struct Spawned {
+pub struct TempCluster {
     nodes: Nodes,
-    folder: TempDir,
+    temp: TempDir,
 }
 
-impl Spawned {
+impl TempCluster {
     /// Starts the nodes in a new directory under `parent` and waits until they are ready.
     pub async fn start(parent: &Path, secure: bool) -> Result<(Self, Client, Layout), BenchError> {
-        let folder = tempfile::Builder::new().prefix("counterfoil-bench-").tempdir_in(parent);
-        let folder = folder.map_err(|source| BenchError::File { path: parent.to_owned(), source })?;
-        let dir = folder.path().to_owned();
+        let temp = tempfile::Builder::new().prefix("counterfoil-bench-").tempdir_in(parent);
+        let temp = temp.map_err(|source| BenchError::File { path: parent.to_owned(), source })?;
+        let dir = temp.path().to_owned();
         let layout = Layout { dir, nodes: NODES, client_port: PORT, secure, console: false };
         layout.prepare()?;
-        let mut spawned = Self { nodes: Nodes::start(layout.clone(), quiet)?, folder };
+        let mut spawned = Self { nodes: Nodes::start(layout.clone(), quiet)?, temp };
         let ready = tokio::select! {
-            error = spawned.nodes.first_to_end() => Err(error),
+            error = spawned.nodes.wait_for_exit() => Err(error),
             ready = wait_until_ready(&layout) => ready,
         };
         match ready {
@@ -43,14 +43,14 @@ impl Spawned {
 
     /// Waits until a node exits unexpectedly, and returns the error.
     pub async fn ended(&mut self) -> BenchError {
-        let error = self.nodes.first_to_end().await;
+        let error = self.nodes.wait_for_exit().await;
         self.with_logs(error)
     }
 
     /// Keeps the directory, so that the nodes' logs can be inspected, and adds its path to `error`.
     fn with_logs(&mut self, error: ClusterError) -> BenchError {
-        self.folder.disable_cleanup(true);
-        BenchError::Run(format!("{error}; the nodes' logs are in {}", self.folder.path().display()))
+        self.temp.disable_cleanup(true);
+        BenchError::Run(format!("{error}; the nodes' logs are in {}", self.temp.path().display()))
     }
 
     /// Returns the node id and process id of each node.

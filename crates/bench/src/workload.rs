@@ -101,7 +101,7 @@ impl Fixture {
             accounts: Arc::clone(&self.accounts),
             random: Rng::new(counterfoil_client::random_id().0 as u64),
             ids: Ids::fresh(),
-            asked: VecDeque::new(),
+            pending: VecDeque::new(),
             open: Vec::new(),
             works: VecDeque::new(),
         }
@@ -110,7 +110,7 @@ impl Fixture {
 
 /// Counts of the outcomes in command results.
 #[derive(Debug, Clone, Copy, Default, Serialize)]
-pub struct AnswerCounts {
+pub struct ResultCounts {
     /// Rejected commands, excluding those in `too_late`.
     pub errors: u64,
     /// Cancels and replacements that were rejected because the order had already been filled.
@@ -119,7 +119,7 @@ pub struct AnswerCounts {
     pub trades: u64,
 }
 
-impl AddAssign for AnswerCounts {
+impl AddAssign for ResultCounts {
     fn add_assign(&mut self, other: Self) {
         self.errors += other.errors;
         self.too_late += other.too_late;
@@ -136,7 +136,7 @@ pub struct Traffic {
     random: Rng,
     ids: Ids,
     /// One entry per command in flight, in order: the account if the command may leave an open order.
-    asked: VecDeque<Option<u64>>,
+    pending: VecDeque<Option<u64>>,
     /// The account id and order id of each open order.
     open: Vec<(u64, u64)>,
     /// The id and last reported state of each work order that is not closed.
@@ -157,7 +157,7 @@ impl Traffic {
             Workload::Mixed if self.random.below(2) == 0 => self.order(),
             Workload::Transfers | Workload::Mixed | Workload::Reads | Workload::Postings => self.transfer(),
         };
-        self.asked.push_back(match &body {
+        self.pending.push_back(match &body {
             api::command::Body::NewOrder(new) => Some(new.account_id),
             api::command::Body::ReplaceOrder(replace) => Some(replace.account_id),
             _ => None,
@@ -212,8 +212,8 @@ impl Traffic {
 
     /// Removes a random order from `open`. [`Self::learn`] adds it back if the result shows that it is still open.
     fn take(&mut self) -> (u64, Option<api::OrderReference>) {
-        let place = self.random.below(self.open.len() as u64) as usize;
-        let (account_id, order_id) = self.open.swap_remove(place);
+        let index = self.random.below(self.open.len() as u64) as usize;
+        let (account_id, order_id) = self.open.swap_remove(index);
         (account_id, Some(reference(order_id)))
     }
 
@@ -244,25 +244,25 @@ impl Traffic {
 
     /// Processes results in the order of their commands. Remembers open orders for later cancels and replacements, and
     /// unfinished work orders for their next step.
-    pub fn learn(&mut self, results: &[api::CommandResult]) -> AnswerCounts {
-        let mut told = AnswerCounts::default();
+    pub fn learn(&mut self, results: &[api::CommandResult]) -> ResultCounts {
+        let mut counts = ResultCounts::default();
         for result in results {
             if let Some(order) = result.work_order.as_ref().filter(|order| order.state() != api::WorkOrderState::Closed)
             {
                 self.works.push_back((order.work_order_id, order.state()));
             }
-            let account = self.asked.pop_front().flatten();
+            let account = self.pending.pop_front().flatten();
             match result.rejection() {
                 api::Rejection::Unspecified => {}
-                api::Rejection::OrderNotOpen => told.too_late += 1,
-                _ => told.errors += 1,
+                api::Rejection::OrderNotOpen => counts.too_late += 1,
+                _ => counts.errors += 1,
             }
             if let Some(order) = &result.order {
-                told.trades += u64::from(order.trade_count);
+                counts.trades += u64::from(order.trade_count);
                 self.open.extend(account.filter(|_| order.open > 0).map(|account| (account, order.order_id)));
             }
         }
-        told
+        counts
     }
 
     /// Returns a request for a random account's balances.

@@ -20,9 +20,9 @@ use rcgen::{
 use serde::{Deserialize, Serialize};
 
 /// The validity of a CA certificate, in days.
-pub const AUTHORITY_DAYS: u64 = 3_650;
+pub const CA_DAYS: u64 = 3_650;
 /// The name of the index file that lists the issued certificates.
-const LIST: &str = "certificates.toml";
+const INDEX_FILE: &str = "certificates.toml";
 
 /// An error from a certificate directory.
 #[derive(Debug, thiserror::Error)]
@@ -67,7 +67,7 @@ impl Kind {
 
     /// Returns the parameters of this kind's CA certificate. The name must not change: it is rebuilt here as the issuer
     /// name whenever an existing CA signs a certificate.
-    fn authority(self) -> CertificateParams {
+    fn ca(self) -> CertificateParams {
         let mut params = CertificateParams::default();
         params.distinguished_name = named(&format!("Counterfoil's authority for {}s", self.word()));
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
@@ -78,7 +78,7 @@ impl Kind {
 
 /// The contents of the index file.
 #[derive(Debug, Default, Serialize, Deserialize)]
-struct Issued {
+struct Index {
     #[serde(default)]
     certificate: Vec<Entry>,
 }
@@ -108,9 +108,9 @@ pub struct Files {
 
 /// A certificate directory.
 #[derive(Debug, Clone)]
-pub struct Folder(PathBuf);
+pub struct CertDir(PathBuf);
 
-impl Folder {
+impl CertDir {
     /// Refers to the directory at `path`, which need not exist yet.
     pub fn at(path: &Path) -> Self {
         Self(path.to_owned())
@@ -118,24 +118,24 @@ impl Folder {
 
     /// Creates the directory and both CAs unless they exist. Returns whether a CA was created.
     pub fn prepare(&self) -> Result<bool, CertError> {
-        let mut made = false;
+        let mut created = false;
         std::fs::create_dir_all(&self.0).map_err(|source| CertError::File { path: self.0.clone(), source })?;
         for kind in [Kind::Node, Kind::Client] {
-            let files = self.files_of(kind);
+            let files = self.ca_files(kind);
             if !files.certificate.exists() {
                 let key = KeyPair::generate().map_err(CertError::Generate)?;
-                let params = until(kind.authority(), AUTHORITY_DAYS);
+                let params = until(kind.ca(), CA_DAYS);
                 let certificate = params.self_signed(&key).map_err(CertError::Generate)?;
                 write_secret(&files.key, &key.serialize_pem())?;
                 write(&files.certificate, &certificate.pem())?;
-                made = true;
+                created = true;
             }
         }
-        Ok(made)
+        Ok(created)
     }
 
     /// Returns the files of the CA for `kind`.
-    pub fn files_of(&self, kind: Kind) -> Files {
+    pub fn ca_files(&self, kind: Kind) -> Files {
         self.files(&format!("{}-ca", kind.word()))
     }
 
@@ -170,10 +170,10 @@ impl Folder {
         // Nodes also connect to each other as TLS clients.
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
         params.extended_key_usages.extend((kind == Kind::Node).then_some(ExtendedKeyUsagePurpose::ServerAuth));
-        let (authority, files) = (self.files_of(kind), self.files(name));
-        let key = std::fs::read_to_string(&authority.key);
-        let key = key.map_err(|source| CertError::File { path: authority.key.clone(), source })?;
-        let issuer = Issuer::new(kind.authority(), KeyPair::from_pem(&key).map_err(CertError::Generate)?);
+        let (ca, files) = (self.ca_files(kind), self.files(name));
+        let key = std::fs::read_to_string(&ca.key);
+        let key = key.map_err(|source| CertError::File { path: ca.key.clone(), source })?;
+        let issuer = Issuer::new(kind.ca(), KeyPair::from_pem(&key).map_err(CertError::Generate)?);
         let key = KeyPair::generate().map_err(CertError::Generate)?;
         let certificate = params.signed_by(&key, &issuer).map_err(CertError::Generate)?;
         write_secret(&files.key, &key.serialize_pem())?;
@@ -183,7 +183,7 @@ impl Folder {
         let (name, hosts) = (name.to_owned(), hosts.to_vec());
         issued.certificate.push(Entry { name, kind, valid_until: day(days), hosts });
         let text = toml::to_string(&issued).map_err(|error| CertError::Index(error.to_string()))?;
-        write(&self.0.join(LIST), &text)?;
+        write(&self.0.join(INDEX_FILE), &text)?;
         Ok(files)
     }
 
@@ -198,10 +198,10 @@ impl Folder {
         Ok(self.list()?.into_iter().filter(|entry| entry.valid_until < limit).collect())
     }
 
-    fn read_index(&self) -> Result<Issued, CertError> {
-        let path = self.0.join(LIST);
+    fn read_index(&self) -> Result<Index, CertError> {
+        let path = self.0.join(INDEX_FILE);
         if !path.exists() {
-            return Ok(Issued::default());
+            return Ok(Index::default());
         }
         let text = std::fs::read_to_string(&path).map_err(|source| CertError::File { path: path.clone(), source })?;
         toml::from_str(&text).map_err(|error| CertError::Index(format!("{}: {error}", path.display())))
@@ -240,20 +240,20 @@ fn write(path: &Path, text: &str) -> Result<(), CertError> {
 /// Writes a private key that other users cannot read. A replacement keeps the old file's owner, group and group read
 /// permission, so a node that could read the old key can read the new one.
 fn write_secret(path: &Path, text: &str) -> Result<(), CertError> {
-    let wrong = |source| CertError::File { path: path.to_owned(), source };
+    let file_error = |source| CertError::File { path: path.to_owned(), source };
     let before = std::fs::metadata(path).ok();
     // Remove the old file first: overwriting a world-readable file would keep its mode.
     match std::fs::remove_file(path) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => return Err(wrong(error)),
+        Err(error) if error.kind() != std::io::ErrorKind::NotFound => return Err(file_error(error)),
         _ => {}
     }
     let file = std::fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(path);
-    let mut file = file.map_err(wrong)?;
+    let mut file = file.map_err(file_error)?;
     // If the old ownership cannot be restored, the file stays readable only by the current user.
     if let Some(before) = before.filter(|before| fchown(&file, Some(before.uid()), Some(before.gid())).is_ok()) {
-        file.set_permissions(Permissions::from_mode(0o600 | (before.mode() & 0o040))).map_err(wrong)?;
+        file.set_permissions(Permissions::from_mode(0o600 | (before.mode() & 0o040))).map_err(file_error)?;
     }
-    file.write_all(text.as_bytes()).map_err(wrong)
+    file.write_all(text.as_bytes()).map_err(file_error)
 }
 
 #[cfg(test)]
@@ -277,11 +277,11 @@ mod tests {
     #[test]
     fn issued_certificate_loads_and_can_be_renewed() {
         let dir = tempfile::tempdir().expect("a temporary directory");
-        let folder = Folder::at(dir.path());
-        folder.prepare().expect("the CAs are created");
-        let issue = |days| folder.issue(Kind::Node, "node1", &["127.0.0.1".to_owned()], days).expect("issued");
+        let certs = CertDir::at(dir.path());
+        certs.prepare().expect("the CAs are created");
+        let issue = |days| certs.issue(Kind::Node, "node1", &["127.0.0.1".to_owned()], days).expect("issued");
         let Files { certificate, key } = issue(1);
-        let authorities = vec![folder.files_of(Kind::Node).certificate];
+        let authorities = vec![certs.ca_files(Kind::Node).certificate];
         let hosts = vec!["127.0.0.1".to_owned()];
         let credentials = Credentials::load(TlsFiles { certificate, key, authorities, hosts, ..TlsFiles::default() });
         let credentials = credentials.expect("the key matches the certificate");
@@ -289,13 +289,13 @@ mod tests {
         issue(100);
         assert_eq!(credentials.renew(), Ok(true));
         assert_eq!(credentials.fault(), None);
-        assert_eq!(folder.list().expect("a list").len(), 1);
+        assert_eq!(certs.list().expect("a list").len(), 1);
         assert!(
-            folder.issue_new(Kind::Client, "node1", &[], 1).is_err(),
+            certs.issue_new(Kind::Client, "node1", &[], 1).is_err(),
             "a client certificate must not replace a node's"
         );
         for bad in ["", "../x", "node-ca", ".x", "a b"] {
-            assert!(folder.issue(Kind::Client, bad, &[], 1).is_err(), "{bad:?}");
+            assert!(certs.issue(Kind::Client, bad, &[], 1).is_err(), "{bad:?}");
         }
     }
 }

@@ -20,11 +20,11 @@ type Ends = (SocketAddr, SocketAddr);
 #[derive(Debug, Default)]
 pub struct Callers {
     processes: Mutex<BTreeMap<u32, u64>>,
-    seen: tokio::sync::Mutex<Seen>,
+    latest: tokio::sync::Mutex<Scan>,
 }
 
 #[derive(Debug, Default)]
-struct Seen {
+struct Scan {
     /// When the scan started.
     at: Option<Instant>,
     callers: BTreeMap<Ends, u64>,
@@ -39,21 +39,21 @@ impl Callers {
     }
 
     /// Returns the node that connected from `peer` to `here`, or [`CLIENT`] if the caller is not a node.
-    pub async fn who(&self, peer: SocketAddr, here: SocketAddr) -> u64 {
-        let asked = Instant::now();
-        let mut seen = self.seen.lock().await;
-        if seen.at.is_none_or(|at| at < asked) {
+    pub async fn identify(&self, peer: SocketAddr, here: SocketAddr) -> u64 {
+        let lookup = Instant::now();
+        let mut latest = self.latest.lock().await;
+        if latest.at.is_none_or(|at| at < lookup) {
             let processes = self.processes.lock().unwrap_or_else(PoisonError::into_inner).clone();
             let at = Some(Instant::now());
-            let callers = tokio::task::spawn_blocking(move || look(&processes)).await.unwrap_or_default();
-            *seen = Seen { at, callers };
+            let callers = tokio::task::spawn_blocking(move || scan(&processes)).await.unwrap_or_default();
+            *latest = Scan { at, callers };
         }
-        seen.callers.get(&(peer, here)).copied().unwrap_or(CLIENT)
+        latest.callers.get(&(peer, here)).copied().unwrap_or(CLIENT)
     }
 }
 
 /// Scans `/proc` for the connections of `processes`, and maps each connection to its node.
-fn look(processes: &BTreeMap<u32, u64>) -> BTreeMap<Ends, u64> {
+fn scan(processes: &BTreeMap<u32, u64>) -> BTreeMap<Ends, u64> {
     let mut nodes = BTreeMap::new();
     for (pid, node) in processes {
         let files = std::fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
@@ -103,9 +103,9 @@ mod tests {
             let (accepted, peer) = listener.accept().await.expect("accepted");
             open.push((stream, accepted, peer));
         }
-        let asked = open.iter().map(|(_, _, peer)| callers.who(*peer, here));
-        assert_eq!(futures::future::join_all(asked).await, [1, 1, 1]);
+        let lookup = open.iter().map(|(_, _, peer)| callers.identify(*peer, here));
+        assert_eq!(futures::future::join_all(lookup).await, [1, 1, 1]);
         callers.runs(u32::MAX, 1);
-        assert_eq!(callers.who(open[0].2, here).await, CLIENT, "the node now runs in another process");
+        assert_eq!(callers.identify(open[0].2, here).await, CLIENT, "the node now runs in another process");
     }
 }

@@ -36,7 +36,7 @@ pub async fn close(
     recorder: &Recorder,
     mut level: u32,
 ) -> Result<Closing, ChaosError> {
-    let states = quiet(nodes).await?;
+    let states = wait_until_idle(nodes).await?;
     let clients = members
         .iter()
         .map(|member| Client::new(&[&member.endpoint], ClientOptions::default()))
@@ -58,7 +58,7 @@ pub async fn close(
 }
 
 /// Waits until the nodes have the same state and it stops changing. Pending transfers and orders may still expire.
-async fn quiet(nodes: &Nodes) -> Result<Vec<NodeState>, ChaosError> {
+async fn wait_until_idle(nodes: &Nodes) -> Result<Vec<NodeState>, ChaosError> {
     let deadline = Instant::now() + RECOVERY_TIMEOUT;
     loop {
         let before = nodes.equal().await?;

@@ -6,7 +6,7 @@ use tokio::time::sleep;
 
 use super::Progress;
 use super::nodes::Nodes;
-use super::outcome::Inflicted;
+use super::outcome::InjectedFault;
 use super::recorder::Recorder;
 use super::scenario::{Fault, Victim};
 use super::target::{Act, Network, Target};
@@ -50,7 +50,7 @@ pub struct Drill<'a> {
     pub random: Rng,
     pub pace: Pace,
     pub began: Instant,
-    pub inflicted: Vec<Inflicted>,
+    pub inflicted: Vec<InjectedFault>,
 }
 
 impl Drill<'_> {
@@ -67,8 +67,8 @@ impl Drill<'_> {
             if over {
                 return Ok(());
             }
-            let place = self.random.below(left.len() as u64) as usize;
-            self.round(left.swap_remove(place)).await?;
+            let index = self.random.below(left.len() as u64) as usize;
+            self.round(left.swap_remove(index)).await?;
             if left.is_empty() {
                 (left, is_first_turn) = (faults.to_vec(), false);
             }
@@ -88,8 +88,8 @@ impl Drill<'_> {
         let (leader, status) = self.nodes.leader().await?;
         let victims = self.victims(fault, leader);
         if fault.victim() == Victim::EachInTurn {
-            for place in victims {
-                self.inflict(fault, &[place], status.node_id).await?;
+            for index in victims {
+                self.inflict(fault, &[index], status.node_id).await?;
             }
             return Ok(());
         }
@@ -98,10 +98,10 @@ impl Drill<'_> {
 
     fn victims(&mut self, fault: Fault, leader: usize) -> Vec<usize> {
         let count = self.target.members().len();
-        let others: Vec<usize> = (0..count).filter(|place| *place != leader).collect();
-        let one_of = |random: &mut Rng, places: &[usize]| match places {
+        let others: Vec<usize> = (0..count).filter(|index| *index != leader).collect();
+        let one_of = |random: &mut Rng, indexes: &[usize]| match indexes {
             [] => leader,
-            places => places[random.below(places.len() as u64) as usize],
+            indexes => indexes[random.below(indexes.len() as u64) as usize],
         };
         match fault.victim() {
             Victim::Leader => vec![leader],
@@ -113,32 +113,32 @@ impl Drill<'_> {
         }
     }
 
-    async fn inflict(&mut self, fault: Fault, places: &[usize], leader: u64) -> Result<(), ChaosError> {
+    async fn inflict(&mut self, fault: Fault, indexes: &[usize], leader: u64) -> Result<(), ChaosError> {
         let members = self.target.members();
-        let nodes: Vec<u64> = places.iter().map(|place| members[*place].id).collect();
+        let nodes: Vec<u64> = indexes.iter().map(|index| members[*index].id).collect();
         let at_seconds = self.began.elapsed().as_secs_f64();
         self.live.fault(fault.name(), &nodes);
         self.recorder.take_pause();
-        let felt = self.hurt(fault, places).await?;
+        let felt = self.inject(fault, indexes).await?;
         // With all nodes down there is no failover to wait for, so the pause is measured after the restart.
         let all_down = fault == Fault::KillAll;
         let gap = if all_down { Duration::ZERO } else { self.recorder.take_pause() };
-        for place in places {
-            self.target.act(*place, fault.mend()).await?;
+        for index in indexes {
+            self.target.act(*index, fault.heal_act()).await?;
         }
-        let rejoin = self.nodes.in_sync(places).await?;
+        let rejoin = self.nodes.in_sync(indexes).await?;
         sleep(self.pace.calm).await;
-        let mend_gap = self.recorder.take_pause();
+        let heal_gap = self.recorder.take_pause();
         let ms = |duration: Duration| u64::try_from(duration.as_millis()).unwrap_or(u64::MAX);
-        let gap = if all_down { mend_gap } else { gap };
-        let done = Inflicted {
+        let gap = if all_down { heal_gap } else { gap };
+        let done = InjectedFault {
             fault: fault.name(),
             at_seconds,
             nodes,
             felt,
             leader,
             gap_ms: ms(gap),
-            mend_gap_ms: ms(mend_gap),
+            mend_gap_ms: ms(heal_gap),
             rejoin_ms: ms(rejoin),
         };
         self.live.done(&done);
@@ -148,17 +148,17 @@ impl Drill<'_> {
 
     /// Injects the fault and waits for its duration. Returns whether the fault was observed to take effect; faults that
     /// cannot be observed always count.
-    async fn hurt(&mut self, fault: Fault, places: &[usize]) -> Result<bool, ChaosError> {
+    async fn inject(&mut self, fault: Fault, indexes: &[usize]) -> Result<bool, ChaosError> {
         match fault {
             Fault::Flap => {
                 let (started, mut felt) = (Instant::now(), false);
                 while started.elapsed() < self.pace.hold * 2 {
                     for act in [fault.act(), Act::Heal] {
-                        for place in places {
-                            self.target.act(*place, act).await?;
+                        for index in indexes {
+                            self.target.act(*index, act).await?;
                         }
                         let turn = Instant::now();
-                        felt = felt || (act != Act::Heal && self.nodes.were_cut_off(places, FLAP).await);
+                        felt = felt || (act != Act::Heal && self.nodes.were_cut_off(indexes, FLAP).await);
                         sleep(FLAP.saturating_sub(turn.elapsed())).await;
                     }
                 }
@@ -167,8 +167,8 @@ impl Drill<'_> {
             Fault::Break => {
                 let started = Instant::now();
                 while started.elapsed() < self.pace.hold {
-                    for place in places {
-                        self.target.act(*place, fault.act()).await?;
+                    for index in indexes {
+                        self.target.act(*index, fault.act()).await?;
                     }
                     sleep(BREAK_PERIOD).await;
                 }
@@ -180,17 +180,17 @@ impl Drill<'_> {
             }
             _ => {}
         }
-        for place in places {
-            self.target.act(*place, fault.act()).await?;
+        for index in indexes {
+            self.target.act(*index, fault.act()).await?;
         }
         let harmed = Instant::now();
         let (lasts, felt) = match fault.act() {
             Act::Kill | Act::Terminate => {
                 let lasts = self.pace.hold.min(DOWN_MAX);
-                (lasts, self.nodes.fell_silent(places, lasts).await)
+                (lasts, self.nodes.fell_silent(indexes, lasts).await)
             }
-            Act::Pause => (self.pace.hold, self.nodes.fell_silent(places, self.pace.hold).await),
-            Act::Network(Network::Isolated) => (self.pace.hold, self.nodes.were_cut_off(places, self.pace.hold).await),
+            Act::Pause => (self.pace.hold, self.nodes.fell_silent(indexes, self.pace.hold).await),
+            Act::Network(Network::Isolated) => (self.pace.hold, self.nodes.were_cut_off(indexes, self.pace.hold).await),
             _ => (self.pace.hold, true),
         };
         if fault != Fault::KillAll {
@@ -201,11 +201,11 @@ impl Drill<'_> {
 
     /// Heals any faults that an aborted test may have left. Errors are ignored, because healing a fault that is not
     /// active may fail.
-    pub async fn mend_all(target: &mut Target) {
-        for place in 0..target.members().len() {
+    pub async fn heal_all(target: &mut Target) {
+        for index in 0..target.members().len() {
             for act in [Act::Resume, Act::Heal, Act::Start] {
                 if target.can(act) {
-                    let _ = target.act(place, act).await;
+                    let _ = target.act(index, act).await;
                 }
             }
         }

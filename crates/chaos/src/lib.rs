@@ -33,11 +33,11 @@ pub use error::ChaosError;
 pub use load::Workload;
 use load::{Load, LoadOptions};
 use nodes::Nodes;
-pub use outcome::{Inflicted, Outcome, Spread};
+pub use outcome::{InjectedFault, Outcome, Spread};
 use recorder::Recorder;
 use scenario::Fault;
 pub use scenario::Scenario;
-use target::{Commands, Compose, DevFolder, OwnCluster, Target};
+use target::{Commands, Compose, DevCluster, OwnCluster, Target};
 pub use target::{OwnOptions, Templates};
 
 /// The timeout for setup and administrative requests.
@@ -92,7 +92,7 @@ pub trait Progress: std::fmt::Debug + Send + Sync {
     /// Reports that a fault is being injected into `nodes`.
     fn fault(&self, fault: &str, nodes: &[u64]);
     /// Reports that a fault has been healed.
-    fn done(&self, done: &Inflicted);
+    fn done(&self, done: &InjectedFault);
     /// Reports the number of commands acknowledged so far, and the current rate.
     fn throughput(&self, acknowledged: u64, per_second: u64);
     /// Reports the last lines of the nodes' logs after an error.
@@ -117,7 +117,7 @@ pub async fn run(
         () = shutdown => Err(ChaosError::Check("interrupted; nothing was checked".to_owned())),
     };
     if result.is_err() {
-        Drill::mend_all(&mut target).await;
+        Drill::heal_all(&mut target).await;
         if let Some(logs) = target.logs() {
             live.logs(&logs);
         }
@@ -129,7 +129,7 @@ pub async fn run(
 async fn open(options: &Options) -> Result<Target, ChaosError> {
     Ok(match &options.target {
         TargetOptions::Own(own) => Target::Own(OwnCluster::start(own, options.scenario.needs_network()).await?),
-        TargetOptions::Dev(dir) => Target::Dev(DevFolder::open(dir)?),
+        TargetOptions::Dev(dir) => Target::Dev(DevCluster::open(dir)?),
         TargetOptions::Compose(project) => Target::Compose(Compose::open(project).await?),
         TargetOptions::Commands(endpoints, templates) => {
             Target::Commands(Commands::new(endpoints, Templates::clone(templates))?)
@@ -147,7 +147,7 @@ fn faults(options: &Options, target: &Target) -> Result<Vec<Fault>, ChaosError> 
                 .to_owned(),
         );
     }
-    match faults.iter().find(|fault| !target.can(fault.act()) || !target.can(fault.mend())) {
+    match faults.iter().find(|fault| !target.can(fault.act()) || !target.can(fault.heal_act())) {
         Some(Fault::Upgrade) => {
             refuse("upgrade requires --old-binary and cannot run against an existing cluster".to_owned())
         }
@@ -165,10 +165,10 @@ async fn drill(
     let members = target.members().to_vec();
     let endpoints: Vec<String> = members.iter().map(|member| member.endpoint.clone()).collect();
     let nodes = Nodes::new(&members)?;
-    let everybody: Vec<usize> = (0..members.len()).collect();
-    nodes.in_sync(&everybody).await?;
-    let patience = ClientOptions { deadline: READY_TIMEOUT, ..ClientOptions::default() };
-    let client = Client::new(&endpoints, patience)?;
+    let all_nodes: Vec<usize> = (0..members.len()).collect();
+    nodes.in_sync(&all_nodes).await?;
+    let timeouts = ClientOptions { deadline: READY_TIMEOUT, ..ClientOptions::default() };
+    let client = Client::new(&endpoints, timeouts)?;
     fixture::prepare(&client).await?;
     let level = nodes.leader().await?.1.feature_level;
 
@@ -209,13 +209,13 @@ async fn drill(
     let demands = demands(faults, options.workload, elapsed);
     let leader_changes = nodes.leader_changes();
     let seen = closing::seen(&closing, counts.clone(), leader_changes);
-    let too_quiet = demands.unmet(&closing.report, &seen);
+    let unmet_demands = demands.unmet(&closing.report, &seen);
     Ok(Outcome::new(
         options.scenario,
         target.name(),
         members.len(),
         elapsed,
-        Findings { closing, inflicted, counts, leader_changes, failures: recorder.failures(), too_quiet },
+        Findings { closing, inflicted, counts, leader_changes, failures: recorder.failures(), unmet_demands },
     ))
 }
 
@@ -233,11 +233,11 @@ async fn report_throughput(live: Arc<dyn Progress>, recorder: Recorder) {
 /// The raw results of a test, from which the [`Outcome`] is built.
 struct Findings {
     closing: Closing,
-    inflicted: Vec<Inflicted>,
+    inflicted: Vec<InjectedFault>,
     counts: BTreeMap<String, u64>,
     leader_changes: u64,
     failures: BTreeMap<String, u64>,
-    too_quiet: Vec<String>,
+    unmet_demands: Vec<String>,
 }
 
 /// Returns the minimum activity that a run with these faults must show to be conclusive.

@@ -123,11 +123,11 @@ impl Load {
     /// Starts all clients.
     pub fn start(endpoints: &[String], recorder: &Recorder, options: LoadOptions) -> Result<Self, ChaosError> {
         let stop = Arc::new(AtomicBool::new(false));
-        let patience = ClientOptions { deadline: DEADLINE, attempt: options.attempt };
+        let timeouts = ClientOptions { deadline: DEADLINE, attempt: options.attempt };
         let mut tasks = JoinSet::new();
         let trader = || -> Result<Trader, ChaosError> {
             Ok(Trader {
-                client: Client::new(endpoints, patience)?,
+                client: Client::new(endpoints, timeouts)?,
                 recorder: recorder.clone(),
                 random: Rng::new(counterfoil_client::random_id().0 as u64),
                 level: options.level,
@@ -149,8 +149,8 @@ impl Load {
         }
         tasks.spawn(trader()?.pipeline());
         for endpoint in endpoints {
-            let patience = ClientOptions { deadline: READ_DEADLINE, attempt: options.attempt };
-            let client = Client::new(&[endpoint], patience)?;
+            let timeouts = ClientOptions { deadline: READ_DEADLINE, attempt: options.attempt };
+            let client = Client::new(&[endpoint], timeouts)?;
             tasks.spawn(Trader { client, ..trader()? }.read());
         }
         Ok(Self { stop, tasks })
@@ -178,7 +178,7 @@ fn pace(period: Duration) -> Option<Interval> {
 }
 
 impl Trader {
-    fn goes_on(&self) -> bool {
+    fn is_running(&self) -> bool {
         !self.stop.load(Ordering::Relaxed)
     }
 
@@ -201,7 +201,7 @@ impl Trader {
     /// Sends one transfer at a time until the load is stopped.
     async fn write_steadily(mut self, period: Duration) {
         let mut pace = pace(period);
-        while self.goes_on() {
+        while self.is_running() {
             if let Some(pace) = &mut pace {
                 pace.tick().await;
             }
@@ -241,7 +241,7 @@ impl Trader {
         let mut reversible = None;
         let mut orders: Vec<u64> = Vec::new();
         let mut pending: Vec<bytes::Bytes> = Vec::new();
-        while self.goes_on() {
+        while self.is_running() {
             let results = match self.random.below(10) {
                 0..=4 => {
                     let commands = (0..1 + self.random.below(3)).map(|_| self.order(account_id)).collect();
@@ -327,11 +327,11 @@ impl Trader {
             orders.clear();
             return Body::MassCancel(api::MassCancel { account_id, ..api::MassCancel::default() });
         }
-        let place = self.random.below(orders.len() as u64) as usize;
-        let reference = api::order_reference::Reference::OrderId(orders[place]);
+        let index = self.random.below(orders.len() as u64) as usize;
+        let reference = api::order_reference::Reference::OrderId(orders[index]);
         let order = Some(api::OrderReference { reference: Some(reference) });
         if self.random.below(2) == 0 {
-            orders.swap_remove(place);
+            orders.swap_remove(index);
             return Body::CancelOrder(api::CancelOrder { account_id, order });
         }
         let limit_price = PRICE - SPREAD + self.random.below(2 * SPREAD + 1);
@@ -383,29 +383,29 @@ impl Trader {
 
     /// Sends ordered batches of transfers through a pipelined session.
     async fn pipeline(mut self) {
-        while self.goes_on() {
+        while self.is_running() {
             let options =
                 SessionOptions { in_flight: SESSION_IN_FLIGHT, stall: Duration::from_secs(1), deadline: DEADLINE };
             let Session { mut sender, mut receiver } = self.client.session(options);
-            let mut under_way = std::collections::VecDeque::new();
+            let mut in_flight = std::collections::VecDeque::new();
             let mut pace = interval(TRADE_PERIOD);
             pace.set_missed_tick_behavior(MissedTickBehavior::Delay);
-            while self.goes_on() || !under_way.is_empty() {
+            while self.is_running() || !in_flight.is_empty() {
                 let answer = tokio::select! {
-                    _ = pace.tick(), if self.goes_on() && under_way.len() < SESSION_IN_FLIGHT => {
+                    _ = pace.tick(), if self.is_running() && in_flight.len() < SESSION_IN_FLIGHT => {
                         let bodies: Vec<_> = (0..3).map(|_| self.transfer()).collect();
                         let commands: Vec<_> = bodies.into_iter().map(|body| self.command(body)).collect();
-                        under_way.push_back(self.recorder.sent(&commands));
+                        in_flight.push_back(self.recorder.sent(&commands));
                         if sender.send(commands).await.is_err() {
                             break;
                         }
                         continue;
                     }
-                    answer = receiver.next(), if !under_way.is_empty() => answer,
+                    answer = receiver.next(), if !in_flight.is_empty() => answer,
                     // The load was stopped after the loop condition was checked.
                     else => break,
                 };
-                match (answer, under_way.pop_front()) {
+                match (answer, in_flight.pop_front()) {
                     (Ok(Some(answer)), Some(operations)) => match answer.results {
                         Ok(results) => self.recorder.answered(&operations, &results),
                         Err(refusal) => self.recorder.failed(&counterfoil_client::ClientError::Refused(refusal)),
@@ -423,7 +423,7 @@ impl Trader {
     /// Reads accounts and the order book from one node, at every consistency level.
     async fn read(mut self) {
         use api::consistency::Level;
-        while self.goes_on() {
+        while self.is_running() {
             let (level, wire) = match self.random.below(4) {
                 0 => (ReadLevel::Stale, Level::Stale(true)),
                 1 => {

@@ -46,32 +46,32 @@ impl Nodes {
 
     /// Returns each node's status, or `None` for a node that does not respond.
     pub async fn statuses(&self) -> Vec<Option<Status>> {
-        let ask = |client: &Client| {
+        let query = |client: &Client| {
             let client = client.clone();
             async move { client.get_status(api::GetStatusRequest {}).await.ok() }
         };
-        let statuses = join_all(self.clients.iter().map(ask)).await;
+        let statuses = join_all(self.clients.iter().map(query)).await;
         let mut leaders = self.leaders.lock().unwrap_or_else(PoisonError::into_inner);
         leaders.extend(statuses.iter().flatten().filter(|s| s.leader_id == s.node_id).map(|s| (s.term, s.leader_id)));
         statuses
     }
 
     /// Returns whether each of these nodes failed to respond at least once within the time limit.
-    pub async fn fell_silent(&self, places: &[usize], within: Duration) -> bool {
-        self.saw(places, within, |statuses, place| statuses[place].is_none()).await
+    pub async fn fell_silent(&self, indexes: &[usize], within: Duration) -> bool {
+        self.saw(indexes, within, |statuses, index| statuses[index].is_none()).await
     }
 
     /// Returns whether each of these nodes was observed to be partitioned or unresponsive within the time limit.
-    pub async fn were_cut_off(&self, places: &[usize], within: Duration) -> bool {
-        self.saw(places, within, is_cut_off).await
+    pub async fn were_cut_off(&self, indexes: &[usize], within: Duration) -> bool {
+        self.saw(indexes, within, is_cut_off).await
     }
 
-    async fn saw(&self, places: &[usize], within: Duration, hit: fn(&[Option<Status>], usize) -> bool) -> bool {
+    async fn saw(&self, indexes: &[usize], within: Duration, hit: fn(&[Option<Status>], usize) -> bool) -> bool {
         let deadline = Instant::now() + within;
-        let mut well = places.to_vec();
+        let mut well = indexes.to_vec();
         loop {
             let statuses = self.statuses().await;
-            well.retain(|place| !hit(&statuses, *place));
+            well.retain(|index| !hit(&statuses, *index));
             if well.is_empty() || Instant::now() > deadline {
                 return well.is_empty();
             }
@@ -106,20 +106,20 @@ impl Nodes {
     }
 
     /// Waits until these nodes have applied everything that the leader has committed so far. Returns the time taken.
-    pub async fn in_sync(&self, places: &[usize]) -> Result<Duration, ChaosError> {
+    pub async fn in_sync(&self, indexes: &[usize]) -> Result<Duration, ChaosError> {
         let started = Instant::now();
         let deadline = started + RECOVERY_TIMEOUT;
         let goal = self.leader().await?.1.committed_index;
         loop {
             let statuses = self.statuses().await;
-            let there = |place: &usize| {
-                let status = statuses.get(*place).and_then(Option::as_ref);
+            let there = |index: &usize| {
+                let status = statuses.get(*index).and_then(Option::as_ref);
                 status.is_some_and(|status| status.applied_index >= goal && status.leader_id != 0)
             };
-            if places.iter().all(there) {
+            if indexes.iter().all(there) {
                 return Ok(started.elapsed());
             }
-            let behind = places.iter().filter(|place| !there(place)).map(|place| (place + 1).to_string());
+            let behind = indexes.iter().filter(|index| !there(index)).map(|index| (index + 1).to_string());
             let behind = behind.collect::<Vec<_>>().join(", ");
             wait_until(deadline, &format!("node {behind} has not caught up")).await?;
         }
@@ -138,10 +138,10 @@ impl Nodes {
             if states.len() == self.clients.len() && states.windows(2).all(equal) {
                 return Ok(states);
             }
-            let said = format!("the nodes' states have not converged: {states:?}");
-            if wait_until(deadline, &said).await.is_err() {
+            let message = format!("the nodes' states have not converged: {states:?}");
+            if wait_until(deadline, &message).await.is_err() {
                 // The checker reports differing states as a violation.
-                return if states.len() == self.clients.len() { Ok(states) } else { Err(ChaosError::Check(said)) };
+                return if states.len() == self.clients.len() { Ok(states) } else { Err(ChaosError::Check(message)) };
             }
         }
     }
@@ -158,14 +158,14 @@ fn state(status: &Status) -> NodeState {
 
 /// Returns the leader with the highest term, because a partitioned node may still consider itself the leader.
 fn leader_of(statuses: Vec<Option<Status>>) -> Option<(usize, Status)> {
-    let answered = statuses.into_iter().enumerate().filter_map(|(place, status)| Some((place, status?)));
+    let answered = statuses.into_iter().enumerate().filter_map(|(index, status)| Some((index, status?)));
     answered.filter(|(_, status)| status.leader_id == status.node_id).max_by_key(|(_, status)| status.term)
 }
 
 /// Returns whether a node appears partitioned: it does not respond, the leader has lost contact with it, or it
 /// disagrees with another node about who the leader is.
-fn is_cut_off(statuses: &[Option<Status>], place: usize) -> bool {
-    let Some(of_it) = &statuses[place] else { return true };
+fn is_cut_off(statuses: &[Option<Status>], index: usize) -> bool {
+    let Some(of_it) = &statuses[index] else { return true };
     let mut others = statuses.iter().flatten().filter(|other| other.node_id != of_it.node_id);
     others.any(|other| {
         let silence = other.members.iter().find(|member| member.node_id == of_it.node_id).and_then(|it| it.silence_ms);
@@ -190,22 +190,22 @@ mod tests {
     fn leader_with_the_highest_term_wins() {
         let status = |node_id, leader_id, term| Some(Status { node_id, leader_id, term, ..Status::default() });
         let found = leader_of(vec![status(1, 1, 4), None, status(3, 3, 5), status(4, 3, 5)]);
-        assert_eq!(found.map(|(place, status)| (place, status.node_id)), Some((2, 3)));
+        assert_eq!(found.map(|(index, status)| (index, status.node_id)), Some((2, 3)));
         assert!(leader_of(vec![status(1, 0, 4), None, status(3, 1, 4)]).is_none());
     }
 
     #[test]
     fn node_without_leader_contact_is_cut_off() {
         let status = |node_id, leader_id, silences: [u64; 3]| {
-            let member = |(place, silence_ms): (usize, u64)| api::Member {
-                node_id: place as u64 + 1,
+            let member = |(index, silence_ms): (usize, u64)| api::Member {
+                node_id: index as u64 + 1,
                 silence_ms: Some(silence_ms),
                 ..api::Member::default()
             };
             let members = silences.into_iter().enumerate().map(member).collect();
             Some(Status { node_id, leader_id, members, ..Status::default() })
         };
-        let cut = |statuses: &[Option<Status>]| [0, 1, 2].map(|place| is_cut_off(statuses, place));
+        let cut = |statuses: &[Option<Status>]| [0, 1, 2].map(|index| is_cut_off(statuses, index));
         let (fresh, follower) = ([0, 20, 40], [20, 5_000, 5_000]);
         let well = [status(1, 1, fresh), status(2, 1, follower), status(3, 1, follower)];
         assert_eq!(cut(&well), [false; 3], "followers have no contact with each other");

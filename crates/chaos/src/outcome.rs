@@ -10,7 +10,7 @@ use crate::{ChaosError, Findings, Scenario};
 
 /// One injected fault and its effect on the clients.
 #[derive(Debug, Clone, Serialize)]
-pub struct Inflicted {
+pub struct InjectedFault {
     /// The kind of fault.
     pub fault: &'static str,
     /// The time of the injection, in seconds since the test started.
@@ -80,18 +80,18 @@ pub struct Outcome {
     pub faults: BTreeMap<String, u64>,
     /// The number of observed leader changes.
     pub leader_changes: u64,
-    /// The spread of [`Inflicted::gap_ms`] over all faults.
+    /// The spread of [`InjectedFault::gap_ms`] over all faults.
     pub gap_ms: Spread,
-    /// The spread of [`Inflicted::mend_gap_ms`] over all faults.
+    /// The spread of [`InjectedFault::mend_gap_ms`] over all faults.
     pub mend_gap_ms: Spread,
-    /// The spread of [`Inflicted::rejoin_ms`] over all faults.
+    /// The spread of [`InjectedFault::rejoin_ms`] over all faults.
     pub rejoin_ms: Spread,
     /// The number of calls that a client gave up on, by reason.
     pub failed_calls: BTreeMap<String, u64>,
     /// The number of events in the journal, by kind.
     pub events: BTreeMap<&'static str, u64>,
     /// The injected faults, in order.
-    pub inflicted: Vec<Inflicted>,
+    pub inflicted: Vec<InjectedFault>,
     /// The first violations that the checks found.
     pub violations: Vec<String>,
     /// The coverage requirements that the run did not meet.
@@ -107,14 +107,14 @@ impl Outcome {
         target: &'static str,
         nodes: usize,
         elapsed: Duration,
-        told: Findings,
+        findings: Findings,
     ) -> Self {
-        let Findings { closing, inflicted, counts, leader_changes, failures, too_quiet } = told;
+        let Findings { closing, inflicted, counts, leader_changes, failures, unmet_demands } = findings;
         let report = closing.report;
         let mut violations: Vec<String> = report.kept.iter().map(ToString::to_string).collect();
         violations.extend(closing.journals_differ.iter().map(|node| format!("node {node} has a different journal")));
         let verdict = match violations.is_empty() {
-            true => report.verdict(&too_quiet),
+            true => report.verdict(&unmet_demands),
             false => Verdict::Failed,
         };
         Self {
@@ -139,7 +139,7 @@ impl Outcome {
             events: report.seen,
             inflicted,
             violations,
-            void: too_quiet,
+            void: unmet_demands,
             verdict: verdict.to_string(),
         }
     }

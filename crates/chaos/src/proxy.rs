@@ -92,7 +92,7 @@ pub async fn serve(listener: TcpListener, node: u64, upstream: SocketAddr, links
 /// Relays one connection in both directions until either direction ends.
 async fn relay(stream: TcpStream, peer: SocketAddr, node: u64, upstream: SocketAddr, links: Links) {
     let Ok(here) = stream.local_addr() else { return };
-    let from = links.callers.who(peer, here).await;
+    let from = links.callers.identify(peer, here).await;
     let (mut there, mut back) = (links.follow(from, node), links.follow(node, from));
     // A TCP handshake requires both directions to be open.
     let open =
@@ -171,7 +171,7 @@ mod tests {
         address
     }
 
-    async fn ask(stream: &mut TcpStream) -> Result<(), tokio::time::error::Elapsed> {
+    async fn round_trip(stream: &mut TcpStream) -> Result<(), tokio::time::error::Elapsed> {
         stream.write_all(b"x").await.expect("written");
         let answer = stream.read_u8();
         tokio::time::timeout(Duration::from_millis(300), answer).await.map(|byte| assert_eq!(byte.ok(), Some(b'x')))
@@ -182,15 +182,15 @@ mod tests {
         let links = Links::default();
         links.runs(std::process::id(), 1);
         let mut stream = TcpStream::connect(echo_behind(&links).await).await.expect("connected");
-        ask(&mut stream).await.expect("no fault is active");
+        round_trip(&mut stream).await.expect("no fault is active");
         for (from, to) in [(1, 2), (2, 1)] {
             links.change(from, to, |rule| rule.cut = true);
-            ask(&mut stream).await.expect_err("one direction is cut");
+            round_trip(&mut stream).await.expect_err("one direction is cut");
             links.heal();
             assert_eq!(stream.read_u8().await.expect("the byte arrives after healing"), b'x');
         }
         links.change(3, 2, |rule| rule.cut = true);
-        ask(&mut stream).await.expect("another pair is cut");
+        round_trip(&mut stream).await.expect("another pair is cut");
     }
 
     #[tokio::test]
@@ -199,13 +199,13 @@ mod tests {
         links.runs(std::process::id(), 1);
         let address = echo_behind(&links).await;
         let mut stream = TcpStream::connect(address).await.expect("connected");
-        ask(&mut stream).await.expect("no fault is active");
+        round_trip(&mut stream).await.expect("no fault is active");
         links.change(1, 2, |rule| rule.delay = Duration::from_millis(60));
-        let asked = Instant::now();
-        ask(&mut stream).await.expect("the delay is below the timeout");
-        assert!(asked.elapsed() >= Duration::from_millis(60));
+        let started = Instant::now();
+        round_trip(&mut stream).await.expect("the delay is below the timeout");
+        assert!(started.elapsed() >= Duration::from_millis(60));
         links.change(1, 2, |rule| rule.breaks += 1);
         assert!(stream.read_u8().await.is_err(), "the connection is closed");
-        ask(&mut TcpStream::connect(address).await.expect("connected")).await.expect("a new connection works");
+        round_trip(&mut TcpStream::connect(address).await.expect("connected")).await.expect("a new connection works");
     }
 }

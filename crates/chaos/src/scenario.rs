@@ -153,7 +153,7 @@ impl Fault {
     }
 
     /// Returns the action that heals the fault.
-    pub fn mend(self) -> Act {
+    pub fn heal_act(self) -> Act {
         match self.act() {
             _ if self == Self::Upgrade => Act::StartAsNew,
             _ if self == Self::Downgrade => Act::StartAsOld,
@@ -191,7 +191,7 @@ impl Scenario {
                 vec![Fault::Upgrade, Fault::Downgrade, Fault::Upgrade, Fault::RaiseLevel, Fault::KillAll]
             }
             Self::All => {
-                let can = |fault: &Fault| target.can(fault.act()) && target.can(fault.mend());
+                let can = |fault: &Fault| target.can(fault.act()) && target.can(fault.heal_act());
                 Fault::ALL.into_iter().filter(can).collect()
             }
         }

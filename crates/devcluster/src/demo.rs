@@ -83,16 +83,16 @@ fn bodies() -> Vec<api::command::Body> {
 
 /// Loads the demo data unless it already exists.
 pub async fn fill(client: &Client) -> Result<(), ClusterError> {
-    let command = |(place, body): (usize, api::command::Body)| {
-        let id = id_to_bytes(derived_id(&[b"development cluster", &place.to_le_bytes()]));
+    let command = |(index, body): (usize, api::command::Body)| {
+        let id = id_to_bytes(derived_id(&[b"development cluster", &index.to_le_bytes()]));
         api::Command { id, linked: false, body: Some(body) }
     };
     let commands = bodies().into_iter().enumerate().map(command).collect();
-    let answer = client.submit(api::SubmitRequest { commands }).await?;
-    for (place, result) in answer.results.iter().enumerate() {
+    let response = client.submit(api::SubmitRequest { commands }).await?;
+    for (index, result) in response.results.iter().enumerate() {
         if result.rejection != 0 {
             let reason = result.rejection().as_str_name();
-            return Err(ClusterError::Rejected(format!("step {place} of the demo: {reason}")));
+            return Err(ClusterError::Rejected(format!("step {index} of the demo: {reason}")));
         }
     }
     Ok(())

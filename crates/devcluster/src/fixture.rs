@@ -42,12 +42,12 @@ impl Fixture {
         client: &Client,
         accounts: impl DoubleEndedIterator<Item = u64> + Clone,
     ) -> Result<(), ClusterError> {
-        let is_made = match accounts.clone().next_back() {
+        let exists = match accounts.clone().next_back() {
             Some(last) => self.has_funds(client, last).await,
             None => true,
         };
         // Generate the commands lazily, because there may be millions of accounts.
-        let accounts = accounts.take_while(|_| !is_made).flat_map(|account| self.account(account));
+        let accounts = accounts.take_while(|_| !exists).flat_map(|account| self.account(account));
         prepare(client, self.assets().chain(accounts).chain(self.markets())).await
     }
 
@@ -55,7 +55,7 @@ impl Fixture {
     /// earlier accounts then do too.
     async fn has_funds(&self, client: &Client, account_id: u64) -> bool {
         let request = api::ListBalancesRequest { account_id, ..api::ListBalancesRequest::default() };
-        let found = client.list_balances(request).await.map_or_else(|_| Vec::new(), |answer| answer.balances);
+        let found = client.list_balances(request).await.map_or_else(|_| Vec::new(), |response| response.balances);
         self.funded().all(|asset| found.iter().any(|balance| balance.asset_id == asset))
     }
 
@@ -83,8 +83,8 @@ impl Fixture {
         };
         let symbol = self.purpose.to_uppercase();
         let money = asset(self.money, format!("{symbol}-MONEY"), api::AssetKind::Currency);
-        let shares = (0..self.markets).map(move |place| {
-            asset(self.share + place, numbered(&format!("{symbol}-SHARE"), place), api::AssetKind::Security)
+        let shares = (0..self.markets).map(move |index| {
+            asset(self.share + index, numbered(&format!("{symbol}-SHARE"), index), api::AssetKind::Security)
         });
         let fees = (self.fees != self.issuer).then_some(self.fees);
         let accounts = std::iter::once(self.issuer).chain(fees).map(|account| self.create(account));
@@ -113,11 +113,11 @@ impl Fixture {
     }
 
     fn markets(&self) -> impl Iterator<Item = api::Command> {
-        (0..self.markets).map(|place| {
+        (0..self.markets).map(|index| {
             let market = api::CreateMarket {
-                market_id: self.market + place,
-                symbol: numbered(&self.purpose.to_uppercase(), place),
-                base_asset_id: self.share + place,
+                market_id: self.market + index,
+                symbol: numbered(&self.purpose.to_uppercase(), index),
+                base_asset_id: self.share + index,
                 quote_asset_id: self.money,
                 tick: 1,
                 lot: 1,
@@ -128,7 +128,7 @@ impl Fixture {
                 notional_max: self.funds,
                 ..api::CreateMarket::default()
             };
-            self.named(&numbered("market", place), Body::CreateMarket(market))
+            self.named(&numbered("market", index), Body::CreateMarket(market))
         })
     }
 }
@@ -140,12 +140,12 @@ pub async fn prepare(client: &Client, mut commands: impl Iterator<Item = api::Co
         if commands.is_empty() {
             return Ok(());
         }
-        let answer = client.submit(api::SubmitRequest { commands }).await?;
+        let response = client.submit(api::SubmitRequest { commands }).await?;
         // An earlier version may have created the account with a different command id.
         let is_there = |result: &api::CommandResult| {
             [Rejection::Unspecified, Rejection::AccountExists].contains(&result.rejection())
         };
-        if let Some(result) = answer.results.iter().find(|result| !is_there(result)) {
+        if let Some(result) = response.results.iter().find(|result| !is_there(result)) {
             return Err(ClusterError::Rejected(format!(
                 "creating the fixture data: {}",
                 result.rejection().as_str_name()
@@ -161,6 +161,6 @@ pub fn command(id: CommandId, body: Body) -> api::Command {
 
 /// Appends the market's index to `name`. The first market has no suffix, so its names are the same as in a fixture with
 /// one market.
-fn numbered(name: &str, place: u32) -> String {
-    if place == 0 { name.to_owned() } else { format!("{name}-{place}") }
+fn numbered(name: &str, index: u32) -> String {
+    if index == 0 { name.to_owned() } else { format!("{name}-{index}") }
 }

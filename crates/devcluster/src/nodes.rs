@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use counterfoil_certs::{Files, Folder, Kind};
+use counterfoil_certs::{CertDir, Files, Kind};
 use counterfoil_client::{Client, ClientOptions};
 use counterfoil_net::tls::{Credentials, TlsFiles, dial_tls};
 use counterfoil_node::config::{Config, MemberConfig};
@@ -23,9 +23,9 @@ const CONSOLE_PORT_OFFSET: u16 = 300;
 /// The delay before a node that exited is restarted.
 const RESTART_DELAY: Duration = Duration::from_millis(500);
 /// A node that exits sooner than this after starting probably has a problem that a restart does not fix.
-const SHORT_LIFE: Duration = Duration::from_secs(2);
+const EARLY_EXIT: Duration = Duration::from_secs(2);
 /// The number of consecutive early exits after which supervision fails.
-const SHORT_LIVES_MAX: u32 = 5;
+const EARLY_EXITS_MAX: u32 = 5;
 /// The timeout for a graceful shutdown, after which a node is killed.
 const STOP_TIMEOUT: Duration = Duration::from_secs(15);
 
@@ -98,11 +98,11 @@ impl Layout {
             })
             .collect();
         if self.secure {
-            let folder = self.certificates();
-            let Files { certificate, key } = folder.files(NODE);
+            let certs = self.certificates();
+            let Files { certificate, key } = certs.files(NODE);
             (config.tls.certificate_file, config.tls.key_file) = (certificate, key);
-            config.tls.node_ca_file = folder.files_of(Kind::Node).certificate;
-            config.tls.client_ca_file = folder.files_of(Kind::Client).certificate;
+            config.tls.node_ca_file = certs.ca_files(Kind::Node).certificate;
+            config.tls.client_ca_file = certs.ca_files(Kind::Client).certificate;
             config.tls.admit_tokens = true;
             config.cluster.administrator = ADMINISTRATOR.to_owned();
         }
@@ -117,8 +117,8 @@ impl Layout {
         Ok(config.console.address().map(|address| format!("{scheme}://{address}")))
     }
 
-    fn certificates(&self) -> Folder {
-        Folder::at(&self.dir.join("certificates"))
+    fn certificates(&self) -> CertDir {
+        CertDir::at(&self.dir.join("certificates"))
     }
 
     /// Returns the client endpoints of all nodes, in order of node id.
@@ -128,9 +128,9 @@ impl Layout {
 
     /// Returns the administrator's files, or `None` if the cluster is not secure.
     pub fn admin_files(&self) -> Option<AdminFiles> {
-        let folder = self.certificates();
-        let Files { certificate, key } = folder.files(ADMINISTRATOR);
-        self.secure.then(|| AdminFiles { ca: folder.files_of(Kind::Node).certificate, certificate, key })
+        let certs = self.certificates();
+        let Files { certificate, key } = certs.files(ADMINISTRATOR);
+        self.secure.then(|| AdminFiles { ca: certs.ca_files(Kind::Node).certificate, certificate, key })
     }
 
     /// Creates a client for `endpoints`. In a secure cluster it authenticates as the administrator.
@@ -144,12 +144,12 @@ impl Layout {
 
     /// Issues any certificates that are missing.
     fn certify(&self) -> Result<(), ClusterError> {
-        let folder = self.certificates();
-        folder.prepare()?;
+        let certs = self.certificates();
+        certs.prepare()?;
         let hosts = ["127.0.0.1".to_owned(), "localhost".to_owned()];
         for (kind, name, hosts) in [(Kind::Node, NODE, &hosts[..]), (Kind::Client, ADMINISTRATOR, &[])] {
-            if !folder.files(name).certificate.exists() {
-                folder.issue(kind, name, hosts, CERTIFICATE_DAYS)?;
+            if !certs.files(name).certificate.exists() {
+                certs.issue(kind, name, hosts, CERTIFICATE_DAYS)?;
             }
         }
         Ok(())
@@ -178,13 +178,13 @@ impl Layout {
                 std::fs::write(&path, config.to_toml()).map_err(at(&path))?;
                 continue;
             }
-            let kept = Config::load(Some(&path), [], &[])?;
-            if kept.tls.is_on() != self.secure {
+            let existing = Config::load(Some(&path), [], &[])?;
+            if existing.tls.is_on() != self.secure {
                 let reason =
                     format!("{} holds a cluster that was created with the opposite setting", self.dir.display());
                 return Err(ClusterError::Usage { option: "--secure", reason });
             }
-            if kept.cluster.members != config.cluster.members {
+            if existing.cluster.members != config.cluster.members {
                 let reason = format!(
                     "{} holds a cluster with different nodes or ports; see {}",
                     self.dir.display(),
@@ -201,26 +201,26 @@ struct Node {
     id: u16,
     child: Child,
     started: Instant,
-    short_lives: u32,
+    early_exits: u32,
 }
 
 /// A callback that receives a line of text when a node starts, exits or stops.
-type Say = fn(&dyn std::fmt::Display);
+type Reporter = fn(&dyn std::fmt::Display);
 
 /// The running node processes. Dropping this value kills them.
 pub struct Nodes {
     layout: Layout,
-    say: Say,
+    report: Reporter,
     nodes: Vec<Node>,
 }
 
 impl Nodes {
-    /// Starts every node, and reports starts and exits to `say`.
-    pub fn start(layout: Layout, say: Say) -> Result<Self, ClusterError> {
-        let mut nodes = Self { nodes: Vec::new(), layout, say };
+    /// Starts every node, and reports starts and exits to `report`.
+    pub fn start(layout: Layout, report: Reporter) -> Result<Self, ClusterError> {
+        let mut nodes = Self { nodes: Vec::new(), layout, report };
         for id in 1..=nodes.layout.nodes {
             let child = nodes.spawn(id)?;
-            nodes.nodes.push(Node { id, child, started: Instant::now(), short_lives: 0 });
+            nodes.nodes.push(Node { id, child, started: Instant::now(), early_exits: 0 });
         }
         Ok(nodes)
     }
@@ -235,35 +235,35 @@ impl Nodes {
         let child = start_node(&self.layout.config_file(id), &path)?;
         let pid = child.id().unwrap_or_default();
         let (clients, path) = (self.layout.endpoint(id), path.display());
-        (self.say)(&format_args!("node {id}: pid {pid}, clients at {clients}, log in {path}"));
+        (self.report)(&format_args!("node {id}: pid {pid}, clients at {clients}, log in {path}"));
         Ok(child)
     }
 
     /// Waits until a node exits. Returns an error with the node's id, exit status and last log line.
-    pub async fn first_to_end(&mut self) -> ClusterError {
-        let (place, how) = first_to_end(&mut self.nodes).await;
-        let id = self.nodes[place].id;
-        ClusterError::Node(format!("node {id} ended ({how}): {}", last_line(&self.layout.log_file(id))))
+    pub async fn wait_for_exit(&mut self) -> ClusterError {
+        let (index, exit) = wait_for_exit(&mut self.nodes).await;
+        let id = self.nodes[index].id;
+        ClusterError::Node(format!("node {id} ended ({exit}): {}", last_line(&self.layout.log_file(id))))
     }
 
     /// Restarts nodes that exit. Returns only if a node cannot be started or keeps exiting early.
     pub async fn supervise(&mut self) -> Result<(), ClusterError> {
         loop {
-            let (place, how) = first_to_end(&mut self.nodes).await;
-            let node = &mut self.nodes[place];
+            let (index, exit) = wait_for_exit(&mut self.nodes).await;
+            let node = &mut self.nodes[index];
             let id = node.id;
-            node.short_lives = if node.started.elapsed() < SHORT_LIFE { node.short_lives + 1 } else { 0 };
-            if node.short_lives >= SHORT_LIVES_MAX {
+            node.early_exits = if node.started.elapsed() < EARLY_EXIT { node.early_exits + 1 } else { 0 };
+            if node.early_exits >= EARLY_EXITS_MAX {
                 let log = self.layout.log_file(id);
                 return Err(ClusterError::Node(format!(
-                    "node {id} keeps exiting after it starts ({how}): {}",
+                    "node {id} keeps exiting after it starts ({exit}): {}",
                     last_line(&log)
                 )));
             }
-            (self.say)(&format_args!("node {id}: ended ({how}), starting it again"));
+            (self.report)(&format_args!("node {id}: ended ({exit}), starting it again"));
             tokio::time::sleep(RESTART_DELAY).await;
             let child = self.spawn(id)?;
-            let node = &mut self.nodes[place];
+            let node = &mut self.nodes[index];
             (node.child, node.started) = (child, Instant::now());
         }
     }
@@ -277,9 +277,9 @@ impl Nodes {
         for node in &mut self.nodes {
             let id = node.id;
             match tokio::time::timeout_at(deadline, node.child.wait()).await {
-                Ok(_) => (self.say)(&format_args!("node {id}: stopped")),
+                Ok(_) => (self.report)(&format_args!("node {id}: stopped")),
                 Err(_) => {
-                    (self.say)(&format_args!("node {id}: did not stop within {STOP_TIMEOUT:?}, killing it"));
+                    (self.report)(&format_args!("node {id}: did not stop within {STOP_TIMEOUT:?}, killing it"));
                     // The child has not been reaped yet, so its process id is still valid.
                     let _ = node.child.kill().await;
                 }
@@ -289,12 +289,12 @@ impl Nodes {
 }
 
 /// Waits until one of the nodes exits. Returns its index and exit status.
-async fn first_to_end(nodes: &mut [Node]) -> (usize, String) {
-    let ends = nodes.iter_mut().enumerate().map(|(place, node)| {
+async fn wait_for_exit(nodes: &mut [Node]) -> (usize, String) {
+    let ends = nodes.iter_mut().enumerate().map(|(index, node)| {
         Box::pin(async move {
             match node.child.wait().await {
-                Ok(status) => (place, status.to_string()),
-                Err(error) => (place, error.to_string()),
+                Ok(status) => (index, status.to_string()),
+                Err(error) => (index, error.to_string()),
             }
         })
     });

@@ -40,8 +40,8 @@ impl FixturePlant {
             api::Command { id, linked: false, body: Some(body) }
         };
         let commands = self.bodies().into_iter().map(command).collect();
-        let answer = client.submit(api::SubmitRequest { commands }).await?;
-        match answer.results.iter().find(|result| result.rejection != 0) {
+        let response = client.submit(api::SubmitRequest { commands }).await?;
+        match response.results.iter().find(|result| result.rejection != 0) {
             Some(result) => {
                 Err(ClusterError::Rejected(format!("creating the plant: {}", result.rejection().as_str_name())))
             }

@@ -15,12 +15,12 @@ const READY_POLL: Duration = Duration::from_millis(100);
 pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterError> {
     let started = Instant::now();
     let endpoints = &layout.endpoints();
-    let patience = ClientOptions { deadline: Duration::from_secs(1), attempt: Duration::from_secs(1) };
+    let probe = ClientOptions { deadline: Duration::from_secs(1), attempt: Duration::from_secs(1) };
     for endpoint in endpoints {
-        let node = layout.client(&[endpoint], patience)?;
+        let node = layout.client(&[endpoint], probe)?;
         loop {
-            let answer = node.get_status(api::GetStatusRequest {}).await;
-            match answer {
+            let response = node.get_status(api::GetStatusRequest {}).await;
+            match response {
                 Ok(status) if status.leader_id != 0 => break,
                 // A new secure cluster denies requests until it has registered its administrator, so only an insecure
                 // cluster's errors are final.
@@ -37,14 +37,14 @@ pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterE
     let options = ClientOptions { deadline: READY_TIMEOUT, ..ClientOptions::default() };
     let client = layout.client(endpoints, options)?;
     if layout.secure {
-        take_every_role(&client).await?;
+        grant_all_roles(&client).await?;
     }
     let leader = client.get_status(api::GetStatusRequest {}).await?.leader_id;
     Ok((client, leader))
 }
 
 /// Grants the administrator all other roles. By itself, the administrator role only permits managing access.
-async fn take_every_role(client: &Client) -> Result<(), ClusterError> {
+async fn grant_all_roles(client: &Client) -> Result<(), ClusterError> {
     let principal = client.get_caller(api::GetCallerRequest {}).await?.principal;
     for role in [api::Role::Trader, api::Role::Planner, api::Role::Operator] {
         let right = Some(api::Right { role: role.into(), over: Some(api::right::Over::Everything(true)) });

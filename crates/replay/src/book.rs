@@ -8,7 +8,7 @@ use counterfoil_core::types::{Price, Quantity, Side};
 
 /// An open order according to the records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Open {
+struct OpenOrder {
     side: Side,
     price: u64,
     /// The displayed quantity.
@@ -20,7 +20,7 @@ struct Open {
 /// The order book of one market.
 #[derive(Debug, Default)]
 pub struct Book {
-    orders: HashMap<u64, Open>,
+    orders: HashMap<u64, OpenOrder>,
     bids: BTreeMap<u64, u64>,
     asks: BTreeMap<u64, u64>,
 }
@@ -36,7 +36,7 @@ impl Book {
                         self.accept(event.sequence, order);
                     }
                 }
-                Some(Body::OrderTermsSet(terms)) if waits_unseen(terms) => self.set(terms.order_id, None, 0),
+                Some(Body::OrderTermsSet(terms)) if waits_for_trigger(terms) => self.set(terms.order_id, None, 0),
                 Some(Body::OrderTriggered(it)) => self.enter(it.order_id, side_of(it.side), it.price, it.open),
                 Some(Body::OrderDisplayed(it)) => {
                     if let Some(order) = self.orders.get_mut(&it.order_id) {
@@ -70,7 +70,7 @@ impl Book {
     /// Adds an order, first removing it from its old level if it is already in the book.
     fn enter(&mut self, order_id: u64, side: Side, price: u64, open: u64) {
         self.set(order_id, None, 0);
-        self.orders.insert(order_id, Open { side, price, open: 0, hidden: 0 });
+        self.orders.insert(order_id, OpenOrder { side, price, open: 0, hidden: 0 });
         self.set(order_id, None, open);
     }
 
@@ -132,7 +132,7 @@ pub(super) fn side_of(number: i32) -> Side {
 }
 
 /// Returns whether an order with these terms stays out of the book until it is triggered.
-fn waits_unseen(terms: &api::OrderTermsSet) -> bool {
+fn waits_for_trigger(terms: &api::OrderTermsSet) -> bool {
     (terms.stop_price > 0 || terms.trail > 0) && terms.stop_limit_price == 0 && terms.stop_worst_price == 0
 }
 

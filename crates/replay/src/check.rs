@@ -11,14 +11,14 @@ use serde::Serialize;
 use super::audit::Audit;
 use super::book::Book;
 use super::lobster::Day;
-use super::plan::{Action, Planned, Step};
+use super::plan::{Action, PlannedCommand, Step};
 use super::stage::Stage;
 use counterfoil_client::api;
 use counterfoil_core::types::Side;
 
 /// The counts of a replay. The field names are keys of the JSON output.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
-pub struct Tally {
+pub struct Counts {
     /// The number of recorded events replayed.
     pub events: u64,
     /// The number of commands that returned a result.
@@ -53,7 +53,7 @@ pub struct Checker<'a> {
     pub book: Book,
     orders: HashMap<Step, u64>,
     /// The counts so far.
-    pub tally: Tally,
+    pub tally: Counts,
     /// The invariant audit, if the replay has random orders.
     pub audit: Option<Audit>,
 }
@@ -63,20 +63,20 @@ impl<'a> Checker<'a> {
     #[must_use]
     pub fn new(day: &'a Day, stage: &Stage) -> Self {
         let audit = stage.seed.map(|_| Audit::new(stage));
-        Self { day, book: Book::default(), orders: HashMap::new(), tally: Tally::default(), audit }
+        Self { day, book: Book::default(), orders: HashMap::new(), tally: Counts::default(), audit }
     }
 
     /// Counts a command's result. `planned` is `None` for a random command.
-    pub fn answer(&mut self, planned: Option<&Planned>, result: &api::CommandResult) {
+    pub fn answer(&mut self, planned: Option<&PlannedCommand>, result: &api::CommandResult) {
         self.tally.commands += 1;
         self.tally.duplicates += u64::from(result.duplicate);
         self.tally.rejected += u64::from(result.rejection != 0);
         self.tally.seeds +=
-            u64::from(matches!(planned, Some(Planned { action: Action::Enter { seed: true, .. }, .. })));
+            u64::from(matches!(planned, Some(PlannedCommand { action: Action::Enter { seed: true, .. }, .. })));
     }
 
     /// Processes the record of an accepted command.
-    pub fn record(&mut self, planned: Option<&Planned>, record: &api::Record) {
+    pub fn record(&mut self, planned: Option<&PlannedCommand>, record: &api::Record) {
         self.follow(record);
         let Some(planned) = planned else { return };
         match planned.action {

@@ -22,7 +22,7 @@ use counterfoil_client::{Client, ClientError, api};
 use serde::Serialize;
 
 use audit::{Audit, Findings};
-use check::{Checker, Tally};
+use check::{Checker, Counts};
 use lobster::Day;
 use stage::Stage;
 
@@ -69,7 +69,7 @@ pub struct Report {
     pub checked: bool,
     /// The counts of commands and comparisons.
     #[serde(flatten)]
-    pub tally: Tally,
+    pub tally: Counts,
     /// The duration of the replay.
     pub seconds: f64,
     /// The average throughput.

@@ -194,19 +194,19 @@ struct Fields<'a> {
 }
 
 impl Fields<'_> {
-    fn number(&self, place: usize, field: &'static str) -> Result<i64, LobsterError> {
-        let text = self.record.get(place).unwrap_or("");
+    fn number(&self, index: usize, field: &'static str) -> Result<i64, LobsterError> {
+        let text = self.record.get(index).unwrap_or("");
         text.trim().parse().map_err(|_| self.wrong(field, text))
     }
 
-    fn natural(&self, place: usize, field: &'static str) -> Result<u64, LobsterError> {
-        let number = self.number(place, field)?;
+    fn natural(&self, index: usize, field: &'static str) -> Result<u64, LobsterError> {
+        let number = self.number(index, field)?;
         u64::try_from(number).map_err(|_| self.wrong(field, &number.to_string()))
     }
 
     /// Parses decimal seconds into nanoseconds.
-    fn nanoseconds(&self, place: usize, field: &'static str) -> Result<u64, LobsterError> {
-        let text = self.record.get(place).unwrap_or("").trim();
+    fn nanoseconds(&self, index: usize, field: &'static str) -> Result<u64, LobsterError> {
+        let text = self.record.get(index).unwrap_or("").trim();
         let (whole, part) = text.split_once('.').unwrap_or((text, ""));
         let digits = format!("{whole}{part:0<9.9}");
         digits.parse().map_err(|_| self.wrong(field, text))
@@ -223,8 +223,8 @@ fn reader(bytes: &[u8]) -> csv::Reader<&[u8]> {
 
 fn read_messages(bytes: &[u8]) -> Result<Vec<Message>, LobsterError> {
     let mut messages = Vec::new();
-    for (place, record) in reader(bytes).into_records().enumerate() {
-        let fields = Fields { file: "messages", line: place + 1, record: &record? };
+    for (index, record) in reader(bytes).into_records().enumerate() {
+        let fields = Fields { file: "messages", line: index + 1, record: &record? };
         let kind = match fields.natural(1, "type")? {
             1 => Kind::Enter,
             2 => Kind::Reduce,
@@ -240,9 +240,9 @@ fn read_messages(bytes: &[u8]) -> Result<Vec<Message>, LobsterError> {
         };
         // Events that do not affect the book may have no order or price: a cross has order id -1, and a halt has price
         // -1.
-        let of_order = |place, field| match kind {
-            Kind::Outside => Ok(u64::try_from(fields.number(place, field)?).unwrap_or(0)),
-            _ => fields.natural(place, field),
+        let of_order = |index, field| match kind {
+            Kind::Outside => Ok(u64::try_from(fields.number(index, field)?).unwrap_or(0)),
+            _ => fields.natural(index, field),
         };
         messages.push(Message {
             time: fields.nanoseconds(0, "time")?,
@@ -258,8 +258,8 @@ fn read_messages(bytes: &[u8]) -> Result<Vec<Message>, LobsterError> {
 
 fn read_rows(bytes: &[u8]) -> Result<(usize, Vec<Row>), LobsterError> {
     let (mut depth, mut rows) = (0, Vec::new());
-    for (place, record) in reader(bytes).into_records().enumerate() {
-        let fields = Fields { file: "books", line: place + 1, record: &record? };
+    for (index, record) in reader(bytes).into_records().enumerate() {
+        let fields = Fields { file: "books", line: index + 1, record: &record? };
         depth = fields.record.len() / 4;
         let mut row = Row::default();
         for level in 0..depth {

@@ -11,7 +11,7 @@ use std::collections::HashMap;
 
 use super::foresight::Foresight;
 use super::lobster::{Day, Kind, Level, Message, NasdaqOrder, Row};
-use super::shadow::{Resting, Shadow};
+use super::shadow::{RestingOrder, Shadow};
 use counterfoil_core::types::{Price, Quantity, Side};
 
 /// A command's position in the plan. An order is identified by the step that entered it.
@@ -68,7 +68,7 @@ pub enum Action {
 
 /// One command of the plan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Planned {
+pub struct PlannedCommand {
     /// The command's position in the plan.
     pub step: Step,
     /// The command's action.
@@ -86,7 +86,7 @@ pub struct Planner<'a> {
     /// The highest order id so far. Orders with lower ids were entered before the current event.
     newest: NasdaqOrder,
     event: u32,
-    plan: Vec<Planned>,
+    plan: Vec<PlannedCommand>,
 }
 
 impl<'a> Planner<'a> {
@@ -106,11 +106,11 @@ impl<'a> Planner<'a> {
     }
 
     /// Returns the next event's commands, which may be empty, or `None` after the last event.
-    pub fn next_event(&mut self) -> Option<&[Planned]> {
-        let place = self.event as usize;
-        let (message, row) = (*self.day.messages.get(place)?, self.day.rows.get(place)?);
+    pub fn next_event(&mut self) -> Option<&[PlannedCommand]> {
+        let index = self.event as usize;
+        let (message, row) = (*self.day.messages.get(index)?, self.day.rows.get(index)?);
         self.plan.clear();
-        match place.checked_sub(1).and_then(|before| self.day.rows.get(before)) {
+        match index.checked_sub(1).and_then(|before| self.day.rows.get(before)) {
             Some(before) => {
                 self.play(&message);
                 self.follow_window(Some(before), row);
@@ -151,7 +151,7 @@ impl<'a> Planner<'a> {
         let step = self.push(Action::Enter { side, price, quantity, seed });
         let filled = self.book.take(side.opposite(), price, quantity.0);
         if filled < quantity.0 {
-            self.book.rest(side, price, Resting { step, nasdaq, seed, open: quantity.0 - filled, filled });
+            self.book.rest(side, price, RestingOrder { step, nasdaq, seed, open: quantity.0 - filled, filled });
         }
         step
     }
@@ -207,8 +207,8 @@ impl<'a> Planner<'a> {
 
     /// Moves the level's seed orders that are newer than `order` to the back of the queue.
     fn requeue_younger(&mut self, side: Side, price: Price, order: NasdaqOrder) {
-        let younger = |resting: &&Resting| resting.seed && resting.nasdaq.is_some_and(|other| other > order);
-        let younger: Vec<Resting> = self.book.level(side, price).filter(younger).copied().collect();
+        let younger = |resting: &&RestingOrder| resting.seed && resting.nasdaq.is_some_and(|other| other > order);
+        let younger: Vec<RestingOrder> = self.book.level(side, price).filter(younger).copied().collect();
         for resting in younger {
             self.cut(side, price, resting.step, resting.open);
             self.enter(side, price, Quantity(resting.open), resting.nasdaq, true);
@@ -218,8 +218,8 @@ impl<'a> Planner<'a> {
     /// Cancels the level's orders that no later message refers to. They are assumed to have been cancelled while the
     /// level was not visible.
     fn forget(&mut self, side: Side, price: Price) {
-        let gone = |resting: &&Resting| resting.nasdaq.is_some_and(|order| !self.is_named_again(order));
-        let gone: Vec<Resting> = self.book.level(side, price).filter(gone).copied().collect();
+        let gone = |resting: &&RestingOrder| resting.nasdaq.is_some_and(|order| !self.is_named_again(order));
+        let gone: Vec<RestingOrder> = self.book.level(side, price).filter(gone).copied().collect();
         for resting in gone {
             self.cut(side, price, resting.step, resting.open);
         }
@@ -230,7 +230,7 @@ impl<'a> Planner<'a> {
     fn trim(&mut self, side: Side, price: Price, excess: u64) {
         let mut left = excess;
         while left > 0 {
-            let rank = |resting: &&Resting| {
+            let rank = |resting: &&RestingOrder| {
                 let use_of_it = resting.nasdaq.map_or(0, |order| 1 + u8::from(self.is_named_again(order)));
                 (use_of_it, Reverse(resting.step))
             };
@@ -248,10 +248,10 @@ impl<'a> Planner<'a> {
     /// Reduces an order by `size`, with a replace, or with a cancel if nothing remains.
     fn cut(&mut self, side: Side, price: Price, order: Step, size: u64) {
         match self.book.cut(side, price, order, size) {
-            Some(Resting { open: 0, .. }) => {
+            Some(RestingOrder { open: 0, .. }) => {
                 self.push(Action::Cancel { order, side });
             }
-            Some(Resting { open, filled, .. }) => {
+            Some(RestingOrder { open, filled, .. }) => {
                 self.push(Action::Reduce { order, side, total: Quantity(open + filled) });
             }
             None => {}
@@ -261,7 +261,7 @@ impl<'a> Planner<'a> {
     fn push(&mut self, action: Action) -> Step {
         // One event has far fewer than 2^32 commands.
         let step = Step { event: self.event, number: self.plan.len() as u32 };
-        self.plan.push(Planned { step, action });
+        self.plan.push(PlannedCommand { step, action });
         step
     }
 }

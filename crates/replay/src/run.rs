@@ -7,7 +7,7 @@ use tokio::sync::mpsc;
 
 use super::check::Checker;
 use super::lobster::Day;
-use super::plan::{Planned, Planner};
+use super::plan::{PlannedCommand, Planner};
 use super::random::RandomOrders;
 use super::stage::Stage;
 use crate::{Options, ReplayError};
@@ -23,7 +23,7 @@ const DEADLINE: Duration = Duration::from_secs(60);
 /// One step in processing the results of a request.
 enum Item {
     /// The next result belongs to this planned command, or to a random command if `None`.
-    Command(Option<Planned>),
+    Command(Option<PlannedCommand>),
     /// All commands of this event have completed.
     EndOfEvent(u32),
 }
@@ -94,13 +94,13 @@ async fn flush(
     batches: &mpsc::Sender<Batch>,
 ) -> Result<(), ReplayError> {
     let Batch { items, commands } = std::mem::take(batch);
-    let asks = !commands.is_empty();
+    let has_commands = !commands.is_empty();
     let to_check = Batch { items, commands: Vec::new() };
     // If the receiving side has failed, wait here so that its error is the one reported.
     if batches.send(to_check).await.is_err() {
         return std::future::pending().await;
     }
-    if asks && sender.send(commands).await.is_err() {
+    if has_commands && sender.send(commands).await.is_err() {
         return std::future::pending().await;
     }
     Ok(())
@@ -119,8 +119,8 @@ struct Judge<'a> {
 impl<'a> Judge<'a> {
     async fn run(mut self, mut planned: mpsc::Receiver<Batch>) -> Result<Checker<'a>, ReplayError> {
         while let Some(batch) = planned.recv().await {
-            let asked = batch.items.iter().any(|item| matches!(item, Item::Command(_)));
-            let results = if asked { self.answer().await? } else { Vec::new() };
+            let has_commands = batch.items.iter().any(|item| matches!(item, Item::Command(_)));
+            let results = if has_commands { self.answer().await? } else { Vec::new() };
             let mut results = results.into_iter();
             for item in batch.items {
                 match (item, &mut results) {
@@ -152,7 +152,11 @@ impl<'a> Judge<'a> {
         }
     }
 
-    async fn result(&mut self, planned: Option<&Planned>, result: &api::CommandResult) -> Result<(), ReplayError> {
+    async fn result(
+        &mut self,
+        planned: Option<&PlannedCommand>,
+        result: &api::CommandResult,
+    ) -> Result<(), ReplayError> {
         self.checker.answer(planned, result);
         let sequence = result.position.map_or(0, |position| position.sequence);
         if sequence <= self.last {

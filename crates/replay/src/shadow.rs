@@ -11,7 +11,7 @@ use counterfoil_core::types::{Price, Side};
 
 /// A resting order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Resting {
+pub struct RestingOrder {
     /// The step that entered the order.
     pub step: Step,
     /// The corresponding recorded order; `None` for an anonymous seed order.
@@ -27,19 +27,19 @@ pub struct Resting {
 /// Both sides of a book. No level is empty.
 #[derive(Debug, Default)]
 pub struct Shadow {
-    bids: BTreeMap<Price, VecDeque<Resting>>,
-    asks: BTreeMap<Price, VecDeque<Resting>>,
+    bids: BTreeMap<Price, VecDeque<RestingOrder>>,
+    asks: BTreeMap<Price, VecDeque<RestingOrder>>,
 }
 
 impl Shadow {
-    fn side(&self, side: Side) -> &BTreeMap<Price, VecDeque<Resting>> {
+    fn side(&self, side: Side) -> &BTreeMap<Price, VecDeque<RestingOrder>> {
         match side {
             Side::Buy => &self.bids,
             Side::Sell => &self.asks,
         }
     }
 
-    fn side_mut(&mut self, side: Side) -> &mut BTreeMap<Price, VecDeque<Resting>> {
+    fn side_mut(&mut self, side: Side) -> &mut BTreeMap<Price, VecDeque<RestingOrder>> {
         match side {
             Side::Buy => &mut self.bids,
             Side::Sell => &mut self.asks,
@@ -52,7 +52,7 @@ impl Shadow {
     }
 
     /// Returns the orders at a level in priority order.
-    pub fn level(&self, side: Side, price: Price) -> impl Iterator<Item = &Resting> {
+    pub fn level(&self, side: Side, price: Price) -> impl Iterator<Item = &RestingOrder> {
         self.side(side).get(&price).into_iter().flatten()
     }
 
@@ -62,26 +62,26 @@ impl Shadow {
     }
 
     /// Returns the recorded order `order` if it is open at this level.
-    pub fn find(&self, side: Side, price: Price, order: NasdaqOrder) -> Option<Resting> {
+    pub fn find(&self, side: Side, price: Price, order: NasdaqOrder) -> Option<RestingOrder> {
         self.level(side, price).find(|resting| resting.nasdaq == Some(order)).copied()
     }
 
     /// Appends an order to its level's queue.
-    pub fn rest(&mut self, side: Side, price: Price, order: Resting) {
+    pub fn rest(&mut self, side: Side, price: Price, order: RestingOrder) {
         self.side_mut(side).entry(price).or_default().push_back(order);
     }
 
     /// Reduces an order by up to `size`. Returns the updated order, whose open quantity may be 0, or `None` if it is
     /// not at this level.
-    pub fn cut(&mut self, side: Side, price: Price, step: Step, size: u64) -> Option<Resting> {
+    pub fn cut(&mut self, side: Side, price: Price, step: Step, size: u64) -> Option<RestingOrder> {
         let levels = self.side_mut(side);
         let queue = levels.get_mut(&price)?;
-        let place = queue.iter().position(|resting| resting.step == step)?;
-        let resting = queue.get_mut(place)?;
+        let index = queue.iter().position(|resting| resting.step == step)?;
+        let resting = queue.get_mut(index)?;
         resting.open = resting.open.saturating_sub(size);
         let left = *resting;
         if left.open == 0 {
-            queue.remove(place);
+            queue.remove(index);
             if queue.is_empty() {
                 levels.remove(&price);
             }
@@ -122,8 +122,8 @@ impl Shadow {
 mod tests {
     use super::*;
 
-    fn order(number: u32, open: u64) -> Resting {
-        Resting { step: Step { event: 0, number }, nasdaq: None, seed: false, open, filled: 0 }
+    fn order(number: u32, open: u64) -> RestingOrder {
+        RestingOrder { step: Step { event: 0, number }, nasdaq: None, seed: false, open, filled: 0 }
     }
 
     #[test]

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 
 use super::lobster::{Day, PRICE_SCALE};
-use super::plan::{Action, Planned, Step};
+use super::plan::{Action, PlannedCommand, Step};
 use crate::ReplayError;
 use counterfoil_client::{Client, api, derived_id, id_to_bytes};
 use counterfoil_core::types::Side;
@@ -113,8 +113,8 @@ impl Stage {
     #[must_use]
     pub fn step_id(&self, step: Step) -> Bytes {
         let Step { event, number } = step;
-        let place = [event.to_le_bytes(), number.to_le_bytes()].concat();
-        id_to_bytes(derived_id(&[b"step", self.symbol.as_bytes(), &self.digest, &place]))
+        let index = [event.to_le_bytes(), number.to_le_bytes()].concat();
+        id_to_bytes(derived_id(&[b"step", self.symbol.as_bytes(), &self.digest, &index]))
     }
 
     /// Returns the commands that create the assets, accounts, funds and market, each with a descriptive name.
@@ -194,7 +194,7 @@ impl Stage {
 
     /// Builds the API command for a planned step.
     #[must_use]
-    pub fn command(&self, planned: &Planned) -> api::Command {
+    pub fn command(&self, planned: &PlannedCommand) -> api::Command {
         use api::command::Body;
         let body = match planned.action {
             Action::Enter { side, price, quantity, .. } => Body::NewOrder(self.order(

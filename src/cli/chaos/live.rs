@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use counterfoil_chaos::{Inflicted, Progress};
+use counterfoil_chaos::{InjectedFault, Progress};
 use indicatif::{ProgressBar, ProgressStyle};
 
 /// The refresh interval of the status line.
@@ -43,7 +43,7 @@ impl Progress for Live {
         self.bar.set_prefix(format!("{fault} {}", list(nodes)));
     }
 
-    fn done(&self, done: &Inflicted) {
+    fn done(&self, done: &InjectedFault) {
         self.bar.set_prefix("calm");
         let line = format!(
             "{:7.1} s  {:16} node {:7} leader {}  pause {:5} ms  back in sync {:5} ms, pause {:5} ms",

@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-use counterfoil_chaos::{Inflicted, Outcome, Spread};
+use counterfoil_chaos::{InjectedFault, Outcome, Spread};
 
 use crate::cli::CliError;
 use crate::cli::args::Output;
@@ -54,7 +54,7 @@ fn by_fault(outcome: &Outcome) -> String {
         Column::Number("longest ms"),
     ];
     let rows = outcome.faults.iter().map(|(fault, times)| {
-        let of = |pick: fn(&Inflicted) -> u64| {
+        let of = |pick: fn(&InjectedFault) -> u64| {
             Spread::of(outcome.inflicted.iter().filter(|one| one.fault == fault).map(pick))
         };
         let (gap, rejoin) = (of(|one| one.gap_ms), of(|one| one.rejoin_ms));

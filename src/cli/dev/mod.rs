@@ -56,14 +56,14 @@ async fn dev(args: Args) -> Result<(), CliError> {
     layout.prepare()?;
     let console = layout.console_url()?;
     let mut nodes = Nodes::start(layout.clone(), |message| drop(writeln!(std::io::stdout(), "{message}")))?;
-    let told = tokio::select! {
+    let result = tokio::select! {
         // Supervise the nodes from the start, so that a crash during startup is noticed.
-        gone = nodes.supervise() => gone.map_err(CliError::from),
+        supervised = nodes.supervise() => supervised.map_err(CliError::from),
         ready = prepare_and_wait(&args, &layout, console.as_deref()) => ready,
         () = ending.told() => Ok(()),
     };
     nodes.stop().await;
-    told
+    result
 }
 
 /// Waits until the cluster is ready, loads the demo data and prints how to connect. Returns only on an error.

@@ -23,7 +23,7 @@ impl Trader {
         // The work order that was just issued materials. It returns some immediately, because later it rarely has any
         // left.
         let mut issued = None;
-        while self.goes_on() {
+        while self.is_running() {
             let body = match (issued.take(), self.random.below(16)) {
                 (Some(order), _) => Self::give_back(order, 1),
                 (_, 0 | 1) => self.stock(),

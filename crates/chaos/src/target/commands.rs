@@ -73,12 +73,12 @@ impl Commands {
         self.templates.of(act).is_some()
     }
 
-    pub async fn act(&mut self, place: usize, act: Act) -> Result<(), ChaosError> {
+    pub async fn act(&mut self, index: usize, act: Act) -> Result<(), ChaosError> {
         let Some(template) = self.templates.of(act) else {
             return Err(ChaosError::Check(format!("no command is configured for {act:?}")));
         };
-        let member = &self.members[place];
-        let name = self.templates.node_names.get(place).cloned().unwrap_or_else(|| member.id.to_string());
+        let member = &self.members[index];
+        let name = self.templates.node_names.get(index).cloned().unwrap_or_else(|| member.id.to_string());
         let line = template.replace("{node}", &name).replace("{endpoint}", &member.endpoint);
         let mut command = Command::new("sh");
         command.arg("-c").arg(line);
@@ -92,8 +92,8 @@ mod tests {
 
     #[tokio::test]
     async fn placeholders_are_replaced_with_name_and_endpoint() {
-        let folder = tempfile::tempdir().expect("a temporary directory");
-        let file = folder.path().join("output");
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let file = dir.path().join("output");
         let templates = Templates {
             kill_command: Some(format!("echo {{node}} {{endpoint}} > {}", file.display())),
             pause_command: Some("exit 3".to_owned()),

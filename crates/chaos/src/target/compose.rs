@@ -31,38 +31,38 @@ pub struct Compose {
 
 /// The relevant fields of the output of `docker inspect`.
 #[derive(Debug, Deserialize)]
-struct Inspected {
+struct Inspection {
     #[serde(rename = "Id")]
     id: String,
     #[serde(rename = "Config")]
-    config: InspectedConfig,
+    config: InspectionConfig,
     #[serde(rename = "NetworkSettings")]
-    network: InspectedNetwork,
+    network: InspectionNetwork,
 }
 
 #[derive(Debug, Deserialize)]
-struct InspectedConfig {
+struct InspectionConfig {
     #[serde(rename = "Labels")]
     labels: std::collections::BTreeMap<String, String>,
 }
 
 #[derive(Debug, Deserialize)]
-struct InspectedNetwork {
+struct InspectionNetwork {
     #[serde(rename = "Ports")]
-    ports: std::collections::BTreeMap<String, Option<Vec<InspectedPort>>>,
+    ports: std::collections::BTreeMap<String, Option<Vec<InspectionPort>>>,
     #[serde(rename = "Networks")]
     networks: std::collections::BTreeMap<String, serde_json::Value>,
 }
 
 #[derive(Debug, Deserialize)]
-struct InspectedPort {
+struct InspectionPort {
     #[serde(rename = "HostIp")]
     address: String,
     #[serde(rename = "HostPort")]
     port: String,
 }
 
-impl Inspected {
+impl Inspection {
     fn endpoint(&self) -> Option<String> {
         let port = self.network.ports.get(CLIENT_PORT)?.as_ref()?.first()?;
         let address = if port.address == "0.0.0.0" || port.address.is_empty() { "127.0.0.1" } else { &port.address };
@@ -84,7 +84,7 @@ impl Compose {
             return Err(none());
         }
         let text = docker(&[&["inspect"], ids.as_slice()].concat()).await?;
-        let mut inspected: Vec<Inspected> = serde_json::from_str(&text)
+        let mut inspected: Vec<Inspection> = serde_json::from_str(&text)
             .map_err(|error| ChaosError::Check(format!("failed to parse the output of docker inspect: {error}")))?;
         inspected.sort_by_key(|container| container.config.labels.get("com.docker.compose.service").cloned());
         let (mut members, mut containers) = (Vec::new(), Vec::new());
@@ -105,8 +105,8 @@ impl Compose {
         &self.members
     }
 
-    pub async fn act(&mut self, place: usize, act: Act) -> Result<(), ChaosError> {
-        let Container { id, service, network, is_cut_off } = &mut self.containers[place];
+    pub async fn act(&mut self, index: usize, act: Act) -> Result<(), ChaosError> {
+        let Container { id, service, network, is_cut_off } = &mut self.containers[index];
         match act {
             // Docker fails if a container is disconnected or connected twice.
             Act::Network(_) if std::mem::replace(is_cut_off, true) => return Ok(()),
@@ -142,7 +142,7 @@ mod tests {
         let text = r#"[{"Id": "abc", "Config": {"Labels": {"com.docker.compose.service": "node1"}, "Env": []},
             "NetworkSettings": {"Ports": {"7400/tcp": [{"HostIp": "127.0.0.1", "HostPort": "7401"}], "7500/tcp": null},
             "Networks": {"project_default": {"Aliases": ["node1"]}}}}]"#;
-        let inspected: Vec<Inspected> = serde_json::from_str(text).expect("valid docker output");
+        let inspected: Vec<Inspection> = serde_json::from_str(text).expect("valid docker output");
         assert_eq!(inspected[0].endpoint().as_deref(), Some("127.0.0.1:7401"));
     }
 }

@@ -12,12 +12,12 @@ use counterfoil_node::config::Config;
 
 /// The nodes of a development cluster and their configuration files.
 #[derive(Debug)]
-pub struct DevFolder {
+pub struct DevCluster {
     members: Vec<Member>,
     configs: Vec<PathBuf>,
 }
 
-impl DevFolder {
+impl DevCluster {
     /// Reads the nodes' configuration files from `dir`.
     pub fn open(dir: &Path) -> Result<Self, ChaosError> {
         let (mut members, mut configs) = (Vec::new(), Vec::new());
@@ -41,7 +41,7 @@ impl DevFolder {
         &self.members
     }
 
-    pub fn act(&mut self, place: usize, act: Act) -> Result<(), ChaosError> {
+    pub fn act(&mut self, index: usize, act: Act) -> Result<(), ChaosError> {
         let signal = match act {
             Act::Kill => Signal::SIGKILL,
             Act::Terminate => Signal::SIGTERM,
@@ -53,23 +53,23 @@ impl DevFolder {
                 return Err(ChaosError::Check("network faults are not supported for the nodes of `dev`".to_owned()));
             }
         };
-        let pid = self.pid(place)?;
+        let pid = self.pid(index)?;
         kill(pid, signal).map_err(|errno| ChaosError::Io(errno.into()))
     }
 
     /// Finds the process that was started with the node's configuration file.
-    fn pid(&self, place: usize) -> Result<Pid, ChaosError> {
-        let config = absolute(&self.configs[place]);
+    fn pid(&self, index: usize) -> Result<Pid, ChaosError> {
+        let config = absolute(&self.configs[index]);
         let processes = std::fs::read_dir("/proc").map_err(ChaosError::Io)?;
         let pids = processes.flatten().filter_map(|entry| entry.file_name().to_str()?.parse::<i32>().ok());
         let found = pids.into_iter().find(|pid| {
             let line = std::fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
             let words: Vec<_> = line.split(|byte| *byte == 0).map(String::from_utf8_lossy).collect();
-            let folder = std::fs::read_link(format!("/proc/{pid}/cwd")).unwrap_or_default();
-            let named = |word: &str| absolute(&folder.join(word)) == config;
+            let cwd = std::fs::read_link(format!("/proc/{pid}/cwd")).unwrap_or_default();
+            let named = |word: &str| absolute(&cwd.join(word)) == config;
             words.get(1).is_some_and(|word| word == "serve") && words.iter().skip(2).any(|word| named(word))
         });
-        let missing = || ChaosError::Check(format!("node {} is not running", self.members[place].id));
+        let missing = || ChaosError::Check(format!("node {} is not running", self.members[index].id));
         found.map(Pid::from_raw).ok_or_else(missing)
     }
 }

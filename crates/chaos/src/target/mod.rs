@@ -9,7 +9,7 @@ use std::time::Duration;
 
 pub use commands::{Commands, Templates};
 pub use compose::Compose;
-pub use dev::DevFolder;
+pub use dev::DevCluster;
 pub use own::{OwnCluster, OwnOptions};
 
 use crate::ChaosError;
@@ -69,7 +69,7 @@ pub enum Target {
     /// A cluster that the test started.
     Own(OwnCluster),
     /// A running `counterfoil dev`.
-    Dev(DevFolder),
+    Dev(DevCluster),
     /// A Docker Compose project.
     Compose(Compose),
     /// Nodes controlled by user-supplied shell commands.
@@ -111,12 +111,12 @@ impl Target {
     }
 
     /// Performs `act` on the node with this index.
-    pub async fn act(&mut self, place: usize, act: Act) -> Result<(), ChaosError> {
+    pub async fn act(&mut self, index: usize, act: Act) -> Result<(), ChaosError> {
         match self {
-            Self::Own(target) => target.act(place, act).await,
-            Self::Dev(target) => target.act(place, act),
-            Self::Compose(target) => target.act(place, act).await,
-            Self::Commands(target) => target.act(place, act).await,
+            Self::Own(target) => target.act(index, act).await,
+            Self::Dev(target) => target.act(index, act),
+            Self::Compose(target) => target.act(index, act).await,
+            Self::Commands(target) => target.act(index, act).await,
         }
     }
 
@@ -138,11 +138,11 @@ impl Target {
 
 /// Runs a program to completion and returns its standard output.
 async fn run_program(mut command: tokio::process::Command) -> Result<String, ChaosError> {
-    let shown = format!("{:?}", command.as_std());
+    let description = format!("{:?}", command.as_std());
     let output = command.kill_on_drop(true).output().await.map_err(ChaosError::Io)?;
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
-    let said = String::from_utf8_lossy(&output.stderr);
-    Err(ChaosError::Check(format!("{shown} failed ({}): {}", output.status, said.trim())))
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    Err(ChaosError::Check(format!("{description} failed ({}): {}", output.status, stderr.trim())))
 }

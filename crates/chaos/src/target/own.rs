@@ -56,23 +56,23 @@ pub struct OwnCluster {
     is_proxied: bool,
     old_binary: Option<PathBuf>,
     _proxies: JoinSet<()>,
-    _folder: Option<tempfile::TempDir>,
+    _temp: Option<tempfile::TempDir>,
 }
 
 /// The address that a node listens on, and the address that it advertises, which is its proxy's if it has one.
-struct Place {
+struct NodeAddress {
     listen: SocketAddr,
-    found_at: SocketAddr,
+    advertised: SocketAddr,
 }
 
 impl OwnCluster {
     /// Writes the configuration files and starts every node, behind a proxy if `is_proxied` is set.
     pub async fn start(options: &OwnOptions, is_proxied: bool) -> Result<Self, ChaosError> {
-        let folder = match &options.dir {
+        let temp = match &options.dir {
             Some(_) => None,
             None => Some(tempfile::tempdir().map_err(ChaosError::Io)?),
         };
-        let given = options.dir.as_deref().or(folder.as_ref().map(tempfile::TempDir::path));
+        let given = options.dir.as_deref().or(temp.as_ref().map(tempfile::TempDir::path));
         let dir = given.unwrap_or(Path::new(".")).to_owned();
         std::fs::create_dir_all(&dir).map_err(|source| ChaosError::File { path: dir.clone(), source })?;
         if dir.join("node-1.toml").exists() {
@@ -80,26 +80,26 @@ impl OwnCluster {
             return Err(ChaosError::Usage { option: "--dir", reason });
         }
         let (links, mut proxies, mut ports) = (Links::default(), JoinSet::new(), Ports::default());
-        let mut places = Vec::new();
+        let mut addresses = Vec::new();
         for id in 1..=u64::from(options.nodes) {
-            let mut place = async || -> Result<Place, ChaosError> {
+            let mut allocate = async || -> Result<NodeAddress, ChaosError> {
                 let listen = ports.next()?;
                 if !is_proxied {
-                    return Ok(Place { listen, found_at: listen });
+                    return Ok(NodeAddress { listen, advertised: listen });
                 }
                 let listener = TcpListener::bind("127.0.0.1:0").await.map_err(ChaosError::Io)?;
-                let found_at = listener.local_addr().map_err(ChaosError::Io)?;
+                let advertised = listener.local_addr().map_err(ChaosError::Io)?;
                 proxies.spawn(proxy::serve(listener, id, listen, links.clone()));
-                Ok(Place { listen, found_at })
+                Ok(NodeAddress { listen, advertised })
             };
-            places.push((id, place().await?, place().await?));
+            addresses.push((id, allocate().await?, allocate().await?));
         }
-        let members: Vec<MemberConfig> = places
+        let members: Vec<MemberConfig> = addresses
             .iter()
             .map(|(id, client, raft)| MemberConfig {
                 id: *id,
-                client_endpoint: client.found_at.to_string(),
-                raft_endpoint: raft.found_at.to_string(),
+                client_endpoint: client.advertised.to_string(),
+                raft_endpoint: raft.advertised.to_string(),
             })
             .collect();
         let mut cluster = Self {
@@ -109,9 +109,9 @@ impl OwnCluster {
             is_proxied,
             old_binary: options.old_binary.clone(),
             _proxies: proxies,
-            _folder: folder,
+            _temp: temp,
         };
-        for (place, (id, client, raft)) in places.iter().enumerate() {
+        for (index, (id, client, raft)) in addresses.iter().enumerate() {
             let mut config = options.config.clone();
             config.node.id = *id;
             config.node.data_dir = dir.join(format!("node-{id}"));
@@ -124,7 +124,7 @@ impl OwnCluster {
                 .map_err(|source| ChaosError::File { path: path.clone(), source })?;
             let log = dir.join(format!("node-{id}.log"));
             cluster.nodes.push(Node { is_old: options.old_binary.is_some(), config: path, log, child: None });
-            cluster.start_node(place)?;
+            cluster.start_node(index)?;
         }
         Ok(cluster)
     }
@@ -141,8 +141,8 @@ impl OwnCluster {
         }
     }
 
-    fn start_node(&mut self, place: usize) -> Result<(), ChaosError> {
-        let node = &mut self.nodes[place];
+    fn start_node(&mut self, index: usize) -> Result<(), ChaosError> {
+        let node = &mut self.nodes[index];
         if node.child.is_some() {
             return Ok(());
         }
@@ -150,26 +150,26 @@ impl OwnCluster {
             Some(program) => start_node_of(program, &node.config, &node.log)?,
             None => start_node(&node.config, &node.log)?,
         };
-        self.links.runs(child.id().unwrap_or_default(), self.members[place].id);
+        self.links.runs(child.id().unwrap_or_default(), self.members[index].id);
         node.child = Some(child);
         Ok(())
     }
 
-    pub async fn act(&mut self, place: usize, act: Act) -> Result<(), ChaosError> {
-        let id = self.members[place].id;
+    pub async fn act(&mut self, index: usize, act: Act) -> Result<(), ChaosError> {
+        let id = self.members[index].id;
         match act {
-            Act::Kill => self.end(place, Signal::SIGKILL).await,
-            Act::Terminate => self.end(place, Signal::SIGTERM).await,
-            Act::Start => self.start_node(place),
+            Act::Kill => self.end(index, Signal::SIGKILL).await,
+            Act::Terminate => self.end(index, Signal::SIGTERM).await,
+            Act::Start => self.start_node(index),
             Act::StartAsNew | Act::StartAsOld => {
-                self.nodes[place].is_old = act == Act::StartAsOld;
-                self.start_node(place)
+                self.nodes[index].is_old = act == Act::StartAsOld;
+                self.start_node(index)
             }
-            Act::Pause => self.signal(place, Signal::SIGSTOP),
-            Act::Resume => self.signal(place, Signal::SIGCONT),
+            Act::Pause => self.signal(index, Signal::SIGSTOP),
+            Act::Resume => self.signal(index, Signal::SIGCONT),
             Act::Network(network) => {
                 for other in self.members.iter().map(|member| member.id).filter(|other| *other != id) {
-                    self.spoil(id, other, network);
+                    self.degrade(id, other, network);
                 }
                 Ok(())
             }
@@ -180,7 +180,7 @@ impl OwnCluster {
         }
     }
 
-    fn spoil(&self, id: u64, other: u64, network: Network) {
+    fn degrade(&self, id: u64, other: u64, network: Network) {
         let out = |change: fn(&mut proxy::Rule)| self.links.change(id, other, change);
         let back = |change: fn(&mut proxy::Rule)| self.links.change(other, id, change);
         match network {
@@ -202,20 +202,20 @@ impl OwnCluster {
         }
     }
 
-    fn signal(&self, place: usize, signal: Signal) -> Result<(), ChaosError> {
-        let child = self.nodes[place].child.as_ref();
-        let child = child.ok_or_else(|| ChaosError::Node(format!("node {} is not running", self.members[place].id)))?;
+    fn signal(&self, index: usize, signal: Signal) -> Result<(), ChaosError> {
+        let child = self.nodes[index].child.as_ref();
+        let child = child.ok_or_else(|| ChaosError::Node(format!("node {} is not running", self.members[index].id)))?;
         signal_child(child, signal);
         Ok(())
     }
 
     /// Signals a node and waits for it to exit. Fails if the node had already exited.
-    async fn end(&mut self, place: usize, signal: Signal) -> Result<(), ChaosError> {
-        let id = self.members[place].id;
-        let gone = || ChaosError::Node(format!("node {id} exited unexpectedly"));
-        let mut child = self.nodes[place].child.take().ok_or_else(gone)?;
+    async fn end(&mut self, index: usize, signal: Signal) -> Result<(), ChaosError> {
+        let id = self.members[index].id;
+        let exited = || ChaosError::Node(format!("node {id} exited unexpectedly"));
+        let mut child = self.nodes[index].child.take().ok_or_else(exited)?;
         if child.try_wait().map_err(ChaosError::Io)?.is_some() {
-            return Err(gone());
+            return Err(exited());
         }
         signal_child(&child, signal);
         match tokio::time::timeout(STOP_TIMEOUT, child.wait()).await {
