@@ -145,7 +145,7 @@ pub async fn session(
             },
             response = receiver.next(), if !pending.is_empty() => {
                 let (response, due) = response?.zip(pending.pop_front()).ok_or(ClientError::SessionEnded)?;
-                let refused = |refusal| BenchError::Run(format!("a batch failed: {refusal}"));
+                let refused = |error| BenchError::Run(format!("a batch failed: {error}"));
                 let results = response.results.map_err(refused)?;
                 let counts = traffic.learn(&results);
                 measured.borrow_mut().note(&plan, due, results.len() as u64, counts);

@@ -147,7 +147,7 @@ impl<'a> Judge<'a> {
         match self.receiver.next().await? {
             Some(answer) => answer
                 .results
-                .map_err(|refusal| ReplayError::Check(format!("request {} failed: {refusal}", answer.request_number))),
+                .map_err(|error| ReplayError::Check(format!("request {} failed: {error}", answer.request_number))),
             None => Err(ReplayError::Check("the session ended with requests in flight".to_owned())),
         }
     }
