@@ -6,7 +6,7 @@ use std::time::Duration;
 use nix::sys::signal::{Signal, kill};
 use serde_json::Value;
 
-use crate::cli::cluster::{Dev, free_ports};
+use crate::support::dev::{Dev, free_ports};
 use crate::cli::recording::Recording;
 
 const BUY: [&str; 11] =

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::cli::cluster::{Dev, free_ports};
+use crate::support::dev::{Dev, free_ports};
 
 /// The folder with the files of others.
 pub fn data() -> PathBuf {
@@ -30,8 +30,8 @@ fn needs(dev: &Dev, product: &str, quantity: &str) -> (usize, u64, u64) {
 }
 
 #[test]
-#[ignore = "needs the files of others"]
-fn bills_of_materials_of_others_are_imported_once_and_add_up() {
+#[ignore = "requires COUNTERFOIL_BOM_DATA"]
+fn third_party_bills_of_materials_are_imported_once_and_add_up() {
     let data = data();
     let file = |name: &str| data.join(name).to_str().expect("a plain path").to_owned();
     let folder = tempfile::tempdir().expect("a folder");

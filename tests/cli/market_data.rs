@@ -6,7 +6,7 @@ use std::sync::mpsc;
 
 use nix::sys::signal::{Signal, kill};
 
-use crate::cli::cluster::{Dev, TIMEOUT, free_ports};
+use crate::support::dev::{Dev, TIMEOUT, free_ports};
 
 /// A command that prints until it is dropped.
 struct Watching {

@@ -2,7 +2,6 @@
 //! cluster by `dev`.
 
 mod arguments;
-mod cluster;
 mod dev;
 mod imports;
 mod market_data;
@@ -12,4 +11,3 @@ mod production;
 mod recording;
 mod replay;
 mod typing;
-mod worked_example;

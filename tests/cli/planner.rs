@@ -2,7 +2,7 @@
 
 use calamine::{Data, Reader as _, Xlsx};
 
-use crate::cli::cluster::{Dev, free_ports};
+use crate::support::dev::{Dev, free_ports};
 use crate::cli::production::{does, number, refused};
 
 /// A Monday, four weeks before the carts are due.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use crate::cli::cluster::{Dev, free_ports};
+use crate::support::dev::{Dev, free_ports};
 use crate::cli::imports::data;
 
 /// Quantities of the files, and of assets of whatever scale, in hundred-thousandths.
@@ -143,8 +143,8 @@ const MASTER: &str = "113";
 const DUE: [u64; 2] = [20_850, 20_878];
 
 #[test]
-#[ignore = "needs the files of others"]
-fn a_plan_over_bills_of_others_requires_what_a_slow_explosion_says() {
+#[ignore = "requires COUNTERFOIL_BOM_DATA"]
+fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     let folder = data();
     let files = Files::read(&folder);
     let file = |name: &str| folder.join(name).to_str().expect("a plain path").to_owned();

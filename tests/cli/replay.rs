@@ -22,7 +22,7 @@ use counterfoil::proto::convert;
 use nix::sys::signal::{Signal, kill};
 use serde_json::Value;
 
-use crate::cli::cluster::{Dev, TIMEOUT, free_ports};
+use crate::support::dev::{Dev, TIMEOUT, free_ports};
 use crate::cli::recording::Recording;
 
 /// A cluster without a network: the core, and the conversions in front of it.

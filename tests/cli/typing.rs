@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::cli::cluster::{Dev, free_ports};
+use crate::support::dev::{Dev, free_ports};
 
 /// Runs `ctl` with what stands in one line.
 fn does(dev: &Dev, line: &str) -> Value {

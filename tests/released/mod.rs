@@ -1,160 +1,101 @@
-//! What people stored with the first release opens whole: the same digest, the same events, the same answers.
+//! Compatibility with every release: its data opens, and its interfaces still exist. README.md describes the files.
 
-mod shape;
+mod data;
+mod http;
+mod interfaces;
+mod outputs;
+mod rust_client;
 
+use std::collections::BTreeSet;
 use std::fs::File;
-use std::path::Path;
-use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use serde_json::Value;
 
-use shape::{Shape, keys};
+/// The commit that released feature level 1.
+const LEVEL_1: &str = "9098fec";
+/// The commit that released feature level 2.
+const LEVEL_2: &str = "3854503";
 
-/// The state's digest when the cluster was stopped, after event [`LAST`].
-const DIGEST: &str = "bacb95579da870a8495eca1286008143";
-const LAST: u64 = 193;
-const ENDPOINTS: &str = "127.0.0.1:25101,127.0.0.1:25102,127.0.0.1:25103";
-const TIMEOUT: Duration = Duration::from_secs(60);
+/// An interface, with one line for each name.
+type Names = BTreeSet<String>;
 
-fn unpack() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
-    let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/left.zip");
-    let mut archive = zip::ZipArchive::new(File::open(archive).expect("it is there")).expect("an archive");
-    archive.extract(folder.path()).expect("unpacked");
-    folder
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")
 }
 
-fn counterfoil(arguments: &[&str]) -> Result<Vec<Value>, String> {
-    let output = Command::new(env!("CARGO_BIN_EXE_counterfoil")).args(arguments).output().expect("the binary runs");
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    if !output.status.success() {
-        return Err(format!("{arguments:?}: {}{}", text(&output.stdout), text(&output.stderr)));
+fn read(release: &str, file: &str) -> String {
+    std::fs::read_to_string(root().join(release).join(file)).expect("the release has this file")
+}
+
+/// Returns the names that each release pinned in `file`. With `PIN_RELEASE` set, first pins `current` for that release.
+fn pinned(file: &str, current: &Names) -> Vec<(String, Names)> {
+    if let Some(release) = std::env::var_os("PIN_RELEASE") {
+        let lines: String = current.iter().map(|line| format!("{line}\n")).collect();
+        std::fs::write(root().join(release).join(file), lines).expect("the release's directory exists");
     }
-    let values = serde_json::Deserializer::from_slice(&output.stdout).into_iter();
-    values.collect::<Result<_, _>>().map_err(|error| format!("{arguments:?}: {error}"))
+    let directories = std::fs::read_dir(root()).expect("tests/released").map(|entry| entry.expect("an entry").path());
+    let releases: Vec<_> = directories
+        .filter(|directory| directory.join(file).exists())
+        .filter_map(|directory| Some(directory.file_name()?.to_str()?.to_owned()))
+        .map(|release| (release.clone(), read(&release, file).lines().map(str::to_owned).collect()))
+        .collect();
+    assert!(!releases.is_empty(), "no release pins {file}");
+    releases
 }
 
-fn ctl(arguments: &[&str]) -> Result<Vec<Value>, String> {
-    counterfoil(&[&["ctl", "--output", "json", "--endpoint", ENDPOINTS], arguments].concat())
+/// Fails if a name that a release pinned in `file` is not in `current`.
+fn assert_none_removed(file: &str, current: &Names) {
+    for (release, names) in pinned(file, current) {
+        let removed: Vec<&String> = names.difference(current).collect();
+        assert!(removed.is_empty(), "{release}/{file}: removed or changed: {removed:#?}");
+    }
 }
 
-/// The nodes of a cluster; dropping them kills them.
-struct Nodes(Vec<Child>);
+/// Unpacks the data of a release into a temporary directory.
+fn unpack(release: &str) -> tempfile::TempDir {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let archive = File::open(root().join(release).join("data.zip")).expect("the release has data");
+    zip::ZipArchive::new(archive).expect("a zip file").extract(directory.path()).expect("it unpacks");
+    directory
+}
 
-impl Nodes {
-    fn start(folder: &Path) -> Self {
-        let start = |id| {
-            let config = folder.join(format!("data/node-{id}.toml"));
-            let text = std::fs::read_to_string(&config).expect("a configuration");
-            let text = text.replace("FOLDER", folder.to_str().expect("a plain path"));
-            std::fs::write(&config, text).expect("written");
-            let mut serve = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
-            serve.arg("serve").arg("--config").arg(config).stderr(Stdio::null()).spawn().expect("the node starts")
+/// Builds a command that runs the binary in `directory`. Spaces separate the arguments.
+fn counterfoil(directory: &Path, endpoints: &str, arguments: &str) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
+    command.args(arguments.split(' ')).current_dir(directory).env("COUNTERFOIL_ENDPOINT", endpoints);
+    command
+}
+
+/// Parses a sequence of JSON values.
+fn json_values(text: &[u8]) -> Vec<Value> {
+    let values: Result<_, _> = serde_json::Deserializer::from_slice(text).into_iter().collect();
+    values.unwrap_or_else(|error| panic!("{error}: {}", String::from_utf8_lossy(text)))
+}
+
+/// Returns the path of every key in `values`, with the type of its value.
+fn json_keys(values: &[Value]) -> Names {
+    fn collect(path: &str, value: &Value, names: &mut Names) {
+        let kind = match value {
+            Value::Object(object) => {
+                for (key, value) in object {
+                    collect(format!("{path}.{key}").trim_start_matches('.'), value, names);
+                }
+                return;
+            }
+            Value::Array(list) => {
+                list.iter().for_each(|value| collect(&format!("{path}[]"), value, names));
+                "list"
+            }
+            Value::Null => "null",
+            Value::Bool(_) => "truth",
+            Value::Number(_) => "number",
+            Value::String(_) => "text",
         };
-        Self([1, 2, 3].map(start).into())
+        names.insert(format!("{path} {kind}"));
     }
-}
-
-impl Drop for Nodes {
-    fn drop(&mut self) {
-        for node in &mut self.0 {
-            // It may have ended by itself.
-            let _ = node.kill();
-            let _ = node.wait();
-        }
-    }
-}
-
-fn eventually<T>(what: impl Fn() -> Result<T, String>) -> T {
-    let deadline = Instant::now() + TIMEOUT;
-    loop {
-        match what() {
-            Ok(answer) => return answer,
-            Err(error) => assert!(Instant::now() < deadline, "{error}"),
-        }
-        std::thread::sleep(Duration::from_millis(100));
-    }
-}
-
-/// Demands that everything that was told then is told now. More may be told.
-fn expect_told(then: &Value, now: &Value, path: &str) {
-    match (then, now) {
-        (Value::Object(then), Value::Object(now)) => {
-            for (key, then) in then {
-                expect_told(then, now.get(key).unwrap_or(&Value::Null), &format!("{path}.{key}"));
-            }
-        }
-        (Value::Array(then), Value::Array(now)) => {
-            assert_eq!(then.len(), now.len(), "{path}");
-            for (place, (then, now)) in then.iter().zip(now).enumerate() {
-                expect_told(then, now, &format!("{path}[{place}]"));
-            }
-        }
-        _ => assert_eq!(then, now, "{path}"),
-    }
-}
-
-fn expected(folder: &Path, name: &str) -> Vec<Value> {
-    let text = std::fs::read(folder.join("expected").join(name)).expect("it is there");
-    serde_json::Deserializer::from_slice(&text).into_iter().collect::<Result<_, _>>().expect("JSON")
-}
-
-/// Demands that every command of shape/answers.txt is answered with the keys that it had, and their types.
-fn expect_answers() {
-    for block in include_str!("shape/answers.txt").split("$ ").skip(1) {
-        let (command, then) = block.split_once('\n').expect("a command and its keys");
-        let now = keys(&ctl(&command.split(' ').collect::<Vec<_>>()).expect("answered"));
-        // What was absent then may be there now.
-        let names: Shape = now.iter().filter_map(|line| line.rsplit_once(' ')).map(|(key, _)| key.to_owned()).collect();
-        let is_kept = |line: &&str| line.strip_suffix(" null").map_or(now.contains(*line), |key| names.contains(key));
-        let gone: Vec<&str> = then.lines().filter(|line| !is_kept(line)).collect();
-        assert!(gone.is_empty(), "{command}: {gone:#?}");
-    }
-}
-
-#[test]
-fn folders_of_the_first_release_open_whole_and_are_upgraded() {
-    let folder = unpack();
-    let node = folder.path().join("data/node-2");
-    let verified = counterfoil(&["verify", "--output", "json", node.to_str().expect("a plain path")]);
-    let verified = verified.expect("all is well")[0].to_string();
-    assert!(verified.contains(DIGEST), "{verified}");
-
-    let _nodes = Nodes::start(folder.path());
-    let last = LAST.to_string();
-    for account in [1001, 1002, 20, 21, 30] {
-        let account = account.to_string();
-        let ask = || ctl(&["balance", "list", "--account", &account, "--at-sequence", &last]);
-        let then = expected(folder.path(), &format!("balances-{account}.json"));
-        expect_told(&then[0]["balances"], &eventually(ask)[0]["balances"], &account);
-    }
-    // The node that was away has everything, too.
-    let all = ["watch", "--from", "1", "--to", "190"];
-    let first = eventually(|| {
-        let own = ["ctl", "--output", "json", "--endpoint", "127.0.0.1:25101"];
-        counterfoil(&[&own[..], &all].concat())
-    });
-    expect_told(&expected(folder.path(), "watch.json").into(), &first.into(), "watch");
-
-    expect_answers();
-
-    let level = |status: &Value| (status["feature_level"].clone(), status["feature_level_known"].clone());
-    assert_eq!(level(&eventually(|| ctl(&["cluster", "status"]))[0]), (1.into(), 2.into()));
-    let upgraded = eventually(|| ctl(&["cluster", "upgrade"]));
-    assert_eq!((&upgraded[0]["previous_feature_level"], &upgraded[0]["feature_level"]), (&1.into(), &2.into()));
-    assert_eq!(level(&ctl(&["cluster", "status"]).expect("answered")[0]), (2.into(), 2.into()));
-}
-
-#[test]
-fn backups_of_the_first_release_are_restored() {
-    let folder = unpack();
-    let path = |name: &str| folder.path().join(name).to_str().expect("a plain path").to_owned();
-    counterfoil(&["verify", "--output", "json", &path("backups")]).expect("all is well");
-    let data = format!("node.data_dir={}", path("restored"));
-    let settings = ["--set", &data, "--set", "cluster.name=restored", "--set", "node.id=1"];
-    let from = path("backups");
-    let restored = counterfoil(&[&["restore", "--output", "json", "--from", &from], &settings[..]].concat());
-    assert_eq!(restored.expect("restored")[0]["restored"]["state_digest"], DIGEST);
-    counterfoil(&["verify", "--output", "json", &path("restored")]).expect("all is well");
+    let mut names = Names::new();
+    values.iter().for_each(|value| collect("", value, &mut names));
+    names
 }

@@ -1,0 +1,166 @@
+//! The data directories and backups that a release wrote open with the same digest, events and query results.
+
+use std::path::Path;
+use std::process::{Child, Stdio};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use counterfoil::core::rules::LEVEL_NEWEST;
+use serde_json::Value;
+
+use super::{LEVEL_1, LEVEL_2, counterfoil, json_values, outputs, read, unpack};
+
+/// The state digests when the clusters were stopped.
+const LEVEL_1_DIGEST: &str = "bacb95579da870a8495eca1286008143";
+const LEVEL_2_DIGEST: &str = "b1e6cbeb4c9cae0a4d9751d026787223";
+
+/// The addresses in the stored membership of both clusters.
+const ENDPOINTS: &str = "127.0.0.1:25101,127.0.0.1:25102,127.0.0.1:25103";
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Runs the binary with JSON output. Returns its messages if it fails.
+fn run(directory: &Path, endpoints: &str, arguments: &str) -> Result<Vec<Value>, String> {
+    let output = counterfoil(directory, endpoints, arguments).args(["--output", "json"]).output().expect("it runs");
+    if !output.status.success() {
+        return Err(format!("{arguments}: {}", String::from_utf8_lossy(&[output.stdout, output.stderr].concat())));
+    }
+    Ok(json_values(&output.stdout))
+}
+
+/// The three nodes of an unpacked release. Dropping the cluster kills them.
+struct Cluster<'a> {
+    directory: &'a Path,
+    nodes: [Child; 3],
+    _ports: MutexGuard<'static, ()>,
+}
+
+impl<'a> Cluster<'a> {
+    fn start(directory: &'a Path) -> Self {
+        static PORTS: Mutex<()> = Mutex::new(());
+        let _ports = PORTS.lock().unwrap_or_else(PoisonError::into_inner);
+        let nodes = [1, 2, 3].map(|id| {
+            let config = format!("data/node-{id}.toml");
+            let text = std::fs::read_to_string(directory.join(&config)).expect("a configuration");
+            let text = text.replace("FOLDER", directory.to_str().expect("a UTF-8 path"));
+            std::fs::write(directory.join(&config), text).expect("a writable directory");
+            let mut serve = counterfoil(directory, ENDPOINTS, &format!("serve --config {config}"));
+            serve.env_remove("COUNTERFOIL_ENDPOINT").stderr(Stdio::null()).spawn().expect("the node starts")
+        });
+        Self { directory, nodes, _ports }
+    }
+
+    /// Runs `ctl` against `endpoints`, and retries until it succeeds.
+    fn ctl(&self, endpoints: &str, arguments: &str) -> Vec<Value> {
+        let deadline = Instant::now() + TIMEOUT;
+        loop {
+            match run(self.directory, endpoints, &format!("ctl {arguments}")) {
+                Ok(values) => return values,
+                Err(error) => assert!(Instant::now() < deadline, "{error}"),
+            }
+            std::thread::sleep(Duration::from_millis(100));
+        }
+    }
+
+    fn expected(&self, file: &str) -> Vec<Value> {
+        json_values(&std::fs::read(self.directory.join("expected").join(file)).expect("an expected result"))
+    }
+
+    /// Checks that the cluster stays at `level` until an operator upgrades it.
+    fn assert_upgrades_from(&self, level: u64) {
+        let newest = u64::from(LEVEL_NEWEST);
+        let levels = |values: Vec<Value>, keys: [&str; 2]| keys.map(|key| values[0][key].as_u64().expect("a level"));
+        let status = || levels(self.ctl(ENDPOINTS, "cluster status"), ["feature_level", "feature_level_known"]);
+        assert_eq!(status(), [level, newest]);
+        let upgraded = self.ctl(ENDPOINTS, "cluster upgrade");
+        assert_eq!(levels(upgraded, ["previous_feature_level", "feature_level"]), [level, newest]);
+        assert_eq!(status(), [newest, newest]);
+    }
+}
+
+impl Drop for Cluster<'_> {
+    fn drop(&mut self) {
+        for node in &mut self.nodes {
+            // The node may already have exited.
+            let _ = node.kill();
+            let _ = node.wait();
+        }
+    }
+}
+
+/// Checks that `current` has every value of `released`. Objects may have gained keys.
+fn assert_includes(released: &Value, current: &Value, path: &str) {
+    match (released, current) {
+        (Value::Object(released), Value::Object(current)) => {
+            for (key, value) in released {
+                assert_includes(value, current.get(key).unwrap_or(&Value::Null), &format!("{path}.{key}"));
+            }
+        }
+        (Value::Array(released), Value::Array(current)) => {
+            assert_eq!(released.len(), current.len(), "{path}");
+            for (index, (released, current)) in released.iter().zip(current).enumerate() {
+                assert_includes(released, current, &format!("{path}[{index}]"));
+            }
+        }
+        _ => assert_eq!(released, current, "{path}"),
+    }
+}
+
+fn assert_verifies(directory: &Path, data: &str, digest: &str) {
+    let report = run(directory, ENDPOINTS, &format!("verify {data}")).expect("no problems");
+    assert_eq!(report[0]["state"]["digest"], digest);
+}
+
+fn assert_restores(release: &str, digest: &str) {
+    let directory = unpack(release);
+    let run = |arguments| run(directory.path(), ENDPOINTS, arguments).expect("it succeeds");
+    run("verify backups");
+    let report = run("restore --from backups --set node.data_dir=restored --set cluster.name=restored --set node.id=1");
+    assert_eq!(report[0]["restored"]["state_digest"], digest);
+    run("verify restored");
+}
+
+#[test]
+fn level_1_data_opens_and_upgrades() {
+    let directory = unpack(LEVEL_1);
+    assert_verifies(directory.path(), "data/node-2", LEVEL_1_DIGEST);
+    let cluster = Cluster::start(directory.path());
+    for account in ["1001", "1002", "20", "21", "30"] {
+        let current = cluster.ctl(ENDPOINTS, &format!("balance list --account {account} --at-sequence 193"));
+        let released = cluster.expected(&format!("balances-{account}.json"));
+        assert_includes(&released[0]["balances"], &current[0]["balances"], account);
+    }
+    // Node 1 was down, and must catch up to serve these events.
+    let events = cluster.ctl("127.0.0.1:25101", "watch --from 1 --to 190");
+    assert_includes(&cluster.expected("watch.json").into(), &events.into(), "watch");
+    outputs::assert_transcript(&read(LEVEL_1, "outputs.txt"), directory.path(), ENDPOINTS);
+    cluster.assert_upgrades_from(1);
+}
+
+#[test]
+fn level_2_data_opens_and_upgrades() {
+    let directory = unpack(LEVEL_2);
+    assert_verifies(directory.path(), "data/node-1", LEVEL_2_DIGEST);
+    let cluster = Cluster::start(directory.path());
+    let queries = std::fs::read_to_string(directory.path().join("expected/queries")).expect("the queries");
+    for (line, query) in (1..).zip(queries.lines()) {
+        let mut released = cluster.expected(&format!("{line}.json"));
+        for response in released.iter_mut().filter_map(Value::as_object_mut) {
+            // A restart begins a new term, so the position in the log differs.
+            response.remove("position");
+        }
+        // Node 3 was down, and must catch up to serve these queries.
+        assert_includes(&released.into(), &cluster.ctl("127.0.0.1:25103", query).into(), query);
+    }
+    cluster.assert_upgrades_from(2);
+}
+
+#[test]
+fn level_1_backups_restore() {
+    assert_restores(LEVEL_1, LEVEL_1_DIGEST);
+}
+
+/// A restore replays the log, so this also checks that the rules of level 2 still give the released results.
+#[test]
+fn level_2_backups_restore() {
+    assert_restores(LEVEL_2, LEVEL_2_DIGEST);
+}
