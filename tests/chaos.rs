@@ -101,7 +101,7 @@ async fn a_drill_without_its_fault_is_void() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_disk_that_fails_stops_its_node_and_loses_nothing() {
-    if !Cluster::can_fail_disks() {
+    if !crate::support::tools::has_strace() {
         return;
     }
     let mut cluster = Cluster::start(3, "").await;

@@ -10,6 +10,7 @@ mod backup;
 mod chaos;
 mod cli;
 mod dependencies;
+mod manual;
 mod membership;
 mod operation;
 mod processes;

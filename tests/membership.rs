@@ -283,8 +283,7 @@ impl Drop for SlowDisk {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_whose_disk_stalls_hands_over_and_a_node_whose_disk_hangs_ends() {
     use std::time::Duration;
-    if Command::new("strace").arg("-V").output().is_err() {
-        eprintln!("SKIPPED: there is no strace, which makes the disk slow");
+    if !crate::support::tools::has_strace() {
         return;
     }
     let (mut cluster, channels) = cluster_of(3, "[store]\nsync_slow_ms = 300\nsync_hung_ms = 4000\n").await;

@@ -278,7 +278,7 @@ fn set_clock(folder: &Path, off_by: &str) {
 #[tokio::test(flavor = "multi_thread")]
 async fn clocks_that_jump_lose_nothing_and_no_record_is_earlier_than_the_last() {
     let Some(library) = faketime() else {
-        eprintln!("SKIPPED: libfaketime is not there; no process's clock jumped");
+        crate::support::tools::skip_without("libfaketime");
         return;
     };
     let mut cluster = crate::support::cluster::Cluster::start_in(3, SMALL, |folder| {

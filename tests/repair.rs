@@ -147,7 +147,7 @@ async fn a_node_with_damaged_files_is_repaired_by_the_others_under_load() {
 /// Sectors go bad: what was written is there, and cannot be read.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_disk_gives_an_error_for_what_it_holds_is_repaired_too() {
-    if !Cluster::can_fail_disks() {
+    if !crate::support::tools::has_strace() {
         return;
     }
     let (mut cluster, channels) = cluster_of(3, SMALL).await;

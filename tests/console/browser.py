@@ -10,6 +10,7 @@ It uses nine ports.
 import argparse
 import csv
 import io
+import os
 import re
 import shutil
 import sys
@@ -189,13 +190,13 @@ def main() -> int:
         from playwright.sync_api import Error, sync_playwright
     except ImportError:
         print("SKIPPED: playwright is not installed")
-        return 0
+        return 1 if "CI" in os.environ else 0
     with sync_playwright() as playwright:
         try:
             browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
         except Error as error:
             print(f"SKIPPED: no browser starts: {error.message.splitlines()[0]}")
-            return 0
+            return 1 if "CI" in os.environ else 0
         run(given, browser)
         browser.close()
     return 0

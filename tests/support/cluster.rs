@@ -199,15 +199,6 @@ impl Cluster {
         self.members[place].process = Some(child);
     }
 
-    /// Whether a process can be made to see a disk that fails; says so when not.
-    pub fn can_fail_disks() -> bool {
-        let there = Command::new("strace").arg("-V").stdout(Stdio::null()).status().is_ok();
-        if !there {
-            eprintln!("SKIPPED: strace is not there; no disk was made to fail under a process");
-        }
-        there
-    }
-
     /// The process of a node that runs.
     pub fn process_id(&self, place: usize) -> u32 {
         self.members[place].process.as_ref().expect("the node runs").id()

@@ -1,6 +1,8 @@
 //! Clusters of real processes, client traffic and a mock S3 server.
 
 pub mod cluster;
+pub mod dev;
 pub mod ports;
 pub mod s3;
+pub mod tools;
 pub mod traffic;

@@ -11,5 +11,6 @@ pub mod flow;
 pub mod fold;
 pub mod generate;
 pub mod reads;
+pub mod scale;
 pub mod session;
 pub mod swarm;

@@ -14,8 +14,9 @@ use counterfoil_testkit::bench::Bench;
 use counterfoil_testkit::coverage::{Coverage, interesting, interesting_in_production};
 use counterfoil_testkit::fold::Fold;
 use counterfoil_testkit::generate::Generator;
+use counterfoil_testkit::scale::scaled;
 
-/// Sequences, and proposals in each. A bug found is a seed and a step.
+/// The number of sequences in a full run, and of proposals in each. A failure names a seed and a step.
 const SEQUENCES: u64 = 4_000;
 const STEPS: usize = 120;
 
@@ -142,15 +143,15 @@ fn the_core_does_what_the_model_does() {
         return;
     }
     let mut total = Coverage::default();
-    for seed in 0..SEQUENCES {
+    for seed in 0..scaled(SEQUENCES) {
         let result = std::panic::catch_unwind(|| run(seed));
         total.add(&result.unwrap_or_else(|_| panic!("MODEL_SEED={seed} repeats this")));
     }
-    total.demand(500, interesting().iter().map(String::as_str));
-    total.demand(200, interesting_in_production().iter().map(String::as_str));
+    total.demand(scaled(500), interesting().iter().map(String::as_str));
+    total.demand(scaled(200), interesting_in_production().iter().map(String::as_str));
     // A purchase, an order that buys it and a trade of that order have to meet.
-    total.demand(50, ["PurchaseReceived by a trade"]);
+    total.demand(scaled(50), ["PurchaseReceived by a trade"]);
     // So have a firmed plan and a delivery of its goods, and goods that are gone and who holds them.
-    total.demand(100, ["DemandDelivered", "ReservationLost"]);
-    total.demand(20, ["OrderCancelled GoodsGone"]);
+    total.demand(scaled(100), ["DemandDelivered", "ReservationLost"]);
+    total.demand(scaled(20), ["OrderCancelled GoodsGone"]);
 }

@@ -19,27 +19,21 @@ use counterfoil_testkit::bench::{Bench, Pages};
 use counterfoil_testkit::coverage::{Coverage, interesting, interesting_in_production};
 use counterfoil_testkit::generate::Generator;
 use counterfoil_testkit::reads;
+use counterfoil_testkit::scale::{cases, scaled};
 use counterfoil_testkit::session::{Answer, Session};
 
-/// Sequences per property.
-const CASES: u32 = 10_000;
 /// Proposals per sequence.
 const STEPS_MAX: usize = 48;
 
 /// Runs `property` over generated sequences: a seed for what they are made of, a word per proposal.
 fn for_all_sequences(property: impl Fn(u64, &[u64])) {
-    let cases = std::env::var("PROPTEST_CASES").ok().and_then(|text| text.parse().ok()).unwrap_or(CASES);
-    let config = Config { cases, failure_persistence: None, max_shrink_iters: 2_000, ..Config::default() };
+    let config = Config { cases: cases(), failure_persistence: None, max_shrink_iters: 2_000, ..Config::default() };
     let sequences = (any::<u64>(), prop::collection::vec(any::<u64>(), 1..=STEPS_MAX));
     let result = TestRunner::new(config).run(&sequences, |(seed, words)| {
         property(seed, &words);
         Ok(())
     });
     result.unwrap_or_else(|failure| panic!("{failure}"));
-}
-
-fn full_run() -> bool {
-    std::env::var_os("PROPTEST_CASES").is_none()
 }
 
 /// Each asset sums to zero; every balance is the fold of its postings; reserved is what orders and
@@ -52,33 +46,31 @@ fn the_books_add_up_after_every_command() {
         let session = Session::run(seed, words);
         total.borrow_mut().add(&session.tally);
     });
-    if full_run() {
-        let total = total.into_inner();
-        total.demand(200, interesting().iter().map(String::as_str));
-        total.demand(100, interesting_in_production().iter().map(String::as_str));
-        // An id taken by another command is an outcome without a record; nobody enters that many orders
-        // or has that many lots in a short sequence, or goes that deep, plans so much, and items of two currencies seldom meet in one.
-        // Who may do what is not asked here: transcripts, the simulation and the table of docs/operations/security.md do.
-        let never = [
-            Rejection::IdReused,
-            Rejection::OpenOrdersAboveMax,
-            Rejection::LotsAboveMax,
-            Rejection::BomTooDeep,
-            Rejection::BomTooLarge,
-            Rejection::CurrencyDiffers,
-            Rejection::PlanTooLarge,
-            Rejection::NotAllowed,
-            Rejection::UnknownPrincipal,
-            Rejection::RoleNotGranted,
-            Rejection::RolesAboveMax,
-            Rejection::NobodyAdministers,
-            Rejection::UnknownToken,
-        ];
-        let reasons = Rejection::ALL.iter().filter(|reason| !never.contains(reason));
-        let names: Vec<String> = reasons.map(|reason| format!("Rejected {reason}")).collect();
-        // The rarest are met some twenty times, give or take.
-        total.demand(3, names.iter().map(String::as_str));
-    }
+    let total = total.into_inner();
+    total.demand(scaled(200), interesting().iter().map(String::as_str));
+    total.demand(scaled(100), interesting_in_production().iter().map(String::as_str));
+    // An id taken by another command is an outcome without a record; nobody enters that many orders
+    // or has that many lots in a short sequence, or goes that deep, plans so much, and items of two currencies seldom meet in one.
+    // Who may do what is not asked here: transcripts, the simulation and the table of docs/operations/security.md do.
+    let never = [
+        Rejection::IdReused,
+        Rejection::OpenOrdersAboveMax,
+        Rejection::LotsAboveMax,
+        Rejection::BomTooDeep,
+        Rejection::BomTooLarge,
+        Rejection::CurrencyDiffers,
+        Rejection::PlanTooLarge,
+        Rejection::NotAllowed,
+        Rejection::UnknownPrincipal,
+        Rejection::RoleNotGranted,
+        Rejection::RolesAboveMax,
+        Rejection::NobodyAdministers,
+        Rejection::UnknownToken,
+    ];
+    let reasons = Rejection::ALL.iter().filter(|reason| !never.contains(reason));
+    let names: Vec<String> = reasons.map(|reason| format!("Rejected {reason}")).collect();
+    // The rarest are met some twenty times, give or take.
+    total.demand(scaled(3), names.iter().map(String::as_str));
 }
 
 /// Amounts, prices and quantities at the ends of their types are refused or carried out exactly.
@@ -96,9 +88,7 @@ fn huge_numbers_never_wrap() {
         session.finish();
         total.borrow_mut().add(&session.tally);
     });
-    if full_run() {
-        total.into_inner().demand(100, ["Rejected OVERFLOW", "Trade", "Rejected INSUFFICIENT_AVAILABLE"]);
-    }
+    total.into_inner().demand(scaled(100), ["Rejected OVERFLOW", "Trade", "Rejected INSUFFICIENT_AVAILABLE"]);
 }
 
 /// The same commands at the same stamps give the same records, state and digest, bit for bit.
@@ -332,7 +322,5 @@ fn what_is_firmed_is_ordered_once() {
         assert!(left.is_empty(), "ordered twice: {left:?}");
         *firmed.borrow_mut() += 1;
     });
-    if full_run() {
-        assert!(firmed.into_inner() > 100);
-    }
+    assert!(firmed.into_inner() > scaled(100));
 }

@@ -17,8 +17,9 @@ use counterfoil_core::types::{
 use counterfoil_core::{Ledger, MemoryHistory};
 
 use crate::mrp::generate::Case;
-use crate::mrp::{for_all_networks, full_run, reference};
+use crate::mrp::{for_all_networks, reference};
 use counterfoil_rng::Rng;
+use counterfoil_testkit::scale::scaled;
 
 const HERE: PlantId = PlantId(1);
 const THERE: PlantId = PlantId(2);
@@ -414,7 +415,7 @@ fn agrees(rules: bool) {
         *proposals.borrow_mut() += 1;
     });
     let proposals = proposals.into_inner();
-    assert!(!full_run() || proposals >= 200, "{proposals}");
+    assert!(proposals as u64 >= scaled(200), "{proposals}");
 }
 
 #[test]

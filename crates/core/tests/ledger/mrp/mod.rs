@@ -22,17 +22,15 @@ use proptest::prelude::*;
 use proptest::test_runner::{Config, TestRunner};
 
 use check::Checker;
+use counterfoil_testkit::scale::{cases, scaled};
 use generate::{Case, Shape};
 
-/// Networks per property.
-const CASES: u32 = 10_000;
 const ITEMS_MAX: u64 = 14;
 const DEMANDS_MAX: u64 = 8;
 
 /// Runs `property` over generated networks.
 fn for_all_networks(rules: bool, property: impl Fn(&Case, &Network, &Plan)) {
-    let cases = std::env::var("PROPTEST_CASES").ok().and_then(|text| text.parse().ok()).unwrap_or(CASES);
-    let config = Config { cases, failure_persistence: None, max_shrink_iters: 2_000, ..Config::default() };
+    let config = Config { cases: cases(), failure_persistence: None, max_shrink_iters: 2_000, ..Config::default() };
     let shapes = (any::<u64>(), 1..=ITEMS_MAX, 0..=DEMANDS_MAX);
     let result = TestRunner::new(config).run(&shapes, |(seed, items, demands)| {
         let case = Case::new(Shape { seed, items, demands, rules });
@@ -42,10 +40,6 @@ fn for_all_networks(rules: bool, property: impl Fn(&Case, &Network, &Plan)) {
         Ok(())
     });
     result.unwrap_or_else(|failure| panic!("{failure}"));
-}
-
-fn full_run() -> bool {
-    std::env::var_os("PROPTEST_CASES").is_none()
 }
 
 /// Where no lot rule, loss, set-up or rounding binds.
@@ -62,10 +56,8 @@ fn a_slow_and_obvious_planner_agrees() {
         let depth = plan.items().map(|(_, level)| level).max().unwrap_or_default();
         *depths.borrow_mut().entry(depth).or_default() += 1;
     });
-    if full_run() {
-        let depths = depths.into_inner();
-        assert!((0..=8).all(|depth| depths.get(&depth).is_some_and(|count| *count >= 50)), "{depths:?}");
-    }
+    let depths = depths.into_inner();
+    assert!((0..=8).all(|depth| depths.get(&depth).is_some_and(|count| *count as u64 >= scaled(50))), "{depths:?}");
 }
 
 /// What was met, so that no property holds for want of something to hold of.
@@ -97,11 +89,9 @@ fn every_plan_keeps_its_rules() {
         }
         seen.surplus += plan.orders().filter(|(_, order)| order.net < order.quantity).count();
     });
-    if full_run() {
-        let seen = seen.into_inner();
-        let all = [seen.orders, seen.past_due, seen.short, seen.by_products, seen.surplus, seen.shared];
-        assert!(all.iter().all(|count| *count >= 200), "{seen:?}");
-    }
+    let seen = seen.into_inner();
+    let all = [seen.orders, seen.past_due, seen.short, seen.by_products, seen.surplus, seen.shared];
+    assert!(all.iter().all(|count| *count as u64 >= scaled(200)), "{seen:?}");
 }
 
 /// The same items and lines, written down in another order, make the same plan.

@@ -11,8 +11,9 @@ use counterfoil_core::types::Code;
 use crate::mrp::generate::Case;
 use crate::mrp::reference::{bom_on, walk_back, walk_on};
 use crate::mrp::shop::centre;
-use crate::mrp::{for_all_networks, full_run};
+use crate::mrp::{for_all_networks};
 use counterfoil_rng::Rng;
+use counterfoil_testkit::scale::scaled;
 
 /// Plans with more orders or more work take the slow schedule too long.
 const ORDERS_MAX: usize = 40;
@@ -151,5 +152,5 @@ fn a_slow_schedule_agrees_and_no_work_centre_works_longer_than_it_can() {
         compared.set(compared.get() + usize::from(seconds > 0));
     });
     let seen = [compared.get(), late.get(), overloaded.get()];
-    assert!(!full_run() || seen.iter().all(|count| *count >= 1_000), "{seen:?}");
+    assert!(seen.iter().all(|count| *count as u64 >= scaled(1_000)), "{seen:?}");
 }
