@@ -1,4 +1,4 @@
-//! Bills of materials: their versions, which of them is in effect, and how deep they go.
+//! Bills of materials (BOMs): versions, effective dates, and checks for cycles and depth.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,16 +13,16 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{Amount, AssetId, Attrition, BomVersion, Day};
 
-/// A version in memory.
+/// The in-memory form of a BOM version.
 #[derive(Debug)]
 pub struct BomEntry {
-    /// The record.
+    /// The stored record.
     pub bom: Bom,
-    /// What one run needs.
+    /// The components of one run.
     pub lines: Vec<BomLine>,
-    /// What one run yields besides.
+    /// The by-products of one run.
     pub by_products: Vec<ByProduct>,
-    /// What is done.
+    /// The operations, in order.
     pub operations: Vec<Operation>,
 }
 
@@ -43,7 +43,7 @@ impl BomEntry {
         Self { bom, lines, by_products, operations: new.operations.clone() }
     }
 
-    /// The part at this place: lines come first, then by-products, then operations.
+    /// Returns the part at index `place`. Lines come first, then by-products, then operations.
     pub fn part(&self, place: u32) -> Option<BomPart> {
         let place = place as usize;
         let (lines, by_products) = (self.lines.len(), self.by_products.len());
@@ -57,16 +57,18 @@ impl BomEntry {
         Some(BomPart { product: self.bom.product, version: self.bom.version, place: place as u32, part })
     }
 
-    /// The components, each as often as it stands in a line.
+    /// Returns the component of each line. A component may appear more than once.
     pub fn components(&self) -> impl Iterator<Item = AssetId> {
         self.lines.iter().map(|line| line.component)
     }
 }
 
 impl BomLine {
-    /// How much of the component an order for `quantity` of the product needs, of which one run makes
-    /// `output`; `None` when it does not fit 63 bits. In proportion to the quantity, with the attrition,
-    /// rounded up to a whole unit; then once the set-up quantity; then rounded up to the multiple.
+    /// Returns the component quantity required for `quantity` of the product, where one run makes `output`. Returns
+    /// `None` if the result does not fit in 63 bits.
+    ///
+    /// The line's quantity is scaled to the order, increased by the attrition and rounded up to an integer. The setup
+    /// quantity is then added once, and the sum is rounded up to the multiple.
     #[must_use]
     pub fn needed(&self, quantity: u64, output: u64) -> Option<u64> {
         let runs = u128::from(self.quantity.0).checked_mul(u128::from(quantity))?;
@@ -81,7 +83,7 @@ impl BomLine {
     }
 }
 
-/// Refuses what is not a version whatever the state. The service refuses it by its shape before.
+/// Rejects a BOM that is invalid in any state. The API layer already validates the same limits.
 fn check_shape(new: &DefineBom) -> Result<(), Rejection> {
     let line_fits = |line: &BomLine| {
         let quantities = [line.quantity, line.setup, line.multiple];
@@ -115,7 +117,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Adds a version, if it is one that can be.
+    /// Validates and adds a BOM version.
     pub(super) fn add_bom(&mut self, new: &DefineBom) -> Result<Slot, Rejection> {
         check_shape(new)?;
         let product = self.known_item(new.product)?;
@@ -161,8 +163,8 @@ impl Ledger {
         Ok(slot)
     }
 
-    /// Refuses components that have the product somewhere below them. An item that has as few levels
-    /// below it as the product cannot have the product there, so that most definitions look at nothing.
+    /// Rejects components that directly or indirectly contain the product. An item with no more levels below it than
+    /// the product cannot contain the product, so most definitions require no traversal.
     fn check_no_cycle(&self, product: Slot, components: &[Slot]) -> Result<(), Rejection> {
         let items = &self.production.items;
         let mut seen = BTreeSet::new();
@@ -182,7 +184,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// The items that have more levels below them with this version, and how many.
+    /// Returns the items whose depth increases with this version, and their new depths.
     fn raised_levels(&self, product: Slot, components: &[Slot]) -> Result<BTreeMap<Slot, u32>, Rejection> {
         let items = &self.production.items;
         let below = components.iter().map(|&component| items[component].levels + 1).max().unwrap_or(0);
@@ -202,8 +204,7 @@ impl Ledger {
         Ok(raised)
     }
 
-    /// The version of an item's bill of materials that is in effect on a day: the last that has begun, or
-    /// the first of all where none has.
+    /// Returns the item's BOM version in effect on `day`: the latest that has started, or the earliest if none has.
     pub(super) fn bom_in_effect(&self, item: Slot, day: Day) -> Option<Slot> {
         let from = |slot: &Slot| self.production.boms[*slot].bom.from;
         let versions = &self.production.items[item].boms;
@@ -232,7 +233,7 @@ mod tests {
     fn what_is_needed_is_rounded_once_per_rule() {
         let plain = line(WHEEL, 4);
         assert_eq!(plain.needed(3, 1), Some(12));
-        assert_eq!(plain.needed(3, 5), Some(3), "2.4 is a whole third unit");
+        assert_eq!(plain.needed(3, 5), Some(3), "2.4 rounds up to 3");
         let lossy = BomLine { attrition: Attrition(50_000), ..plain };
         assert_eq!(lossy.needed(100, 1), Some(420));
         assert_eq!(lossy.needed(1, 1), Some(5), "4.2");
@@ -250,7 +251,7 @@ mod tests {
         let own = DefineBom { version: BomVersion(9), from: Day(9), ..bom(CART, vec![line(CART, 1)]) };
         assert_eq!(shop.refuse(Body::DefineBom(own)), Rejection::BomCycle);
         assert_eq!(shop.refuse(Body::DefineBom(bom(WHEEL, vec![line(CART, 1)]))), Rejection::BomCycle);
-        // By way of a version that is not in effect any more.
+        // The cycle runs through a version that is no longer in effect.
         let [one, two] = [50, 51].map(|number| part(&mut shop, number));
         shop.accept(Body::DefineBom(bom(one, vec![line(two, 1)])));
         let later = DefineBom { version: BomVersion(2), from: Day(2), ..bom(one, vec![line(WHEEL, 1)]) };
@@ -262,7 +263,7 @@ mod tests {
     fn levels_are_counted_from_below_in_any_order_of_definition() {
         let mut shop = Shop::new();
         let parts: Vec<AssetId> = (0..=33).map(|number| part(&mut shop, 100 + number)).collect();
-        // From the top down: every definition raises all those above.
+        // Define top-down, so that every definition increases the depth of all items above it.
         for pair in parts[..33].windows(2) {
             shop.accept(Body::DefineBom(bom(pair[0], vec![line(pair[1], 1)])));
         }

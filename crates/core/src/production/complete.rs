@@ -1,16 +1,16 @@
-//! Work reported on operations, and products completed.
+//! Operation reports and work order completion.
 //!
-//! Of an order's quantity it is known in the end what became of every unit: completed, scrapped or
-//! lost. When nothing is left to make, the order is completed and gives back what it still holds.
+//! Each unit of a work order is eventually completed, scrapped or lost. When nothing is left to make, the order is
+//! completed and its remaining reservations are freed.
 //!
-//! More units than ordered take more materials than required. So an order that may be issued more may also
-//! make more, in one command or behind its completion.
+//! Overproduction consumes more material than the order requires. An order that allows over-issue may therefore also
+//! overproduce, either in one command or after it is completed.
 //!
-//! By-products come with every unit of which it is known, whatever became of it, as materials go with a
-//! backflush: swarf falls where work is done, also on a unit that is spoilt by it. Planners who carry by-products
-//! as components of negative quantity, as SAP does, post them so, with the confirmed yield and scrap. So what an
-//! order yields in all does not depend on whether a unit was spoilt at an operation, scrapped or lost, nor on
-//! the command that said so.
+//! Every unit that is accounted for yields its by-products, whatever its outcome, just as it consumes materials in a
+//! backflush: machining produces swarf even if it spoils the unit. Systems that model by-products as components with a
+//! negative quantity, such as SAP, also post them with both confirmed yield and scrap. An order's total by-products
+//! therefore do not depend on whether a unit was spoilt at an operation, scrapped or lost, or on which command reported
+//! it.
 
 use super::materials::{Issue, sum_of_costs};
 use super::records::{Requirement, WorkOrder};
@@ -26,8 +26,8 @@ use crate::table::Slot;
 use crate::types::{AccountId, AssetId, OverIssue, Quantity, WorkOrderState};
 
 impl Ledger {
-    /// Operations are reported in order: no more units reach one than went through the one before. With
-    /// a backflush, spoilt units take their materials along; their by-products come in any case.
+    /// Reports progress on an operation. No more units can reach an operation than passed the previous one. Spoilt
+    /// units always yield their by-products, and consume their materials if the order backflushes.
     pub(crate) fn report_operation(
         &mut self,
         report: &ReportOperation,
@@ -74,8 +74,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Products come from production into stock, with their by-products; with a backflush the materials
-    /// that they took go the other way in the same event.
+    /// Moves products and their by-products from production into stock. If the order backflushes, the same event moves
+    /// the consumed materials from stock into production.
     pub(crate) fn complete_work_order(
         &mut self,
         complete: &CompleteWorkOrder,
@@ -111,7 +111,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// An order on which work can be reported.
+    /// Returns the order if its state allows work to be reported.
     fn being_made(&self, slot: Slot) -> Result<WorkOrder, Rejection> {
         let may_go_on = self.may_make_more(&self.production.work_orders.entries[slot].order);
         let states = [AT_WORK[0], AT_WORK[1], WorkOrderState::Completed];
@@ -122,13 +122,13 @@ impl Ledger {
         order.over_issue == OverIssue::Warn && self.has(Rule::MoreThanOrdered)
     }
 
-    /// The most units that an order makes.
+    /// Returns the maximum number of units that the order may make.
     fn units_max(&self, order: &WorkOrder) -> u64 {
         if self.may_make_more(order) { CreateWorkOrder::QUANTITY_MAX.0 } else { order.quantity.0 }
     }
 
-    /// How many units the command accounts for: some, and no more than the order has left, or than went
-    /// through its last operation.
+    /// Returns the number of units that the command accounts for. It must be positive, and must not exceed the units
+    /// that the order has left or that passed its last operation.
     fn check_units(&self, slot: Slot, order: &WorkOrder, complete: &CompleteWorkOrder) -> Result<u64, Rejection> {
         let CompleteWorkOrder { good, scrap, loss, .. } = *complete;
         let units = good.0.checked_add(scrap.0).and_then(|sum| sum.checked_add(loss.0));
@@ -144,7 +144,7 @@ impl Ledger {
         Ok(units)
     }
 
-    /// Units of an order that came through its operations and were completed, scrapped or lost then.
+    /// Returns the number of units that passed all operations and were then completed, scrapped or lost.
     fn came_through(&self, slot: Slot) -> u64 {
         let orders = &self.production.work_orders;
         let entry = &orders.entries[slot];
@@ -152,7 +152,7 @@ impl Ledger {
         entry.order.done() - spoilt
     }
 
-    /// What the units done so far should have consumed and have not yet.
+    /// Returns the issues needed to bring the consumed materials up to the share of `done` units.
     fn backflush(&self, order: &WorkOrder, lines: &[Requirement], done: u64) -> Result<Vec<Issue>, Rejection> {
         let mut issues = Vec::new();
         for (place, line) in lines.iter().enumerate() {
@@ -167,17 +167,18 @@ impl Ledger {
         Ok(issues)
     }
 
-    /// The by-products of more units, each once, in whole units of what all units so far yield.
+    /// Returns the by-products of the next `units` units, one entry per asset. Rounding applies to the cumulative
+    /// yield.
     fn yield_of(&self, slot: Slot, units: u64) -> Result<Vec<ByProduct>, Rejection> {
         self.yield_behind(slot, self.production.work_orders.entries[slot].order.done(), units)
     }
 
-    /// The by-products that came with the last units, of which there were so many.
+    /// Returns the by-products that the most recent `units` units yielded.
     pub(super) fn yielded_by_last(&self, slot: Slot, units: u64) -> Result<Vec<ByProduct>, Rejection> {
         self.yield_behind(slot, self.production.work_orders.entries[slot].order.done() - units, units)
     }
 
-    /// The by-products of the units behind the first ones.
+    /// Returns the by-products of the `units` units that follow the first `before` units.
     fn yield_behind(&self, slot: Slot, before: u64, units: u64) -> Result<Vec<ByProduct>, Rejection> {
         let orders = &self.production.work_orders;
         let mut yielded: Vec<ByProduct> = Vec::new();
@@ -193,7 +194,7 @@ impl Ledger {
         Ok(yielded)
     }
 
-    /// Answers how many units of the product are made.
+    /// Validates the product's postings and returns the number of units made.
     fn check_made(&self, order: &WorkOrder, complete: &CompleteWorkOrder) -> Result<u64, Rejection> {
         let production = self.active_account(self.production_of(order))?;
         let output = self.active_account(order.output)?;
@@ -208,7 +209,7 @@ impl Ledger {
         Ok(made)
     }
 
-    /// Of the product so much is made in the same event.
+    /// Validates the by-products' postings. `made` is the quantity of the product that the same event makes.
     fn check_by_products(
         &self,
         order: &WorkOrder,
@@ -223,8 +224,8 @@ impl Ledger {
         let output = self.active_account(order.output)?;
         for by_product in by_products {
             self.check_allowed(output, by_product.asset)?;
-            // A material that is also yielded may raise the asset's debt twice in the one event; so may the
-            // product, where a phantom yields it.
+            // An asset that is both a material and a by-product may increase the asset's debt twice in one event. So
+            // may the product, if a phantom yields it as a by-product.
             let consumed = issues.iter().find(|issue| issue.moved.component == by_product.asset);
             let consumed = consumed.map_or(0, |issue| issue.moved.quantity.0);
             let made = if by_product.asset == order.product { made } else { 0 };
@@ -272,11 +273,11 @@ impl Ledger {
     }
 
     pub(super) fn scrap_of(&self, order: &WorkOrder) -> AccountId {
-        let plant = self.production.plants.find(order.plant).expect("plants stay for ever");
+        let plant = self.production.plants.find(order.plant).expect("plants are never deleted");
         plant.plant.scrap
     }
 
-    /// Writes an order back; one with nothing left to make is completed, and gives back what it holds.
+    /// Stores the order. If nothing is left to make, marks it completed and frees its reservations.
     pub(super) fn finish(&mut self, slot: Slot, order: &mut WorkOrder, effects: &mut Effects) {
         if order.left() == 0 {
             order.state = WorkOrderState::Completed;
@@ -304,7 +305,7 @@ mod tests {
     }
 
     fn state(shop: &Shop, id: WorkOrderId) -> WorkOrderState {
-        shop.ledger.work_order(id).expect("it is open").order.state
+        shop.ledger.work_order(id).expect("the work order is open").order.state
     }
 
     #[test]
@@ -315,7 +316,7 @@ mod tests {
         assert_eq!((shop.balance(SHELF, WHEEL), shop.balance(SHELF, GLUE)), ((16, 8), (7, 2)));
         shop.accept(complete(id, 1, 1, 0));
         assert_eq!((shop.balance(SHELF, WHEEL), shop.balance(SHELF, GLUE)), ((8, 0), (5, 0)));
-        assert_eq!((shop.balance(YARD, CART), shop.balance(WORKS, CART)), ((2, 0), (-2, 0)), "one was scrapped there");
+        assert_eq!((shop.balance(YARD, CART), shop.balance(WORKS, CART)), ((2, 0), (-2, 0)), "one cart was scrapped");
         assert_eq!(state(&shop, id), WorkOrderState::Completed);
         assert_eq!(shop.refuse(complete(id, 1, 0, 0)), Rejection::WorkOrderInOtherState);
         shop.accept(Body::SetWorkOrder(SetWorkOrder { work_order: id, change: WorkOrderChange::Close }));
@@ -362,7 +363,7 @@ mod tests {
         assert_eq!(shop.refuse(complete(id, 3, 0, 0)), Rejection::QuantityAboveOrder);
         shop.accept(complete(id, 1, 0, 1));
         assert_eq!(state(&shop, id), WorkOrderState::Completed);
-        let order = shop.ledger.work_order(id).expect("it is open").order;
+        let order = shop.ledger.work_order(id).expect("the work order is open").order;
         assert_eq!((order.completed.0, order.scrapped.0, order.lost.0), (5, 1, 4));
     }
 
@@ -386,14 +387,14 @@ mod tests {
                 shop.balance(SHELF, DUST).0
             })
             .collect();
-        assert_eq!(dust, [1, 3, 4], "one and a half each");
+        assert_eq!(dust, [1, 3, 4], "each unit yields 1.5");
     }
 
     #[test]
     fn a_unit_yields_its_by_products_whatever_becomes_of_it() {
         let dust = |shop: &Shop| shop.balance(SHELF, DUST).0;
         let mut shop = Shop::stocked();
-        // Three of dust by two units.
+        // Every two units yield three units of dust.
         let id = worked(&mut shop, 4);
         shop.accept(report(id, 0, 3, 1));
         assert_eq!(dust(&shop), 1, "spoilt at the first operation");
@@ -434,7 +435,7 @@ mod tests {
         shop.accept(complete(id, 3));
         assert_eq!((shop.balance(SHELF, CART), shop.balance(SHELF, WHEEL)), ((4, 0), (4, 0)));
         shop.accept(complete(id, 1));
-        let order = shop.ledger.work_order(id).map(|view| *view.order).expect("it is not closed");
+        let order = shop.ledger.work_order(id).map(|view| *view.order).expect("the work order is not closed");
         assert_eq!((order.state, order.completed.0, order.left()), (WorkOrderState::Completed, 4, 0));
         assert_eq!(shop.refuse(complete(id, 1)), Rejection::InsufficientAvailable, "there are no more wheels");
         assert_eq!(shop.refuse(complete(id, u64::MAX)), Rejection::QuantityAboveOrder);

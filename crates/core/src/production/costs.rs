@@ -1,6 +1,6 @@
-//! Standard cost rolled up: what a product costs by what is bought for it and what is done, level by level.
+//! Standard cost roll-up: a product's cost from its purchased materials and operations, level by level.
 //!
-//! The items below a product are copied out of the ledger; the calculation needs it no more.
+//! The items below the product are copied out of the ledger, so the calculation runs without access to it.
 
 use std::collections::BTreeMap;
 
@@ -9,54 +9,56 @@ use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::types::{Amount, AssetId, Day, Quantity};
 
-/// All that a product's cost is made of.
+/// The input of a cost roll-up.
 #[derive(Debug, Clone)]
 pub struct CostInquiry {
     items: Vec<mrp::Item>,
     purchases: Vec<PurchaseCost>,
-    /// A whole unit of each item, in order of the items.
+    /// The quantity of one whole unit of each item, parallel to `items`.
     wholes: Vec<Quantity>,
     day: Day,
 }
 
-/// What one whole unit of an item costs, in its currency's smallest unit, each rounded up.
+/// The cost of one whole unit of an item, in its currency's smallest unit. Each value is rounded up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RolledUpCost {
     /// The item.
     pub item: AssetId,
-    /// How many levels of bills of materials lie between it and the product.
+    /// The number of BOM levels between the item and the product.
     pub level: u32,
-    /// The lot that set-up is spread over; of what is bought, what the price is for.
+    /// The lot size over which setup is spread. For a bought item, the quantity that the price refers to.
     pub lot: Quantity,
-    /// What goes in; of what is bought, its standard cost.
+    /// The material cost. For a bought item, its standard cost.
     pub materials: Amount,
-    /// What is done.
+    /// The cost of the operations.
     pub operations: Amount,
-    /// Both, rounded up once.
+    /// The total of materials and operations, rounded up once.
     pub total: Amount,
 }
 
-/// Why a cost cannot be rolled up.
+/// An error from a cost roll-up.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CostRefusal {
-    /// What is asked for is no item.
+    /// The requested product is not an item.
     Rejected(Rejection),
-    /// The item is costed in another currency than the product.
+    /// The item is costed in a different currency than the product.
     OtherCurrency(AssetId),
-    /// The items do not make a network.
+    /// The items do not form a valid network.
     Network(NetworkError),
     /// A cost or a quantity of the item is too large.
     TooLarge(AssetId),
 }
 
 impl CostRefusal {
-    /// In words, with items by the names that `name` has for them.
+    /// Formats the error, using `name` to display items.
     #[must_use]
     pub fn told(&self, name: &dyn Fn(AssetId) -> String) -> String {
         match self {
             Self::Rejected(reason) => reason.to_string(),
             Self::Network(error) => error.told(name),
-            Self::OtherCurrency(item) => format!("item {} is costed in another currency", name(*item)),
+            Self::OtherCurrency(item) => {
+                format!("item {} is costed in a different currency than the product", name(*item))
+            }
             Self::TooLarge(item) => format!("the cost of item {} is too large", name(*item)),
         }
     }
@@ -71,11 +73,11 @@ impl std::fmt::Display for CostRefusal {
 impl std::error::Error for CostRefusal {}
 
 impl CostInquiry {
-    /// Calculates: the product first, then all that goes into it, by level and item. What cannot be costed, since
-    /// it is made of nothing on that day, is left out with all that it goes into.
+    /// Calculates the costs: the product first, then its components ordered by level and item. An item that cannot be
+    /// costed because it has no BOM on that day is omitted, as is every item that uses it.
     ///
     /// # Errors
-    /// When a cost is too large, or the items are no network.
+    /// Returns an error if a cost overflows or the items do not form a valid network.
     pub fn calculate(self) -> Result<Vec<RolledUpCost>, CostRefusal> {
         let wholes: Vec<(AssetId, Quantity)> = self.items.iter().map(|item| item.id).zip(self.wholes).collect();
         let network = Network::new(self.items).map_err(CostRefusal::Network)?;
@@ -100,12 +102,12 @@ impl CostInquiry {
 }
 
 impl Ledger {
-    /// Gathers what a product's cost on a day is made of: what the version in effect that day requires, and so
-    /// on down to what is bought. It takes time in proportion to what is below it. What is in another version
-    /// alone, or optional, is no part of the cost; a by-product carries none ([`mrp`]), and is not gathered.
+    /// Collects the input for a product's cost roll-up: the components of the BOM versions in effect on `day`, down to
+    /// the bought items. Takes time proportional to the number of items below the product. Other versions and optional
+    /// lines are excluded. So are by-products, which carry no cost (see [`mrp`]).
     ///
     /// # Errors
-    /// When it is no item, or something in it is costed in another currency.
+    /// Returns an error if the product is not an item, or a component is costed in a different currency.
     pub fn inquire_cost(&self, product: AssetId, day: Day) -> Result<CostInquiry, CostRefusal> {
         let items = &self.production.items;
         let first = self.known_item(product).map_err(CostRefusal::Rejected)?;
@@ -134,7 +136,7 @@ impl Ledger {
         let mut inquiry = CostInquiry { items: Vec::new(), purchases: Vec::new(), wholes: Vec::new(), day };
         for (asset, (planned, item)) in below {
             let whole = self.asset(asset).map_or(1, |asset| 10_u64.pow(asset.scale.into()));
-            // A cost that is finer than its currency is a whole one for a million times as much.
+            // Express a fractional cost as an integer price for a million times the quantity.
             let (price, per) = match item.cost_remainder {
                 0 => (i128::from(item.standard_cost.0), whole),
                 _ => (item.fine_cost(), whole * super::records::Item::FINE_COST_UNIT),
@@ -170,18 +172,19 @@ mod tests {
         };
         shop.accept(Body::DefineBom(new));
         shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, 2), line(WHEEL, 1)])));
-        let found = shop.ledger.inquire_cost(BOX, Day(40)).and_then(CostInquiry::calculate).expect("it can be costed");
+        let found =
+            shop.ledger.inquire_cost(BOX, Day(40)).and_then(CostInquiry::calculate).expect("the roll-up succeeds");
         let costs: Vec<_> = found
             .iter()
             .map(|cost| (cost.item, cost.level, cost.materials.0, cost.operations.0, cost.total.0))
             .collect();
-        // A cart: four wheels and two axles, an hour and a minute. Glue is in its other version alone.
+        // A cart needs four wheels, two axles, and one hour and one minute of work. Only its other version uses glue.
         let cart = 1_800 + 1_830;
         let boxed = 2 * cart + 250;
         assert_eq!(costs[0], (BOX, 0, boxed, 0, boxed));
         assert!(costs.contains(&(CART, 1, 1_800, 1_830, cart)), "{costs:?}");
         assert!(costs.contains(&(WHEEL, 2, 250, 0, 250)), "{costs:?}");
-        assert_eq!(costs.len(), 4, "neither glue nor anything else is listed: {costs:?}");
+        assert_eq!(costs.len(), 4, "glue and unrelated items are not listed: {costs:?}");
     }
 
     #[test]

@@ -1,7 +1,7 @@
-//! Customer orders: plans that are firm from the beginning, and whose demand one customer alone uses up.
+//! Customer orders: plans that are firmed from the start and whose demand only one customer consumes.
 //!
-//! So every calculation counts them, their lines are changed and they are closed as those of other plans, and a delivery
-//! finds them without a word.
+//! Because they are plans, every calculation includes them, the plan commands change and close them, and deliveries are
+//! matched to them automatically.
 
 use super::records::{CustomerOrder, PlanLine, ProductionPlan};
 use crate::command::{PlaceCustomerOrder, SetPlanLines};
@@ -57,7 +57,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// The customer whose order a plan is.
+    /// Returns the customer if the plan is a customer order.
     #[must_use]
     pub fn customer_of(&self, plan: PlanId) -> Option<AccountId> {
         let plans = &self.production.plans;
@@ -66,7 +66,7 @@ impl Ledger {
 }
 
 impl super::plans::PlanEntry {
-    /// Whose order it is, as a record.
+    /// Returns the stored record that links this plan to its customer, if it has one.
     pub(super) fn customer_order(&self) -> Option<CustomerOrder> {
         self.customer.map(|customer| CustomerOrder { plan: self.plan.id, customer })
     }

@@ -1,13 +1,13 @@
-//! Demand is used up by what leaves its plant.
+//! Consumption of demand by deliveries.
 //!
-//! Goods that leave a plant's locations for an account that is not the plant's own were delivered, whichever command
-//! did it: an issue, a transfer, a trade, a move to another plant. What goes to the plant's issuers was consumed,
-//! thrown away or never there. This is read off the postings of a record when its command is carried out, so that
-//! whoever adds another way to hand goods over cannot forget the plans.
+//! Goods that leave a plant's locations for an account outside the plant count as delivered, whether by an issue, a
+//! transfer, a trade or a move to another plant. Goods that go to the plant's own issuers were consumed, scrapped or
+//! written off instead. Deliveries are derived from a record's postings when its command is applied, so a new way of
+//! moving goods cannot bypass the plans.
 //!
-//! A delivery uses up what its receiver has ordered; what is beyond that uses up the demand for its goods in other plans, what is due first before what is due later, as a
-//! forecast is used up by what is sold. What is beyond all demand uses up nothing, and what comes back raises none: who
-//! is to get other goods for it says so by a line.
+//! A delivery first consumes the receiver's customer orders. Any excess consumes the demand in other plans, earliest
+//! due day first, as sales consume a forecast. A quantity beyond all demand has no effect. Returned goods do not
+//! restore demand; a replacement requires a new demand line.
 
 use std::collections::BTreeMap;
 
@@ -19,16 +19,16 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlantId, Quantity, StockMoveKind};
 
-/// The place of a line of demand among others: of which asset, of which plant, to which customer, when, and which.
+/// The sort key of a demand line: asset, plant, customer, due day, plan and line number.
 pub type Place = (AssetId, PlantId, Option<AccountId>, Day, PlanId, PlanLineId);
 
-/// Lines of firmed plans of which something is to be delivered, in the order in which they are used up.
+/// The lines of firmed plans that are not fully delivered, in the order in which they are consumed.
 pub type Awaited = BTreeMap<Place, Slot>;
 
-/// What left each plant of each asset.
+/// The net stock change per asset and plant.
 type Taken = BTreeMap<(AssetId, PlantId), i128>;
 
-/// Who got what left each plant of each asset.
+/// The quantity delivered to each receiver, per asset and plant.
 type Handed = BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>;
 
 impl Plant {
@@ -38,7 +38,7 @@ impl Plant {
 }
 
 impl Ledger {
-    /// Uses up demand by what the record that was begun last took out of plants, and says so.
+    /// Consumes demand for the goods that the current record moved out of plants, and emits an event if there was any.
     #[inline]
     pub(crate) fn use_up_demand(&mut self, effects: &mut Effects) {
         if !self.production.plans.awaited.is_empty() && self.has(Rule::DemandUsedUp) {
@@ -50,7 +50,7 @@ impl Ledger {
     fn deliver(&mut self, effects: &mut Effects) {
         let mut handed = Handed::new();
         let events = effects.last_record().into_iter().flat_map(|record| record.events());
-        // What goes back to a supplier was delivered to nobody.
+        // A return to a supplier is not a delivery.
         let is_return =
             |body: &EventBody| matches!(body, EventBody::StockMoved(it) if it.kind == StockMoveKind::Return);
         for (_, _, postings) in events.filter(|(_, body, _)| !is_return(body)) {
@@ -73,8 +73,8 @@ impl Ledger {
         }
     }
 
-    /// How an event changed what plants have of the assets that are awaited of them. Debits come before credits, so
-    /// that it is known of which plant an issuer's goods are.
+    /// Returns an event's net change to each plant's stock of assets that have open demand. Debits precede credits, so
+    /// a credit to an issuer can be attributed to its plant.
     fn taken_by(&self, postings: &[Posting]) -> Taken {
         let production = &self.production;
         let mut taken = Taken::new();
@@ -96,7 +96,7 @@ impl Ledger {
         taken
     }
 
-    /// Says who got so much of an asset that left a plant by an event.
+    /// Adds to `receivers` the accounts that received `quantity` of an asset that left a plant in one event.
     fn note_receivers(
         &self,
         (asset, plant): (AssetId, PlantId),
@@ -104,7 +104,7 @@ impl Ledger {
         postings: &[Posting],
         receivers: &mut BTreeMap<AccountId, i128>,
     ) {
-        // A transfer ends the demand that it was by its purchase.
+        // Skip transfers between plants: their demand ends through the receiving plant's purchase.
         let is_transfer = |account| self.is_supplied_by(account, asset, plant);
         let plant = self.production.plants.find(plant).map(|entry| &entry.plant);
         let is_own = |account| plant.is_some_and(|it| it.locations.contains(&account) || it.goes_through(account));
@@ -118,7 +118,7 @@ impl Ledger {
         }
     }
 
-    /// Uses up what a customer has ordered, or what is for anybody. Answers how much of the quantity is left.
+    /// Consumes a customer's demand, or general demand if `customer` is `None`. Returns the unused quantity.
     fn use_up(
         &mut self,
         of: (AssetId, PlantId),
@@ -146,7 +146,7 @@ impl Ledger {
         left.into()
     }
 
-    /// Undoes a delivery of a line.
+    /// Rolls back a delivery against a line.
     pub(crate) fn take_delivery_back(&mut self, line: Slot, before: Quantity) {
         self.production.plans.lines[line].delivered = before;
         self.production.plans.await_line(line);
@@ -192,7 +192,7 @@ mod tests {
         }));
     }
 
-    /// A shop with a hundred wheels, of which these are wanted.
+    /// Creates a shop with 100 wheels in stock and a firmed plan with these lines.
     fn shop(lines: &[DemandLine]) -> (Shop, PlanId) {
         let mut shop = Shop::new();
         shop.raise();
@@ -217,7 +217,7 @@ mod tests {
         shop.accept(issue(7, BOB));
         assert_eq!(open(&shop, plan), [(1, 10), (2, 0), (3, 3)]);
         let events = shop.accept(issue(90, BOB));
-        assert_eq!(open(&shop, plan), [(1, 0), (2, 0), (3, 0)], "what is beyond uses up nothing");
+        assert_eq!(open(&shop, plan), [(1, 0), (2, 0), (3, 0)], "an excess delivery consumes no demand");
         assert!(matches!(events.last(), Some(EventBody::DemandDelivered(it)) if it.lines.len() == 2), "{events:?}");
         assert_eq!(shop.accept(issue(1, BOB)).len(), 1);
     }
@@ -230,7 +230,7 @@ mod tests {
         assert_eq!(open(&shop, plan), [(1, 47)]);
         let id = shop.id_of_next(1);
         shop.accept(Body::Transfer(pending(SHELF, ANN, WHEEL, 4, None)));
-        assert_eq!(open(&shop, plan), [(1, 47)], "it is not gone yet");
+        assert_eq!(open(&shop, plan), [(1, 47)], "a pending transfer is not a delivery");
         shop.accept(Body::PostPending(PostPending { transfer: id, amount: None }));
         assert_eq!(open(&shop, plan), [(1, 43)]);
         shop.accept(Body::Transfer(transfer(ISSUER, BOB, USD, 100)));
@@ -267,9 +267,9 @@ mod tests {
         shop.accept(set(plan, &[line(1, 12, 25)]));
         assert_eq!(open(&shop, plan), [(1, 8)]);
         shop.accept(set(plan, &[line(1, 3, 25)]));
-        assert_eq!(open(&shop, plan), [(1, 0)], "less is wanted than was delivered");
+        assert_eq!(open(&shop, plan), [(1, 0)], "the new demand is less than the delivered quantity");
         shop.accept(set(plan, &[DemandLine { product: crate::shop::AXLE, ..line(1, 10, 25) }]));
-        assert_eq!(open(&shop, plan), [(1, 10)], "that is another demand");
+        assert_eq!(open(&shop, plan), [(1, 10)], "a different product resets the delivered quantity");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! What is known of items besides how they are planned: names, units, substitutes, suppliers.
+//! Item details: names, units of measure, substitutes and suppliers.
 
 use super::items::fits;
 use super::records::{Item, ItemDetails, Whole};
@@ -11,14 +11,15 @@ use crate::state::Table;
 use crate::types::{AccountId, AssetId, LotRule, Price, Quantity};
 
 impl Substitute {
-    /// How much of it takes the place of a quantity, rounded up; `None` when no order could be for so much.
+    /// Returns the quantity of the substitute that replaces `quantity` of the item, rounded up. Returns `None` if the
+    /// result is not a valid order quantity.
     #[must_use]
     pub fn needed_for(&self, quantity: Quantity) -> Option<Quantity> {
         let needed = (u128::from(quantity.0) * u128::from(self.quantity.0)).div_ceil(self.per.0.into());
         u64::try_from(needed).ok().map(Quantity).filter(|needed| can_be_ordered(*needed))
     }
 
-    /// Of how much a quantity of it takes the place, rounded down.
+    /// Returns the quantity of the item that `quantity` of the substitute replaces, rounded down.
     #[must_use]
     pub fn covers(&self, quantity: Quantity) -> Quantity {
         let covered = u128::from(quantity.0) * u128::from(self.per.0) / u128::from(self.quantity.0);
@@ -33,13 +34,14 @@ impl Supplier {
         self.prices.len() <= Self::PRICES_MAX && in_order && can_be && fits(self.minimum) && fits(self.multiple)
     }
 
-    /// What one whole unit costs in an order of this size; `None` below the first break.
+    /// Returns the price of one whole unit for an order of this size, or `None` below the first price break.
     #[must_use]
     pub fn price_of(&self, quantity: Quantity) -> Option<Price> {
         self.prices.iter().rfind(|it| it.from <= quantity).map(|it| it.price)
     }
 
-    /// The sizes that an item's own rule leaves and the supplier sells. Of two multiples the supplier's counts.
+    /// Combines an item's own lot rule with the supplier's minimum and multiple. If both specify a multiple, the
+    /// supplier's applies.
     pub(super) fn lot_rule(&self, own: LotRule) -> LotRule {
         let rule = |minimum: Quantity, multiple| LotRule::Multiple {
             minimum: minimum.max(self.minimum),
@@ -111,13 +113,13 @@ impl Ledger {
         Ok(())
     }
 
-    /// What was said of an item, if anything was.
+    /// Returns an item's details, if it has any.
     #[must_use]
     pub fn item_details(&self, asset: AssetId) -> Option<&ItemDetails> {
         self.production.details.get(&asset)
     }
 
-    /// What a supplier asks for one whole unit in an order of this size, where that is known.
+    /// Returns a supplier's price of one whole unit for an order of this size, if known.
     pub(super) fn list_price(&self, asset: AssetId, supplier: AccountId, quantity: Quantity) -> Option<Price> {
         self.item_details(asset)?.suppliers.iter().find(|it| it.account == supplier)?.price_of(quantity)
     }

@@ -1,7 +1,7 @@
-//! Work orders that take other materials than their bills say: substitutes, and parts that nobody planned.
+//! Deviations of a work order from its BOM: substitutes and unplanned parts.
 //!
-//! Only what the order requires is changed. Release, issue, backflush, return and plans then treat the new line as any other.
-//! The order remembers by how much it deviates, so that the change outlasts another quantity.
+//! A deviation changes only the order's requirements. Release, issue, backflush, return and planning then treat the new
+//! line like any other. The order stores each deviation, so it survives a change of the order's quantity.
 
 use super::records::{Deviation, Requirement, Whole, WorkOrder};
 use super::release::{EXPLOSION_MAX, OrderParts};
@@ -41,7 +41,7 @@ impl Ledger {
             line.reserved = line.reserved.min(Quantity(line.outstanding()));
             let planned = by_bill.iter().find(|line| line.component == component).map_or(0, |line| line.required.0);
             deviations.retain(|deviation| deviation.component != component);
-            // Both fit 63 bits.
+            // Both values fit in 63 bits.
             let more = required.0 as i64 - planned as i64;
             deviations.extend((more != 0).then_some(Deviation { component, more }));
         }
@@ -56,7 +56,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// What is required of a component and of its substitute, once the one has taken the other's place.
+    /// Returns the requirements for a component and its substitute after the substitution.
     fn substituted(
         &self,
         lines: &[Requirement],
@@ -75,7 +75,7 @@ impl Ledger {
         Ok(vec![(component, Quantity(line.required.0 - quantity.0)), (by, Quantity(required))])
     }
 
-    /// Refuses what no bill of materials of the order's product could have.
+    /// Rejects a component that would not be valid in a BOM of the order's product.
     fn check_component(&self, order: &WorkOrder, component: AssetId, required: Quantity) -> Result<(), Rejection> {
         let currency = |asset| self.item(asset).map(|item| item.currency).ok_or(Rejection::UnknownItem);
         if currency(component)? != currency(order.product)? {
@@ -96,10 +96,10 @@ impl Ledger {
         }
     }
 
-    /// Makes what an order's bill requires into what the order does.
+    /// Applies an order's deviations to the requirements derived from its BOM.
     ///
-    /// An order cannot do without more of a component than its bill requires: it would keep substitutes for units that it
-    /// does not make.
+    /// Rejects a deviation that removes more of a component than the BOM requires, because the order would keep
+    /// substitutes for units that it no longer makes.
     pub(super) fn deviate(&self, order: WorkOrderId, lines: &mut Vec<Requirement>) -> Result<(), Rejection> {
         for Deviation { component, more } in self.production.deviations.get(&order).into_iter().flatten() {
             let line = line_of(lines, *component);
@@ -108,11 +108,11 @@ impl Ledger {
         if lines.len() > EXPLOSION_MAX { Err(Rejection::BomTooLarge) } else { Ok(()) }
     }
 
-    /// What the units of an order that are good, or can still be, take by its bill of materials, each with what that costs
-    /// today in 10⁻¹² of the currency's smallest unit.
+    /// Returns the BOM's material requirements for the order's good units and, unless it has ended, its remaining
+    /// units. Each comes with its current standard cost, in 10⁻¹² of the currency's smallest unit.
     ///
     /// # Errors
-    /// When the order could not be released today.
+    /// Returns a rejection if the order could not be released today.
     pub fn standard_materials(
         &self,
         order: &WorkOrder,
@@ -129,7 +129,7 @@ impl Ledger {
     }
 }
 
-/// A component's line, added behind the others where there is none.
+/// Returns a component's line, appending an empty one if there is none.
 fn line_of(lines: &mut Vec<Requirement>, component: AssetId) -> &mut Requirement {
     let place = lines.iter().position(|line| line.component == component).unwrap_or(lines.len());
     if place == lines.len() {

@@ -1,13 +1,13 @@
-//! Firming: what was calculated for a plan becomes planned work orders and planned purchases.
+//! Firming: turning a plan's calculated orders into planned work orders and planned purchases.
 //!
-//! The calculation itself is not done here, since it may take seconds, and nobody trades while a command
-//! is applied. The command brings its outcome, and says which state it was made from. It is refused when
-//! what such a calculation stands on has changed since: an item, a bill of materials or a calendar of
-//! whatever plant; the plan's own lines; the lines, the orders or the end of a plan that is firmed. Then
-//! two firmings never order for the same demand, and no order is made by rules that were taken back.
+//! The calculation does not run here, because it can take seconds and applying a command blocks trading. Instead, the
+//! command carries the result and the sequence of the state that it was calculated from. The command is rejected if the
+//! planning data has changed since: an item, a BOM or a calendar of any plant; the plan's own lines; or the lines,
+//! orders or closure of a firmed plan. As a result, two firmings never order for the same demand, and no order is based
+//! on obsolete data.
 //!
-//! Stock is not among it. It changes with every trade, a plan holds none of it, and what went meanwhile
-//! is short in the next calculation, as it would be if it had gone afterwards.
+//! Stock is not part of this check. It changes with every trade, and a plan reserves none. Stock that was used in the
+//! meantime shows up as a shortage in the next calculation, just as if it had been used after firming.
 
 use super::records::{Firming, ProductionPlan, Purchase};
 use super::work_orders::can_be_ordered;
@@ -19,11 +19,11 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CommandId, PlanState, PurchaseId, Quantity};
 
-/// An order that can be made.
+/// A validated order.
 enum Checked {
-    /// By this version of the bill of materials.
+    /// A work order, with the slot of its BOM version.
     Make(CreateWorkOrder, Slot),
-    /// Bought.
+    /// A purchase.
     Buy,
 }
 
@@ -81,8 +81,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Refuses a calculation of another state than there is, as far as it matters. What the commands
-    /// before of the same calculation did is no change.
+    /// Rejects a calculation whose planning data has since changed. Earlier `FirmPlan` commands from the same
+    /// calculation do not count as changes.
     fn check_up_to_date(&self, plan: &ProductionPlan, firm: &FirmPlan) -> Result<(), Rejection> {
         let changed = self.header.planning_changed;
         let going_on = plan.firming.is_some_and(|firming| {

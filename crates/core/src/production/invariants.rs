@@ -1,4 +1,4 @@
-//! What holds of production in every state.
+//! Invariants of the production state.
 
 use std::collections::BTreeMap;
 
@@ -12,15 +12,17 @@ use crate::table::Slot;
 use crate::types::{AssetId, OverIssue, PlanState, Quantity, WorkOrderState};
 
 impl Ledger {
-    /// - a plant's accounts are issuers, its locations are not, and are its own;
-    /// - the lots of a tracked balance add up to what it has above zero, an issuer has none;
-    /// - a work order's units are completed, scrapped, lost or still to make; its operations are in
-    ///   order; what it cost is what its lines cost; it reserves no more than is still to be issued; the lots
-    ///   it was issued add up to what was issued;
-    /// - a plan's lines ask for items; of a planned purchase something is still to come;
-    /// - details, policies and capacities are such as a command can say.
+    /// Checks the following invariants:
     ///
-    /// Adds what work orders hold to `held`, per balance.
+    /// - A plant's production, scrap and adjustment accounts are issuers. Its locations are not, and belong only to it.
+    /// - The lots of a tracked balance add up to the balance if it is positive. An issuer has no lots.
+    /// - Each unit of a work order is completed, scrapped, lost or still to make, and passes the operations in order.
+    /// - A work order's cost is the sum of its lines' costs, and it reserves no more than is outstanding.
+    /// - A work order's issued lots add up to the issued quantities.
+    /// - A plan's lines refer to items, and a planned purchase has an outstanding quantity.
+    /// - Item details, stock policies and capacities pass the validation of their commands.
+    ///
+    /// Adds the work orders' reservations to `held`, which is indexed by balance slot.
     pub(crate) fn check_production(&self, held: &mut [i128]) -> Result<(), BrokenInvariant> {
         self.check_plants()?;
         self.check_lots()?;
@@ -34,55 +36,71 @@ impl Ledger {
             parts += entry.parts().count();
             lots += entry.lots.len();
         }
-        ensure!(lots == orders.lots.len(), IssuedLot, 0, "a lot was issued to no order");
-        ensure!(parts == orders.parts.len(), WorkOrder, 0, "a part is in no order");
+        ensure!(lots == orders.lots.len(), IssuedLot, 0, "an issued lot belongs to no work order");
+        ensure!(parts == orders.parts.len(), WorkOrder, 0, "a part belongs to no work order");
         let listed = orders.by_id.len() == orders.entries.len() && orders.by_location.len() == orders.entries.len();
-        ensure!(listed, WorkOrder, 0, "an order is not found by its id");
+        ensure!(listed, WorkOrder, 0, "the work order indexes do not match the table");
         self.check_plans()?;
         self.check_purchases()?;
         self.check_master_data()?;
         let summed = self.production.on_order == self.sum_on_order();
-        ensure!(summed, WorkOrder, 0, "what is on order is not what the orders still bring");
+        ensure!(summed, WorkOrder, 0, "the on-order totals do not match the open orders");
         Ok(())
     }
 
     fn check_plans(&self) -> Result<(), BrokenInvariant> {
         let plans = &self.production.plans;
-        ensure!(self.header.planning_changed <= self.sequence(), Header, 0, "plans changed in the future");
+        ensure!(
+            self.header.planning_changed <= self.sequence(),
+            Header,
+            0,
+            "the last planning change is in the future"
+        );
         let (mut count, mut open) = (0, 0);
         for (slot, entry) in plans.entries.iter() {
             let plan = &entry.plan;
-            ensure!(plan.id.0 > 0 && plan.id.0 <= plan.changed.0, Plan, slot, "changed before it was created");
-            ensure!(plan.changed <= self.sequence(), Plan, slot, "is of the future");
-            ensure!(plans.by_id.get(&plan.id) == Some(&slot), Plan, slot, "is not found by its id");
+            ensure!(plan.id.0 > 0 && plan.id.0 <= plan.changed.0, Plan, slot, "was changed before it was created");
+            ensure!(plan.changed <= self.sequence(), Plan, slot, "has a sequence in the future");
+            ensure!(plans.by_id.get(&plan.id) == Some(&slot), Plan, slot, "is missing from the id index");
             ensure!(self.plant(plan.plant).is_some(), Plan, slot, "its plant is missing");
-            ensure!(plan.lines as usize == entry.lines.len(), Plan, slot, "has {} lines", entry.lines.len());
+            ensure!(
+                plan.lines as usize == entry.lines.len(),
+                Plan,
+                slot,
+                "has the wrong line count: found {} lines",
+                entry.lines.len()
+            );
             ensure!(entry.lines.len() <= SetPlanLines::PLAN_LINES_MAX, Plan, slot, "has too many lines");
             let is_firm = entry.customer.is_none() || plan.state == PlanState::Firmed;
             ensure!(is_firm, CustomerOrder, slot, "is a draft");
             if let Some(firming) = plan.firming {
-                ensure!(plan.state == PlanState::Firmed, Plan, slot, "is being firmed as a draft");
+                ensure!(plan.state == PlanState::Firmed, Plan, slot, "is a draft but is being firmed");
                 let past = firming.computed_at < firming.last && firming.last <= self.sequence();
-                ensure!(past, Plan, slot, "is firmed in the future");
+                ensure!(past, Plan, slot, "has invalid firming sequences");
             }
             for (number, &at) in &entry.lines {
                 let PlanLine { plan: of, line, delivered } = &plans.lines[at];
-                ensure!((*of, line.line) == (plan.id, *number), PlanLine, at, "is not found by its number");
-                ensure!(self.item(line.product).is_some(), PlanLine, at, "asks for no item");
+                ensure!(
+                    (*of, line.line) == (plan.id, *number),
+                    PlanLine,
+                    at,
+                    "is indexed under the wrong plan or line number"
+                );
+                ensure!(self.item(line.product).is_some(), PlanLine, at, "its product is not an item");
                 let can_be = line.quantity.0 > 0 && fits(line.quantity);
-                ensure!(can_be, PlanLine, at, "asks for a quantity that cannot be");
-                ensure!(fits(*delivered), PlanLine, at, "of it more was delivered than can be");
+                ensure!(can_be, PlanLine, at, "has an invalid quantity");
+                ensure!(fits(*delivered), PlanLine, at, "has an invalid delivered quantity");
                 let key = (line.product, plan.plant, entry.customer, line.due, plan.id, line.line);
                 let awaited = plan.state == PlanState::Firmed && plans.lines[at].open() > 0;
                 let listed = plans.awaited.get(&key) == Some(&at);
-                ensure!(listed == awaited, PlanLine, at, "it is not known whether it is to be delivered");
+                ensure!(listed == awaited, PlanLine, at, "does not match the open demand index");
                 open += usize::from(awaited);
             }
             count += entry.lines.len();
         }
-        ensure!(count == plans.lines.len(), PlanLine, 0, "a line is in no plan");
-        ensure!(open == plans.awaited.len(), PlanLine, 0, "what is to be delivered is in no plan");
-        ensure!(plans.by_id.len() == plans.entries.len(), Plan, 0, "a plan is not found by its id");
+        ensure!(count == plans.lines.len(), PlanLine, 0, "a line belongs to no plan");
+        ensure!(open == plans.awaited.len(), PlanLine, 0, "the open demand index has extra entries");
+        ensure!(plans.by_id.len() == plans.entries.len(), Plan, 0, "the id index does not match the table");
         Ok(())
     }
 
@@ -92,26 +110,31 @@ impl Ledger {
             let Purchase { id, plan, plant, location, item, quantity, received, release, due, order } = *purchase;
             let terms = purchases.terms.get(&slot);
             let of_plan = plan.0 > 0 || terms.is_some();
-            ensure!(of_plan && plan.0 < id.0, Purchase, slot, "is older than its plan, or of none");
-            ensure!(terms.is_none_or(|terms| terms.purchase == id), PurchaseTerms, slot, "is another purchase's");
-            ensure!(terms.is_none() || order.is_none(), Purchase, slot, "is bought of a supplier and on a market");
-            ensure!(id.0 <= self.sequence().0, Purchase, slot, "is of the future");
-            ensure!(purchases.by_id.get(&id) == Some(&slot), Purchase, slot, "is not found by its id");
+            ensure!(of_plan && plan.0 < id.0, Purchase, slot, "has no plan, or is older than its plan");
+            ensure!(
+                terms.is_none_or(|terms| terms.purchase == id),
+                PurchaseTerms,
+                slot,
+                "belongs to a different purchase"
+            );
+            ensure!(terms.is_none() || order.is_none(), Purchase, slot, "has both a supplier and a linked order");
+            ensure!(id.0 <= self.sequence().0, Purchase, slot, "has a sequence in the future");
+            ensure!(purchases.by_id.get(&id) == Some(&slot), Purchase, slot, "is missing from the id index");
             let own = self.check_location(plant, location).is_ok();
-            ensure!(own, Purchase, slot, "account {location} is no location of its plant");
-            ensure!(self.item(item).is_some(), Purchase, slot, "is of no item");
+            ensure!(own, Purchase, slot, "account {location} is not a location of its plant");
+            ensure!(self.item(item).is_some(), Purchase, slot, "its asset is not an item");
             let is_open = received < quantity || terms.is_some();
-            ensure!(is_open && fits(quantity) && fits(received), Purchase, slot, "nothing is to come");
+            ensure!(is_open && fits(quantity) && fits(received), Purchase, slot, "has no valid outstanding quantity");
             ensure!(release <= due, Purchase, slot, "is due before it is ordered");
             let found = order.is_none_or(|order| purchases.by_order.get(&(location, order)) == Some(&slot));
-            ensure!(found, Purchase, slot, "is not found by its order");
+            ensure!(found, Purchase, slot, "is missing from the linked order index");
         }
         let linked = purchases.entries.iter().filter(|(_, purchase)| purchase.order.is_some()).count();
-        ensure!(linked == purchases.by_order.len(), Purchase, 0, "an order buys what is no purchase");
+        ensure!(linked == purchases.by_order.len(), Purchase, 0, "the linked order index has extra entries");
         let listed = purchases.by_id.len() == purchases.entries.len();
-        ensure!(listed, Purchase, 0, "a purchase is not found by its id");
+        ensure!(listed, Purchase, 0, "the id index does not match the table");
         let known = purchases.terms.keys().all(|&slot| purchases.entries.get(slot).is_some());
-        ensure!(known, PurchaseTerms, 0, "what was agreed is of no purchase");
+        ensure!(known, PurchaseTerms, 0, "the terms belong to no purchase");
         Ok(())
     }
 
@@ -125,11 +148,21 @@ impl Ledger {
             self.check_policy(*key, policy).map_err(wrong)?;
         }
         for (key, capacity) in &production.capacities {
-            ensure!(self.plant(key.plant).is_some() && capacity.is_whole(), Piece, 0, "is no capacity of a plant");
+            ensure!(
+                self.plant(key.plant).is_some() && capacity.is_whole(),
+                Piece,
+                0,
+                "is not a valid capacity of a plant"
+            );
         }
         for (order, deviations) in &production.deviations {
             let are_items = deviations.iter().all(|deviation| self.item(deviation.component).is_some());
-            ensure!(self.plant_of_order(*order).is_some() && are_items, Piece, 0, "deviates for no order or item");
+            ensure!(
+                self.plant_of_order(*order).is_some() && are_items,
+                Piece,
+                0,
+                "deviates for an unknown order or item"
+            );
         }
         Ok(())
     }
@@ -142,9 +175,9 @@ impl Ledger {
             ensure!(issuers, Plant, slot, "one of its accounts is not an issuer");
             self.check_locations(plant, Some(slot)).map_err(|reason| broken(Table::Plant, slot, reason.code()))?;
             let own = |location| self.production.locations.get(location) == Some(&slot);
-            ensure!(plant.locations.iter().all(own), Plant, slot, "a location is not known as its own");
-            ensure!(entry.calendar.plant == plant.id, Calendar, slot, "is another plant's");
-            ensure!(entry.calendar.is_whole(), Calendar, slot, "is not a calendar");
+            ensure!(plant.locations.iter().all(own), Plant, slot, "a location is missing from the location index");
+            ensure!(entry.calendar.plant == plant.id, Calendar, slot, "belongs to a different plant");
+            ensure!(entry.calendar.is_whole(), Calendar, slot, "is not a valid calendar");
         }
         Ok(())
     }
@@ -156,7 +189,7 @@ impl Ledger {
             let balance = &entry.balance;
             let item = self.item(balance.asset);
             let tracked = item.is_some_and(|item| item.lot_tracked);
-            ensure!(entry.tracks_lots == tracked, Balance, slot, "it is not known whether its lots are tracked");
+            ensure!(entry.tracks_lots == tracked, Balance, slot, "its lot tracking flag does not match the item");
             if !tracked {
                 continue;
             }
@@ -164,42 +197,42 @@ impl Ledger {
             let mut sum = 0_i128;
             for place in lots.of_balance(slot) {
                 let lot = &lots.entries[place];
-                ensure!(lot.quantity.0 > 0 && fits(lot.quantity), Lot, place, "is of no quantity that can be");
-                ensure!(lot.since <= self.sequence(), Lot, place, "is of the future");
-                ensure!(lots.find(slot, lot.number) == Some(place), Lot, place, "is not found by its number");
+                ensure!(lot.quantity.0 > 0 && fits(lot.quantity), Lot, place, "has an invalid quantity");
+                ensure!(lot.since <= self.sequence(), Lot, place, "has a sequence in the future");
+                ensure!(lots.find(slot, lot.number) == Some(place), Lot, place, "is missing from the lot number index");
                 sum += i128::from(lot.quantity.0);
                 count += 1;
             }
             let kept = if is_issuer { 0 } else { i128::from(balance.posted.0.max(0)) };
-            ensure!(sum == kept, Balance, slot, "its lots add up to {sum}, it has {kept}");
+            ensure!(sum == kept, Balance, slot, "its lots add up to {sum}, expected {kept}");
         }
-        ensure!(count == lots.entries.len(), Lot, 0, "a lot is in no balance");
+        ensure!(count == lots.entries.len(), Lot, 0, "a lot belongs to no balance");
         for (&(asset, number), &slot) in &lots.terms.by_lot {
             let terms = &lots.terms.entries[slot];
             let own = (terms.asset, terms.number) == (asset, number) && *terms != LotTerms::none(asset, number);
-            ensure!(own, LotTerms, slot, "says nothing of its lot");
+            ensure!(own, LotTerms, slot, "is empty or is indexed under the wrong lot");
             let is_over = terms.expires.is_some_and(|day| day.end() <= self.header.time);
-            ensure!(terms.expired == is_over, LotTerms, slot, "it is not known whether it has expired");
+            ensure!(terms.expired == is_over, LotTerms, slot, "its expired flag does not match its expiry day");
         }
         let listed = lots.terms.by_lot.len() == lots.terms.entries.len();
-        ensure!(listed, LotTerms, 0, "what is known of a lot is not found");
+        ensure!(listed, LotTerms, 0, "the lot index does not match the table");
         Ok(())
     }
 
     fn check_order_head(&self, slot: Slot, entry: &WorkOrderEntry) -> Result<(), BrokenInvariant> {
         let order = &entry.order;
-        ensure!(order.id.0 > 0 && order.id.0 <= self.sequence().0, WorkOrder, slot, "is of the future");
+        ensure!(order.id.0 > 0 && order.id.0 <= self.sequence().0, WorkOrder, slot, "has a sequence in the future");
         let found = self.production.work_orders.by_id.get(&order.id) == Some(&slot);
-        ensure!(found, WorkOrder, slot, "is not found by its id");
+        ensure!(found, WorkOrder, slot, "is missing from the id index");
         for location in [order.location, order.output] {
             let own = self.check_location(order.plant, location).is_ok();
-            ensure!(own, WorkOrder, slot, "account {location} is no location of its plant");
+            ensure!(own, WorkOrder, slot, "account {location} is not a location of its plant");
         }
         ensure!(order.start <= order.due, WorkOrder, slot, "is due before it starts");
-        ensure!(order.quantity.0 > 0 && fits(order.quantity), WorkOrder, slot, "is of no quantity that can be");
+        ensure!(order.quantity.0 > 0 && fits(order.quantity), WorkOrder, slot, "has an invalid quantity");
         let done = [order.completed, order.scrapped, order.lost].iter().map(|units| u128::from(units.0)).sum::<u128>();
         let most = if order.over_issue == OverIssue::Warn { CreateWorkOrder::QUANTITY_MAX } else { order.quantity };
-        ensure!(done <= u128::from(most.0.max(order.quantity.0)), WorkOrder, slot, "more is done than ordered");
+        ensure!(done <= u128::from(most.0.max(order.quantity.0)), WorkOrder, slot, "has more units done than allowed");
         let is_done = done >= u128::from(order.quantity.0);
         let in_state = match order.state {
             WorkOrderState::Planned => done == 0 && order.cost == 0 && order.parts == 0,
@@ -208,9 +241,9 @@ impl Ledger {
             WorkOrderState::Completed => is_done,
             WorkOrderState::Closed | WorkOrderState::Cancelled => false,
         };
-        ensure!(in_state, WorkOrder, slot, "order {} cannot be {:?}", order.id, order.state);
+        ensure!(in_state, WorkOrder, slot, "order {} cannot be in state {:?}", order.id, order.state);
         let parts = entry.parts().count();
-        ensure!(parts == order.parts as usize, WorkOrder, slot, "has {parts} parts of {}", order.parts);
+        ensure!(parts == order.parts as usize, WorkOrder, slot, "has {parts} parts, expected {}", order.parts);
         Ok(())
     }
 
@@ -222,7 +255,7 @@ impl Ledger {
             self.check_line(part, order, line)?;
             let others = entry.lines[..place].iter().map(|&other| self.production.work_orders.line(other));
             let twice = others.into_iter().any(|other| other.component == line.component);
-            ensure!(!twice, WorkOrderPart, part, "its component stands twice");
+            ensure!(!twice, WorkOrderPart, part, "its component is a duplicate");
             cost = cost.and_then(|sum| sum.checked_add(line.cost));
             if line.reserved > Quantity(0) {
                 let balance = self.balances.entries.slot((order.location, line.component));
@@ -230,38 +263,38 @@ impl Ledger {
                 held[balance as usize] += i128::from(line.reserved.0);
             }
         }
-        ensure!(cost == Some(order.cost), WorkOrder, slot, "cost {}, its lines {cost:?}", order.cost);
+        ensure!(cost == Some(order.cost), WorkOrder, slot, "has cost {}, but its lines sum to {cost:?}", order.cost);
         Ok(())
     }
 
     fn check_line(&self, part: Slot, order: &WorkOrder, line: &Requirement) -> Result<(), BrokenInvariant> {
-        ensure!(self.item(line.component).is_some(), WorkOrderPart, part, "its component is no item");
-        ensure!(fits(line.required), WorkOrderPart, part, "requires more than can be");
-        ensure!(fits(line.issued), WorkOrderPart, part, "more is issued than can be");
+        ensure!(self.item(line.component).is_some(), WorkOrderPart, part, "its component is not an item");
+        ensure!(fits(line.required), WorkOrderPart, part, "has an invalid required quantity");
+        ensure!(fits(line.issued), WorkOrderPart, part, "has an invalid issued quantity");
         let outstanding = line.outstanding();
         ensure!(line.reserved.0 <= outstanding, WorkOrderPart, part, "reserves more than is outstanding");
         let over = line.issued > line.required && order.over_issue == OverIssue::Refuse;
         ensure!(!over, WorkOrderPart, part, "more is issued than is required");
         let costs = line.cost >= 0 && (line.cost == 0 || line.issued > Quantity(0));
-        ensure!(costs, WorkOrderPart, part, "costs {} for nothing", line.cost);
+        ensure!(costs, WorkOrderPart, part, "has cost {}, which is negative or has no issue", line.cost);
         let untouched = line.issued == Quantity(0) || order.state != WorkOrderState::Released;
-        ensure!(untouched, WorkOrderPart, part, "is issued to an order that nobody began");
+        ensure!(untouched, WorkOrderPart, part, "is issued to an order that has not started");
         let holds = line.reserved == Quantity(0) || order.state != WorkOrderState::Completed;
-        ensure!(holds, WorkOrderPart, part, "is held by an order that is completed");
+        ensure!(holds, WorkOrderPart, part, "is reserved by a completed order");
         Ok(())
     }
 
-    /// The lots of a tracked component add up to what was issued of it.
+    /// Checks that the issued lots of each tracked component add up to its issued quantity.
     fn check_issued_lots(&self, slot: Slot, entry: &WorkOrderEntry) -> Result<(), BrokenInvariant> {
         let orders = &self.production.work_orders;
         let mut issued: BTreeMap<AssetId, u128> = BTreeMap::new();
         for (&(component, number), &at) in &entry.lots {
             let lot: &IssuedLot = &orders.lots[at];
             let own = (lot.work_order, lot.component, lot.number) == (entry.order.id, component, number);
-            ensure!(own, IssuedLot, at, "is not found by its number");
-            ensure!(lot.quantity.0 > 0 && fits(lot.quantity), IssuedLot, at, "is of no quantity that can be");
+            ensure!(own, IssuedLot, at, "is indexed under the wrong order or lot number");
+            ensure!(lot.quantity.0 > 0 && fits(lot.quantity), IssuedLot, at, "has an invalid quantity");
             let past = lot.since <= lot.issued && lot.issued <= self.sequence();
-            ensure!(past, IssuedLot, at, "is of the future");
+            ensure!(past, IssuedLot, at, "has a sequence in the future");
             *issued.entry(component).or_default() += u128::from(lot.quantity.0);
         }
         for line in entry.lines.iter().map(|&part| orders.line(part)) {
@@ -270,16 +303,16 @@ impl Ledger {
             let sum = issued.remove(&line.component).unwrap_or(0);
             ensure!(sum == expected, WorkOrder, slot, "its lots of {} add up to {sum}", line.component);
         }
-        ensure!(issued.is_empty(), WorkOrder, slot, "has lots of what it does not require");
+        ensure!(issued.is_empty(), WorkOrder, slot, "has issued lots of a component that it does not require");
         Ok(())
     }
 
     fn check_order_yields(&self, entry: &WorkOrderEntry) -> Result<(), BrokenInvariant> {
         for &part in &entry.yields {
             let OrderYield { asset, quantity, per } = *self.production.work_orders.order_yield(part);
-            ensure!(self.item(asset).is_some(), WorkOrderPart, part, "what it yields is no item");
+            ensure!(self.item(asset).is_some(), WorkOrderPart, part, "its by-product is not an item");
             let can_be = quantity.0 > 0 && fits(quantity) && per.0 > 0 && fits(per);
-            ensure!(can_be, WorkOrderPart, part, "yields a quantity that cannot be");
+            ensure!(can_be, WorkOrderPart, part, "has an invalid by-product quantity");
         }
         Ok(())
     }
@@ -297,13 +330,13 @@ impl Ledger {
             let units = operation.good.0.checked_add(operation.scrap.0);
             let in_order = units.is_some_and(|units| units <= reached);
             ensure!(in_order, WorkOrder, slot, "more units passed an operation than reached it");
-            // Never more than the quantity in all, since what is spoilt did not reach the next.
+            // The sum cannot exceed the order's quantity, because spoilt units do not reach the next operation.
             spoilt += operation.scrap.0;
             reached = operation.good.0;
         }
-        ensure!(spoilt <= order.lost.0, WorkOrder, slot, "more is spoilt than lost");
+        ensure!(spoilt <= order.lost.0, WorkOrder, slot, "has more spoilt units than lost units");
         let came_through = order.done() - spoilt;
-        ensure!(came_through <= reached, WorkOrder, slot, "more is completed than came through its operations");
+        ensure!(came_through <= reached, WorkOrder, slot, "has more units completed than passed its operations");
         Ok(())
     }
 }

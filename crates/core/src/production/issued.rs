@@ -1,14 +1,13 @@
-//! Which lots a work order was issued.
+//! Tracking of the lots issued to a work order.
 //!
-//! A production account is an issuer and keeps no lots, so that what is in stock bounds the state. But what
-//! was issued can come back, and must come back as what it was: a unit that went out as one lot and came in
-//! as another would be missed by a recall. So an order that is open remembers the lots that it was issued,
-//! less what came back of them. Nothing else is taken off: what of it went into products nobody books, unit
-//! by unit, and an order that is done may still give back what it did not use.
+//! A production account is an issuer and tracks no lots, which bounds the state by the stock on hand. But issued
+//! material can be returned, and it must return to its original lot, or a recall would miss it. An open order therefore
+//! records the lots issued to it, minus returns. Consumption is not subtracted: it is not posted unit by unit, and even
+//! a completed order may return unused material.
 //!
-//! Lots that nobody names come back in the reverse order of their last issue, of one issue the youngest
-//! first: who has material left over has it of what was fetched last. Storekeepers' systems ask for the lot,
-//! or take it from the issue that is reversed; the last issue is the one whose reversal was meant.
+//! If a return specifies no lot, lots are returned in reverse order of their last issue, and within one issue the
+//! newest lot first. Leftover material normally comes from the most recent issue. Warehouse systems either require the
+//! lot or take it from the issue being reversed, which is assumed here to be the last one.
 
 use std::cmp::Reverse;
 
@@ -21,8 +20,8 @@ use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Quantity};
 
 impl Ledger {
-    /// Remembers which lots of a component have just gone into production. An order keeps as many of one
-    /// component apart as a balance does; what comes beyond is counted to the one issued last.
+    /// Records the lots of a component that were just moved into production. An order tracks as many lots per component
+    /// as a balance does. Further lots are merged into the most recently issued one.
     pub(super) fn remember_lots(&mut self, order: &WorkOrder, production: AccountId, component: AssetId) {
         let moved: Vec<GivenBack> = self.production.lots.moved(component, order.location, production).collect();
         if moved.is_empty() {
@@ -59,12 +58,12 @@ impl Ledger {
         }
     }
 
-    /// The lots of which so much comes back: the one that is named, or those issued last. None of a component
-    /// whose lots are not tracked.
+    /// Selects the lots for a return of `quantity`: the specified lot, or the most recently issued lots. Returns none
+    /// for a component that is not lot-tracked.
     ///
     /// # Errors
-    /// [`Rejection::NotLotTracked`] for a lot number of such a component; [`Rejection::LotNotIssued`] and
-    /// [`Rejection::ReturnAboveIssued`] for a lot of which this order has none, or less.
+    /// Returns [`Rejection::NotLotTracked`] if a lot is specified for such a component, [`Rejection::LotNotIssued`] if
+    /// the order has none of the lot, and [`Rejection::ReturnAboveIssued`] if it has too little.
     pub(super) fn lots_to_return(
         &self,
         slot: Slot,
@@ -93,7 +92,7 @@ impl Ledger {
         Ok(parts)
     }
 
-    /// Takes what comes back off the lots that an order was issued, and says what is given back.
+    /// Subtracts a return from the order's issued lots, and registers those lots for the postings that follow.
     pub(super) fn give_back_lots(&mut self, slot: Slot, parts: &[(Slot, u64)]) {
         for &(at, quantity) in parts {
             let orders = &mut self.production.work_orders;
@@ -111,7 +110,7 @@ impl Ledger {
 }
 
 impl super::work_orders::WorkOrders {
-    /// The lots of a component that an order was issued, the last issue first, of one issue the youngest lot.
+    /// Returns the issued lots of a component, most recent issue first, and within one issue the newest lot first.
     fn last_issued(&self, slot: Slot, component: AssetId) -> impl Iterator<Item = Slot> {
         let mut lots: Vec<Slot> = self.entries[slot].lots.range(all_of(component)).map(|(_, &at)| at).collect();
         lots.sort_unstable_by_key(|&at| Reverse((self.lots[at].issued, self.lots[at].since, self.lots[at].number)));
@@ -119,7 +118,7 @@ impl super::work_orders::WorkOrders {
     }
 }
 
-/// Every lot of a component.
+/// Returns the key range that covers all lots of a component.
 fn all_of(component: AssetId) -> std::ops::RangeInclusive<(AssetId, Code)> {
     (component, Code::FIRST)..=(component, Code::LAST)
 }

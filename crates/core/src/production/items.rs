@@ -1,4 +1,4 @@
-//! Items: how assets are planned, and where they are used.
+//! Items: the planning data of assets, and their where-used links.
 
 use super::records::Item;
 use crate::command::DefineItem;
@@ -10,21 +10,21 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AssetId, LotRule, Quantity};
 
-/// An item in memory.
+/// The in-memory form of an item.
 #[derive(Debug)]
 pub struct ItemEntry {
-    /// The record.
+    /// The stored record.
     pub item: Item,
-    /// The versions of its bill of materials, in the order of their definition.
+    /// The item's BOM versions, in order of definition.
     pub boms: Vec<Slot>,
-    /// The versions of others that have it as a component, in the order of their definition.
+    /// The BOM versions that use the item as a component, in order of definition.
     pub used_in: Vec<Slot>,
-    /// The most levels below it, over all versions of all bills of materials.
+    /// The maximum number of levels below the item, across all BOM versions.
     pub levels: u32,
 }
 
 impl ItemEntry {
-    /// An item that nothing is known of but its record.
+    /// Creates an entry with no BOMs and no uses.
     pub fn new(item: Item) -> Self {
         Self { item, boms: Vec::new(), used_in: Vec::new(), levels: 0 }
     }
@@ -38,13 +38,13 @@ impl Keyed for ItemEntry {
     }
 }
 
-/// Whether a quantity, as a number of units, fits a balance.
+/// Returns whether a quantity fits in a balance (63 bits).
 pub fn fits(quantity: Quantity) -> bool {
     i64::try_from(quantity.0).is_ok()
 }
 
 impl Item {
-    /// Whether this is an item that can be.
+    /// Returns whether the item's values are valid.
     pub fn is_whole(&self) -> bool {
         let rule = match self.lot_rule {
             LotRule::LotForLot => true,
@@ -96,7 +96,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// The slot of an item.
+    /// Returns the slot of an item.
     pub(super) fn known_item(&self, asset: AssetId) -> Result<Slot, Rejection> {
         self.production.items.slot(asset).ok_or(Rejection::UnknownItem)
     }

@@ -1,12 +1,12 @@
-//! What is known of a lot wherever its units are: until when it may be used, and whether it is in quarantine.
+//! Lot expiry and quarantine, which apply to a lot wherever its units are.
 //!
-//! What expires first goes first, before what is older. Units of a lot that must not be used stay where they are, and
-//! are not available there: no order, transfer or work order in a plant's locations gets them, whoever asks, and no
-//! plan counts them. Who held them gives them up, as [goods that are gone](super::write_off) are given up. They can be moved,
-//! counted and thrown away by the lot's number.
+//! Lots that expire first are used first, ahead of older lots. An expired or quarantined lot is blocked. Its units stay
+//! in their locations but are unavailable there to every order, transfer and work order, and plans do not count them.
+//! Existing reservations are released as for a [write-off](super::write_off). Blocked units can still be moved, counted
+//! and scrapped by specifying the lot number.
 //!
-//! Other accounts than a plant's locations are somebody else's: what they have of a blocked lot is theirs, and a recall
-//! finds it by the trace of the lot.
+//! Blocking applies only to plant locations. Other accounts belong to third parties, who keep control of their units; a
+//! recall finds them by tracing the lot.
 
 use std::collections::BTreeMap;
 
@@ -20,17 +20,17 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Day, PlantId, Sequence, StockMoveKind};
 
-/// What is known of lots. Of most there is nothing to know.
+/// The expiry and quarantine records. Most lots have none.
 #[derive(Debug, Default)]
 pub struct Terms {
-    /// The records.
+    /// The stored records.
     pub entries: Slab<LotTerms>,
-    /// Their places.
+    /// The slot of each record, by asset and lot number.
     pub by_lot: BTreeMap<(AssetId, Code), Slot>,
 }
 
 impl LotTerms {
-    /// When it expires; never, when it has already.
+    /// Returns the expiry deadline, or `None` if the lot does not expire or has already expired.
     fn deadline(&self) -> Option<Deadline> {
         let day = self.expires.filter(|_| !self.expired)?;
         Some(Deadline { at: day.end(), due: Due::Lot(self.asset, self.number) })
@@ -38,18 +38,18 @@ impl LotTerms {
 }
 
 impl Terms {
-    /// What is known of a lot.
+    /// Returns a lot's terms, or the defaults if it has no record.
     pub fn of(&self, asset: AssetId, number: Code) -> LotTerms {
         let known = self.by_lot.get(&(asset, number)).map(|&slot| self.entries[slot]);
         known.unwrap_or_else(|| LotTerms::none(asset, number))
     }
 
-    /// Whether anything is known of any lot of an asset.
+    /// Returns whether any lot of the asset has a record.
     pub fn are_any(&self, asset: AssetId) -> bool {
         self.by_lot.range((asset, Code::FIRST)..=(asset, Code::LAST)).next().is_some()
     }
 
-    /// When lots expire.
+    /// Returns the pending expiry deadlines of all lots.
     pub fn deadlines(&self) -> impl Iterator<Item = Deadline> + Clone {
         self.by_lot.values().filter_map(|&slot| self.entries[slot].deadline())
     }
@@ -74,14 +74,14 @@ impl Ledger {
         Ok(())
     }
 
-    /// The last day of a lot is over.
+    /// Marks a lot as expired after its last day has ended.
     pub(crate) fn expire_lot(&mut self, asset: AssetId, number: Code, effects: &mut Effects) {
         let terms = LotTerms { expired: true, ..self.production.lots.terms.of(asset, number) };
         self.put_terms(terms, effects);
         self.emit(EventBody::LotExpired(Box::new(LotExpired { terms })), effects);
     }
 
-    /// Remembers what is known of a lot now. Who holds units that must not be used any more gives them up.
+    /// Stores a lot's terms. If the lot becomes blocked, releases the reservations that depend on it.
     fn put_terms(&mut self, terms: LotTerms, effects: &mut Effects) {
         let LotTerms { asset, number, .. } = terms;
         let before = self.production.lots.terms.of(asset, number);
@@ -114,7 +114,7 @@ impl Ledger {
         }
     }
 
-    /// The locations of plants that have units of a lot.
+    /// Returns the plant locations that hold units of a lot.
     fn locations_with(&self, asset: AssetId, number: Code) -> Vec<AccountId> {
         let has = |location: &AccountId| {
             let balance = self.balances.entries.slot((*location, asset));
@@ -123,28 +123,29 @@ impl Ledger {
         self.production.locations.keys().copied().filter(has).collect()
     }
 
-    /// No more is held in a location than may be used.
+    /// Releases the reservations in a location that exceed its unblocked stock.
     fn give_up_blocked(&mut self, location: AccountId, asset: AssetId, effects: &mut Effects) {
         let missing = -self.unheld(location, asset);
         if missing > 0 {
-            // What is held fits 63 bits, and no more is missing.
+            // The shortfall is at most the reserved amount, which fits in 63 bits.
             self.give_up(location, asset, i64::try_from(missing).unwrap_or(i64::MAX), effects);
         }
     }
 
-    /// What an account has of an asset that nobody holds and that may be used; below zero when more is held.
+    /// Returns an account's stock that is neither reserved nor blocked. Negative if reservations exceed unblocked
+    /// stock.
     pub(super) fn unheld(&self, account: AccountId, asset: AssetId) -> i128 {
         let Some(slot) = self.balances.entries.slot((account, asset)) else { return 0 };
         let balance = &self.balances.entries[slot].balance;
         i128::from(balance.posted.0) - i128::from(balance.reserved.0) - i128::from(self.blocked(slot))
     }
 
-    /// The same where it is above zero, in 63 bits.
+    /// Returns [`Self::unheld`], clamped to the range from zero to `i64::MAX`.
     pub(super) fn usable(&self, account: AccountId, asset: AssetId) -> i64 {
         i64::try_from(self.unheld(account, asset).max(0)).unwrap_or(i64::MAX)
     }
 
-    /// What an account may spend of an asset, its credit included.
+    /// Returns the amount that an account may spend. This includes its credit limit unless it has blocked stock.
     pub(super) fn spendable(&self, account: AccountId, asset: AssetId) -> i128 {
         let credit = match self.blocked_stock(account, asset) {
             0 => self.balance(account, asset).map_or(0, |balance| balance.credit_limit.0),
@@ -153,7 +154,7 @@ impl Ledger {
         (self.unheld(account, asset) + i128::from(credit)).max(0)
     }
 
-    /// How much a plant's location has of an asset that must not be used; of other accounts nothing.
+    /// Returns a plant location's blocked quantity of an asset. Always zero for other accounts.
     #[must_use]
     pub fn blocked_stock(&self, location: AccountId, asset: AssetId) -> u64 {
         self.balances.entries.slot((location, asset)).map_or(0, |balance| self.blocked(balance))
@@ -165,7 +166,7 @@ impl Ledger {
             return 0;
         }
         let own = lots.of_balance(balance).map(|slot| &lots.entries[slot]);
-        // They add up to what the balance has.
+        // The sum cannot overflow, because the lots add up to the balance.
         own.filter(|lot| lots.terms.of(lot.asset, lot.number).is_blocked()).map(|lot| lot.quantity.0).sum()
     }
 
@@ -173,8 +174,8 @@ impl Ledger {
         self.production.locations.contains_key(&account)
     }
 
-    /// The lots in a plant's locations whose last day is `by` or before, and those that must not be used, each with what
-    /// is known of it; takes time in proportion to all lots there.
+    /// Returns the lots in a plant's locations that are blocked or whose last day is on or before `by`, with their
+    /// terms. Takes time proportional to the number of lots in the plant.
     pub fn expiring_lots(&self, plant: PlantId, by: Day) -> impl Iterator<Item = (&Lot, LotTerms)> {
         let locations = self.plant(plant).into_iter().flat_map(|plant| &plant.locations);
         let balances = locations.flat_map(|location| self.balances(*location));
@@ -183,7 +184,7 @@ impl Ledger {
         known.filter(move |(_, terms)| terms.is_blocked() || terms.expires.is_some_and(|day| day <= by))
     }
 
-    /// Refuses to spend what must not be used. Who may go below zero may not do so with that in stock.
+    /// Rejects spending blocked stock. An account with a credit limit cannot go below zero while it has blocked stock.
     #[cold]
     pub(crate) fn check_usable(&self, balance: Slot, amount: i64) -> Result<(), Rejection> {
         let blocked = self.blocked(balance);
@@ -195,21 +196,20 @@ impl Ledger {
         if i128::from(amount) > unheld { Err(Rejection::InsufficientAvailable) } else { Ok(()) }
     }
 
-    /// Whether a lot that is named must not be used where it is.
+    /// Returns whether a lot is specified and is blocked in this location.
     pub(super) fn is_blocked(&self, location: AccountId, asset: AssetId, number: Option<Code>) -> bool {
         let terms = &self.production.lots.terms;
         number.is_some_and(|number| terms.of(asset, number).is_blocked()) && self.is_location(location)
     }
 
-    /// The place of a lot in the order in which those of a balance go: what may be used first, and of that what expires
-    /// first, then the oldest.
+    /// Returns a lot's sort key for issuing: unblocked lots first, then the earliest expiry, then the oldest.
     fn turn(&self, slot: Slot) -> (bool, Day, Sequence, Code) {
         let lot = &self.production.lots.entries[slot];
         let terms = self.production.lots.terms.of(lot.asset, lot.number);
         (terms.is_blocked(), terms.expires.unwrap_or(Day(i32::MAX)), lot.since, lot.number)
     }
 
-    /// The lots that so much of a balance is taken of, in the order in which they go: the one that is named first.
+    /// Returns the lots from which `quantity` is taken, in issue order. The `named` lot, if any, comes first.
     pub(super) fn lots_in_turn(&self, balance: Slot, named: Option<Code>, quantity: u64) -> Vec<Slot> {
         let lots = &self.production.lots;
         let named = named.and_then(|number| lots.find(balance, number));
@@ -235,7 +235,7 @@ impl Ledger {
 }
 
 impl StockMoveKind {
-    /// Whether units that must not be used can go this way.
+    /// Returns whether this kind of movement is allowed for blocked lots.
     pub(super) const fn is_for_blocked(self) -> bool {
         self.finds_gone() || matches!(self, Self::Move | Self::Return | Self::Disassembly)
     }

@@ -1,14 +1,14 @@
-//! Lot numbers: which units of a tracked asset are where.
+//! Lot tracking: which accounts hold which lots of a tracked asset.
 //!
-//! Every change of a tracked balance takes lots along, whoever asks for it: a receipt, a transfer, a
-//! trade, a work order. Debits are posted before credits. A debit takes from the balance's lots, the
-//! oldest first unless one is named or [one expires](super::lot_terms), and puts the pieces on the way; a credit takes
-//! them off it. When the event is told, so are its lots, as an event of their own.
+//! Every change to a tracked balance moves lots, whether it is a receipt, a transfer, a trade or a work order. Debits
+//! are posted before credits. A debit takes units from the balance's lots and queues them in transit. It takes the
+//! oldest lot first, unless a lot is specified or [expires](super::lot_terms). A credit takes units from the queue.
+//! After the event is emitted, a separate event reports the lot movements.
 //!
-//! An issuer keeps no lots. What comes from one is a new lot, of the number that the command names or
-//! else of `L` and the event's number; what goes to one is gone. A balance below zero has none either:
-//! what it gives is new, and what it gets first pays what it lacks. So the lots of a balance add up to
-//! what it has above zero.
+//! An issuer tracks no lots. Units from an issuer form a new lot, with the number specified in the command or else `L`
+//! followed by the event's sequence. Units sent to an issuer are no longer tracked. A negative balance has no lots
+//! either: units taken from it form a new lot, and units that it receives first cover the deficit. The lots of a
+//! balance therefore add up to its positive part.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -23,43 +23,43 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, Code, Quantity, Sequence};
 
-/// Lots that one balance keeps apart. What comes beyond is counted to its youngest one.
+/// The maximum number of lots per balance. Further lots are merged into the newest one.
 pub const LOTS_MAX: u32 = 1 << 12;
 
-/// Lots that one command may take out of stock for a work order. One event tells them, which has to stay of a size that can
-/// be stored and sent.
+/// The maximum number of lots that one command may take from stock for a work order. A single event lists them all, and
+/// it must stay small enough to store and send.
 const LOTS_ISSUED_MAX: usize = 1 << 14;
 
-/// Every lot of every balance, and what is on the way within the event that is told next.
+/// The lots of all balances, and the movements collected for the next event.
 #[derive(Debug, Default)]
 pub struct Lots {
-    /// The lots.
+    /// The stored lots.
     pub entries: Slab<Lot>,
-    /// What is known of them.
+    /// The lots' expiry and quarantine status.
     pub terms: Terms,
     by_age: BTreeMap<(Slot, Sequence, Code), Slot>,
     by_number: BTreeMap<(Slot, Code), Slot>,
     by_holder: BTreeMap<(AssetId, Code, AccountId), Slot>,
     counts: BTreeMap<Slot, u32>,
-    /// The numbers that the command names, by asset.
+    /// The lot numbers specified by the command, by asset.
     named: Vec<(AssetId, Code)>,
-    /// What an issuer gives back of lots that went to it, the next first.
+    /// The lots that an issuer is about to return, in order.
     given_back: Vec<(AssetId, GivenBack)>,
-    /// What debits have given and no credit has taken yet. Credits take in the order of the debits.
+    /// The units that have been debited but not yet credited. Credits take them in debit order.
     on_the_way: VecDeque<Piece>,
     moves: Vec<LotMove>,
-    /// Of each movement, the event that brought its lot into the books.
+    /// The `since` sequence of each movement's lot, parallel to `moves`.
     ages: Vec<Sequence>,
 }
 
-/// A part of a lot that comes back from an issuer, or that went to one.
+/// A quantity of a lot that went to an issuer or is returned by one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GivenBack {
     /// The lot number.
     pub number: Code,
-    /// The event that brought it into the books.
+    /// The event with which the lot entered the ledger.
     pub since: Sequence,
-    /// How much.
+    /// The quantity.
     pub quantity: u64,
 }
 
@@ -67,36 +67,36 @@ pub struct GivenBack {
 struct Piece {
     asset: AssetId,
     from: AccountId,
-    /// Number and age; a new lot has none yet.
+    /// The lot number and `since` sequence, or `None` for a new lot.
     lot: Option<(Code, Sequence)>,
     quantity: u64,
 }
 
 impl Lots {
-    /// Whether the event that is told next moved lots.
+    /// Returns whether the next event has lot movements.
     #[inline]
     pub fn have_moved(&self) -> bool {
         !self.moves.is_empty()
     }
 
-    /// How many movements of lots the event that is told next has.
+    /// Returns the number of lot movements of the next event.
     #[inline]
     pub fn moved_count(&self) -> u32 {
         self.moves.len() as u32
     }
 
-    /// Names the lot that the event which is told next gives or adds of this asset.
+    /// Specifies the lot of this asset that the next event takes or creates.
     pub fn name(&mut self, asset: AssetId, number: Option<Code>) {
         self.named.extend(number.map(|number| (asset, number)));
     }
 
-    /// Says of which lot the next units are that an issuer gives, in the event that is told next: it keeps no
-    /// lots, and who has them come back knows what they were.
+    /// Specifies the lot of the next units that an issuer supplies in the next event. The issuer tracks no lots, so the
+    /// caller must provide them.
     pub fn give_back(&mut self, asset: AssetId, part: GivenBack) {
         self.given_back.push((asset, part));
     }
 
-    /// What has just gone from one account to another of an asset, in the event that is told next.
+    /// Returns the most recent movements of an asset between two accounts in the next event.
     pub fn moved(&self, asset: AssetId, from: AccountId, to: AccountId) -> impl Iterator<Item = GivenBack> {
         let of = |lot: &&LotMove| (lot.asset, lot.from, lot.to) == (asset, from, to);
         let begin = self.moves.len() - self.moves.iter().rev().take_while(of).count();
@@ -108,24 +108,24 @@ impl Lots {
         self.named.iter().find(|(named, _)| *named == asset).map(|(_, number)| *number)
     }
 
-    /// The slot of a balance's lot of this number.
+    /// Returns the slot of a balance's lot with this number.
     pub fn find(&self, balance: Slot, number: Code) -> Option<Slot> {
         self.by_number.get(&(balance, number)).copied()
     }
 
-    /// A balance's lots, oldest first.
+    /// Returns a balance's lots, oldest first.
     pub fn of_balance(&self, balance: Slot) -> impl DoubleEndedIterator<Item = Slot> {
         let (first, last) = ((balance, Sequence(0), Code::FIRST), (balance, Sequence(u64::MAX), Code::LAST));
         self.by_age.range(first..=last).map(|(_, slot)| *slot)
     }
 
-    /// What accounts have of a lot, by account.
+    /// Returns the holdings of a lot, ordered by account.
     pub fn holders(&self, asset: AssetId, number: Code) -> impl Iterator<Item = Slot> {
         let all = (asset, number, AccountId(0))..=(asset, number, AccountId(u64::MAX));
         self.by_holder.range(all).map(|(_, slot)| *slot)
     }
 
-    /// How many lots a balance keeps.
+    /// Returns the number of lots in a balance.
     pub fn count(&self, balance: Slot) -> u32 {
         self.counts.get(&balance).copied().unwrap_or(0)
     }
@@ -137,7 +137,7 @@ impl Lots {
         slot
     }
 
-    /// Puts a lot that is in the slab under its balance.
+    /// Adds a lot that is already in the slab to the indexes.
     pub fn index(&mut self, balance: Slot, lot: Lot, slot: Slot) {
         self.by_age.insert((balance, lot.since, lot.number), slot);
         self.by_number.insert((balance, lot.number), slot);
@@ -145,7 +145,7 @@ impl Lots {
         *self.counts.entry(balance).or_default() += 1;
     }
 
-    /// Takes a lot out.
+    /// Removes a lot.
     pub fn remove(&mut self, balance: Slot, slot: Slot) -> Lot {
         let lot = self.entries.remove(slot);
         self.by_age.remove(&(balance, lot.since, lot.number));
@@ -160,7 +160,7 @@ impl Lots {
         lot
     }
 
-    /// Undoes the last [`Self::remove`] that is not undone yet.
+    /// Undoes the most recent [`Self::remove`] that has not been undone yet.
     pub fn put_back(&mut self, balance: Slot, slot: Slot, lot: Lot) {
         self.entries.put_back(slot, lot);
         self.index(balance, lot, slot);
@@ -168,7 +168,7 @@ impl Lots {
 }
 
 impl Ledger {
-    /// Takes lots along with a change of a tracked balance.
+    /// Moves the lots for a posting to a tracked balance.
     #[cold]
     pub(crate) fn move_lots(&mut self, balance: Slot, posting: &Posting) {
         let owner = self.accounts.find(posting.account).expect("a balance has an owner");
@@ -199,7 +199,7 @@ impl Ledger {
         }
     }
 
-    /// The next of what is given back of an asset, as much of it as is needed.
+    /// Takes up to `needed` units from the next lot of an asset that an issuer is returning.
     fn part_given_back(&mut self, asset: AssetId, needed: u64) -> Option<GivenBack> {
         let parts = &mut self.production.lots.given_back;
         let place = parts.iter().position(|(of, part)| *of == asset && part.quantity > 0 && needed > 0)?;
@@ -248,7 +248,8 @@ impl Ledger {
         }
     }
 
-    /// Adds to a balance's lot of this number; answers the youngest lot where it is full.
+    /// Adds units to a balance's lot with this number. If the balance is at its lot limit and does not have this lot,
+    /// merges them into the newest lot and returns that lot's number.
     fn keep_lot(
         &mut self,
         balance: Slot,
@@ -286,11 +287,11 @@ impl Ledger {
         }
     }
 
-    /// Tells which lots the event before has moved.
+    /// Emits the lot movements of the preceding event.
     #[cold]
     pub(crate) fn tell_lots(&mut self, effects: &mut Effects) {
         let lots = &mut self.production.lots;
-        assert!(lots.on_the_way.is_empty(), "what is given is received in the same event");
+        assert!(lots.on_the_way.is_empty(), "every debited lot is credited in the same event");
         lots.named.clear();
         lots.given_back.clear();
         lots.ages.clear();
@@ -298,7 +299,7 @@ impl Ledger {
         self.emit(EventBody::LotsMoved(LotsMoved { moves }), effects);
     }
 
-    /// Refuses to take more of a named lot than there is, or to name one of an asset that has none.
+    /// Rejects taking more of a specified lot than the account has, or specifying a lot for an untracked asset.
     pub(super) fn check_lot(
         &self,
         account: AccountId,
@@ -316,13 +317,13 @@ impl Ledger {
         if there < quantity { Err(Rejection::LotTooSmall) } else { Ok(()) }
     }
 
-    /// Refuses to issue what is spread over more lots than one event can tell.
+    /// Rejects issues that span more lots than one event can list.
     pub(super) fn check_lot_count(&self, order: &WorkOrder, issues: &[Issue]) -> Result<(), Rejection> {
         let of_any_lot = issues.iter().map(|issue| &issue.moved).filter(|moved| moved.lot.is_none());
         self.check_lots_taken(of_any_lot.map(|moved| (order.location, moved.component, moved.quantity)))
     }
 
-    /// Refuses to take quantities out of accounts that are spread over more lots than one command may move.
+    /// Rejects withdrawals that span more lots than one command may move.
     pub(super) fn check_lots_taken(
         &self,
         taken: impl Iterator<Item = (AccountId, AssetId, Quantity)>,
@@ -338,7 +339,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Refuses a lot number for an asset whose lots are not tracked.
+    /// Rejects a lot number for an asset that is not lot-tracked.
     pub(super) fn check_tracked(&self, asset: AssetId, number: Option<Code>) -> Result<(), Rejection> {
         let tracked = self.production.items.find(asset).is_some_and(|entry| entry.item.lot_tracked);
         if number.is_none() || tracked { Ok(()) } else { Err(Rejection::NotLotTracked) }

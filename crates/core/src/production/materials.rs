@@ -1,8 +1,7 @@
-//! Materials on their way from stock into production, and back.
+//! Issuing materials from stock to work orders, and returning them.
 //!
-//! An issue takes first what the order holds, then what is available. What it costs is the quantity at
-//! standard cost of that moment, kept exactly, so that no number of small issues costs more than one
-//! large one.
+//! An issue uses the order's reservation first, then available stock. It is valued at the current standard cost without
+//! rounding, so many small issues cost no more than one large issue.
 
 use super::items::fits;
 use super::records::{Item, Requirement, WorkOrder, cost_rounded};
@@ -15,14 +14,14 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, OverIssue, Quantity, WorkOrderState};
 
-/// What is issued of one line, checked to the end.
+/// A fully validated issue of one line.
 #[derive(Debug)]
 pub struct Issue {
-    /// The line's place in the order.
+    /// The line's index in the order.
     pub place: usize,
-    /// What goes, and what it costs.
+    /// The material issued and its cost.
     pub moved: MaterialMoved,
-    /// How much of it the order held.
+    /// The part of the quantity that the order had reserved.
     pub held: u64,
 }
 
@@ -45,7 +44,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// What a command asks for, each component once; all that is outstanding, when it names nothing.
+    /// Validates the requested issues, allowing each component once. If `asked` is empty, issues all outstanding
+    /// materials.
     fn asked_issues(
         &self,
         order: &WorkOrder,
@@ -70,7 +70,7 @@ impl Ledger {
         Ok(issues)
     }
 
-    /// Checks the issue of a quantity of one line.
+    /// Validates an issue of `quantity` for one line.
     pub(super) fn check_issue(
         &self,
         order: &WorkOrder,
@@ -103,7 +103,7 @@ impl Ledger {
         Ok(Issue { place, moved, held })
     }
 
-    /// Takes materials out of stock. They are on the way until they are credited.
+    /// Debits materials from stock. Their lots are in transit until they are credited.
     pub(super) fn debit_materials(
         &mut self,
         order: &WorkOrder,
@@ -122,7 +122,7 @@ impl Ledger {
         }
     }
 
-    /// Puts what was taken out of stock into production.
+    /// Credits the debited materials to the production account.
     pub(super) fn credit_materials(&mut self, order: &WorkOrder, issues: &[Issue], effects: &mut Effects) {
         let production = self.production_of(order);
         for Issue { moved, .. } in issues {
@@ -132,8 +132,8 @@ impl Ledger {
         }
     }
 
-    /// What comes back costs what the issued units cost on average, and is of the lots that were issued
-    /// ([`issued`](super::issued)).
+    /// Returns material to stock, at the average cost of the issued units and in the lots that were issued (see
+    /// [`issued`](super::issued)).
     pub(crate) fn return_materials(&mut self, give: &ReturnMaterials, effects: &mut Effects) -> Result<(), Rejection> {
         let Material { component, quantity, lot } = give.material;
         let slot = self.find_work_order(give.work_order)?;
@@ -172,7 +172,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Writes an order back.
+    /// Stores an order and updates the on-order totals.
     pub(super) fn put_order(&mut self, slot: Slot, order: WorkOrder) {
         let production = &mut self.production;
         let before = std::mem::replace(&mut production.work_orders.entries[slot].order, order);
@@ -183,20 +183,20 @@ impl Ledger {
         self.touch(Table::WorkOrder, slot);
     }
 
-    /// The account that an order's materials go to, and its products come from.
+    /// Returns the account that receives an order's materials and supplies its products.
     pub(super) fn production_of(&self, order: &WorkOrder) -> AccountId {
-        let plant = self.production.plants.find(order.plant).expect("plants stay for ever");
+        let plant = self.production.plants.find(order.plant).expect("plants are never deleted");
         plant.plant.production
     }
 
-    /// The slot of a balance that is about to change.
+    /// Returns the slot of a balance that is about to change.
     pub(super) fn balance_of(&mut self, account: AccountId, asset: AssetId) -> Slot {
-        let owner = self.accounts.slot(account).expect("accounts stay for ever");
-        let asset = self.assets.slot(asset).expect("assets stay for ever");
+        let owner = self.accounts.slot(account).expect("accounts are never deleted");
+        let asset = self.assets.slot(asset).expect("assets are never deleted");
         self.balance_slot(owner, asset)
     }
 
-    /// What a quantity costs, in 10⁻¹² of the currency's smallest unit; `None` when that does not fit.
+    /// Returns the standard cost of a quantity, in 10⁻¹² of the currency's smallest unit, or `None` on overflow.
     pub(super) fn standard_cost(&self, component: AssetId, quantity: u64) -> Option<i128> {
         let Item { standard_cost: price, cost_remainder, .. } = self.production.items.find(component)?.item;
         let unit = 10_i128.checked_pow(u32::from(self.assets.find(component)?.scale))?;
@@ -210,17 +210,17 @@ impl Ledger {
     }
 }
 
-/// The cost of an order with those of the issues.
+/// Adds the cost of the issues to an order's cost.
 pub fn sum_of_costs(cost: i128, issues: &[Issue]) -> Result<i128, Rejection> {
     let sum = issues.iter().try_fold(cost, |sum, issue| sum.checked_add(issue.moved.cost));
-    // What is told of it is an amount of the currency.
+    // The rounded cost is reported as a currency amount, so it must fit in one.
     sum.filter(|sum| i64::try_from(cost_rounded(*sum)).is_ok()).ok_or(Rejection::Overflow)
 }
 
-/// `cost × part ÷ whole`, rounded down, of a part that is not more than the whole.
+/// Returns `cost × part ÷ whole`, rounded down. `part` must not exceed `whole`.
 fn average(cost: i128, part: i128, whole: i128) -> i128 {
     let (quotient, rest) = (cost / whole, cost % whole);
-    // The whole is below 2⁶³, and so are the rest and the part: the product fits.
+    // `whole` is below 2⁶³, and so are `rest` and `part`, so the product cannot overflow.
     quotient * part + rest * part / whole
 }
 
@@ -247,7 +247,7 @@ mod tests {
     }
 
     fn cost(shop: &Shop, id: WorkOrderId) -> i128 {
-        shop.ledger.work_order(id).expect("it is open").order.cost_rounded()
+        shop.ledger.work_order(id).expect("the work order is open").order.cost_rounded()
     }
 
     #[test]
@@ -287,7 +287,7 @@ mod tests {
         let named = |lot| Body::IssueMaterials(IssueMaterials { work_order: id, materials: vec![of(lot)] });
         assert_eq!(shop.refuse(named(code("NONE"))), Rejection::LotTooSmall);
         shop.accept(named(lot));
-        assert_eq!(shop.ledger.lots(WORKS, GLUE).count(), 0, "an issuer keeps no lots");
+        assert_eq!(shop.ledger.lots(WORKS, GLUE).count(), 0, "an issuer tracks no lots");
         shop.accept(give_back(id, GLUE, 1, None));
         let numbers: Vec<String> = shop.ledger.lots(SHELF, GLUE).map(|lot| lot.number.to_string()).collect();
         assert_eq!(numbers, [lot.to_string()]);
@@ -320,18 +320,18 @@ mod tests {
         ] {
             assert_eq!(shop.refuse(give_back(id, GLUE, quantity, Some(lot))), reason, "{quantity} of {lot}");
         }
-        // The lot issued last comes back first, and is as old as it was.
+        // The most recently issued lot is returned first and keeps its age.
         shop.accept(give_back(id, GLUE, 3, None));
         let lots = |shop: &Shop| -> Vec<(String, u64)> {
             shop.ledger.lots(SHELF, GLUE).map(|lot| (lot.number.to_string(), lot.quantity.0)).collect()
         };
         let [(_, _), a, b] = &lots(&shop)[..] else { panic!("{:?}", lots(&shop)) };
         assert_eq!((a, b), (&("A".to_owned(), 2), &("B".to_owned(), 1)));
-        assert_eq!(shop.refuse(give_back(id, GLUE, 1, Some("A"))), Rejection::LotNotIssued, "all of it is back");
+        assert_eq!(shop.refuse(give_back(id, GLUE, 1, Some("A"))), Rejection::LotNotIssued, "lot A is fully returned");
         shop.accept(give_back(id, GLUE, 1, Some("B")));
         assert_eq!(shop.refuse(give_back(id, GLUE, 1, None)), Rejection::ReturnAboveIssued);
-        assert_eq!(shop.ledger.production.work_orders.lots.len(), 1, "the other order has its lot");
-        shop.ledger.check_invariants().expect("it holds");
+        assert_eq!(shop.ledger.production.work_orders.lots.len(), 1, "the other order still has its lot");
+        shop.ledger.check_invariants().expect("the invariants hold");
     }
 
     #[test]
@@ -356,8 +356,8 @@ mod tests {
         let Some(EventBody::LotsMoved(lots)) = events.last() else { panic!("no lots") };
         assert_eq!(lots.moves.len() as u64, 4 * each);
         shop.accept(complete);
-        assert_eq!(shop.ledger.production.work_orders.lots.len() as u64, 5 * each, "it knows what it was issued");
-        shop.ledger.check_invariants().expect("it holds");
+        assert_eq!(shop.ledger.production.work_orders.lots.len() as u64, 5 * each, "every issued lot is recorded");
+        shop.ledger.check_invariants().expect("the invariants hold");
     }
 
     #[test]

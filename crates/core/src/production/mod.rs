@@ -1,12 +1,11 @@
-//! Production and inventory: plants, items, bills of materials, stock, work orders.
+//! Production and inventory: plants, items, bills of materials (BOMs), stock and work orders.
 //!
-//! Materials and products are assets, stock is the balances of the accounts that are a plant's
-//! locations, and what a work order reserves is reserved on those balances: there is no second
-//! inventory. Value that is made into something else goes through a plant's issuer accounts, so that
-//! every asset sums to zero here as everywhere. What is consumed goes from a location to the
-//! production account, what is yielded comes from it; its balances say what was consumed and yielded
-//! in all. Goods that are bought, sold and produced are thus the same units, and whoever reserves them
-//! first has them. A trade knows of production by one thing: whether the buyer's order buys a planned purchase.
+//! There is no separate inventory. Materials and products are assets, a plant's locations are accounts, stock is their
+//! balances, and work orders reserve on those balances. Production goes through a plant's issuer accounts, so every
+//! asset sums to zero here as it does elsewhere. Consumed materials move from a location to the production account, and
+//! products come from that account, whose balances therefore show total consumption and output. Goods that are bought,
+//! sold and produced are the same units, and the first reservation wins. Trading depends on production in only one
+//! respect: whether the buyer's order is linked to a planned purchase.
 
 mod boms;
 mod complete;
@@ -74,17 +73,17 @@ pub use substitution::Proposed;
 pub use units::UnitError;
 pub use value::{MovingAverage, StockCause, StockValue, UnitCost, Worth};
 
-/// What production knows besides the balances.
+/// The production state, apart from the balances.
 #[derive(Debug)]
 pub(crate) struct Production {
     plants: Directory<PlantEntry>,
-    /// The plant of each name.
+    /// The slot of each plant, by name.
     plant_names: BTreeMap<Code, Slot>,
-    /// The plant of each location.
+    /// The slot of each location's plant.
     locations: BTreeMap<AccountId, Slot>,
     items: Directory<ItemEntry>,
     boms: Directory<BomEntry>,
-    /// Per place in the table of parts: the version and the place among its parts.
+    /// For each slot in the table of BOM parts: the BOM version's slot and the part's index within it.
     bom_parts: Vec<(Slot, u32)>,
     pub(crate) lots: Lots,
     work_orders: WorkOrders,
@@ -95,12 +94,12 @@ pub(crate) struct Production {
     policies: BTreeMap<PolicyKey, StockPolicy>,
     capacities: BTreeMap<WorkCentreKey, Capacity>,
     deviations: BTreeMap<WorkOrderId, Vec<Deviation>>,
-    /// These four, as they are stored.
+    /// The stored form of `details`, `policies`, `capacities` and `deviations`.
     pieces: Pieces,
 }
 
 impl Production {
-    /// Nothing.
+    /// Creates an empty state.
     pub(crate) fn new(seed: HashSeed) -> Self {
         Self {
             plants: Directory::new(seed),

@@ -1,7 +1,6 @@
-//! What is on its way into each location: what work orders still make there, and what planned purchases still bring.
+//! On-order quantities: the outstanding output of work orders and planned purchases, per location and item.
 //!
-//! It follows from the orders, and is kept beside them as sums: whoever asks for the stock of one item looks at no
-//! order, however many there are.
+//! They are derived from the orders and maintained as running totals, so a stock query does not scan any orders.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,27 +8,27 @@ use super::records::{Item, Purchase, WorkOrder};
 use crate::ledger::Ledger;
 use crate::types::{AccountId, AssetId, PlantId};
 
-/// Sums by location and item, those above zero alone.
+/// The non-zero on-order totals, by location and item.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct OnOrder(BTreeMap<(AccountId, AssetId), i128>);
 
 impl OnOrder {
-    /// Counts on what an order still makes.
+    /// Adds a work order's remaining quantity.
     pub fn expect_made(&mut self, order: &WorkOrder) {
         self.change(order.output, order.product, i128::from(order.left()));
     }
 
-    /// Counts on it no more.
+    /// Subtracts a work order's remaining quantity.
     pub fn forget_made(&mut self, order: &WorkOrder) {
         self.change(order.output, order.product, -i128::from(order.left()));
     }
 
-    /// Counts on what a purchase still brings.
+    /// Adds a purchase's outstanding quantity.
     pub fn expect_bought(&mut self, purchase: &Purchase) {
         self.change(purchase.location, purchase.item, i128::from(purchase.outstanding()));
     }
 
-    /// Counts on it no more.
+    /// Subtracts a purchase's outstanding quantity.
     pub fn forget_bought(&mut self, purchase: &Purchase) {
         self.change(purchase.location, purchase.item, -i128::from(purchase.outstanding()));
     }
@@ -47,14 +46,14 @@ impl OnOrder {
 }
 
 impl Ledger {
-    /// What is on its way into some locations, of one item.
+    /// Returns an item's on-order quantity for these locations.
     pub(super) fn on_order(&self, locations: &[AccountId], item: AssetId) -> i128 {
         let sums = &self.production.on_order.0;
         locations.iter().filter_map(|location| sums.get(&(*location, item))).sum()
     }
 
-    /// The items that a plant has or had in stock, or that are on order, in the order of definition. Takes time in
-    /// proportion to these, not to all items that there are.
+    /// Returns the items that a plant has or had in stock or has on order, in order of definition. Takes time
+    /// proportional to the number of these items, not of all items.
     pub fn items_kept(&self, plant: PlantId) -> impl Iterator<Item = &Item> {
         let items = &self.production.items;
         let mut kept = BTreeSet::new();
@@ -67,7 +66,7 @@ impl Ledger {
         kept.into_iter().map(|slot| &items[slot].item)
     }
 
-    /// What is on order of everything, from the orders themselves.
+    /// Recomputes all on-order totals from the orders.
     pub(super) fn sum_on_order(&self) -> OnOrder {
         let mut sums = OnOrder::default();
         self.production.work_orders.entries.iter().for_each(|(_, entry)| sums.expect_made(&entry.order));

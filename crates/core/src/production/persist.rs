@@ -1,4 +1,4 @@
-//! Production's state as records, and from records.
+//! Encoding the production state as records, and restoring it from them.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ use crate::ledger::slots::Slab;
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::Slot;
 
-/// Records as they come, by table.
+/// The records read during a restore, grouped by table.
 #[derive(Default)]
 pub struct Rows {
     plants: Vec<(Slot, Plant)>,
@@ -40,7 +40,7 @@ pub struct Rows {
 }
 
 impl Rows {
-    /// Reads one record of one of production's tables.
+    /// Decodes one record of a production table.
     pub fn read(&mut self, key: RecordKey, bytes: &[u8]) -> Result<(), RestoreError> {
         match key.table {
             Table::Plant => read_into(&mut self.plants, key, bytes),
@@ -59,13 +59,13 @@ impl Rows {
             Table::PurchaseTerms => read_into(&mut self.purchase_terms, key, bytes),
             Table::IssuedLot => read_into(&mut self.issued_lots, key, bytes),
             Table::Piece => read_into(&mut self.pieces, key, bytes),
-            table => Err(wrong(table, key.slot, "is no record of production")),
+            table => Err(wrong(table, key.slot, "is not a production record")),
         }
     }
 }
 
 impl Ledger {
-    /// Appends the bytes of a record of one of production's tables; none when the slot is empty.
+    /// Appends the encoding of a record of a production table. Appends nothing if the slot is empty.
     pub(crate) fn encode_production(&self, key: RecordKey, out: &mut Vec<u8>) {
         let (production, slot) = (&self.production, key.slot);
         match key.table {
@@ -90,11 +90,11 @@ impl Ledger {
             Table::PurchaseTerms => put(production.purchases.terms.get(&slot), out),
             Table::IssuedLot => put(production.work_orders.lots.get(slot), out),
             Table::Piece => put(production.pieces.entries.get(slot), out),
-            table => unreachable!("{table:?} is no table of production"),
+            table => unreachable!("{table:?} is not a production table"),
         }
     }
 
-    /// The places of all records of production, table by table.
+    /// Returns the keys of all production records, table by table.
     pub(crate) fn production_records(&self) -> impl Iterator<Item = RecordKey> {
         let in_table = |table| move |slot| RecordKey { table, slot };
         let production = &self.production;
@@ -127,27 +127,27 @@ impl Ledger {
             .chain(production.pieces.entries.iter().map(|(slot, _)| slot).map(in_table(Table::Piece)))
     }
 
-    /// Items come before balances, which have to know whether their lots are tracked.
+    /// Restores the items. This must precede the balances, which depend on whether their asset is lot-tracked.
     pub(crate) fn restore_items(&mut self, rows: &mut Rows) -> Result<(), RestoreError> {
         for (slot, item) in dense(Table::Item, std::mem::take(&mut rows.items))? {
             let (Some(asset), Some(_)) = (self.assets.slot(item.asset), self.assets.slot(item.currency)) else {
                 return Err(wrong(Table::Item, slot, "its asset or currency is missing"));
             };
             if self.item(item.asset).is_some() {
-                return Err(wrong(Table::Item, slot, "stands twice"));
+                return Err(wrong(Table::Item, slot, "is a duplicate"));
             }
             if !item.is_whole() {
-                return Err(wrong(Table::Item, slot, "is not an item"));
+                return Err(wrong(Table::Item, slot, "is not a valid item"));
             }
             if item.lot_tracked && !self.balances.track_lots(asset) {
-                return Err(wrong(Table::Item, slot, "comes after a balance of it"));
+                return Err(wrong(Table::Item, slot, "was restored after one of its balances"));
             }
             self.production.items.push(ItemEntry::new(item));
         }
         Ok(())
     }
 
-    /// Everything else of production, once balances are there.
+    /// Restores the rest of the production state. This must follow the balances.
     pub(crate) fn restore_production(&mut self, rows: Rows) -> Result<(), RestoreError> {
         self.restore_plants(rows.plants, rows.calendars)?;
         self.restore_boms(rows.boms, rows.bom_parts)?;
@@ -179,7 +179,7 @@ impl Ledger {
         };
         for (slot, plan) in plans {
             if restored.by_id.insert(plan.id, slot).is_some() {
-                return Err(wrong(Table::Plan, slot, "its id stands twice"));
+                return Err(wrong(Table::Plan, slot, "has a duplicate id"));
             }
         }
         for (slot, order) in orders {
@@ -191,10 +191,10 @@ impl Ledger {
         }
         for (slot, row) in lines {
             let Some(&plan) = restored.by_id.get(&row.plan) else {
-                return Err(wrong(Table::PlanLine, slot, "is of no plan"));
+                return Err(wrong(Table::PlanLine, slot, "belongs to no plan"));
             };
             if restored.entries[plan].lines.insert(row.line.line, slot).is_some() {
-                return Err(wrong(Table::PlanLine, slot, "its number stands twice"));
+                return Err(wrong(Table::PlanLine, slot, "has a duplicate line number"));
             }
             restored.await_line(slot);
         }
@@ -216,11 +216,11 @@ impl Ledger {
         };
         for (slot, purchase) in rows {
             if restored.by_id.insert(purchase.id, slot).is_some() {
-                return Err(wrong(Table::Purchase, slot, "its id stands twice"));
+                return Err(wrong(Table::Purchase, slot, "has a duplicate id"));
             }
             let other = purchase.order.and_then(|order| restored.by_order.insert((purchase.location, order), slot));
             if other.is_some() {
-                return Err(wrong(Table::Purchase, slot, "its order buys another one"));
+                return Err(wrong(Table::Purchase, slot, "its order is linked to another purchase"));
             }
         }
         self.production.purchases = restored;
@@ -235,11 +235,11 @@ impl Ledger {
         let calendars = dense(Table::Calendar, calendars)?;
         let plants = dense(Table::Plant, plants)?;
         if plants.len() != calendars.len() {
-            return Err(wrong(Table::Calendar, calendars.len() as Slot, "is not one for each plant"));
+            return Err(wrong(Table::Calendar, calendars.len() as Slot, "there is not exactly one per plant"));
         }
         for ((slot, plant), (_, calendar)) in plants.into_iter().zip(calendars) {
             if self.plant(plant.id).is_some() {
-                return Err(wrong(Table::Plant, slot, "its id stands twice"));
+                return Err(wrong(Table::Plant, slot, "has a duplicate id"));
             }
             self.check_locations(&plant, None).map_err(|reason| wrong(Table::Plant, slot, reason.code()))?;
             self.add_plant(plant);
@@ -274,11 +274,11 @@ impl Ledger {
             let entry: &BomEntry = &self.production.boms[added];
             let misplaced = (0..).zip(&rows).find(|(place, (_, row))| entry.part(*place) != Some(*row));
             if let Some((_, (at, _))) = misplaced {
-                return Err(wrong(Table::BomPart, *at, "is not where it belongs"));
+                return Err(wrong(Table::BomPart, *at, "is out of order"));
             }
         }
         match parts.next() {
-            Some((at, _)) => Err(wrong(Table::BomPart, at, "is of no version")),
+            Some((at, _)) => Err(wrong(Table::BomPart, at, "belongs to no BOM version")),
             None => Ok(()),
         }
     }
@@ -291,7 +291,7 @@ impl Ledger {
                 return Err(wrong(Table::Lot, slot, "its balance is missing"));
             };
             if self.production.lots.find(balance, lot.number).is_some() {
-                return Err(wrong(Table::Lot, slot, "its number stands twice"));
+                return Err(wrong(Table::Lot, slot, "has a duplicate lot number"));
             }
             self.production.lots.index(balance, lot, slot);
         }
@@ -303,10 +303,10 @@ impl Ledger {
         self.production.lots.terms.entries = Slab::with_rows(rows.iter().copied());
         for (slot, terms) in rows {
             if self.check_tracked(terms.asset, Some(terms.number)).is_err() {
-                return Err(wrong(Table::LotTerms, slot, "its asset has no lots"));
+                return Err(wrong(Table::LotTerms, slot, "its asset is not lot-tracked"));
             }
             if self.production.lots.terms.by_lot.insert((terms.asset, terms.number), slot).is_some() {
-                return Err(wrong(Table::LotTerms, slot, "its lot stands twice"));
+                return Err(wrong(Table::LotTerms, slot, "has a duplicate lot number"));
             }
         }
         self.deadlines.extend(self.production.lots.terms.deadlines());
@@ -337,7 +337,7 @@ impl Ledger {
         };
         for (slot, order) in places {
             if restored.by_id.insert(order.id, slot).is_some() {
-                return Err(wrong(Table::WorkOrder, slot, "its id stands twice"));
+                return Err(wrong(Table::WorkOrder, slot, "has a duplicate id"));
             }
             restored.by_location.insert((order.location, order.id));
         }
@@ -349,35 +349,35 @@ impl Ledger {
 }
 
 impl WorkOrders {
-    /// Puts the lots that were issued under their orders.
+    /// Indexes the issued lots under their work orders.
     fn put_lots(&mut self, lots: Vec<(Slot, IssuedLot)>) -> Result<(), RestoreError> {
         for (slot, lot) in lots {
             let Some(&order) = self.by_id.get(&lot.work_order) else {
-                return Err(wrong(Table::IssuedLot, slot, "was issued to no order"));
+                return Err(wrong(Table::IssuedLot, slot, "belongs to no work order"));
             };
             if self.entries[order].lots.insert((lot.component, lot.number), slot).is_some() {
-                return Err(wrong(Table::IssuedLot, slot, "its number stands twice"));
+                return Err(wrong(Table::IssuedLot, slot, "has a duplicate lot number"));
             }
         }
         Ok(())
     }
 
-    /// Puts parts under their orders, by place.
+    /// Attaches the parts to their work orders, in index order.
     fn put_parts(&mut self, mut parts: Vec<(Slot, WorkOrderPart)>) -> Result<(), RestoreError> {
         parts.sort_by_key(|(_, part)| (part.work_order, part.place));
         for (slot, part) in parts {
             let Some(&order) = self.by_id.get(&part.work_order) else {
-                return Err(wrong(Table::WorkOrderPart, slot, "is of no order"));
+                return Err(wrong(Table::WorkOrderPart, slot, "belongs to no work order"));
             };
             let entry = &mut self.entries[order];
             if part.place as usize != entry.parts().count() {
-                return Err(wrong(Table::WorkOrderPart, slot, "is not where it belongs"));
+                return Err(wrong(Table::WorkOrderPart, slot, "is out of order"));
             }
             match part.part {
                 Progress::Line(_) if entry.yields.is_empty() && entry.operations.is_empty() => entry.lines.push(slot),
                 Progress::Yield(_) if entry.operations.is_empty() => entry.yields.push(slot),
                 Progress::Line(_) | Progress::Yield(_) => {
-                    return Err(wrong(Table::WorkOrderPart, slot, "comes after a part of another kind"));
+                    return Err(wrong(Table::WorkOrderPart, slot, "follows a part of a later kind"));
                 }
                 Progress::Operation(_) => entry.operations.push(slot),
             }

@@ -1,7 +1,8 @@
-//! What has no fixed length, as records that have one.
+//! Storage of variable-length values in fixed-size records.
 //!
-//! An item's details take from a few bytes to ten thousand. A record for the longest would make the state of a large
-//! catalogue a hundred times its size. So their bytes are cut into pieces, each a record that says whose it is.
+//! An item's details take from a few bytes to 10,000. Records sized for the maximum would make the state of a large
+//! catalogue 100 times larger. The encoded value is therefore split into pieces, each a record that identifies its
+//! value.
 
 use std::collections::BTreeMap;
 
@@ -13,20 +14,20 @@ use crate::ledger::slots::Slab;
 use crate::state::{RestoreError, Table};
 use crate::table::Slot;
 
-/// What a record has room for beside the longest [`Whole`].
+/// The payload size of a piece: the space left in a record after the longest [`Whole`].
 const PIECE_BYTES: usize = 88;
 
-/// Every piece.
+/// All stored pieces.
 #[derive(Debug, Default)]
 pub struct Pieces {
-    /// The records.
+    /// The stored records.
     pub entries: Slab<Piece>,
-    /// The slots of each whole, in order.
+    /// The slots of each value's pieces, in order.
     slots: BTreeMap<Whole, Vec<Slot>>,
 }
 
 impl Ledger {
-    /// Stores a value in the place of the one before; none takes that away.
+    /// Stores a value, replacing the previous one. `None` deletes it.
     pub(super) fn put_pieces(&mut self, of: Whole, value: Option<&impl Encode>) {
         for slot in self.production.pieces.slots.remove(&of).unwrap_or_default() {
             self.production.pieces.entries.remove(slot);
@@ -41,7 +42,7 @@ impl Ledger {
         }
     }
 
-    /// Puts the pieces together again.
+    /// Reassembles the values from their pieces.
     pub(super) fn restore_pieces(&mut self, rows: Vec<(Slot, Piece)>) -> Result<(), RestoreError> {
         let rows = in_order(Table::Piece, rows)?;
         let mut by_place: Vec<&(Slot, Piece)> = rows.iter().collect();
@@ -49,7 +50,7 @@ impl Ledger {
         for pieces in by_place.chunk_by(|one, next| one.1.of == next.1.of) {
             let (first, of) = (pieces[0].0, pieces[0].1.of);
             if !(0..).zip(pieces).all(|(place, (_, piece))| piece.place == place) {
-                return Err(wrong(Table::Piece, first, "a piece beside it is missing, or stands twice"));
+                return Err(wrong(Table::Piece, first, "a piece of the same value is missing or duplicated"));
             }
             let bytes: Vec<u8> = pieces.iter().flat_map(|(_, piece)| &piece.bytes).copied().collect();
             self.restore_whole(of, &bytes).map_err(|error| wrong(Table::Piece, first, error.to_string()))?;
@@ -84,6 +85,6 @@ mod tests {
     fn the_longest_piece_fits_its_record() {
         let of = Whole::Capacity(WorkCentreKey { plant: PlantId(1), name: Code::LAST });
         let piece = Piece { of, place: 0, bytes: vec![1; PIECE_BYTES] };
-        assert!(piece.to_bytes().len() < Table::Piece.record_len(), "its version comes before it");
+        assert!(piece.to_bytes().len() < Table::Piece.record_len(), "the version prefix must also fit");
     }
 }

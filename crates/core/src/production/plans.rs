@@ -1,8 +1,8 @@
-//! Production plans and their demand: what is to be there, and when.
+//! Production plans and their demand lines.
 //!
-//! A plan holds nothing and orders nothing. What has to be made and bought for it is calculated from a
-//! state of the ledger by whoever wants to know, which stops nobody; what of it is to be done comes back
-//! as a command of its own, see [`firming`](super::firming).
+//! A plan reserves nothing and orders nothing. Its requirements are calculated on request from a copy of the ledger's
+//! state, so the calculation does not block commands. A separate command then creates the orders; see
+//! [`firming`](super::firming).
 
 use std::collections::BTreeMap;
 
@@ -19,27 +19,27 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Source};
 
-/// A plan in memory.
+/// The in-memory form of a plan.
 #[derive(Debug)]
 pub struct PlanEntry {
-    /// The record.
+    /// The stored record.
     pub plan: ProductionPlan,
-    /// The slots of its lines, by number.
+    /// The slots of the plan's lines, by line number.
     pub lines: BTreeMap<PlanLineId, Slot>,
-    /// Whose order it is, if it is one.
+    /// The customer, if the plan is a customer order.
     pub customer: Option<AccountId>,
 }
 
-/// Every plan that is not closed.
+/// All open plans.
 #[derive(Debug, Default)]
 pub struct Plans {
     /// The plans.
     pub entries: Slab<PlanEntry>,
-    /// Their lines.
+    /// The lines of all plans.
     pub lines: Slab<PlanLine>,
-    /// By id.
+    /// The slot of each plan, by id.
     pub by_id: BTreeMap<PlanId, Slot>,
-    /// What is to be delivered.
+    /// The index of open demand.
     pub awaited: Awaited,
 }
 
@@ -51,20 +51,21 @@ impl Plans {
         slot
     }
 
-    /// Whether a plant is to deliver something of an asset, to whomever.
+    /// Returns whether a plant has any open demand for an asset.
     pub fn is_awaited(&self, (asset, plant): (AssetId, PlantId)) -> bool {
         let first = (asset, plant, None, Day(i32::MIN), PlanId(0), PlanLineId(0));
         self.awaited.range(first..).next().is_some_and(|(key, _)| (key.0, key.1) == (asset, plant))
     }
 
-    /// The line that the next delivery of an asset uses up: of what a customer has ordered, or of what is for anybody.
+    /// Returns the line that the next delivery consumes: from this customer's orders, or from general demand if
+    /// `customer` is `None`.
     pub fn next_awaited(&self, (asset, plant): (AssetId, PlantId), customer: Option<AccountId>) -> Option<Slot> {
         let first = (asset, plant, customer, Day(i32::MIN), PlanId(0), PlanLineId(0));
         let (key, line) = self.awaited.range(first..).next()?;
         ((key.0, key.1, key.2) == (asset, plant, customer)).then_some(*line)
     }
 
-    /// A line's place among those that are to be delivered; none of a draft's.
+    /// Returns a line's key in the open demand index, or `None` if its plan is a draft.
     fn place_of(&self, line: Slot) -> Option<Place> {
         let PlanLine { plan: id, line, .. } = self.lines[line];
         let PlanEntry { plan, customer, .. } = &self.entries[*self.by_id.get(&id)?];
@@ -72,21 +73,21 @@ impl Plans {
         firmed.then_some((line.product, plan.plant, *customer, line.due, id, line.line))
     }
 
-    /// Lists a line of a firmed plan, if something of it is to be delivered.
+    /// Adds a line to the open demand index if its plan is firmed and it is not fully delivered.
     pub fn await_line(&mut self, line: Slot) {
         if let Some(place) = self.place_of(line).filter(|_| self.lines[line].open() > 0) {
             self.awaited.insert(place, line);
         }
     }
 
-    /// Takes a line from the list of what is to be delivered.
+    /// Removes a line from the open demand index.
     pub fn await_no_more(&mut self, line: Slot) {
         if let Some(place) = self.place_of(line) {
             self.awaited.remove(&place);
         }
     }
 
-    /// Lists the lines of a plan that was firmed.
+    /// Adds the lines of a newly firmed plan to the open demand index.
     pub fn await_all(&mut self, plan: Slot) {
         let lines: Vec<Slot> = self.entries[plan].lines.values().copied().collect();
         lines.into_iter().for_each(|line| self.await_line(line));
@@ -117,7 +118,7 @@ impl Ledger {
 
         for line in &set.remove {
             let plans = &mut self.production.plans;
-            let at = plans.entries[slot].lines.remove(line).expect("a line that is removed was looked up");
+            let at = plans.entries[slot].lines.remove(line).expect("the removed line was validated");
             plans.await_no_more(at);
             plans.lines.remove(at);
             self.touch(Table::PlanLine, at);
@@ -129,7 +130,7 @@ impl Ledger {
                 Some(&at) => {
                     plans.await_no_more(at);
                     let old = plans.lines[at];
-                    // Another day or quantity is the same demand, other goods are not.
+                    // Keep the delivered quantity if only the day or quantity changes, but not the product.
                     let delivered = if old.line.product == line.product { old.delivered } else { row.delivered };
                     plans.lines[at] = PlanLine { delivered, ..row };
                     at
@@ -176,8 +177,8 @@ impl Ledger {
         set.set.iter().try_for_each(|line| self.check_demand(entry.plan.plant, line))
     }
 
-    /// Refuses demand for what nobody knows how to get. On a day off nobody could hand it over, so that it is planned for
-    /// the last day of work before; the first release refused such a day.
+    /// Rejects demand for an item that cannot be procured. Demand due on a non-working day is planned for the preceding
+    /// working day; the first release rejected it.
     pub(super) fn check_demand(&self, plant: PlantId, line: &DemandLine) -> Result<(), Rejection> {
         let item = self.known_item(line.product)?;
         let is_made = self.production.items[item].item.source == Source::Make;
@@ -213,7 +214,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// The slot of a plan that is not closed.
+    /// Returns the slot of an open plan.
     pub(super) fn known_plan(&self, id: PlanId) -> Result<Slot, Rejection> {
         self.production.plans.by_id.get(&id).copied().ok_or(Rejection::UnknownPlan)
     }
@@ -319,7 +320,7 @@ mod tests {
         else {
             panic!("{record:?}");
         };
-        assert_eq!(Summary::of(record.view()).work_order, None, "it is about no single one");
+        assert_eq!(Summary::of(record.view()).work_order, None, "the result refers to no single work order");
         assert_eq!((made.order.plan, made.order.output, made.order.start), (Some(plan), YARD, Day(3)));
         assert_eq!(made.order.id, WorkOrderId(record.sequence.0));
         assert_eq!((bought.purchase.item, bought.purchase.location), (WHEEL, SHELF));
@@ -341,7 +342,7 @@ mod tests {
         };
         again(&mut shop, Body::DefineItem(item(WHEEL)));
         again(&mut shop, set(plan, vec![demand(1, CART, 6, 9)], &[]));
-        // Another draft concerns nobody, until it is firmed.
+        // Another draft does not affect this plan until it is firmed.
         let before = shop.ledger.sequence();
         shop.accept(set(other, vec![demand(1, CART, 6, 9)], &[]));
         shop.accept(buy(plan, before));
@@ -368,7 +369,7 @@ mod tests {
         assert_eq!(shop.refuse(Body::FirmPlan(part(at, false))), Rejection::PlanOutdated);
         assert_eq!(shop.refuse(Body::FirmPlan(firm(other, meanwhile, Vec::new()))), Rejection::PlanOutdated);
         assert_eq!(shop.ledger.purchases(PLANT).count(), 3);
-        // One that is left in the middle is taken up by a new calculation.
+        // A new calculation can take over from an interrupted firming.
         let at = shop.ledger.sequence();
         shop.accept(Body::FirmPlan(part(at, true)));
         shop.accept(Body::DefineItem(item(WHEEL)));

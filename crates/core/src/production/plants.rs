@@ -10,12 +10,12 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, PlantId};
 
-/// A plant in memory.
+/// The in-memory form of a plant.
 #[derive(Debug)]
 pub struct PlantEntry {
-    /// The record.
+    /// The stored record.
     pub plant: Plant,
-    /// Its calendar, a record of its own in the same slot.
+    /// The plant's calendar, stored as a separate record with the same slot.
     pub calendar: Calendar,
 }
 
@@ -28,16 +28,16 @@ impl Keyed for PlantEntry {
 }
 
 impl Calendar {
-    /// The working time of a day where nobody has set one: eight hours.
+    /// The default working time per day: eight hours.
     const SECONDS_PER_DAY: u32 = 8 * 60 * 60;
 
-    /// The calendar of a plant that was given none: it works every day.
+    /// Returns the default calendar, in which every day is a working day.
     pub fn every_day(plant: PlantId) -> Self {
         let seconds_per_day = Self::SECONDS_PER_DAY;
         Self { plant, weekdays: SetCalendar::EVERY_DAY, holidays: Vec::new(), seconds_per_day }
     }
 
-    /// Whether this is a calendar that can be.
+    /// Returns whether the calendar is valid.
     pub fn is_whole(&self) -> bool {
         let some_day = (1..=SetCalendar::EVERY_DAY).contains(&self.weekdays);
         let in_order = self.holidays.is_sorted_by(|one, next| one < next);
@@ -46,8 +46,8 @@ impl Calendar {
 }
 
 impl Ledger {
-    /// A plant defined anew may get another name, other accounts and more locations; those it has stay. People
-    /// name plants, so that no two have one name.
+    /// Creates or redefines a plant. A redefinition can change the name and accounts and add locations, but cannot
+    /// remove any. Names must be unique, because users refer to plants by name.
     pub(crate) fn define_plant(&mut self, new: &DefinePlant, effects: &mut Effects) -> Result<(), Rejection> {
         for account in [new.production, new.scrap, new.adjustment] {
             let slot = self.active_account(account)?;
@@ -55,7 +55,7 @@ impl Ledger {
                 return Err(Rejection::NotAnIssuer);
             }
         }
-        // Those it has stay, closed ones too.
+        // Existing locations stay, even if they are closed.
         let known = self.production.plants.slot(new.plant);
         let kept = known.map_or(&[][..], |slot| &self.production.plants[slot].plant.locations);
         for location in new.locations.iter().filter(|location| !kept.contains(location)) {
@@ -90,7 +90,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Refuses locations that are not stock, stand twice, or are another plant's.
+    /// Rejects locations that are issuers, are listed twice or belong to another plant.
     pub(super) fn check_locations(&self, plant: &Plant, slot: Option<Slot>) -> Result<(), Rejection> {
         if plant.locations.len() > DefinePlant::LOCATIONS_MAX {
             return Err(Rejection::Overflow);
@@ -108,7 +108,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Adds a plant that works every day.
+    /// Adds a plant with the default calendar.
     pub(super) fn add_plant(&mut self, plant: Plant) -> Slot {
         let (name, locations) = (plant.name, plant.locations.clone());
         let calendar = Calendar::every_day(plant.id);
@@ -126,7 +126,7 @@ impl Ledger {
         self.production.plants[slot].plant = plant;
     }
 
-    /// Takes effect for what is planned from now on.
+    /// Sets a plant's calendar. It affects only future calculations.
     pub(crate) fn set_calendar(&mut self, set: &SetCalendar, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.known_plant(set.plant)?;
         let SetCalendar { plant, weekdays, seconds_per_day, .. } = *set;
@@ -141,12 +141,12 @@ impl Ledger {
         Ok(())
     }
 
-    /// The slot of a plant.
+    /// Returns the slot of a plant.
     pub(super) fn known_plant(&self, id: PlantId) -> Result<Slot, Rejection> {
         self.production.plants.slot(id).ok_or(Rejection::UnknownPlant)
     }
 
-    /// The plant that an account is a location of.
+    /// Returns the plant that a location belongs to.
     pub(crate) fn plant_of(&self, location: AccountId) -> Result<&Plant, Rejection> {
         self.known_account(location)?;
         let slot = self.production.locations.get(&location).ok_or(Rejection::NotALocation)?;
@@ -172,7 +172,11 @@ mod tests {
     fn a_location_belongs_to_one_plant_and_stays_there() {
         let mut shop = Shop::new();
         assert_eq!(shop.refuse(Body::DefinePlant(plant(2, &[SHELF]))), Rejection::LocationInUse);
-        assert_eq!(shop.refuse(Body::DefinePlant(plant(PLANT.0, &[]))), Rejection::LocationInUse, "taken away");
+        assert_eq!(
+            shop.refuse(Body::DefinePlant(plant(PLANT.0, &[]))),
+            Rejection::LocationInUse,
+            "a location is removed"
+        );
         assert_eq!(shop.refuse(Body::DefinePlant(plant(2, &[ANN, ANN]))), Rejection::LocationInUse, "twice");
         assert_eq!(shop.refuse(Body::DefinePlant(plant(2, &[ISSUER]))), Rejection::IssuerAsLocation);
         shop.accept(Body::DefinePlant(plant(2, &[ANN])));
@@ -180,7 +184,7 @@ mod tests {
         let account = CreateAccount { account: more, issuer: false, restricted: false, user_data: 0 };
         shop.accept(Body::CreateAccount(account));
         shop.accept(Body::DefinePlant(plant(2, &[more, ANN])));
-        // One that is closed is no new location, and no reason against another definition.
+        // A closed account cannot become a location, but an existing closed location does not prevent redefinition.
         shop.accept(Body::SetAccountState(SetAccountState { account: more, state: AccountState::Closed }));
         shop.accept(Body::DefinePlant(plant(2, &[more, ANN])));
         assert_eq!(shop.refuse(Body::DefinePlant(plant(3, &[more]))), Rejection::AccountClosed);
@@ -193,7 +197,7 @@ mod tests {
         shop.accept(Body::DefinePlant(named(2, "EAST")));
         assert_eq!(shop.refuse(Body::DefinePlant(named(3, "EAST"))), Rejection::PlantNameTaken);
         shop.accept(Body::DefinePlant(named(2, "EAST")));
-        // A name that was given up is free.
+        // A renamed plant's old name can be reused.
         shop.accept(Body::DefinePlant(named(2, "NORTH")));
         shop.accept(Body::DefinePlant(named(3, "EAST")));
         assert_eq!(shop.refuse(Body::DefinePlant(named(2, "EAST"))), Rejection::PlantNameTaken);
@@ -220,9 +224,9 @@ mod tests {
         for bad in [calendar(0, &[]), calendar(0x80, &[]), calendar(1, &[5, 5]), calendar(1, &[6, 5])] {
             assert_eq!(shop.refuse(bad), Rejection::Overflow);
         }
-        // Monday to Friday; 15,512 is a Thursday off, 15,514 a Saturday anyway.
+        // Monday to Friday. Day 15,512 is a Thursday holiday; day 15,514 is a Saturday anyway.
         shop.accept(calendar(0b1_1111, &[15_512, 15_514]));
-        let calendar = shop.ledger.calendar(PLANT).expect("it has one");
+        let calendar = shop.ledger.calendar(PLANT).expect("the plant has a calendar");
         let works: Vec<bool> = (15_511..15_517).map(|day| calendar.works(Day(day))).collect();
         assert_eq!(works, [true, false, true, false, false, true]);
     }

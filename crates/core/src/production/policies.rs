@@ -1,8 +1,8 @@
-//! Stock policies: how much a plant or a location keeps of an item, and where it gets more.
+//! Stock policies: the target stock levels of an item in a plant or location, and its source of replenishment.
 //!
-//! A plan is made for a whole plant, since a release brings materials from wherever they are. So a plant's policy takes the
-//! place of the item's own figures there, and what its locations keep is a part of what it keeps. Between plants a transfer
-//! is a planned purchase of the one, and demand of the other.
+//! Planning covers a whole plant, because a release moves materials in from any of its locations. A plant's policy
+//! therefore overrides the item's own values, and its locations' stock levels count towards the plant's. A transfer
+//! between plants is a planned purchase for the receiving plant and demand for the supplying plant.
 
 use std::ops::RangeBounds;
 
@@ -16,7 +16,7 @@ use crate::rejection::Rejection;
 use crate::types::{AccountId, AssetId, PlantId, Quantity};
 
 impl StockPolicy {
-    /// Whether its quantities can be, and a maximum lies above the others.
+    /// Returns whether the quantities are in range and the maximum, if set, is consistent with the other levels.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         let Self { safety_stock, reorder_point, maximum, .. } = *self;
@@ -24,14 +24,15 @@ impl StockPolicy {
         is_above && [safety_stock, reorder_point, maximum].into_iter().all(fits)
     }
 
-    /// Whether such a stock is no more than the reorder point, if there is one.
+    /// Returns whether a reorder point is set and the available plus on-order stock is at or below it.
     #[must_use]
     pub fn is_low(&self, stock: ItemStock) -> bool {
         self.reorder_point.0 > 0 && stock.available() + stock.on_order <= i128::from(self.reorder_point.0)
     }
 
-    /// How much more is wanted: nothing until the reorder point is reached or the safety stock is touched; then what fills up
-    /// to the maximum, and without one the least that ends this.
+    /// Returns the quantity to replenish. It is zero until the stock reaches the reorder point or falls below the
+    /// safety stock. It is then the quantity that fills up to the maximum or, without a maximum, the smallest quantity
+    /// that ends that condition.
     #[must_use]
     pub fn to_replenish(&self, stock: ItemStock) -> Quantity {
         let there = stock.available() + stock.on_order;
@@ -65,7 +66,7 @@ impl Ledger {
         if !policy.is_whole() {
             return Err(Rejection::Overflow);
         }
-        // No way without a circle passes more policies than there are.
+        // An acyclic supply chain cannot be longer than the number of policies.
         let mut from = policy.from;
         for _ in 0..self.production.policies.len() + 2 {
             let Some(location) = from else { return Ok(()) };
@@ -79,7 +80,7 @@ impl Ledger {
         Err(Rejection::TransferCycle)
     }
 
-    /// The stock policies whose keys are in a range, in their order.
+    /// Returns the stock policies in a key range, in key order.
     pub fn stock_policies(
         &self,
         keys: impl RangeBounds<PolicyKey>,
@@ -87,7 +88,7 @@ impl Ledger {
         self.production.policies.range(keys)
     }
 
-    /// The policies of a plant and its locations for an item, the plant's first.
+    /// Returns the policies of a plant and its locations for an item, with the plant's first.
     pub(super) fn policies_for(
         &self,
         plant: PlantId,
@@ -97,8 +98,8 @@ impl Ledger {
         self.stock_policies(key(None)..=key(Some(AccountId(u64::MAX))))
     }
 
-    /// What holds for an item in a plant: the plant's policy, or else the item's own figures; and no less safety stock than
-    /// its locations keep together.
+    /// Returns the effective policy for an item in a plant: the plant's policy, or else the item's own values. The
+    /// safety stock is at least the sum of the locations' safety stocks.
     #[must_use]
     pub fn policy_in(&self, plant: PlantId, item: &Item) -> StockPolicy {
         let Item { safety_stock, reorder_point, .. } = *item;
@@ -113,18 +114,19 @@ impl Ledger {
         StockPolicy { safety_stock: policy.safety_stock.max(Quantity(in_locations)), ..policy }
     }
 
-    /// The location of another plant from which a plant gets an item.
+    /// Returns the location in another plant that supplies an item to this plant.
     fn transferred_from(&self, plant: PlantId, item: AssetId) -> Option<AccountId> {
         self.production.policies.get(&PolicyKey { plant, item, location: None })?.from
     }
 
-    /// Whether a location's plant gets an item from this other plant.
+    /// Returns whether the plant `giver` supplies an item to the plant of `location`.
     pub(super) fn is_supplied_by(&self, location: AccountId, item: AssetId, giver: PlantId) -> bool {
         let from = self.plant_of(location).ok().and_then(|plant| self.transferred_from(plant.id, item));
         from.is_some_and(|from| self.check_location(giver, from).is_ok())
     }
 
-    /// The planned purchases of other plants that a plant is to fill: those that nobody else was asked for.
+    /// Returns the other plants' planned purchases that this plant must supply. Purchases that were ordered from
+    /// another supplier or linked to an order on a market are excluded.
     pub(super) fn transfers_out_of(&self, plant: PlantId) -> impl Iterator<Item = &Purchase> {
         let elsewhere = self.purchases_in(..).filter(move |it| it.plant != plant && it.order.is_none());
         elsewhere.filter(move |it| {

@@ -1,25 +1,25 @@
-//! What can be promised of an item, and when (available to promise).
+//! Available to promise (ATP): the quantity of an item that can be promised, by day.
 //!
-//! Stock and what is under way, less all that is asked for: plans, customer orders, and what work orders take. What is
-//! free on a day can be promised for it only as far as no later demand needs it. New orders are not counted: what they can
-//! bring says a calculation of requirements.
+//! ATP is stock plus scheduled receipts, minus the demand of plans, customer orders and work orders. Stock that is free
+//! on a day can be promised only if no later demand needs it. New orders are not considered; a requirements calculation
+//! shows what they could supply.
 
 use std::collections::BTreeMap;
 
 use super::requirements::Inquiry;
 use crate::types::{AssetId, Day, Quantity};
 
-/// So much can be promised from this day on.
+/// The quantity that can be promised from a given day onward.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Promised {
-    /// The day.
+    /// The first day.
     pub from: Day,
-    /// How much, in all.
+    /// The total quantity.
     pub quantity: Quantity,
 }
 
 impl Inquiry {
-    /// What can be promised of an item: the days on which it becomes more, in order, the first being the planning date.
+    /// Returns an item's ATP quantity on the planning date and on each later day on which it increases.
     #[must_use]
     pub fn promised(&self, item: AssetId) -> Vec<Promised> {
         let situation = &self.situation;
@@ -42,7 +42,7 @@ impl Inquiry {
                 (day, free)
             })
             .collect();
-        // What a later day lacks cannot be given away before.
+        // Stock that is needed on a later day cannot be promised earlier.
         let mut least = i128::MAX;
         let mut promised: Vec<Promised> = Vec::new();
         for (from, free) in left.into_iter().rev() {
@@ -69,7 +69,7 @@ mod tests {
     use crate::types::{PlanLineId, Price};
 
     fn promised(shop: &Shop) -> Vec<(i32, u64)> {
-        let inquiry = shop.ledger.inquire(&Question::new(PLANT, Day(10))).expect("it can be asked");
+        let inquiry = shop.ledger.inquire(&Question::new(PLANT, Day(10))).expect("the query is valid");
         inquiry.promised(WHEEL).iter().map(|it| (it.from.0, it.quantity.0)).collect()
     }
 
@@ -92,7 +92,7 @@ mod tests {
         let (plant, location, supplier, number, lines) = (PLANT, SHELF, SUPPLIER, code("PO-1"), vec![line]);
         shop.accept(Body::PlacePurchaseOrder(PlacePurchaseOrder { plant, location, supplier, number, lines }));
         assert_eq!(promised(&shop), [(10, 7)]);
-        // What Ann gets is hers, and Bob's order stays.
+        // The delivery to Ann consumes only her order, not Bob's.
         let (location, asset, lot) = (SHELF, WHEEL, None);
         shop.accept(Body::IssueStock(IssueStock { location, asset, quantity: Quantity(6), to: ANN, lot }));
         assert_eq!(promised(&shop), [(10, 6)]);

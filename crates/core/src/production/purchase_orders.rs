@@ -1,9 +1,9 @@
-//! Purchase orders: purchases that a supplier knows of.
+//! Purchase orders: purchases that have been placed with a supplier.
 //!
-//! A planned purchase is an intention. When it is ordered, it gets [terms](PurchaseTerms): of whom, under which number,
-//! at which price, and what was asked for. One that no plan asked for is ordered in the same way. The supplier confirms a
-//! quantity and a day, and from then on these are what every calculation counts on. An ordered purchase stays until it is
-//! closed, as a work order does: what came can turn out to be bad, and goes back.
+//! A planned purchase is only an intention. When it is ordered, it gets [terms](PurchaseTerms): the supplier, the order
+//! number, the price, and the requested quantity and day. An unplanned purchase is ordered in the same way. Once the
+//! supplier confirms a quantity and a day, every calculation uses those. Like a work order, an ordered purchase stays
+//! open until it is closed, because received goods may turn out to be defective and be returned.
 
 use super::items::fits;
 use super::records::{Purchase, PurchaseTerms};
@@ -43,7 +43,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// The planned purchase that a line orders, if it names one that it can.
+    /// Validates a line and returns the slot of the planned purchase that it orders, if any.
     fn check_order_line(
         &self,
         order: &PlacePurchaseOrder,
@@ -66,7 +66,7 @@ impl Ledger {
         Ok(Some(slot))
     }
 
-    /// Refuses a purchase that a supplier knows of.
+    /// Rejects a purchase that has already been ordered from a supplier.
     pub(super) fn check_not_ordered(&self, slot: Slot) -> Result<(), Rejection> {
         let is_ordered = self.production.purchases.terms.contains_key(&slot);
         if is_ordered { Err(Rejection::PurchaseOrdered) } else { Ok(()) }
@@ -145,7 +145,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// What goes back was not delivered to anybody: it uses up no demand.
+    /// Returns goods to the supplier. A return is not a delivery, so it consumes no demand.
     pub(crate) fn return_purchase(&mut self, give: &ReturnPurchase, effects: &mut Effects) -> Result<(), Rejection> {
         let (slot, mut purchase, mut terms) = self.ordered_purchase(give.purchase)?;
         if give.quantity > purchase.received {

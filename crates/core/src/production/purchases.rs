@@ -1,8 +1,8 @@
-//! Planned purchases: what is to be bought, until it is there.
+//! Planned purchases, from planning until receipt.
 //!
-//! A planned purchase holds nothing, and is no order on a market. It is known to every calculation as
-//! goods that will come. When they have come by a receipt, it has to be told; when an order is named that
-//! buys it, the order's trades tell it.
+//! A planned purchase reserves nothing and is not an order on a market. Every calculation treats it as a scheduled
+//! receipt. Received goods must be reported with a command, unless the purchase is linked to an order on a market,
+//! whose trades count as receipts automatically.
 
 use std::collections::BTreeMap;
 
@@ -18,21 +18,21 @@ use crate::state::{History, Table};
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, CommandId, MarketId, PurchaseId, Quantity, Side};
 
-/// Every purchase of which something is still to come.
+/// All open purchases.
 #[derive(Debug, Default)]
 pub struct Purchases {
     /// The purchases.
     pub entries: Slab<Purchase>,
-    /// By id.
+    /// The slot of each purchase, by id.
     pub by_id: BTreeMap<PurchaseId, Slot>,
-    /// Those that an order buys, by its owner and client order id.
+    /// The purchases that are linked to an order, by the order's account and client order id.
     pub by_order: BTreeMap<(AccountId, CommandId), Slot>,
-    /// What was agreed with suppliers, by the slots of those that are ordered.
+    /// The terms of the ordered purchases, by purchase slot.
     pub terms: BTreeMap<Slot, PurchaseTerms>,
 }
 
 impl Purchases {
-    /// Whether trades can be receipts of purchases.
+    /// Returns whether any purchase is linked to an order, so that trades may be receipts.
     #[inline]
     pub fn are_linked(&self) -> bool {
         !self.by_order.is_empty()
@@ -53,7 +53,7 @@ impl Ledger {
         slot
     }
 
-    /// Writes a purchase back.
+    /// Stores a purchase and updates the on-order totals.
     pub(super) fn put_purchase(&mut self, slot: Slot, purchase: Purchase) {
         let before = std::mem::replace(&mut self.production.purchases.entries[slot], purchase);
         self.production.on_order.forget_bought(&before);
@@ -61,7 +61,7 @@ impl Ledger {
         self.touch(Table::Purchase, slot);
     }
 
-    /// More may come than was planned; then nothing is to come any more.
+    /// Records a receipt. Over-delivery is allowed and leaves nothing outstanding.
     pub(crate) fn receive_purchase(
         &mut self,
         receive: &ReceivePurchase,
@@ -91,8 +91,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// An order that is not accepted buys nothing, so that it is linked when it is. Nor does it take the purchase
-    /// from an open order, whose trades would then be receipts of nothing: only [`LinkPurchase`] does, by its name.
+    /// Enters an order and links it to a purchase, but only if the order is accepted. This never replaces a link to an
+    /// open order, whose trades would silently stop being receipts. Only an explicit [`LinkPurchase`] can do that.
     pub(crate) fn buy_purchase(
         &mut self,
         id: CommandId,
@@ -131,7 +131,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Refuses an order that does not bring what the purchase is of to where it is to come in.
+    /// Rejects an order that does not buy the purchase's item for the purchase's location.
     fn check_buys(&self, slot: Slot, account: AccountId, market: MarketId, side: Side) -> Result<(), Rejection> {
         let Purchase { location, item, .. } = self.production.purchases.entries[slot];
         let base = self.markets.find(market).ok_or(Rejection::UnknownMarket)?.market.base;
@@ -139,7 +139,7 @@ impl Ledger {
         if buys { Ok(()) } else { Err(Rejection::NotThePurchase) }
     }
 
-    /// Refuses an order that buys another purchase.
+    /// Rejects an order that is linked to another purchase.
     fn check_unlinked(&self, slot: Slot, order: Option<CommandId>) -> Result<(), Rejection> {
         let purchases = &self.production.purchases;
         let location = purchases.entries[slot].location;
@@ -147,7 +147,7 @@ impl Ledger {
         if other.is_some_and(|&other| other != slot) { Err(Rejection::OrderLinked) } else { Ok(()) }
     }
 
-    /// Says which order buys a purchase, none any more without one.
+    /// Links a purchase to an order, or unlinks it if `order` is `None`.
     pub(crate) fn set_link(&mut self, slot: Slot, order: Option<CommandId>, effects: &mut Effects) {
         let purchases = &mut self.production.purchases;
         let mut purchase = purchases.entries[slot];
@@ -160,8 +160,8 @@ impl Ledger {
         self.emit(EventBody::PurchaseLinked(Box::new(PurchaseLinked { purchase })), effects);
     }
 
-    /// A trade was told: what it brought is a receipt, where the buyer's order buys a planned purchase.
-    /// Answers whether it was one.
+    /// Records the trade that was just emitted as a receipt if the buyer's order is linked to a planned purchase.
+    /// Returns whether it was.
     pub(crate) fn receive_bought(
         &mut self,
         (buyer, order): (AccountId, CommandId),
@@ -177,7 +177,7 @@ impl Ledger {
         if purchase.item != asset {
             return false;
         }
-        // Less than the whole was received, and a trade is of 63 bits.
+        // No overflow: the received quantity is below the total, and a trade's quantity fits in 63 bits.
         purchase.received.0 += quantity.0;
         self.put_received(slot, purchase, quantity, effects);
         true
@@ -246,11 +246,11 @@ mod tests {
         assert_eq!(shop.ledger.purchase(purchase).map(Purchase::outstanding), Some(6));
         let stock = shop.ledger.item_stock(PLANT, WHEEL);
         assert_eq!((stock.on_hand, stock.on_order), (4, 6));
-        // Nobody gives what he has not; then nothing has come.
+        // The source account does not have the goods, so nothing is received.
         assert_eq!(shop.refuse(receive(purchase, 7, Some(ANN))), Rejection::InsufficientAvailable);
         shop.accept(receive(purchase, 7, Some(SUPPLIER)));
         let stock = shop.ledger.item_stock(PLANT, WHEEL);
-        assert_eq!((stock.on_hand, stock.on_order), (11, 0), "one too much came");
+        assert_eq!((stock.on_hand, stock.on_order), (11, 0), "one extra unit was received");
         assert_eq!(shop.refuse(receive(purchase, 1, None)), Rejection::UnknownPurchase);
     }
 
@@ -278,7 +278,7 @@ mod tests {
         Body::BuyPurchase(BuyPurchase { purchase, order })
     }
 
-    /// A shop where Ann offers ten wheels at five, and the shelf has money.
+    /// Creates a shop in which Ann offers ten wheels at a price of 5 and the shelf account has money.
     fn with_offers() -> (Shop, MarketId) {
         let mut shop = Shop::new();
         let market = shop.open_market(WHEEL);
@@ -297,23 +297,23 @@ mod tests {
             let stock = shop.ledger.item_stock(PLANT, WHEEL);
             (stock.on_hand, stock.on_order)
         };
-        // Ten come with its entry, as the taker's; three more when somebody sells to it.
+        // Ten units trade on entry, as taker. Three more trade later, as maker.
         let events = shop.accept(buy(purchase, NewOrder { market, ..limit(SHELF, Side::Buy, 20, 5) }));
         assert!(matches!(&events[1], EventBody::PurchaseLinked(_)), "{events:?}");
         assert!(matches!(&events[3], EventBody::PurchaseReceived(came) if came.quantity == Quantity(10)), "{events:?}");
         assert_eq!(stock(&shop), (10, 4));
         shop.accept(sell(3));
         assert_eq!(stock(&shop), (13, 1));
-        // One too many is a receipt as well; then nothing is to come, and a trade is a trade.
+        // An over-delivery is also a receipt. It ends the purchase, so later trades are ordinary trades.
         shop.accept(sell(2));
         assert_eq!((shop.ledger.purchase(purchase), stock(&shop)), (None, (15, 0)));
         assert!(matches!(shop.accept(sell(1)).last(), Some(EventBody::Trade(_))));
-        shop.ledger.check_invariants().expect("sound");
+        shop.ledger.check_invariants().expect("the invariants hold");
     }
 
     #[test]
     fn a_fill_or_kill_counts_the_receipts_that_its_trades_will_be() {
-        // A trade and its receipt are two of the 65,536 steps that one order may take.
+        // A trade and its receipt count as two of the 65,536 steps allowed per order.
         let most = 1 << 15;
         for (quantity, fits) in [(most, true), (most + 1, false)] {
             let (mut shop, market) = with_offers();
@@ -352,7 +352,7 @@ mod tests {
         shop.accept(link(first, None));
         shop.accept(Body::ClosePurchase(ClosePurchase { purchase: second }));
         shop.accept(link(first, Some(one)));
-        shop.ledger.check_invariants().expect("sound");
+        shop.ledger.check_invariants().expect("the invariants hold");
     }
 
     #[test]
@@ -365,7 +365,7 @@ mod tests {
         for order in [&sold, &of_bob, &of_bolts] {
             assert_eq!(shop.refuse(buy(purchase, order.clone())), Rejection::NotThePurchase);
         }
-        // Refused for what it is itself, and on no market.
+        // Orders that are rejected in their own right: insufficient funds, and an unknown market.
         let dear = NewOrder { market, ..limit(SHELF, Side::Buy, 1, 100_000) };
         assert_eq!(shop.refuse(buy(purchase, dear)), Rejection::InsufficientAvailable);
         let nowhere = NewOrder { market: MarketId(99), ..limit(SHELF, Side::Buy, 1, 1) };
@@ -381,7 +381,7 @@ mod tests {
         let id = shop.id_of_next(1);
         shop.accept(Body::NewOrder(NewOrder { market, ..limit(SHELF, Side::Buy, 1, 5) }));
         assert_eq!(shop.refuse(link(purchase, Some(id))), Rejection::OrderNotOpen, "it was filled");
-        assert_eq!(shop.ledger.purchase(purchase).expect("to come").order, None);
+        assert_eq!(shop.ledger.purchase(purchase).expect("the purchase is open").order, None);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! What can be read of production. Every order of iteration is the same on every node.
+//! Read access to the production state. Iteration order is deterministic and the same on every node.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -19,123 +19,123 @@ use crate::types::{
 /// A version of a bill of materials.
 #[derive(Debug, Clone, Copy)]
 pub struct BomView<'a> {
-    /// The version.
+    /// The version's record.
     pub bom: &'a Bom,
-    /// What one run needs.
+    /// The components of one run.
     pub lines: &'a [BomLine],
-    /// What one run yields besides.
+    /// The by-products of one run.
     pub by_products: &'a [ByProduct],
-    /// What is done, in order.
+    /// The operations, in order.
     pub operations: &'a [Operation],
 }
 
-/// A work order that has not ended.
+/// An open work order with its parts.
 #[derive(Debug, Clone)]
 pub struct WorkOrderView<'a> {
     /// The order.
     pub order: &'a WorkOrder,
-    /// What it requires, once it is released.
+    /// The material requirements. Empty until the order is released.
     pub lines: Vec<&'a Requirement>,
-    /// What it yields besides, once it is released.
+    /// The by-products. Empty until the order is released.
     pub yields: Vec<&'a OrderYield>,
-    /// How far its operations are, once it is released.
+    /// The progress of the operations. Empty until the order is released.
     pub operations: Vec<&'a OperationProgress>,
 }
 
-/// What a plant has of one item in all its locations.
+/// A plant's stock of one item across all its locations.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ItemStock {
     /// The item.
     pub asset: AssetId,
-    /// Settled.
+    /// The posted quantity.
     pub on_hand: i128,
-    /// Held by orders, pending transfers and work orders.
+    /// The quantity reserved by orders, pending transfers and work orders.
     pub reserved: i128,
-    /// Of lots that must not be used.
+    /// The quantity in expired or quarantined lots.
     pub blocked: i128,
-    /// What open work orders of the plant still make of it, and what its planned purchases still bring.
+    /// The quantity still expected from the plant's open work orders and planned purchases.
     pub on_order: i128,
 }
 
 impl ItemStock {
-    /// `on_hand - reserved - blocked`.
+    /// Returns `on_hand - reserved - blocked`.
     #[must_use]
     pub const fn available(&self) -> i128 {
         self.on_hand - self.reserved - self.blocked
     }
 }
 
-/// What is needed of one item, in all.
+/// The total gross requirement for one item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GrossNeed {
     /// The item.
     pub item: Item,
-    /// How much, over all that it goes into.
+    /// The quantity, summed over all items that use it.
     pub quantity: Quantity,
-    /// Whether it has no bill of materials.
+    /// Whether the item has no BOM.
     pub leaf: bool,
 }
 
-/// A component that a work order requires and does not hold.
+/// A component that a work order requires but has not reserved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shortage {
     /// The order.
     pub work_order: WorkOrderId,
     /// The component.
     pub component: AssetId,
-    /// How much of it.
+    /// The missing quantity.
     pub short: u64,
 }
 
 impl Ledger {
-    /// The plant with this id.
+    /// Returns the plant with this id.
     #[must_use]
     pub fn plant(&self, id: PlantId) -> Option<&Plant> {
         self.production.plants.find(id).map(|entry| &entry.plant)
     }
 
-    /// Every plant, in the order of definition.
+    /// Returns all plants, in order of definition.
     pub fn plants(&self) -> impl DoubleEndedIterator<Item = &Plant> + ExactSizeIterator {
         self.production.plants.iter().map(|entry| &entry.plant)
     }
 
-    /// The calendar of a plant.
+    /// Returns a plant's calendar.
     #[must_use]
     pub fn calendar(&self, plant: PlantId) -> Option<&Calendar> {
         self.production.plants.find(plant).map(|entry| &entry.calendar)
     }
 
-    /// The item of an asset.
+    /// Returns an asset's item.
     #[must_use]
     pub fn item(&self, asset: AssetId) -> Option<&Item> {
         self.production.items.find(asset).map(|entry| &entry.item)
     }
 
-    /// Every item, in the order of definition.
+    /// Returns all items, in order of definition.
     pub fn items(&self) -> impl DoubleEndedIterator<Item = &Item> + ExactSizeIterator {
         self.production.items.iter().map(|entry| &entry.item)
     }
 
-    /// A version of an item's bill of materials.
+    /// Returns a version of an item's BOM.
     #[must_use]
     pub fn bom(&self, product: AssetId, version: BomVersion) -> Option<BomView<'_>> {
         self.production.boms.find((product, version)).map(view)
     }
 
-    /// The version of an item's bill of materials that is in effect on a day.
+    /// Returns the item's BOM version in effect on `day`.
     #[must_use]
     pub fn bom_on(&self, product: AssetId, day: Day) -> Option<BomView<'_>> {
         let item = self.production.items.slot(product)?;
         self.bom_in_effect(item, day).map(|slot| view(&self.production.boms[slot]))
     }
 
-    /// The versions of an item's bill of materials, in the order of definition.
+    /// Returns an item's BOM versions, in order of definition.
     pub fn boms(&self, product: AssetId) -> impl Iterator<Item = BomView<'_>> {
         let item = self.production.items.find(product).into_iter();
         item.flat_map(|item| &item.boms).map(|&slot| view(&self.production.boms[slot]))
     }
 
-    /// The lines that have an item as their component, each with its version, in the order of definition.
+    /// Returns the lines that use an item as a component, each with its BOM version, in order of definition.
     pub fn where_used(&self, component: AssetId) -> impl Iterator<Item = (&Bom, &BomLine)> {
         let item = self.production.items.find(component).into_iter();
         let boms = item.flat_map(|item| &item.used_in).map(|&slot| &self.production.boms[slot]);
@@ -145,18 +145,19 @@ impl Ledger {
         })
     }
 
-    /// All that goes into `quantity` of a product by the bills in effect on a day, optional lines left out,
-    /// whatever is in stock. Level by level: what goes into several others is summed first, so that its loss,
-    /// set-up and rounding count once. The product itself comes first; nothing of what is no item.
+    /// Returns the gross requirements for `quantity` of a product by the BOMs in effect on `day`, ignoring stock and
+    /// optional lines. A component of several items is summed before it is exploded, so its attrition, setup and
+    /// rounding apply once. The product comes first, followed by its components level by level. Empty if the product is
+    /// not an item.
     ///
     /// # Errors
-    /// The item of which more is needed than fits 63 bits.
+    /// Returns the id of an item whose requirement does not fit in 63 bits.
     pub fn gross_needs(&self, product: AssetId, quantity: Quantity, day: Day) -> Result<Vec<GrossNeed>, AssetId> {
         let items = &self.production.items;
         let Some(first) = items.slot(product) else {
             return Ok(Vec::new());
         };
-        // What has more levels below it goes into nothing that has fewer.
+        // Visit the items with the most levels below them first, so that parents precede their components.
         let mut open = BTreeMap::from([((Reverse(items[first].levels), first), quantity.0)]);
         let mut needs = Vec::new();
         while let Some(((_, slot), quantity)) = open.pop_first() {
@@ -176,45 +177,44 @@ impl Ledger {
         Ok(needs)
     }
 
-    /// What a quantity costs at an item's standard cost, in 10⁻¹² of its currency's smallest unit; `None` when
-    /// that does not fit.
+    /// Returns the standard cost of a quantity, in 10⁻¹² of the currency's smallest unit, or `None` on overflow.
     #[must_use]
     pub fn cost_at_standard(&self, asset: AssetId, quantity: Quantity) -> Option<i128> {
         self.standard_cost(asset, quantity.0)
     }
 
-    /// What is known of a lot.
+    /// Returns a lot's expiry and quarantine status.
     #[must_use]
     pub fn lot_terms(&self, asset: AssetId, number: Code) -> LotTerms {
         self.production.lots.terms.of(asset, number)
     }
 
-    /// The lots of a balance, oldest first.
+    /// Returns the lots of a balance, oldest first.
     pub fn lots(&self, account: AccountId, asset: AssetId) -> impl Iterator<Item = &Lot> {
         let balance = self.balances.entries.slot((account, asset)).into_iter();
         let lots = &self.production.lots;
         balance.flat_map(|balance| lots.of_balance(balance)).map(|slot| &lots.entries[slot])
     }
 
-    /// Where units of a lot are, and how many, by account.
+    /// Returns the holdings of a lot, ordered by account.
     pub fn lot_holders(&self, asset: AssetId, number: Code) -> impl Iterator<Item = &Lot> {
         let lots = &self.production.lots;
         lots.holders(asset, number).map(|slot| &lots.entries[slot])
     }
 
-    /// The work order with this id, if it has not ended.
+    /// Returns the work order with this id, if it is open.
     #[must_use]
     pub fn work_order(&self, id: WorkOrderId) -> Option<WorkOrderView<'_>> {
         let slot = *self.production.work_orders.by_id.get(&id)?;
         Some(self.work_order_view(&self.production.work_orders.entries[slot]))
     }
 
-    /// A plant's work orders that have not ended, by id.
+    /// Returns a plant's open work orders, ordered by id.
     pub fn work_orders(&self, plant: PlantId) -> impl Iterator<Item = WorkOrderView<'_>> {
         self.entries_of(plant).map(|entry| self.work_order_view(entry))
     }
 
-    /// The same without their parts: most of many orders are only counted.
+    /// Like [`Self::work_orders`], but without the parts. This is cheaper when most orders are only counted.
     pub fn work_order_heads(&self, plant: PlantId) -> impl Iterator<Item = &WorkOrder> {
         self.entries_of(plant).map(|entry| &entry.order)
     }
@@ -225,7 +225,7 @@ impl Ledger {
         entries.filter(move |entry| entry.order.plant == plant)
     }
 
-    /// The work orders of every plant that have not ended and whose ids are in a range, by id.
+    /// Returns the open work orders of all plants within an id range, ordered by id.
     pub fn work_orders_in(
         &self,
         ids: impl RangeBounds<WorkOrderId>,
@@ -242,7 +242,7 @@ impl Ledger {
         WorkOrderView { order: &entry.order, lines, yields, operations }
     }
 
-    /// What work orders hold of an account, by id, each with the component and amount.
+    /// Returns the work orders' reservations on an account, ordered by work order id, with component and amount.
     pub(crate) fn work_order_holds(&self, account: AccountId) -> impl Iterator<Item = (&WorkOrder, AssetId, Amount)> {
         let orders = &self.production.work_orders;
         let of_account = (account, WorkOrderId(0))..=(account, WorkOrderId(u64::MAX));
@@ -254,7 +254,7 @@ impl Ledger {
         })
     }
 
-    /// What a plant has of an item, and what its work orders and planned purchases still bring of it.
+    /// Returns a plant's stock and on-order quantity of an item.
     #[must_use]
     pub fn item_stock(&self, plant: PlantId, asset: AssetId) -> ItemStock {
         self.stock_in(self.locations(plant), asset)
@@ -264,13 +264,13 @@ impl Ledger {
         self.plant(plant).map_or(&[], |plant| &plant.locations)
     }
 
-    /// What these locations have of an item, and what work orders and planned purchases still bring there.
+    /// Returns the stock and on-order quantity of an item in these locations.
     #[must_use]
     pub fn stock_in(&self, locations: &[AccountId], asset: AssetId) -> ItemStock {
         ItemStock { on_order: self.on_order(locations, asset), ..self.stock_there(locations, asset) }
     }
 
-    /// What these locations have of an item, without what is on order.
+    /// Returns the stock of an item in these locations, leaving the on-order quantity at zero.
     pub(super) fn stock_there(&self, locations: &[AccountId], asset: AssetId) -> ItemStock {
         let mut stock = ItemStock { asset, on_hand: 0, reserved: 0, blocked: 0, on_order: 0 };
         for balance in locations.iter().filter_map(|location| self.balance(*location, asset)) {
@@ -281,8 +281,8 @@ impl Ledger {
         stock
     }
 
-    /// Whether an item is other plants' business: only they have or had any of it in stock, or a policy for it. What nobody
-    /// keeps is everybody's, since nobody would get any otherwise.
+    /// Returns whether only other plants stock an item, meaning that they have or had stock or a policy for it and this
+    /// plant does not. An item that no plant stocks belongs to every plant, or it would never be ordered.
     #[must_use]
     pub fn is_kept_elsewhere(&self, plant: PlantId, asset: AssetId) -> bool {
         let has_had = |of: &Plant| of.locations.iter().any(|location| self.balance(*location, asset).is_some());
@@ -290,73 +290,72 @@ impl Ledger {
         !self.plant(plant).is_some_and(keeps) && self.plants().any(keeps)
     }
 
-    /// Whether a plant has of an item, available and on order, no more than its reorder point there. What only other plants
-    /// keep is theirs to reorder.
+    /// Returns whether a plant's available plus on-order quantity of an item is at or below its reorder point. Returns
+    /// `false` for an item that only other plants stock.
     #[must_use]
     pub fn is_to_reorder(&self, plant: PlantId, item: &Item) -> bool {
         let policy = self.policy_in(plant, item);
-        // Most items have no such point: their stock is not looked at.
+        // Most items have no reorder point, so check that before reading their stock.
         policy.reorder_point.0 > 0
             && policy.is_low(self.item_stock(plant, item.asset))
             && !self.is_kept_elsewhere(plant, item.asset)
     }
 
-    /// The plan with this id, if it is not closed.
+    /// Returns the plan with this id, if it is open.
     #[must_use]
     pub fn plan(&self, id: PlanId) -> Option<&ProductionPlan> {
         let plans = &self.production.plans;
         plans.by_id.get(&id).map(|&slot| &plans.entries[slot].plan)
     }
 
-    /// The plans of every plant that are not closed, by id.
+    /// Returns the open plans of all plants, ordered by id.
     pub fn plans(&self) -> impl DoubleEndedIterator<Item = &ProductionPlan> {
         let plans = &self.production.plans;
         plans.by_id.values().map(|&slot| &plans.entries[slot].plan)
     }
 
-    /// The plans of every plant that are not closed and whose ids are in a range, by id.
+    /// Returns the open plans of all plants within an id range, ordered by id.
     pub fn plans_in(&self, ids: impl RangeBounds<PlanId>) -> impl DoubleEndedIterator<Item = &ProductionPlan> {
         let plans = &self.production.plans;
         plans.by_id.range(ids).map(|(_, &slot)| &plans.entries[slot].plan)
     }
 
-    /// The lines of a plan's demand, by number.
+    /// Returns a plan's demand lines, ordered by line number.
     pub fn plan_lines(&self, id: PlanId) -> impl DoubleEndedIterator<Item = &PlanLine> {
         let plans = &self.production.plans;
         let entry = plans.by_id.get(&id).map(|&slot| &plans.entries[slot]).into_iter();
         entry.flat_map(|entry| entry.lines.values()).map(|&line| &plans.lines[line])
     }
 
-    /// What was agreed with the supplier of a purchase, once it is ordered.
+    /// Returns a purchase's terms, if it has been ordered from a supplier.
     #[must_use]
     pub fn purchase_terms(&self, id: PurchaseId) -> Option<&PurchaseTerms> {
         let purchases = &self.production.purchases;
         purchases.terms.get(purchases.by_id.get(&id)?)
     }
 
-    /// The planned purchase with this id, if something of it is still to come.
+    /// Returns the purchase with this id, if it is open.
     #[must_use]
     pub fn purchase(&self, id: PurchaseId) -> Option<&Purchase> {
         let purchases = &self.production.purchases;
         purchases.by_id.get(&id).map(|&slot| &purchases.entries[slot])
     }
 
-    /// A plant's planned purchases of which something is still to come, by id.
+    /// Returns a plant's open purchases, ordered by id.
     pub fn purchases(&self, plant: PlantId) -> impl DoubleEndedIterator<Item = &Purchase> {
         let purchases = &self.production.purchases;
         let all = purchases.by_id.values().map(|&slot| &purchases.entries[slot]);
         all.filter(move |purchase| purchase.plant == plant)
     }
 
-    /// The planned purchases of every plant of which something is still to come and whose ids are in a
-    /// range, by id.
+    /// Returns the open purchases of all plants within an id range, ordered by id.
     pub fn purchases_in(&self, ids: impl RangeBounds<PurchaseId>) -> impl DoubleEndedIterator<Item = &Purchase> {
         let purchases = &self.production.purchases;
         purchases.by_id.range(ids).map(|(_, &slot)| &purchases.entries[slot])
     }
 
-    /// What a plant's released work orders require and do not hold, by work order. One that is completed lacks
-    /// nothing.
+    /// Returns the material shortages of a plant's released work orders, ordered by work order. Completed orders have
+    /// no shortages.
     pub fn shortages(&self, plant: PlantId) -> impl Iterator<Item = Shortage> {
         self.work_orders(plant).flat_map(|view| {
             let order = view.order;
@@ -366,7 +365,7 @@ impl Ledger {
         })
     }
 
-    /// Whether an item is made by work orders.
+    /// Returns whether an item is made by work orders.
     #[must_use]
     pub fn is_made(&self, asset: AssetId) -> bool {
         self.item(asset).is_some_and(|item| item.source == Source::Make)
@@ -407,11 +406,11 @@ mod tests {
             let needs = shop.ledger.gross_needs(BOX, Quantity(quantity), Day(1))?;
             Ok(needs.iter().map(|need| (need.item.asset, need.quantity.0, need.leaf)).collect::<Vec<_>>())
         };
-        // Glue: 3 × 1, and of six carts 6.6 for their loss, which is 7.
+        // Glue: 3 × 1 for the boxes, plus 6.6 for six carts including attrition, rounded up to 7.
         let expected = [(BOX, 3, false), (CART, 6, false), (WHEEL, 24, true), (AXLE, 12, true), (GLUE, 10, true)];
         assert_eq!(needs(3).as_deref(), Ok(&expected[..]));
-        assert_eq!(needs(i64::MAX as u64), Err(CART), "too much");
-        assert_eq!(shop.ledger.gross_needs(USD, Quantity(1), Day(1)), Ok(Vec::new()), "no item");
+        assert_eq!(needs(i64::MAX as u64), Err(CART), "overflow");
+        assert_eq!(shop.ledger.gross_needs(USD, Quantity(1), Day(1)), Ok(Vec::new()), "not an item");
     }
 
     #[test]
@@ -441,7 +440,7 @@ mod tests {
         shop.accept(Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order: id, partial: true }));
         let short = |shop: &Shop| shop.ledger.shortages(PLANT).map(|it| (it.component, it.short)).collect::<Vec<_>>();
         assert_eq!(short(&shop), [(WHEEL, 4)]);
-        // Nothing was issued; the carts are there all the same.
+        // The carts can be completed even though no materials were issued.
         let (good, scrap, loss) = (Quantity(6), Quantity(0), Quantity(0));
         shop.accept(Body::CompleteWorkOrder(CompleteWorkOrder { work_order: id, good, scrap, loss, lot: None }));
         assert_eq!(short(&shop), []);

@@ -1,4 +1,4 @@
-//! The records of production's tables, as they are in memory and on disk.
+//! The records of the production tables, in the form used both in memory and on disk.
 
 use crate::codec::{record, tagged};
 use crate::command::{
@@ -12,37 +12,37 @@ use crate::types::{
 record! {
     /// A plant.
     pub struct Plant {
-        /// Its id.
+        /// The plant id.
         pub id: PlantId,
-        /// Its name.
+        /// The plant's name.
         pub name: Code,
-        /// What is consumed goes there, what is yielded comes from there.
+        /// The issuer that receives consumed materials and supplies products.
         pub production: AccountId,
-        /// What is thrown away goes there.
+        /// The issuer that receives scrap.
         pub scrap: AccountId,
-        /// Differences are booked against it.
+        /// The issuer against which stock differences are posted.
         pub adjustment: AccountId,
-        /// The accounts that hold its stock.
+        /// The accounts that hold the plant's stock.
         pub locations: Vec<AccountId>,
     }
 }
 
 record! {
-    /// The days on which a plant works.
+    /// A plant's working calendar.
     pub struct Calendar {
         /// The plant.
         pub plant: PlantId,
-        /// The days of the week: bit 0 is Monday.
+        /// The working weekdays as a bit mask, with bit 0 for Monday.
         pub weekdays: u8,
-        /// The days on which it does not work although it is such a day of the week, in order.
+        /// The additional non-working days, in ascending order.
         pub holidays: Vec<Day>,
-        /// The working time of a day, in seconds.
+        /// The working time per day, in seconds.
         pub seconds_per_day: u32,
     }
 }
 
 impl Calendar {
-    /// Whether the plant works on this day.
+    /// Returns whether `day` is a working day.
     #[must_use]
     pub fn works(&self, day: Day) -> bool {
         self.weekdays >> day.weekday() & 1 == 1 && self.holidays.binary_search(&day).is_err()
@@ -50,39 +50,39 @@ impl Calendar {
 }
 
 record! {
-    /// How an asset is planned.
+    /// The planning data of an asset.
     #[derive(Copy)]
     pub struct Item {
         /// The asset.
         pub asset: AssetId,
-        /// Made or bought.
+        /// Whether the item is made or bought.
         pub source: Source,
-        /// Working days from the order to the receipt of what is bought.
+        /// The working days from order to receipt. For a made item, the minimum lead time.
         pub lead_days: u32,
-        /// How much is ordered at once.
+        /// The rule for order quantities.
         pub lot_rule: LotRule,
-        /// Stock that plans leave untouched.
+        /// The stock that planning keeps in reserve.
         pub safety_stock: Quantity,
-        /// At or below this it is to be reordered; never, when zero.
+        /// The level at or below which the item should be reordered. Zero disables the reorder point.
         pub reorder_point: Quantity,
-        /// Units of the currency for one whole unit.
+        /// The cost of one whole unit, in the currency's smallest unit.
         pub standard_cost: Price,
-        /// What it costs is counted in this asset.
+        /// The currency in which the item is costed.
         pub currency: AssetId,
-        /// Never stocked as such: its lines stand in its place.
+        /// Whether the item is never stocked, so that its BOM lines replace it in parent orders.
         pub phantom: bool,
-        /// Whether its units are followed by lot number.
+        /// Whether units are tracked by lot number.
         pub lot_tracked: bool,
-        /// What was rounded off its standard cost, in millionths of the currency's smallest unit.
+        /// The exact standard cost minus `standard_cost`, in millionths of the currency's smallest unit.
         pub cost_remainder: i32,
     }
 }
 
 impl Item {
-    /// Parts of a currency's smallest unit in which a standard cost can be said.
+    /// The resolution of a standard cost, in parts per smallest unit of the currency.
     pub const FINE_COST_UNIT: u64 = 1_000_000;
 
-    /// What one whole unit costs, in millionths of the currency's smallest unit.
+    /// Returns the cost of one whole unit, in millionths of the currency's smallest unit.
     #[must_use]
     pub fn fine_cost(&self) -> i128 {
         i128::from(self.standard_cost.0) * i128::from(Self::FINE_COST_UNIT) + i128::from(self.cost_remainder)
@@ -90,47 +90,47 @@ impl Item {
 }
 
 record! {
-    /// What is known of an item besides how it is planned.
+    /// An item's descriptive and sourcing data.
     #[derive(Default)]
     pub struct ItemDetails {
-        /// What people call it.
+        /// The display name.
         pub name: LongText,
-        /// What else there is to say.
+        /// A free-text description.
         pub description: LongText,
-        /// What it is measured in.
+        /// The units of measure.
         pub units: Units,
-        /// What can be used in its place, the best first.
+        /// The substitutes, in order of preference.
         pub substitutes: Vec<Substitute>,
-        /// Who sells it. Plans count on the first.
+        /// The suppliers. Planning uses the first.
         pub suppliers: Vec<Supplier>,
     }
 }
 
 record! {
-    /// By how much a work order requires more of a component than its bill of materials says.
+    /// The difference between a work order's requirement for a component and the quantity that its BOM specifies.
     #[derive(Copy)]
     pub struct Deviation {
         /// The component.
         pub component: AssetId,
-        /// How much more; below zero, less.
+        /// The additional quantity; negative for a reduction.
         pub more: i64,
     }
 }
 
 record! {
-    /// A piece of something that has no fixed length.
+    /// One piece of a variable-length value.
     pub struct Piece {
-        /// What it is a piece of.
+        /// The value that the piece belongs to.
         pub of: Whole,
-        /// Its place among the pieces.
+        /// The piece's index within the value.
         pub place: u32,
-        /// Its part of the bytes.
+        /// The piece's part of the encoded value.
         pub bytes: Vec<u8>,
     }
 }
 
 tagged! {
-    /// What is stored in pieces.
+    /// The key of a value that is stored in pieces.
     #[derive(Copy, PartialOrd, Ord)]
     pub enum Whole {
         /// The [`ItemDetails`] of an item.
@@ -148,15 +148,15 @@ record! {
     /// A version of a bill of materials. Its lines, by-products and operations are [`BomPart`]s.
     #[derive(Copy)]
     pub struct Bom {
-        /// What it makes.
+        /// The product.
         pub product: AssetId,
-        /// Its number.
+        /// The version number.
         pub version: BomVersion,
-        /// The first day on which it is in effect, until the next version is.
+        /// The day on which the version takes effect. It applies until the next version does.
         pub from: Day,
-        /// What one run makes.
+        /// The quantity that one run makes.
         pub output: Quantity,
-        /// How many parts it has: lines, then by-products, then operations.
+        /// The number of parts: lines, then by-products, then operations.
         pub parts: u32,
     }
 }
@@ -165,72 +165,72 @@ record! {
     /// One part of a version of a bill of materials.
     #[derive(Copy)]
     pub struct BomPart {
-        /// What it makes.
+        /// The product.
         pub product: AssetId,
         /// The version.
         pub version: BomVersion,
-        /// Its place among the version's parts.
+        /// The part's index within the version.
         pub place: u32,
-        /// What it is.
+        /// The part's content.
         pub part: Part,
     }
 }
 
 tagged! {
-    /// What a part of a bill of materials is.
+    /// The content of a BOM part.
     #[derive(Copy)]
     pub enum Part {
-        /// What one run needs of a component.
+        /// A component of one run.
         1 => Line(BomLine),
-        /// What one run yields besides the product.
+        /// A by-product of one run.
         2 => ByProduct(ByProduct),
-        /// A step of the work.
+        /// A step of the routing.
         3 => Operation(Operation),
     }
 }
 
 record! {
-    /// How much of a balance is of one lot. The lots of a tracked balance add up to what it has.
+    /// The part of a balance that belongs to one lot. The lots of a tracked balance add up to the balance.
     #[derive(Copy)]
     pub struct Lot {
-        /// Whose.
+        /// The account that holds the units.
         pub account: AccountId,
-        /// Of what.
+        /// The asset.
         pub asset: AssetId,
         /// The lot number.
         pub number: Code,
-        /// The event that brought it into the books, as far as its giver knew: the oldest goes first.
+        /// The event with which the lot entered the ledger, as known to the sending account. Older lots are used first.
         pub since: Sequence,
-        /// How much; never zero.
+        /// The quantity. Never zero.
         pub quantity: Quantity,
     }
 }
 
 record! {
-    /// What is known of a lot, wherever its units are.
+    /// The expiry and quarantine status of a lot, wherever its units are.
     #[derive(Copy)]
     pub struct LotTerms {
-        /// Of what.
+        /// The asset.
         pub asset: AssetId,
         /// The lot number.
         pub number: Code,
-        /// The last day on which it may be used.
+        /// The last day on which the lot may be used.
         pub expires: Option<Day>,
-        /// Whether that day is over.
+        /// Whether that day has ended.
         pub expired: bool,
-        /// Whether it is in quarantine.
+        /// Whether the lot is in quarantine.
         pub quarantined: bool,
     }
 }
 
 impl LotTerms {
-    /// Of a lot of which nothing is known.
+    /// Returns the default terms: no expiry and no quarantine.
     #[must_use]
     pub const fn none(asset: AssetId, number: Code) -> Self {
         Self { asset, number, expires: None, expired: false, quarantined: false }
     }
 
-    /// Whether it must not be used.
+    /// Returns whether the lot is expired or quarantined, and therefore must not be used.
     #[must_use]
     pub const fn is_blocked(&self) -> bool {
         self.expired || self.quarantined
@@ -238,8 +238,8 @@ impl LotTerms {
 }
 
 record! {
-    /// How much of a lot was issued to a work order and did not come back. Of a tracked component these add
-    /// up to what was issued.
+    /// The quantity of a lot that was issued to a work order and not returned. For a tracked component, these add up to
+    /// the issued quantity.
     #[derive(Copy)]
     pub struct IssuedLot {
         /// The order.
@@ -248,80 +248,80 @@ record! {
         pub component: AssetId,
         /// The lot number.
         pub number: Code,
-        /// The event that brought it into the books, as far as its giver knew.
+        /// The event with which the lot entered the ledger, as known to the sending account.
         pub since: Sequence,
-        /// The event that issued of it last: what was issued last comes back first.
+        /// The event that last issued from the lot. The most recently issued lot is returned first.
         pub issued: Sequence,
-        /// How much; never zero.
+        /// The quantity. Never zero.
         pub quantity: Quantity,
     }
 }
 
 record! {
-    /// A work order. One that has ended is in no table.
+    /// A work order. It is removed from the table when it ends.
     #[derive(Copy)]
     pub struct WorkOrder {
-        /// Its id: the sequence of its creation.
+        /// The id, which is the sequence of the event that created the order.
         pub id: WorkOrderId,
-        /// The command that created it.
+        /// The command that created the order.
         pub command: CommandId,
-        /// Where it is made.
+        /// The plant.
         pub plant: PlantId,
-        /// What is made.
+        /// The item to make.
         pub product: AssetId,
-        /// By which version of its bill of materials.
+        /// The BOM version.
         pub version: BomVersion,
-        /// Materials are taken from there.
+        /// The location from which materials are taken.
         pub location: AccountId,
-        /// Products are put there.
+        /// The location that receives the products.
         pub output: AccountId,
-        /// How much is to be made. Whatever became of it is completed, scrapped or lost; an order that may be issued
-        /// more than it requires may also make more.
+        /// The quantity to make. Each unit is eventually completed, scrapped or lost. An order that allows over-issue
+        /// may also make more.
         pub quantity: Quantity,
-        /// Good units made.
+        /// The good units made.
         pub completed: Quantity,
-        /// Finished units thrown away.
+        /// The finished units that were scrapped.
         pub scrapped: Quantity,
-        /// Units spoilt at an operation, or that never came to be.
+        /// The units that were spoilt at an operation or never produced.
         pub lost: Quantity,
         /// The first day of work.
         pub start: Day,
-        /// The day on which it is to be ready.
+        /// The due day.
         pub due: Day,
-        /// Whether completing products consumes the materials they took.
+        /// Whether completing products automatically consumes their materials.
         pub backflush: bool,
-        /// Whether the optional lines are needed.
+        /// Whether the optional BOM lines are included.
         pub optional: bool,
-        /// What happens when more is issued than it requires.
+        /// The policy for issuing more than the order requires.
         pub over_issue: OverIssue,
-        /// Where it stands.
+        /// The order's state.
         pub state: WorkOrderState,
-        /// Whether it was stopped.
+        /// Whether the order is on hold.
         pub held: bool,
-        /// What its materials cost so far at standard cost, in 10⁻¹² units of the product's currency.
+        /// The material cost so far at standard cost, in 10⁻¹² of the smallest unit of the product's currency.
         pub cost: i128,
-        /// How many parts it has: lines, yields, and operations. None before it is released.
+        /// The number of parts: lines, yields and operations. Zero until the order is released.
         pub parts: u32,
-        /// The plan that it was made for.
+        /// The plan that the order was created for.
         pub plan: Option<PlanId>,
     }
 }
 
 impl WorkOrder {
-    /// Units of which it is known what became of them.
+    /// Returns the number of units that are completed, scrapped or lost.
     #[must_use]
     pub const fn done(&self) -> u64 {
         self.completed.0 + self.scrapped.0 + self.lost.0
     }
 
-    /// What is still to be made: nothing, when more was made than it is for.
+    /// Returns the quantity still to make, or zero if the order overproduced.
     #[must_use]
     pub const fn left(&self) -> u64 {
         self.quantity.0.saturating_sub(self.done())
     }
 
-    /// What it still lacks of a component. An order with nothing left to make, or that has ended, lacks nothing,
-    /// whatever was issued to it: materials that nobody booked went into it all the same.
+    /// Returns the order's shortage of a component. A completed or ended order has no shortage, whatever was issued to
+    /// it: any materials that were not posted are assumed to have been used anyway.
     #[must_use]
     pub const fn lacks(&self, line: &Requirement) -> u64 {
         match self.state {
@@ -330,17 +330,17 @@ impl WorkOrder {
         }
     }
 
-    /// What it costs so far, in the smallest unit of the product's currency, rounded up.
+    /// Returns the cost so far, in the smallest unit of the product's currency, rounded up.
     #[must_use]
     pub fn cost_rounded(&self) -> i128 {
         cost_rounded(self.cost)
     }
 
-    /// Parts of a currency's smallest unit in which costs are kept, so that no issue is rounded.
+    /// The resolution of costs, in parts per smallest unit of the currency. It is fine enough that no issue is rounded.
     pub const COST_UNIT: i128 = 1_000_000_000_000;
 }
 
-/// A cost in 10⁻¹² of a currency's smallest unit, in whole such units, rounded up.
+/// Converts a cost from 10⁻¹² of the currency's smallest unit to that unit, rounding up.
 #[must_use]
 pub fn cost_rounded(exact: i128) -> i128 {
     exact.div_euclid(WorkOrder::COST_UNIT) + i128::from(exact.rem_euclid(WorkOrder::COST_UNIT) > 0)
@@ -352,51 +352,51 @@ record! {
     pub struct WorkOrderPart {
         /// The order.
         pub work_order: WorkOrderId,
-        /// Its place among the order's parts.
+        /// The part's index within the order.
         pub place: u32,
-        /// What it is.
+        /// The part's content.
         pub part: Progress,
     }
 }
 
 tagged! {
-    /// How far a part of a work order is.
+    /// The content and progress of a work order part.
     #[derive(Copy)]
     pub enum Progress {
-        /// A component that it requires.
+        /// A material requirement.
         1 => Line(Requirement),
-        /// A step of the work.
+        /// An operation.
         2 => Operation(OperationProgress),
-        /// What its units yield besides.
+        /// A by-product.
         3 => Yield(OrderYield),
     }
 }
 
 record! {
-    /// What a work order requires of one component, each component once.
+    /// A work order's requirement for one component. An order has one per component.
     #[derive(Copy)]
     pub struct Requirement {
         /// The component.
         pub component: AssetId,
-        /// How much it requires in all.
+        /// The total required quantity.
         pub required: Quantity,
-        /// How much it holds in stock.
+        /// The quantity reserved in stock.
         pub reserved: Quantity,
-        /// How much went into production and did not come back.
+        /// The quantity issued and not returned.
         pub issued: Quantity,
-        /// What that cost, in 10⁻¹² units of the product's currency.
+        /// The cost of the issued quantity, in 10⁻¹² of the smallest unit of the product's currency.
         pub cost: i128,
     }
 }
 
 impl Requirement {
-    /// What is still to be issued.
+    /// Returns the quantity still to be issued.
     #[must_use]
     pub const fn outstanding(&self) -> u64 {
         self.required.0.saturating_sub(self.issued.0)
     }
 
-    /// What is still to be issued and not reserved.
+    /// Returns the outstanding quantity that is not reserved.
     #[must_use]
     pub const fn short(&self) -> u64 {
         self.outstanding() - self.reserved.0
@@ -404,20 +404,20 @@ impl Requirement {
 }
 
 record! {
-    /// What a work order's units yield besides, whatever becomes of them.
+    /// A by-product of a work order. It is yielded for every unit, whether completed, scrapped or lost.
     #[derive(Copy)]
     pub struct OrderYield {
         /// The by-product.
         pub asset: AssetId,
-        /// How much of it.
+        /// The quantity of the by-product.
         pub quantity: Quantity,
-        /// So many units of the order yield that.
+        /// The number of order units that yield `quantity`.
         pub per: Quantity,
     }
 }
 
 impl OrderYield {
-    /// What so many units yield, in whole units of the by-product; `None` when it does not fit 63 bits.
+    /// Returns the yield of `units` order units, rounded down, or `None` if it does not fit in 63 bits.
     #[must_use]
     pub fn of(&self, units: u64) -> Option<u64> {
         let sum = u128::from(self.quantity.0) * u128::from(units) / u128::from(self.per.0);
@@ -426,55 +426,55 @@ impl OrderYield {
 }
 
 record! {
-    /// How far an operation is.
+    /// The progress of an operation.
     #[derive(Copy)]
     pub struct OperationProgress {
-        /// Units that went through.
+        /// The units that passed the operation.
         pub good: Quantity,
-        /// Units that were spoilt there.
+        /// The units that were spoilt at the operation.
         pub scrap: Quantity,
     }
 }
 
 record! {
-    /// A production plan. One that is closed is in no table.
+    /// A production plan. It is removed from the table when it is closed.
     #[derive(Copy)]
     pub struct ProductionPlan {
-        /// Its id: the sequence of its creation.
+        /// The id, which is the sequence of the event that created the plan.
         pub id: PlanId,
-        /// Where it is made.
+        /// The plant.
         pub plant: PlantId,
-        /// Its name.
+        /// The plan's name.
         pub name: Code,
-        /// Where it stands.
+        /// The plan's state.
         pub state: PlanState,
-        /// How many lines of demand it has.
+        /// The number of demand lines.
         pub lines: u32,
-        /// The last event that changed them, or created the plan.
+        /// The last event that changed the lines or created the plan.
         pub changed: Sequence,
-        /// The calculation that is being firmed, while orders of it are to follow.
+        /// The calculation being firmed, while more of its orders are to follow.
         pub firming: Option<Firming>,
     }
 }
 
 record! {
-    /// A calculation of which some orders are firmed and others are to follow.
+    /// A calculation that is partly firmed.
     #[derive(Copy)]
     pub struct Firming {
-        /// The state that it was made from.
+        /// The sequence of the state that the calculation is based on.
         pub computed_at: Sequence,
-        /// The last event of the last command that firmed orders of it.
+        /// The last event of the most recent command that firmed its orders.
         pub last: Sequence,
     }
 }
 
 record! {
-    /// Says that a plan is what a customer ordered.
+    /// Marks a plan as a customer order.
     #[derive(Copy)]
     pub struct CustomerOrder {
         /// The plan.
         pub plan: PlanId,
-        /// Who gets the goods.
+        /// The account that receives the goods.
         pub customer: AccountId,
     }
 }
@@ -487,14 +487,14 @@ record! {
         pub plan: PlanId,
         /// The line.
         pub line: DemandLine,
-        /// How much of it was delivered since the plan was firmed. The first release had nothing there: the zeroes
-        /// that a record ends with.
+        /// The quantity delivered since the plan was firmed. The first release did not have this field, so its records
+        /// decode as zero from their padding.
         pub delivered: Quantity,
     }
 }
 
 impl PlanLine {
-    /// What is still to be delivered.
+    /// Returns the quantity still to be delivered.
     #[must_use]
     pub const fn open(&self) -> u64 {
         self.line.quantity.0.saturating_sub(self.delivered.0)
@@ -502,57 +502,57 @@ impl PlanLine {
 }
 
 record! {
-    /// A planned purchase. One that has ended is in no table.
+    /// A planned purchase. It is removed from the table when it ends.
     #[derive(Copy)]
     pub struct Purchase {
-        /// Its id: the sequence of its planning.
+        /// The id, which is the sequence of the event that created the purchase.
         pub id: PurchaseId,
-        /// The plan that it was made for; zero where it was entered by hand.
+        /// The plan that the purchase was created for; zero for a manual entry.
         pub plan: PlanId,
-        /// For which plant.
+        /// The plant.
         pub plant: PlantId,
-        /// Where the goods come in.
+        /// The location that receives the goods.
         pub location: AccountId,
-        /// What is bought.
+        /// The item to buy.
         pub item: AssetId,
-        /// How much.
+        /// The quantity to buy.
         pub quantity: Quantity,
-        /// How much of it came.
+        /// The quantity received so far.
         pub received: Quantity,
-        /// The day on which it has to be ordered.
+        /// The day on which the goods must be ordered.
         pub release: Day,
-        /// The day on which it has to be there.
+        /// The day by which the goods must arrive.
         pub due: Day,
-        /// The client order id of the order of its location that buys it.
+        /// The client order id of the linked order, which belongs to `location`.
         pub order: Option<CommandId>,
     }
 }
 
 record! {
-    /// What was agreed with a supplier about a purchase.
+    /// The terms of a purchase that was ordered from a supplier.
     #[derive(Copy)]
     pub struct PurchaseTerms {
         /// The purchase.
         pub purchase: PurchaseId,
-        /// Who delivers.
+        /// The supplier's account.
         pub supplier: AccountId,
-        /// The number of the purchase order that it is a line of.
+        /// The number of the purchase order that the purchase is a line of.
         pub number: Code,
-        /// What one whole unit costs, in units of the item's currency; zero where it is not known.
+        /// The price of one whole unit, in the smallest unit of the item's currency; zero if unknown.
         pub price: Price,
-        /// How much was ordered.
+        /// The quantity originally ordered.
         pub asked: Quantity,
-        /// The day on which it was wanted.
+        /// The delivery day originally requested.
         pub wanted: Day,
         /// Whether the supplier has confirmed the purchase's quantity and day.
         pub confirmed: bool,
-        /// How much went back.
+        /// The quantity returned to the supplier.
         pub returned: Quantity,
     }
 }
 
 impl Purchase {
-    /// What is still to come.
+    /// Returns the quantity not yet received.
     #[must_use]
     pub const fn outstanding(&self) -> u64 {
         self.quantity.0.saturating_sub(self.received.0)

@@ -1,4 +1,4 @@
-//! The release of work orders: what they require, and its reservation.
+//! Releasing work orders: determining their material requirements and reserving them.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -14,28 +14,27 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AssetId, Quantity, WorkOrderState};
 
-/// Lines of bills of materials that the release of one order looks at, phantom assemblies included, and
-/// by-products that it finds. It bounds what one order requires and yields, and thereby every record of its
-/// life.
+/// The maximum number of BOM lines, including those of phantoms, and of by-products in one order. This bounds an
+/// order's requirements and yields, and therefore the size of every record about it.
 pub const EXPLOSION_MAX: usize = 512;
 
-/// What an order requires, and what it yields besides.
+/// An order's material requirements and by-products.
 pub(super) struct OrderParts {
     pub lines: Vec<Requirement>,
     pub yields: Vec<OrderYield>,
 }
 
-/// What is reserved of a component.
+/// A new reservation of one component.
 pub(super) struct Hold {
     quantity: i64,
-    /// What is brought to the order's location before.
+    /// The movements that first bring the component to the order's location.
     pub brought: Vec<StockMoved>,
 }
 
 impl Ledger {
-    /// Reserves what an order requires and does not hold yet. All of it or nothing, unless a part is
-    /// asked for; released again, an order gets what has come in meanwhile. What its location lacks is
-    /// [brought](super::staging) there.
+    /// Reserves an order's outstanding, unreserved materials. This is all or nothing unless a partial release is
+    /// requested. Releasing again reserves stock that has arrived since. Materials that are short in the order's
+    /// location are [staged](super::staging) from other locations.
     pub(crate) fn release_work_order(
         &mut self,
         release: &ReleaseWorkOrder,
@@ -77,20 +76,20 @@ impl Ledger {
         Ok(())
     }
 
-    /// What an order requires and yields besides, be it released or not.
+    /// Returns an order's requirements and by-products, whether or not it has been released.
     pub(super) fn parts_to_release(&self, slot: Slot) -> Result<OrderParts, Rejection> {
         let order = &self.production.work_orders.entries[slot].order;
         if order.state == WorkOrderState::Planned { self.requirements(order) } else { Ok(self.parts_of(slot)) }
     }
 
-    /// How much of a line can be reserved now, and what has to be brought for it.
+    /// Determines how much of a line can be reserved now, and the movements needed for that.
     fn check_hold(&self, order: &WorkOrder, line: &Requirement, partial: bool) -> Result<Hold, Rejection> {
         let short = i64::try_from(line.short()).map_err(|_| Rejection::Overflow)?;
         let available = self.usable(order.location, line.component);
         let brought = self.to_bring(order, line.component, short.saturating_sub(available));
         let more = brought.iter().map(|moved| moved.quantity.0 as i64).sum::<i64>();
         if partial {
-            // What is overdrawn there has to be made good first.
+            // Incoming stock must first cover any overdraft in the location.
             let free = self.unheld(order.location, line.component) + i128::from(more);
             return Ok(Hold { quantity: free.clamp(0, short.into()) as i64, brought });
         }
@@ -105,20 +104,18 @@ impl Ledger {
         self.post(balance, 0, hold, effects);
     }
 
-    /// What an order requires of each component, each once, in the order in which lines name them, and what
-    /// it yields besides.
+    /// Returns an order's by-products and its requirements, one per component, in order of first appearance.
     ///
-    /// The lines of a phantom stand in its place: when all of the order that needs it is known, so that its
-    /// set-up and rounding count once. Its by-products are the order's, too: a phantom is never stocked, and
-    /// what is done to it is done within the order, so that the swarf falls there and nowhere else. Planners
-    /// who explode negative lines through a phantom, as SAP does, know it so; requirements are calculated by
-    /// the same rule ([`mrp`](super::mrp)). What it yields follows from how much of the phantom the order
-    /// needs in all, and comes with the order's units in proportion.
+    /// A phantom is replaced by its lines once its total quantity in the order is known, so its setup and rounding
+    /// apply once. Its by-products belong to the order too: a phantom is never stocked, so its work, and the resulting
+    /// swarf, occur within the order. SAP explodes negative lines through a phantom in the same way, and
+    /// [`mrp`](super::mrp) uses the same rule. A phantom's yield is based on its total quantity in the order, and is
+    /// posted in proportion to the order's units.
     pub(super) fn requirements(&self, order: &WorkOrder) -> Result<OrderParts, Rejection> {
         let items = &self.production.items;
         let mut lines: Vec<Requirement> = Vec::new();
         let mut yields: Vec<OrderYield> = Vec::new();
-        // Phantoms to be made within the order. What needs one has more levels below it.
+        // The phantoms still to expand. Those with more levels below them come first, so parents precede components.
         let mut phantoms: BTreeMap<(Reverse<u32>, Slot), u64> = BTreeMap::new();
         let bom = self.production.boms.slot((order.product, order.version)).ok_or(Rejection::UnknownBom)?;
         let (own, mut next) = (bom, Some((bom, order.quantity.0)));
@@ -153,20 +150,20 @@ impl Ledger {
         Ok(OrderParts { lines, yields })
     }
 
-    /// What an order requires, as it stands.
+    /// Returns a copy of an order's current requirements.
     pub(super) fn lines_of(&self, slot: Slot) -> Vec<Requirement> {
         let orders = &self.production.work_orders;
         orders.entries[slot].lines.iter().map(|&part| *orders.line(part)).collect()
     }
 
-    /// What an order requires and yields besides, as it stands.
+    /// Returns a copy of an order's current requirements and by-products.
     pub(super) fn parts_of(&self, slot: Slot) -> OrderParts {
         let orders = &self.production.work_orders;
         let yields = orders.entries[slot].yields.iter().map(|&part| *orders.order_yield(part)).collect();
         OrderParts { lines: self.lines_of(slot), yields }
     }
 
-    /// Writes an order's lines back where they differ.
+    /// Stores those of an order's lines that changed.
     pub(super) fn put_lines(&mut self, slot: Slot, lines: &[Requirement]) {
         for (place, line) in lines.iter().enumerate() {
             let part = self.production.work_orders.entries[slot].lines[place];
@@ -178,7 +175,7 @@ impl Ledger {
         }
     }
 
-    /// Gives an order its lines, yields and operations.
+    /// Adds lines, yields and operations to an order.
     pub(super) fn add_parts(
         &mut self,
         slot: Slot,
@@ -204,7 +201,8 @@ impl Ledger {
     }
 }
 
-/// Adds a by-product to what an order yields besides. Of a phantom it is said how much of it which order needs.
+/// Adds a by-product to an order's yields. For a phantom's by-product, `phantom` holds the required quantity of the
+/// phantom and the order.
 fn yield_besides(
     yields: &mut Vec<OrderYield>,
     by_product: &ByProduct,
@@ -230,7 +228,7 @@ fn yield_besides(
     Ok(())
 }
 
-/// Adds to what is required of a component.
+/// Adds to the requirement for a component.
 fn require(lines: &mut Vec<Requirement>, component: AssetId, quantity: u64) -> Result<(), Rejection> {
     let Some(line) = lines.iter_mut().find(|line| line.component == component) else {
         let (required, nothing) = (Quantity(quantity), Quantity(0));
@@ -241,7 +239,7 @@ fn require(lines: &mut Vec<Requirement>, component: AssetId, quantity: u64) -> R
     Ok(())
 }
 
-/// The sum of two quantities that each fit 63 bits, if it does too.
+/// Adds two 63-bit quantities, failing if the sum does not fit in 63 bits.
 pub(super) fn sum_of(one: u64, other: u64) -> Result<u64, Rejection> {
     i64::try_from(one + other).map(i64::unsigned_abs).map_err(|_| Rejection::Overflow)
 }
@@ -259,7 +257,7 @@ mod tests {
     }
 
     fn required(shop: &Shop, id: WorkOrderId) -> Vec<(AssetId, u64, u64)> {
-        let view = shop.ledger.work_order(id).expect("it is open");
+        let view = shop.ledger.work_order(id).expect("the work order is open");
         view.lines.iter().map(|line| (line.component, line.required.0, line.reserved.0)).collect()
     }
 
@@ -267,7 +265,7 @@ mod tests {
     fn a_release_reserves_everything_or_nothing_or_what_there_is() {
         let mut shop = Shop::stocked();
         let id = shop.create(cart(6));
-        // Twenty wheels are there, 24 are needed.
+        // 20 wheels are in stock and 24 are needed.
         assert_eq!(shop.refuse(release(id, false)), Rejection::InsufficientAvailable);
         shop.accept(release(id, true));
         assert_eq!(required(&shop, id), [(WHEEL, 24, 20), (AXLE, 12, 12), (GLUE, 7, 7)]);
@@ -291,7 +289,7 @@ mod tests {
         shop.accept(Body::Transfer(transfer(ISSUER, ANN, WHEEL, 2)));
         shop.accept(Body::NewOrder(NewOrder { market, ..limit(ANN, Side::Sell, 2, 5) }));
         shop.accept(Body::Transfer(transfer(ISSUER, SHELF, USD, 100)));
-        // What is bought settles into the stock that the order reserves.
+        // The bought units settle into the same balance that the work order reserves from.
         shop.accept(Body::NewOrder(NewOrder { market, ..limit(SHELF, Side::Buy, 2, 5) }));
         shop.accept(release(id, false));
         assert_eq!(shop.refuse(sell(1)), Rejection::InsufficientAvailable);
@@ -303,7 +301,7 @@ mod tests {
         let mut shop = Shop::stocked();
         shop.accept(Body::DefineItem(DefineItem { phantom: true, ..item(CART) }));
         let optional = BomLine { optional: true, ..line(GLUE, 5) };
-        // Two carts by two lines: their glue is rounded once.
+        // Two lines each require a cart, but the carts' glue is rounded only once.
         let lines = vec![line(WHEEL, 1), line(CART, 1), optional, line(AXLE, 3), line(CART, 1)];
         shop.accept(Body::DefineBom(bom(BOX, lines)));
         let boxed = |optional| CreateWorkOrder { product: BOX, optional, ..cart(1) };
@@ -323,11 +321,11 @@ mod tests {
         let (version, from, output) = (BomVersion(2), Day(2), Quantity(2));
         let cart_of = bom(CART, vec![line(WHEEL, 2)]);
         shop.accept(Body::DefineBom(DefineBom { version, from, output, by_products: dust(3), ..cart_of.clone() }));
-        // One box is a cart, and leaves dust of its own; five carts leave seven of dust.
+        // Each box needs one cart and yields one unit of dust. Five carts yield seven more.
         shop.accept(Body::DefineBom(DefineBom { by_products: dust(1), ..bom(BOX, vec![line(CART, 1)]) }));
         let id = shop.release(CreateWorkOrder { product: BOX, quantity: Quantity(5), ..cart(1) });
         let yields = |shop: &Shop| {
-            let view = shop.ledger.work_order(id).expect("it is open");
+            let view = shop.ledger.work_order(id).expect("the work order is open");
             view.yields.iter().map(|it| (it.asset, it.quantity.0, it.per.0)).collect::<Vec<_>>()
         };
         assert_eq!(yields(&shop), [(DUST, 1, 1), (DUST, 7, 5)]);
@@ -344,7 +342,7 @@ mod tests {
             })
             .collect();
         assert_eq!(done, [2, 4, 7, 9, 12]);
-        shop.ledger.check_invariants().expect("sound");
+        shop.ledger.check_invariants().expect("the invariants hold");
     }
 
     #[test]
@@ -383,7 +381,7 @@ mod tests {
         shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, most / 4 + 1)])));
         let of = |version| CreateWorkOrder { product: BOX, version: Some(BomVersion(version)), ..cart(1) };
         assert_eq!(shop.refuse(Body::CreateWorkOrder(of(1))), Rejection::Overflow);
-        // Together more than the most, and of no component.
+        // The total exceeds the maximum, but no single component does.
         let lines = vec![line(CART, most / 4), line(GLUE, most / 2)];
         shop.accept(Body::DefineBom(DefineBom { version: BomVersion(2), from: Day(9), ..bom(BOX, lines) }));
         shop.create(of(2));

@@ -1,4 +1,4 @@
-//! Work orders that are changed after their release, and completions that are taken back.
+//! Replanning work orders and reversing completions.
 
 use super::records::{OperationProgress, OrderYield, Requirement, WorkOrder};
 use super::release::OrderParts;
@@ -16,8 +16,8 @@ const OPEN: [WorkOrderState; 4] =
     [WorkOrderState::Planned, WorkOrderState::Released, WorkOrderState::InProgress, WorkOrderState::Completed];
 
 impl Ledger {
-    /// A released order requires for its new quantity what one of that quantity would. It gives back what it holds beyond
-    /// that; what it lacks it gets by being released again.
+    /// Changes an order's quantity and dates. A released order gets the requirements of a new order of that quantity.
+    /// Excess reservations are freed, and additional materials are reserved only by releasing it again.
     pub(crate) fn replan_work_order(
         &mut self,
         replan: &ReplanWorkOrder,
@@ -69,7 +69,7 @@ impl Ledger {
         orders.entries[slot].operations.iter().map(|&part| *orders.operation(part)).collect()
     }
 
-    /// Gives an order other lines and yields. What it holds beyond those lines is free again.
+    /// Replaces an order's lines and yields, and frees any reservations that the new lines do not keep.
     pub(super) fn replace_parts(
         &mut self,
         slot: Slot,
@@ -96,7 +96,7 @@ impl Ledger {
         self.add_parts(slot, order, lines, yields, &operations);
     }
 
-    /// Refuses an order that takes or yields more of something than can be planned.
+    /// Rejects an order whose requirements or by-products exceed the maximum order quantity.
     fn check_planned_size(&self, order: &WorkOrder, parts: &OrderParts) -> Result<(), Rejection> {
         let yielded = parts.yields.iter().map(|of| of.of(order.quantity.0));
         let mut all = parts.lines.iter().map(|line| Some(line.required.0)).chain(yielded);
@@ -104,8 +104,8 @@ impl Ledger {
         if fit { Ok(()) } else { Err(Rejection::Overflow) }
     }
 
-    /// The units go back into production, with what they yielded besides. What they took stays issued: completed again they
-    /// take nothing more.
+    /// Reverses a completion. The units and their by-products move back into production. Their materials remain issued,
+    /// so completing the units again consumes nothing more.
     pub(crate) fn undo_completion(&mut self, undo: &UndoCompletion, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.find_work_order(undo.work_order)?;
         let mut order = self.workable(slot, &[WorkOrderState::InProgress, WorkOrderState::Completed])?;
@@ -114,7 +114,7 @@ impl Ledger {
         if good > order.completed || scrap > order.scrapped || loss.0 > order.lost.0 - spoilt {
             return Err(Rejection::UndoneAboveDone);
         }
-        // Each is at most what was done, and these add up to 63 bits.
+        // No overflow: each value is at most the corresponding total, and those totals together fit in 63 bits.
         let units = good.0 + scrap.0 + loss.0;
         if units == 0 {
             return Err(Rejection::Overflow);
@@ -127,7 +127,7 @@ impl Ledger {
         order.lost.0 -= loss.0;
         order.state = WorkOrderState::InProgress;
         let (production, scrapped) = (self.production_of(&order), self.scrap_of(&order));
-        // What was lost has no lot. A name that no movement takes would be the next one's.
+        // Lost units have no lot. If no movement used the lot number, it would leak into the next event.
         if good.0 + scrap.0 > 0 {
             self.production.lots.name(order.product, lot);
         }
@@ -146,7 +146,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Refuses to take back what is not there any more.
+    /// Rejects the reversal if the products or by-products are no longer available.
     fn check_taken_back(
         &self,
         order: &WorkOrder,
@@ -171,7 +171,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Refuses to take more out of a location than nobody holds; of a lot that must not be used, more than there is.
+    /// Rejects taking more than the unreserved stock of a location or, for a blocked lot, more than is on hand.
     fn check_taken(
         &self,
         location: AccountId,
@@ -184,8 +184,8 @@ impl Ledger {
     }
 }
 
-/// What an order requires by its new quantity, with what it has of it already. What it was issued and does not require
-/// any more stays on its list, since it can come back.
+/// Merges an order's new requirements with its existing reservations and issues. A component that was issued but is no
+/// longer required keeps its line, because it can still be returned.
 fn replanned_lines(before: &[Requirement], planned: &[Requirement]) -> Vec<Requirement> {
     let with_progress = |required: Requirement| {
         let old = before.iter().find(|line| line.component == required.component);

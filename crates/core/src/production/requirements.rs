@@ -1,11 +1,11 @@
-//! From the ledger to a calculation of requirements: the network of what is made and bought, and the
-//! situation of a plant.
+//! Builds the input of an MRP calculation from the ledger: the item network and a plant's situation. The ledger is not
+//! changed.
 //!
-//! What is asked for: the demand of every firmed plan, of a draft where it is named, and of a what-if;
-//! what released work orders lack; what planned ones will take; what other plants get from this one. Of a firmed plan's demand only what was not
-//! delivered counts. What is there: what the plant's locations have available, which is without what orders, pending
-//! transfers and work orders hold; a release brings it to where an order takes its materials. What will come: the rest
-//! of work orders, with their by-products, and of planned purchases. Nothing is changed.
+//! - Demand: the undelivered lines of all firmed plans, an optional draft plan, what-if lines, the shortages of
+//!   released work orders, the requirements of planned work orders, and transfers to other plants.
+//! - Stock: the available stock in all the plant's locations, which excludes reservations by orders, pending transfers
+//!   and work orders. A release moves it to the location where it is needed.
+//! - Scheduled receipts: the remaining products and by-products of work orders, and outstanding planned purchases.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,29 +26,29 @@ use crate::types::{
     Source, WorkOrderId, WorkOrderState,
 };
 
-/// What is to be calculated.
+/// The parameters of a requirements calculation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Question {
-    /// For which plant.
+    /// The plant.
     pub plant: PlantId,
-    /// The first day that anything can be done on.
+    /// The first day on which work can start.
     pub planning_date: Day,
-    /// A draft whose demand is to be met too. Firmed plans always are.
+    /// A draft plan whose demand is included. Firmed plans are always included.
     pub draft: Option<PlanId>,
-    /// Demand that is in no plan.
+    /// Hypothetical demand that belongs to no plan.
     pub what_if: Vec<DemandLine>,
-    /// Versions that items are made by instead of those in effect.
+    /// The BOM versions to use instead of those in effect.
     pub versions: Vec<(AssetId, BomVersion)>,
-    /// Takes orders under way to come when they are needed, as far as they come too late, instead of ordering more.
+    /// Whether to assume that late open orders are expedited, instead of planning additional orders.
     pub expedited: bool,
-    /// Takes the substitutes that are proposed to be used, instead of buying.
+    /// Whether to assume that the proposed substitutes are used instead of buying.
     pub substituted: bool,
-    /// How the orders are to be laid on the work centres; not at all, without it.
+    /// The parameters for finite-capacity scheduling, or `None` to skip it.
     pub scheduling: Option<Scheduling>,
 }
 
 impl Question {
-    /// What has to be made and bought for the plans of a plant.
+    /// Creates the default parameters, which cover a plant's firmed plans.
     #[must_use]
     pub const fn new(plant: PlantId, planning_date: Day) -> Self {
         Self {
@@ -64,65 +64,65 @@ impl Question {
     }
 }
 
-/// Who asks for something.
+/// The source of a demand line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Asker {
-    /// A work order that takes it.
+    /// A work order that requires the item.
     WorkOrder(WorkOrderId),
     /// A line of a plan.
     Line(PlanId, PlanLineId),
-    /// A line that is in no plan.
+    /// A what-if line.
     WhatIf(PlanLineId),
-    /// Another plant, which gets it from here by this planned purchase.
+    /// A planned purchase by which another plant obtains the item from this plant.
     Transfer(PurchaseId),
 }
 
-/// Where a plant gets what it does not make.
+/// The source of an item that a plant does not make.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Procurement {
-    /// From the item's first supplier.
+    /// The item's first supplier.
     Supplier(Supplier),
-    /// From this location of another plant.
+    /// A location in another plant.
     Transfer(AccountId),
 }
 
-/// What brings something.
+/// The source of a scheduled receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Coming {
-    /// A work order, as its product or besides.
+    /// A work order, which yields the item as its product or a by-product.
     WorkOrder(WorkOrderId),
     /// A planned purchase.
     Purchase(PurchaseId),
 }
 
-/// Why requirements cannot be calculated.
+/// An error from a requirements calculation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RequirementsError {
-    /// The question names what is not there.
+    /// The parameters refer to something that does not exist.
     Rejected(Rejection),
-    /// What a work order takes or makes cannot be said.
+    /// A work order's requirements or output cannot be determined.
     WorkOrder {
         /// The order.
         id: WorkOrderId,
-        /// What it makes.
+        /// The order's product.
         product: AssetId,
-        /// Why.
+        /// The cause.
         reason: Rejection,
     },
-    /// The items do not make a network.
+    /// The items do not form a valid network.
     Network(NetworkError),
-    /// The plan cannot be made.
+    /// The calculation failed.
     Plan(PlanError),
 }
 
 impl RequirementsError {
-    /// In words, with items by the names that `name` has for them.
+    /// Formats the error, using `name` to display items.
     #[must_use]
     pub fn told(&self, name: &dyn Fn(AssetId) -> String) -> String {
         match self {
             Self::Rejected(reason) => reason.to_string(),
             Self::WorkOrder { id, product, reason } => {
-                format!("work order {id} of item {}: {reason}", name(*product))
+                format!("cannot plan work order {id} for item {}: {reason}", name(*product))
             }
             Self::Network(error) => error.told(name),
             Self::Plan(error) => error.told(name),
@@ -144,70 +144,69 @@ impl From<Rejection> for RequirementsError {
     }
 }
 
-/// All that a calculation is made from, copied out of the ledger, which can go on meanwhile.
+/// The complete input of a calculation. It is a copy, so the ledger can keep applying commands in the meantime.
 #[derive(Debug, Clone)]
 pub struct Inquiry {
-    /// The last event of the state.
+    /// The sequence of the last event in the copied state.
     pub computed_at: Sequence,
     items: Vec<mrp::Item>,
     pub(super) situation: Situation,
     askers: Vec<Asker>,
     coming: Vec<Coming>,
-    /// The receipts that come besides the product of an order: they are not to be had at another time.
+    /// The indexes of the receipts that are by-products. They cannot be rescheduled on their own.
     besides: BTreeSet<u32>,
     procurement: BTreeMap<AssetId, Procurement>,
     substitutes: Vec<(AssetId, Vec<Substitute>)>,
-    /// Empty, unless a schedule is asked for.
+    /// Empty unless a schedule was requested.
     workshop: Workshop,
     question: Question,
 }
 
-/// What should become of an order under way.
+/// A recommended change to an open order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct OrderAdvice {
     /// The order.
     pub order: Coming,
-    /// What it brings.
+    /// The item that the order supplies.
     pub item: AssetId,
-    /// How much is still to come.
+    /// The outstanding quantity.
     pub quantity: Quantity,
-    /// When that is due.
+    /// The due day.
     pub due: Day,
-    /// What should become of it.
+    /// The recommended change.
     pub advice: Advice,
 }
 
-/// What has to be made and bought.
+/// The result of a requirements calculation.
 #[derive(Debug, Clone)]
 pub struct Requirements {
-    /// The last event of the state that it was calculated from, as
-    /// [`FirmPlan`](crate::command::FirmPlan) has to name it.
+    /// The sequence of the last event in the state used. [`FirmPlan`](crate::command::FirmPlan) must specify it.
     pub computed_at: Sequence,
-    /// What the items are made of.
+    /// The items and their BOMs.
     pub network: Network,
-    /// The outcome. Its demands are those of `askers`, its receipts those of `coming`, place by place.
+    /// The plan. Its demand indexes refer to `askers`, and its receipt indexes to `coming`.
     pub plan: mrp::Plan,
-    /// Who asks for each line of demand.
+    /// The source of each demand line.
     pub askers: Vec<Asker>,
     /// The scheduled receipts.
     pub receipts: Vec<Receipt>,
-    /// What brings each of them.
+    /// The source of each scheduled receipt.
     pub coming: Vec<Coming>,
-    /// What should become of orders under way.
+    /// The recommended changes to open orders.
     pub advice: Vec<OrderAdvice>,
     /// Substitutes that could be used instead of buying.
     pub substitutes: Vec<Proposed>,
-    /// Where what is not made comes from, as far as that is known.
+    /// The sources of the items that are not made, where known.
     pub procurement: BTreeMap<AssetId, Procurement>,
-    /// What the work centres can do of it, if that was asked.
+    /// The finite-capacity schedule, if requested.
     pub schedule: Option<Schedule>,
 }
 
 impl Inquiry {
-    /// Calculates. It can take seconds, and needs the ledger no more.
+    /// Runs the calculation. This can take seconds, and does not access the ledger.
     ///
     /// # Errors
-    /// When the items are no network, or the plan cannot be made.
+    /// Returns an error if the items do not form a valid network or the calculation fails.
     pub fn calculate(self) -> Result<Requirements, RequirementsError> {
         let Self {
             computed_at,
@@ -262,8 +261,8 @@ impl Inquiry {
 }
 
 impl Requirements {
-    /// The planned orders as they are firmed, each with its pegs to lines of plans: at most `pegs_max` lines
-    /// are told apart, of what is for further ones nothing is said.
+    /// Returns the planned orders in the form needed for firming, with their pegs to plan lines. Each order lists at
+    /// most `pegs_max` lines; further pegs are omitted.
     pub fn orders_to_firm(&self, pegs_max: usize) -> impl Iterator<Item = OrderToFirm> {
         let pegging = self.plan.pegging(pegs_max);
         self.plan.orders().map(move |(index, order)| {
@@ -281,11 +280,11 @@ impl Requirements {
 }
 
 impl Ledger {
-    /// Gathers what a calculation is made from. It takes time in proportion to items, lines of demand and
-    /// open orders; the calculation itself is done without the ledger.
+    /// Collects the input of a calculation. Takes time proportional to the number of items, demand lines and open
+    /// orders. The calculation itself then runs without the ledger.
     ///
     /// # Errors
-    /// When the question names what is not there.
+    /// Returns an error if the parameters refer to something that does not exist.
     pub fn inquire(&self, question: &Question) -> Result<Inquiry, RequirementsError> {
         self.known_plant(question.plant)?;
         let mut items = self.items_to_plan(question)?;
@@ -347,8 +346,7 @@ impl Ledger {
         Ok(inquiry)
     }
 
-    /// Refuses demand that needs a phantom made of nothing: no order for it could be released, or say what
-    /// it needs.
+    /// Rejects demand that requires a phantom without a BOM, because its orders could be neither exploded nor released.
     fn check_phantoms(&self, inquiry: &Inquiry) -> Result<(), Rejection> {
         let items = &self.production.items;
         let mut seen = vec![false; items.len() as usize];
@@ -373,14 +371,14 @@ impl Ledger {
         let calendar = self.calendar(plant).expect("every plant has a calendar");
         let week = std::array::from_fn(|day| calendar.weekdays >> day & 1 == 1);
         let planned = mrp::Calendar::new(week, &calendar.holidays, calendar.seconds_per_day);
-        planned.expect("a calendar of the ledger works on some day")
+        planned.expect("a stored calendar is valid")
     }
 
-    /// Makes an item what it is in a plant, by the plant's policy and the item's first supplier; answers where it comes from.
+    /// Applies the plant's policy and the item's first supplier to an item. Returns the item's source, if known.
     fn adapt(&self, plant: PlantId, item: &mut mrp::Item) -> Option<Procurement> {
         let policy = self.policy_in(plant, self.item(item.id)?);
         (item.safety_stock, item.maximum) = (policy.safety_stock, policy.maximum);
-        // A release makes a phantom within the order, wherever else it could be had.
+        // A release always expands a phantom within the order, even if another plant could supply it.
         if let Some(from) = policy.from.filter(|_| !item.phantom) {
             (item.source, item.lead_days_min) = (mrp::Source::Buy { lead_days: policy.lead_days }, 0);
             return Some(Procurement::Transfer(from));
@@ -393,7 +391,7 @@ impl Ledger {
     }
 
     fn available_to_plan(&self, plant: PlantId) -> Result<Vec<Stock>, RequirementsError> {
-        // No order gets anything out of a location that is frozen.
+        // Stock in a frozen location is not available to any order.
         let locations = self.plant(plant).into_iter().flat_map(|plant| plant.locations.iter().copied());
         let locations: Vec<_> = locations.filter(|location| self.active_account(*location).is_ok()).collect();
         let stocks = self.items().map(|item| self.stock_there(&locations, item.asset));
@@ -421,7 +419,7 @@ impl Ledger {
         Ok(self.production.items.iter().map(planned).collect())
     }
 
-    /// What has no bill of materials yet cannot be planned to be made, so it is planned to be bought.
+    /// Converts an item for planning. An item that has no BOM yet cannot be made, so it is planned as bought.
     pub(super) fn item_to_plan(&self, entry: &ItemEntry, boms: &[crate::table::Slot]) -> mrp::Item {
         let item = &entry.item;
         let is_made = !boms.is_empty() && (item.source == Source::Make || item.phantom);
@@ -441,8 +439,9 @@ impl Ledger {
         }
     }
 
-    /// What a released order lacks, and what a planned one will take; what an order still makes, and what it
-    /// yields besides: that comes with every unit, whatever becomes of it.
+    /// Adds a work order's demand and receipts. The demand is a released order's shortages or a planned order's full
+    /// requirements. The receipts are its remaining products and their by-products, which every unit yields regardless
+    /// of its outcome.
     fn add_open_order(&self, view: &WorkOrderView<'_>, inquiry: &mut Inquiry) -> Result<(), Rejection> {
         let order = view.order;
         let (demands, receipts) = (inquiry.askers.len() as u32, inquiry.coming.len() as u32);
@@ -458,7 +457,7 @@ impl Ledger {
         inquiry.add_receipt(coming, order.product, Quantity(order.left()), order.due);
         let yields = planned.iter().flat_map(|planned| &planned.yields).chain(view.yields.iter().copied());
         for order_yield in yields {
-            // In whole units of all, as it will be posted: parts of a unit add up over completions.
+            // Round the cumulative yield, as the postings do, because fractions add up across completions.
             let by = |units: u64| order_yield.of(units).ok_or(Rejection::Overflow);
             let quantity = by(order.quantity.0)?.saturating_sub(by(order.done())?);
             if quantity > 0 {
@@ -475,8 +474,8 @@ impl Ledger {
 }
 
 impl Inquiry {
-    /// Of what is due on one day, what was added first is served first: orders that are under way, then
-    /// plans, then what is in none.
+    /// Adds a demand line. Lines due on the same day are served in the order added: open orders, then plans, then
+    /// what-if lines.
     fn add_demand(&mut self, asker: Asker, item: AssetId, quantity: Quantity, due: Day) {
         if quantity > Quantity(0) {
             let id = self.askers.len() as u64;

@@ -1,8 +1,8 @@
-//! Materials are brought to the order that takes them.
+//! Staging: moving materials to the location of the work order that needs them.
 //!
-//! A plan counts all that a plant has, in whichever of its locations. So an order that is released gets what its own
-//! location lacks from the others: as movements of stock in the same record, in the order in which the plant names its
-//! locations. What is frozen gives nothing, and what the order's location may not hold is not brought.
+//! A plan counts a plant's stock in all its locations. A release therefore covers a shortage in the order's location
+//! from the other locations, in the order in which the plant lists them, as stock movements in the same record. Frozen
+//! locations supply nothing, and assets that the order's location may not hold are not moved.
 
 use super::records::WorkOrder;
 use super::release::Hold;
@@ -14,7 +14,7 @@ use crate::rules::Rule;
 use crate::types::{AssetId, Quantity, StockMoveKind};
 
 impl Ledger {
-    /// What can be brought to an order's location of a component, up to so much.
+    /// Returns the movements that bring up to `wanted` units of a component to the order's location.
     pub(super) fn to_bring(&self, order: &WorkOrder, component: AssetId, wanted: i64) -> Vec<StockMoved> {
         let to = order.location;
         let mut brought = Vec::new();
@@ -44,13 +44,13 @@ impl Ledger {
         brought
     }
 
-    /// Refuses to bring what is spread over more lots than one record can tell.
+    /// Rejects movements that span more lots than one record can list.
     pub(super) fn check_lots_brought(&self, holds: &[Hold]) -> Result<(), Rejection> {
         let brought = holds.iter().flat_map(|hold| &hold.brought);
         self.check_lots_taken(brought.map(|moved| (moved.from, moved.asset, moved.quantity)))
     }
 
-    /// Says what a release was refused for, behind its rejection.
+    /// After the rejection of a release, emits an event that lists the missing materials.
     pub(crate) fn tell_missing(&mut self, refused: &Body, reason: Rejection, effects: &mut Effects) {
         let Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, .. }) = *refused else { return };
         if reason != Rejection::InsufficientAvailable || !self.has(Rule::MissingTold) {
@@ -63,7 +63,7 @@ impl Ledger {
         }
     }
 
-    /// What nobody can bring an order of what it requires.
+    /// Returns the quantities of an order's requirements that no location of the plant can supply.
     fn missing_materials(&self, id: crate::types::WorkOrderId) -> Vec<MissingMaterial> {
         let parts = self.find_work_order(id).and_then(|slot| Ok((slot, self.parts_to_release(slot)?)));
         let Ok((slot, parts)) = parts else { return Vec::new() };
@@ -102,7 +102,7 @@ mod tests {
             Some(EventBody::MaterialsMissing(it)) => {
                 it.materials.iter().map(|it| (it.component, it.quantity.0)).collect()
             }
-            other => panic!("{other:?} is no list of what is missing"),
+            other => panic!("expected MaterialsMissing, got {other:?}"),
         }
     }
 
@@ -112,7 +112,7 @@ mod tests {
         shop.accept(to_yard(WHEEL, 15));
         shop.accept(to_yard(GLUE, 9));
         let id = shop.create(cart(4));
-        assert_eq!(shop.refuse(release(id)), Rejection::InsufficientAvailable, "the first release brought nothing");
+        assert_eq!(shop.refuse(release(id)), Rejection::InsufficientAvailable, "feature level 1 has no staging");
         shop.raise();
         shop.accept(release(id));
         assert_eq!((shop.balance(SHELF, WHEEL), shop.balance(YARD, WHEEL)), ((16, 16), (4, 0)));
@@ -126,7 +126,7 @@ mod tests {
         shop.accept(to_yard(WHEEL, 15));
         let work_order = shop.create(cart(6));
         assert_eq!(missing(&mut shop, work_order), [(WHEEL, 4)]);
-        assert_eq!(shop.balance(YARD, WHEEL), (15, 0), "nothing was brought");
+        assert_eq!(shop.balance(YARD, WHEEL), (15, 0), "nothing was moved");
         shop.accept(Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: true }));
         assert_eq!(shop.balance(SHELF, WHEEL), (20, 20));
         let (location, asset, quantity, from) = (YARD, WHEEL, Quantity(9), SUPPLIER);

@@ -1,8 +1,7 @@
-//! Movements of stock: receipts, issues, adjustments, counts, scrap, moves, disassembly.
+//! Stock movements: receipts, issues, adjustments, counts, scrap, moves and disassembly.
 //!
-//! Each is a transfer between a location and another account, with its lots and its reason. What is
-//! reserved stays where it is: a movement takes what is available, and no more. What was found gone is booked in
-//! any case ([`gone`](super::write_off)).
+//! Each is a transfer between a location and another account, with lots and a reason. A movement can take only
+//! available stock, not reserved stock. The exception is a [write-off](super::write_off), which is always posted.
 
 use super::release::EXPLOSION_MAX;
 use crate::command::{AdjustStock, CountStock, Disassemble, IssueStock, Material, MoveStock, ReceiveStock, ScrapStock};
@@ -71,8 +70,8 @@ impl Ledger {
         self.move_goods(moved, effects)
     }
 
-    /// The product goes into production, and its parts come from there. Which parts survive is a fact of the shop floor, so no
-    /// bill of materials is asked.
+    /// Moves the product into production and the recovered parts out of it. The BOM is not consulted, because only the
+    /// shop floor knows which parts survived.
     pub(crate) fn disassemble(&mut self, disassemble: &Disassemble, effects: &mut Effects) -> Result<(), Rejection> {
         let Disassemble { location, product, ref recovered } = *disassemble;
         let production = self.plant_of(location)?.production;
@@ -93,7 +92,7 @@ impl Ledger {
         };
         let mut moves = vec![moved(product, location, production)];
         moves.extend(recovered.iter().map(|part| moved(*part, production, location)));
-        // No two are of one asset, so none changes what another can do.
+        // Each movement has a different asset, so the movements can be validated independently.
         for (place, moved) in moves.iter().enumerate() {
             self.known_item(moved.asset)?;
             if moves[..place].iter().any(|other| other.asset == moved.asset) {
@@ -108,7 +107,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// What an account has of an asset, or of one of its lots.
+    /// Returns an account's posted quantity of an asset, or of one of its lots.
     fn on_hand(&self, account: AccountId, asset: AssetId, lot: Option<Code>) -> i64 {
         let Some(balance) = self.balances.entries.slot((account, asset)) else {
             return 0;
@@ -122,7 +121,7 @@ impl Ledger {
         }
     }
 
-    /// A movement between a location and its plant's account for differences.
+    /// Builds a movement between a location and its plant's adjustment account.
     fn difference(
         &self,
         kind: StockMoveKind,
@@ -137,7 +136,7 @@ impl Ledger {
         Ok(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason: Some(reason) })
     }
 
-    /// Refuses to take more out of an account than nobody holds. What must not be used, and is `blocked`, nobody does.
+    /// Rejects taking more than an account's unreserved stock. Units of a `blocked` lot are never reserved.
     pub(super) fn check_given(
         &self,
         from: AccountId,
@@ -162,7 +161,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Refuses a movement that cannot be; answers how much of what is held has to be given up for it.
+    /// Validates a movement. Returns the reserved quantity that must be released for it.
     fn check_move(&self, moved: &StockMoved) -> Result<i64, Rejection> {
         let StockMoved { kind, from, to, asset: id, quantity, lot, .. } = *moved;
         let amount = i64::try_from(quantity.0).map_err(|_| Rejection::Overflow)?;
@@ -194,7 +193,7 @@ impl Ledger {
         Ok(held)
     }
 
-    /// Carries out a movement that can be.
+    /// Applies a validated movement.
     pub(super) fn put_goods(&mut self, moved: StockMoved, effects: &mut Effects) {
         let StockMoved { from, to, asset, quantity, lot, .. } = moved;
         let amount = quantity.0 as i64;
@@ -264,7 +263,7 @@ mod tests {
         shop.accept(moved(4, "C"));
         assert_eq!(lots(&shop, YARD), named(&[("C", 4)]));
         shop.accept(count(GLUE, 9, Some("C")));
-        assert_eq!(lots(&shop, SHELF), named(&[("B", 3), ("C", 9)]), "what was found too much is of the lot");
+        assert_eq!(lots(&shop, SHELF), named(&[("B", 3), ("C", 9)]), "the surplus is added to the counted lot");
         assert_eq!(shop.refuse(receive(WHEEL, 1, Some("A"))), Rejection::NotLotTracked);
     }
 

@@ -1,7 +1,7 @@
-//! Substitutes in a plan: stock that nothing needs can take the place of materials that would have to be bought.
+//! Substitution proposals: using surplus stock in place of materials that would otherwise be bought.
 //!
-//! Only what is bought is looked at: nothing goes into it, so one proposal changes no other need. A customer who has ordered
-//! an item gets that item.
+//! Only bought items are considered. They have no components, so one proposal does not affect other requirements.
+//! Direct demand, such as a customer order, is never substituted.
 
 use std::collections::BTreeMap;
 
@@ -12,17 +12,18 @@ use crate::types::{AssetId, Day, Quantity};
 /// A substitute that could be used instead of buying.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Proposed {
-    /// What would be bought.
+    /// The item that would otherwise be bought.
     pub item: AssetId,
-    /// How much of it need not be.
+    /// The quantity of the item that no longer has to be bought.
     pub quantity: Quantity,
     /// The substitute.
     pub by: AssetId,
-    /// How much of that it takes.
+    /// The quantity of the substitute that is used.
     pub by_quantity: Quantity,
 }
 
-/// Item by item, and substitute by substitute, as much as is to spare. `is_material` says it of a line of demand.
+/// Proposes substitutes for each item in order of preference, up to their surplus stock. `is_material` returns whether
+/// the demand line at an index is a material requirement of a work order.
 pub(super) fn propose(
     plan: &Plan,
     substitutes: &[(AssetId, Vec<Substitute>)],
@@ -53,7 +54,7 @@ pub(super) fn propose(
     proposed
 }
 
-/// The most that would be missing on any day, if nothing were ordered.
+/// Returns the largest shortage on any day if no orders were planned.
 fn shortfall(plan: &Plan, item: AssetId) -> u64 {
     let mut days: BTreeMap<Day, i128> = BTreeMap::new();
     for (_, row) in plan.requirements_of(item) {
@@ -67,18 +68,18 @@ fn shortfall(plan: &Plan, item: AssetId) -> u64 {
         missing += more;
         most = missing.max(most);
     }
-    // No more than is needed, which fits 63 bits.
+    // The shortage is at most the total requirement, which fits in 63 bits.
     most as u64
 }
 
-/// The stock that is left when all needs are met from it, the safety stock too.
+/// Returns the stock left after covering all requirements, including safety stock.
 fn unneeded(plan: &Plan, item: AssetId) -> u64 {
     let stock = plan.supplies_of(item).filter(|(_, supply)| supply.origin == Origin::Stock);
     let needed = plan.requirements_of(item).map(|(_, row)| row.quantity.0).sum();
     stock.map(|(_, supply)| supply.quantity.0).sum::<u64>().saturating_sub(needed)
 }
 
-/// Counts substitutes as what they take the place of.
+/// Applies the proposals to the situation by converting stock of each substitute into stock of the replaced item.
 pub(super) fn count_on(proposed: &[Proposed], situation: &mut Situation) {
     let mut stock: BTreeMap<AssetId, u64> = situation.available.iter().map(|it| (it.item, it.quantity.0)).collect();
     for it in proposed {

@@ -1,14 +1,14 @@
-//! Quantities in other units than an item is kept in.
+//! Conversion between units of measure.
 //!
-//! The ledger counts every item in its asset's smallest unit, so that no balance depends on a conversion. Whoever takes a
-//! quantity from people converts it here, exactly or not at all.
+//! The ledger counts every item in its asset's smallest unit, so no balance depends on a conversion. Code that accepts
+//! quantities from users converts them here. A conversion is either exact or fails.
 
 use super::items::fits;
 use crate::command::Units;
 use crate::decimal::{self, DecimalError};
 use crate::types::Quantity;
 
-/// What a unit measures.
+/// The physical dimension of a unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Dimension {
     Mass,
@@ -17,8 +17,8 @@ enum Dimension {
     Volume,
 }
 
-/// Units that nobody has to declare, in nanograms, micrometres, square millimetres and microlitres. Pound and inch are those
-/// of the international agreement of 1959.
+/// The built-in units, with their sizes in nanograms, micrometres, square millimetres and microlitres. The pound and
+/// the inch follow the international agreement of 1959.
 const STANDARD: [(&str, Dimension, u64); 19] = [
     ("mg", Dimension::Mass, 1_000_000),
     ("g", Dimension::Mass, 1_000_000_000),
@@ -41,18 +41,18 @@ const STANDARD: [(&str, Dimension, u64); 19] = [
     ("m3", Dimension::Volume, 1_000_000_000),
 ];
 
-/// Why a quantity cannot be said in an item's own unit.
+/// An error converting a quantity to an item's own unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UnitError {
-    /// The number is none.
+    /// The number is invalid or out of range.
     Number(DecimalError),
-    /// Nothing leads from the unit to the item's.
+    /// There is no conversion from the unit to the item's unit.
     Unknown,
-    /// It is no whole number of the item's smallest unit.
+    /// The quantity is not a whole number of the item's smallest unit.
     Inexact,
 }
 
-/// One of a unit is the first number divided by the second of another, where both measure the same.
+/// Returns `(a, b)` such that one `unit` equals `a / b` of `other`, if both units have the same dimension.
 fn ratio(unit: &str, other: &str) -> Option<(u128, u128)> {
     if unit.eq_ignore_ascii_case(other) {
         return Some((1, 1));
@@ -67,7 +67,7 @@ fn ratio(unit: &str, other: &str) -> Option<(u128, u128)> {
 }
 
 impl Units {
-    /// Whether every conversion has a name of its own and a size.
+    /// Returns whether the number of conversions is within the limit and each has a unique name and a valid size.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         let names = || self.conversions.iter().map(|it| it.unit.as_str()).chain([self.stock.as_str()]);
@@ -80,11 +80,11 @@ impl Units {
                 .all(|it| !it.unit.as_str().is_empty() && is_own(it.unit.as_str()) && is_size(it.quantity))
     }
 
-    /// A decimal number of a unit, in the smallest unit of an item whose asset has this scale. The unit is one of the item's, or
-    /// a standard unit that measures the same as one of them.
+    /// Converts a decimal `number` in `unit` to the smallest unit of an item whose asset has this scale. The unit must
+    /// be one of the item's units, or a built-in unit with the same dimension as one of them.
     ///
     /// # Errors
-    /// See [`UnitError`].
+    /// Returns a [`UnitError`] if the number is invalid, the unit is unknown or the result is not exact.
     pub fn quantity(&self, number: &str, unit: &str, scale: u8) -> Result<Quantity, UnitError> {
         let overflow = UnitError::Number(DecimalError::Overflow);
         let stock = (self.stock.as_str(), 10_u128.checked_pow(scale.into()).ok_or(overflow)?);

@@ -1,4 +1,4 @@
-//! What a plant's stock is worth, at standard cost or at moving average cost, and why that changed.
+//! Stock valuation at standard or moving average cost, with changes broken down by cause.
 
 use std::collections::BTreeMap;
 
@@ -6,35 +6,36 @@ use super::records::Item;
 use crate::event::EventBody;
 use crate::types::{AccountId, Amount, Price, StockMoveKind};
 
-/// Why a plant has more or less of an item.
+/// The cause of a change in a plant's stock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum StockCause {
-    /// Suppliers brought it, less what went back to them.
+    /// Received from suppliers, net of returns.
     Supplied,
-    /// Work orders made it, less what turned out not to be made.
+    /// Produced by work orders, net of reversed completions.
     Made,
-    /// Work orders consumed it, less what they gave back.
+    /// Consumed by work orders, net of returned materials.
     Consumed,
-    /// It was issued to customers and others.
+    /// Issued to customers or other accounts.
     Issued,
-    /// It was bought and sold on markets.
+    /// Bought or sold on markets.
     Traded,
-    /// It was transferred.
+    /// Sent or received by ledger transfers.
     Transferred,
-    /// It came from another plant, or went there.
+    /// Moved to or from another plant.
     Moved,
-    /// It was thrown away.
+    /// Scrapped.
     Scrapped,
-    /// A count found more or less than there was in the books.
+    /// Corrected by a physical count.
     Counted,
-    /// The books were adjusted.
+    /// Corrected by a stock adjustment.
     Adjusted,
-    /// It was taken apart, or came out of what was.
+    /// Disassembled, or recovered by disassembly.
     Disassembled,
 }
 
 impl StockCause {
-    /// Why an event changed stock by an amount. It takes knowing which accounts are locations of any plant.
+    /// Classifies an event that changed stock by `amount`. `is_location` returns whether an account is a location of
+    /// any plant.
     #[must_use]
     pub fn of(event: &EventBody, amount: Amount, is_location: impl Fn(AccountId) -> bool) -> Self {
         match event {
@@ -63,32 +64,32 @@ impl StockCause {
     }
 }
 
-/// Units of an item, and what they are worth in the smallest unit of its currency.
+/// A quantity of an item and its value in the smallest unit of the item's currency.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Worth {
-    /// How many.
+    /// The quantity.
     pub quantity: i128,
-    /// Their value.
+    /// The value.
     pub value: i128,
 }
 
-/// What one whole unit of an item costs.
+/// The cost of one whole unit of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UnitCost {
-    /// In millionths of the currency's smallest unit.
+    /// The cost in millionths of the currency's smallest unit.
     millionths: i128,
     /// The decimal places of the item's asset.
     scale: u8,
 }
 
 impl UnitCost {
-    /// The standard cost of an item whose asset has this scale.
+    /// Returns the standard cost of an item whose asset has this scale.
     #[must_use]
     pub fn standard(item: &Item, scale: u8) -> Self {
         Self { millionths: item.fine_cost(), scale }
     }
 
-    /// What a quantity is worth, rounded down. What does not fit stays beyond 63 bits.
+    /// Returns the value of a quantity, rounded down. An overflow saturates to a value that still exceeds 63 bits.
     #[must_use]
     pub fn worth(self, quantity: i128) -> Worth {
         let per = 10_i128.pow(self.scale.into()) * i128::from(Item::FINE_COST_UNIT);
@@ -96,10 +97,10 @@ impl UnitCost {
     }
 }
 
-/// An item's stock at moving average cost, told of every change from the first on.
+/// An item's stock at moving average cost. It must be given every change since the beginning.
 ///
-/// What is bought adds what it cost. Everything else comes and goes at the average of that moment, or at the standard cost
-/// while there is no stock to have one. The last unit takes all value that is left, so that none is lost to rounding.
+/// Purchases are added at their actual cost. All other movements use the current average, or the standard cost if there
+/// is no stock. The last unit takes all remaining value, so none is lost to rounding.
 #[derive(Debug, Clone)]
 pub struct MovingAverage {
     standard: UnitCost,
@@ -109,13 +110,13 @@ pub struct MovingAverage {
 }
 
 impl MovingAverage {
-    /// No stock.
+    /// Creates a valuation with no stock.
     #[must_use]
     pub fn new(standard: UnitCost) -> Self {
         Self { standard, opening: Worth::default(), changes: BTreeMap::new(), held: Worth::default() }
     }
 
-    /// Books a change, with what one whole unit was bought for, if it was; answers what there is then.
+    /// Records a change and returns the resulting stock. For a purchase, `price` is the price of one whole unit.
     pub fn book(&mut self, cause: StockCause, quantity: i128, price: Option<Price>) -> Worth {
         let (before, after) = (self.held, self.held.quantity + quantity);
         let paid = |price: Price| UnitCost {
@@ -135,13 +136,13 @@ impl MovingAverage {
         self.held
     }
 
-    /// What was booked so far is what there was before.
+    /// Starts the reporting period: the current stock becomes the opening stock.
     pub fn open(&mut self) {
         self.opening = self.held;
         self.changes.clear();
     }
 
-    /// What there was, what became of it, and what there is.
+    /// Ends the reporting period and returns the opening stock, the changes and the closing stock.
     #[must_use]
     pub fn close(self) -> StockValue {
         let changes = self.changes.into_iter().filter(|(_, worth)| *worth != Worth::default());
@@ -149,20 +150,21 @@ impl MovingAverage {
     }
 }
 
-/// What a plant had of an item, what became of it, and what it has.
+/// The valuation of a plant's stock of one item over a period.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StockValue {
-    /// Before.
+    /// The stock at the start of the period.
     pub opening: Worth,
-    /// By cause, none of them for nothing.
+    /// The non-zero changes, by cause.
     pub changes: Vec<(StockCause, Worth)>,
-    /// After.
+    /// The stock at the end of the period.
     pub closing: Worth,
 }
 
 impl StockValue {
-    /// Values stock at what one whole unit costs. Values are rounded down to whole units of the currency; a change is worth
-    /// what it makes of the value before it, so that opening and changes add up to the closing.
+    /// Values stock at a fixed unit cost. Values are rounded down to the currency's smallest unit. Each change is
+    /// valued as the difference between the rounded totals, so the opening value plus the changes equals the closing
+    /// value.
     #[must_use]
     pub fn at_cost(opening: i128, changes: &BTreeMap<StockCause, i128>, cost: UnitCost) -> Self {
         let worth = |quantity| cost.worth(quantity);
@@ -204,7 +206,7 @@ mod tests {
         assert_eq!(book(Supplied, 1, Some(121)), 2_881);
         assert_eq!(book(Consumed, -24, None), 0, "the last unit takes the odd cent");
         assert_eq!(book(Consumed, -2, None), -200, "below zero");
-        assert_eq!(book(Supplied, 5, Some(90)), 270, "what is left is what was bought");
+        assert_eq!(book(Supplied, 5, Some(90)), 270, "the remaining stock has the purchase price");
         let value = stock.close();
         assert_eq!(value.changes.iter().map(|(_, worth)| worth.value).sum::<i128>(), value.closing.value);
     }

@@ -1,4 +1,4 @@
-//! Work centres: how long they work, and what open work orders still ask of them.
+//! Work centres: their capacities, and the remaining work of open work orders.
 
 use std::ops::Range;
 
@@ -12,7 +12,7 @@ use crate::rejection::Rejection;
 use crate::types::{Code, PlantId};
 
 impl Capacity {
-    /// Whether its days are in order, each once, and no more than there may be.
+    /// Returns whether the exception days are strictly ascending and within the limit.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.days.len() <= Self::DAYS_MAX && self.days.is_sorted_by(|one, next| one.day < next.day)
@@ -20,7 +20,8 @@ impl Capacity {
 }
 
 impl Ledger {
-    /// No order follows from a capacity, so a calculation that is being firmed stays up to date.
+    /// Sets a work centre's capacity. Capacities do not affect planned orders, so this does not invalidate a
+    /// calculation that is being firmed.
     pub(crate) fn set_work_centre(&mut self, set: &SetWorkCentre, effects: &mut Effects) -> Result<(), Rejection> {
         self.known_plant(set.key.plant)?;
         let others = self.work_centres(set.key.plant).filter(|(name, _)| *name != set.key.name).count();
@@ -37,17 +38,18 @@ impl Ledger {
         Ok(())
     }
 
-    /// The work centres of a plant that have a capacity of their own, by name.
+    /// Returns a plant's work centres that have their own capacity, ordered by name.
     pub fn work_centres(&self, plant: PlantId) -> impl Iterator<Item = (Code, &Capacity)> {
         let all = WorkCentreKey { plant, name: Code::FIRST }..=WorkCentreKey { plant, name: Code::LAST };
         self.production.capacities.range(all).map(|(key, capacity)| (key.name, capacity))
     }
 
-    /// What is left to do of an order whose demands and receipts have these places in a situation. An operation is set up
-    /// until its first report, and is over when all units that are left have passed it.
+    /// Returns the remaining work of an order whose demands and receipts have these indexes in a situation. An
+    /// operation includes its setup time until its first report, and is finished once all remaining units have passed
+    /// it.
     pub(super) fn work_left(&self, view: &WorkOrderView<'_>, demands: Range<u32>, receipts: Range<u32>) -> UnderWay {
         let order = view.order;
-        let bom = self.bom(order.product, order.version).expect("versions stay for ever");
+        let bom = self.bom(order.product, order.version).expect("BOM versions are never deleted");
         let (mut units, mut steps) = (order.quantity.0, Vec::new());
         for (place, operation) in bom.operations.iter().enumerate() {
             let (good, scrap) = view.operations.get(place).map_or((0, 0), |done| (done.good.0, done.scrap.0));

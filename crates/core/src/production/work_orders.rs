@@ -1,4 +1,4 @@
-//! Work orders in memory; their beginning, their holding up and their end.
+//! The in-memory work orders, and their creation and state changes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,48 +15,48 @@ use crate::types::{
     AccountId, AssetId, Code, CommandId, PlanId, PlantId, Quantity, WorkOrderChange, WorkOrderId, WorkOrderState,
 };
 
-/// A work order in memory.
+/// The in-memory form of a work order.
 #[derive(Debug)]
 pub struct WorkOrderEntry {
-    /// The record.
+    /// The stored record.
     pub order: WorkOrder,
-    /// Its version's slot.
+    /// The slot of the order's BOM version.
     pub bom: Slot,
-    /// The slots of what it requires, in order.
+    /// The slots of the material requirements, in order.
     pub lines: Vec<Slot>,
-    /// The slots of what it yields besides, in order.
+    /// The slots of the by-products, in order.
     pub yields: Vec<Slot>,
-    /// The slots of its operations, in order.
+    /// The slots of the operations, in order.
     pub operations: Vec<Slot>,
-    /// The slots of the lots that were issued to it, by component and number.
+    /// The slots of the issued lots, by component and lot number.
     pub lots: BTreeMap<(AssetId, Code), Slot>,
 }
 
 impl WorkOrderEntry {
-    /// An order without parts.
+    /// Creates an entry without parts.
     pub fn new(order: WorkOrder, bom: Slot) -> Self {
         let (lines, yields, operations) = (Vec::new(), Vec::new(), Vec::new());
         Self { order, bom, lines, yields, operations, lots: BTreeMap::new() }
     }
 
-    /// The slots of all its parts, in order.
+    /// Returns the slots of all the order's parts, in order.
     pub fn parts(&self) -> impl Iterator<Item = Slot> {
         [&self.lines, &self.yields, &self.operations].into_iter().flatten().copied()
     }
 }
 
-/// Every work order that has not ended.
+/// All open work orders.
 #[derive(Debug, Default)]
 pub struct WorkOrders {
     /// The orders.
     pub entries: Slab<WorkOrderEntry>,
-    /// Their parts.
+    /// The parts of all orders.
     pub parts: Slab<WorkOrderPart>,
-    /// The lots that were issued to them.
+    /// The lots issued to all orders.
     pub lots: Slab<IssuedLot>,
-    /// By id.
+    /// The slot of each order, by id.
     pub by_id: BTreeMap<WorkOrderId, Slot>,
-    /// By the location whose stock they hold.
+    /// The orders, indexed by the location in which they reserve stock.
     pub by_location: BTreeSet<(AccountId, WorkOrderId)>,
 }
 
@@ -70,58 +70,58 @@ impl WorkOrders {
         slot
     }
 
-    /// What the order requires in the part of this slot.
+    /// Returns the requirement in this part slot.
     ///
     /// # Panics
-    /// When the part is not a line: the state is broken.
+    /// Panics if the part is not a line, which means that the state is corrupt.
     pub fn line(&self, part: Slot) -> &Requirement {
         match &self.parts[part].part {
             Progress::Line(line) => line,
-            other => panic!("a line's slot holds {other:?}"),
+            other => panic!("expected a line, found {other:?}"),
         }
     }
 
-    /// The same, to change.
+    /// Like [`Self::line`], but returns a mutable reference.
     pub fn line_mut(&mut self, part: Slot) -> &mut Requirement {
         match &mut self.parts[part].part {
             Progress::Line(line) => line,
-            other => panic!("a line's slot holds {other:?}"),
+            other => panic!("expected a line, found {other:?}"),
         }
     }
 
-    /// What the order yields besides by the part of this slot.
+    /// Returns the by-product in this part slot.
     ///
     /// # Panics
-    /// When the part is not a yield: the state is broken.
+    /// Panics if the part is not a yield, which means that the state is corrupt.
     pub fn order_yield(&self, part: Slot) -> &OrderYield {
         match &self.parts[part].part {
             Progress::Yield(order_yield) => order_yield,
-            other => panic!("a yield's slot holds {other:?}"),
+            other => panic!("expected a yield, found {other:?}"),
         }
     }
 
-    /// How far the operation in the part of this slot is.
+    /// Returns the progress of the operation in this part slot.
     ///
     /// # Panics
-    /// When the part is not an operation: the state is broken.
+    /// Panics if the part is not an operation, which means that the state is corrupt.
     pub fn operation(&self, part: Slot) -> &OperationProgress {
         match &self.parts[part].part {
             Progress::Operation(operation) => operation,
-            other => panic!("an operation's slot holds {other:?}"),
+            other => panic!("expected an operation, found {other:?}"),
         }
     }
 
-    /// The same, to change.
+    /// Like [`Self::operation`], but returns a mutable reference.
     pub fn operation_mut(&mut self, part: Slot) -> &mut OperationProgress {
         match &mut self.parts[part].part {
             Progress::Operation(operation) => operation,
-            other => panic!("an operation's slot holds {other:?}"),
+            other => panic!("expected an operation, found {other:?}"),
         }
     }
 }
 
 impl Ledger {
-    /// An order keeps the version of its bill of materials that it is created with.
+    /// Creates a work order. Its BOM version is fixed from then on.
     pub(crate) fn create_work_order(
         &mut self,
         command: CommandId,
@@ -134,7 +134,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// The version that a new order is made by, if the order is one that can be.
+    /// Validates a new order and returns the slot of its BOM version.
     pub(super) fn check_work_order(&self, new: &CreateWorkOrder) -> Result<Slot, Rejection> {
         self.known_plant(new.plant)?;
         for location in [new.location, new.output] {
@@ -156,9 +156,9 @@ impl Ledger {
         Ok(bom)
     }
 
-    /// Refuses an order that takes or yields more of something than can be planned: it would stop every
-    /// calculation of its plant. What it takes of all components together is bounded first, at the cost of one
-    /// look at each line; what is beyond is looked at component by component, phantoms included.
+    /// Rejects an order whose requirements or by-products exceed the maximum order quantity, because it would make
+    /// every calculation for its plant fail. The fast path checks the total of all lines in one pass. If that is too
+    /// large or there are phantoms, each component is checked separately, with phantoms expanded.
     fn check_size(&self, new: &CreateWorkOrder, bom: Slot) -> Result<(), Rejection> {
         let entry = &self.production.boms[bom];
         let is_phantom = |line: &BomLine| self.item(line.component).is_some_and(|item| item.phantom);
@@ -176,7 +176,7 @@ impl Ledger {
             return Ok(());
         }
         let draft = self.draft_work_order(CommandId(0), new, bom, None);
-        // What else is wrong with it is told when it is released.
+        // Any other problem is reported when the order is released.
         let parts = match self.requirements(&draft) {
             Err(Rejection::Overflow) => return Err(Rejection::Overflow),
             Err(_) => return Ok(()),
@@ -233,7 +233,7 @@ impl Ledger {
         if of.id == plant { Ok(()) } else { Err(Rejection::NotALocation) }
     }
 
-    /// Goes on for frozen accounts too, as nothing but a release of what is held is done.
+    /// Changes an order's state. This also works for frozen accounts, because it can only free reservations.
     pub(crate) fn set_work_order(&mut self, set: &SetWorkOrder, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.find_work_order(set.work_order)?;
         let order = &self.production.work_orders.entries[slot].order;
@@ -276,7 +276,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Gives back all that an order holds.
+    /// Frees all of an order's reservations.
     pub(super) fn release_materials(&mut self, slot: Slot, effects: &mut Effects) {
         let location = self.production.work_orders.entries[slot].order.location;
         for place in 0..self.production.work_orders.entries[slot].lines.len() {
@@ -291,7 +291,7 @@ impl Ledger {
             if injected_bugs::is_active(Bug::ReservationKept) {
                 continue;
             }
-            let balance = self.balances.entries.slot(key).expect("what is reserved has a balance");
+            let balance = self.balances.entries.slot(key).expect("a reservation has a balance");
             self.post(balance, 0, -(reserved.0 as i64), effects);
         }
     }
@@ -313,24 +313,24 @@ impl Ledger {
         self.put_deviations(entry.order.id, Vec::new());
     }
 
-    /// The slot of a work order that has not ended.
+    /// Returns the slot of an open work order.
     ///
     /// # Errors
-    /// [`Rejection::WorkOrderNotOpen`] for what was there once: the ledger keeps no ended orders, so any
-    /// event's number up to now counts as one. [`Rejection::UnknownWorkOrder`] otherwise.
+    /// Returns [`Rejection::WorkOrderNotOpen`] if the order may have existed. The ledger does not keep ended orders, so
+    /// this applies to any id up to the current sequence. Returns [`Rejection::UnknownWorkOrder`] otherwise.
     pub(super) fn find_work_order(&self, id: WorkOrderId) -> Result<Slot, Rejection> {
         let past = id > WorkOrderId(0) && id.0 <= self.sequence().0;
         let missing = if past { Rejection::WorkOrderNotOpen } else { Rejection::UnknownWorkOrder };
         self.production.work_orders.by_id.get(&id).copied().ok_or(missing)
     }
 
-    /// Where an open work order is made.
+    /// Returns the plant of an open work order.
     pub(crate) fn plant_of_order(&self, id: WorkOrderId) -> Option<PlantId> {
         let orders = &self.production.work_orders;
         orders.by_id.get(&id).map(|&slot| orders.entries[slot].order.plant)
     }
 
-    /// Refuses work on an order that is held, or in none of these states.
+    /// Returns the order, or rejects it if it is on hold or not in one of `states`.
     pub(super) fn workable(&self, slot: Slot, states: &[WorkOrderState]) -> Result<WorkOrder, Rejection> {
         let order = self.production.work_orders.entries[slot].order;
         if order.held {
@@ -340,7 +340,7 @@ impl Ledger {
     }
 }
 
-/// Whether an order, a planned purchase or a line of demand can be for so much.
+/// Returns whether a quantity is valid for a work order, a planned purchase or a demand line.
 pub fn can_be_ordered(quantity: Quantity) -> bool {
     quantity > Quantity(0) && quantity <= CreateWorkOrder::QUANTITY_MAX
 }
@@ -374,7 +374,7 @@ mod tests {
             (cart(0), Rejection::Overflow),
             (cart(1 << 63), Rejection::Overflow),
             (cart(CreateWorkOrder::QUANTITY_MAX.0 + 1), Rejection::Overflow),
-            // So many carts can be, but not their wheels.
+            // The quantity of carts is valid, but the required quantity of wheels is not.
             (cart(CreateWorkOrder::QUANTITY_MAX.0 / 4 + 1), Rejection::Overflow),
         ] {
             assert_eq!(shop.refuse(Body::CreateWorkOrder(new)), reason);
@@ -409,7 +409,7 @@ mod tests {
         let other = Rejection::WorkOrderInOtherState;
         let id = shop.create(cart(1));
         for change in [WorkOrderChange::Start, WorkOrderChange::Close, WorkOrderChange::Resume] {
-            assert_eq!(shop.refuse(set(id, change)), other, "{change:?} of a planned one");
+            assert_eq!(shop.refuse(set(id, change)), other, "{change:?} on a planned order");
         }
         let id = shop.release(cart(1));
         shop.accept(set(id, WorkOrderChange::Hold));

@@ -1,9 +1,10 @@
-//! Goods that are found gone although somebody holds them.
+//! Write-offs of goods that are reserved.
 //!
-//! A count, an adjustment and scrap say what is so: the books follow, whatever was promised of the goods. What is then
-//! held beyond what there is is given up by those who lose least by it. First work orders, which stay and lack it: of
-//! those the one that begins last, which has the most time to get it again. Then orders on markets, and at last pending
-//! transfers, which nobody could settle: they end, the youngest first.
+//! A count, an adjustment or scrap records a physical fact, so it is posted regardless of reservations. Reservations
+//! that exceed the remaining stock are then released, starting where that does the least harm. Work orders lose theirs
+//! first and stay open with a shortage; the order that starts last goes first, because it has the most time to replace
+//! the goods. Next, orders on markets are cancelled. Finally, pending transfers, which could no longer settle, are
+//! voided. Orders and transfers are each taken newest first.
 
 use std::cmp::Reverse;
 
@@ -17,18 +18,18 @@ use crate::table::Slot;
 use crate::types::{AccountId, AssetId, CancelReason, Quantity, StockMoveKind, WorkOrderId};
 
 impl StockMoveKind {
-    /// Whether it says that goods are gone, instead of taking them.
+    /// Returns whether this kind of movement records a loss, rather than requesting goods.
     pub(super) const fn finds_gone(self) -> bool {
         matches!(self, Self::Adjustment | Self::Count | Self::Scrap)
     }
 }
 
 impl Ledger {
-    /// How much of what is held has to be given up, so that an account can do without `amount` that is gone. What
-    /// must not be used goes last, unless it is `blocked` itself: that is held by nobody.
+    /// Returns the reserved quantity that must be released to write off `amount`. Blocked stock is written off last,
+    /// unless the specified lot is itself `blocked`, in which case it is not reserved.
     ///
     /// # Errors
-    /// When there was not so much: then it cannot be gone.
+    /// Returns a rejection if the account does not have `amount`.
     pub(super) fn held_and_gone(&self, owner: Slot, asset: Slot, amount: i64, blocked: bool) -> Result<i64, Rejection> {
         let account = &self.accounts[owner].account;
         let balance = self.balance(account.id, self.assets[asset].id);
@@ -48,7 +49,7 @@ impl Ledger {
         let kept = if blocked { 0 } else { i128::from(self.blocked_stock(account.id, balance.asset)) };
         let usable = i128::from(balance.posted.0) + credit - kept;
         let free = (usable - i128::from(balance.reserved.0)).max(0);
-        // Of two that are not below zero one is at most the amount.
+        // Both values are at most `amount` and are not negative, so the casts are lossless.
         let gone = usable.min(amount.into()).max(0) as i64;
         let spent = free.min(gone.into()) as i64;
         let slot = self.balances.entries.slot((account.id, balance.asset));
@@ -56,10 +57,10 @@ impl Ledger {
         Ok(gone - spent)
     }
 
-    /// Takes so much of an asset, which is gone, from those who hold it in a location.
+    /// Releases reservations of an asset in a location until `missing` units are freed.
     pub(super) fn give_up(&mut self, location: AccountId, asset: AssetId, missing: i64, effects: &mut Effects) {
         let mut missing = missing.unsigned_abs();
-        let balance = self.balances.entries.slot((location, asset)).expect("what is held has a balance");
+        let balance = self.balances.entries.slot((location, asset)).expect("a reservation has a balance");
         for (order, place) in self.holding_work_orders(location, asset) {
             if missing == 0 {
                 return;
@@ -86,11 +87,11 @@ impl Ledger {
                 self.cancel_resting(slot, CancelReason::GoodsGone, effects);
             }
         }
-        let asset = self.assets.slot(asset).expect("assets stay for ever");
+        let asset = self.assets.slot(asset).expect("assets are never deleted");
         self.void_youngest(owner, asset, missing, effects);
     }
 
-    /// The work orders that hold an asset of a location, with the place of the line: who begins last comes first.
+    /// Returns the work orders that reserve an asset in a location, each with its line index, latest start first.
     fn holding_work_orders(&self, location: AccountId, asset: AssetId) -> Vec<(Slot, usize)> {
         let orders = &self.production.work_orders;
         let holds = |line: &Requirement| line.component == asset && line.reserved > Quantity(0);
@@ -147,7 +148,7 @@ mod tests {
         let (location, asset, lot) = (SHELF, WHEEL, None);
         shop.accept(Body::AdjustStock(AdjustStock { location, asset, difference, lot, reason }));
         assert_eq!(short(&shop), [8, 3]);
-        // What was found again goes to who asks for it.
+        // Stock that is found again must be reserved by another release.
         shop.accept(count(20));
         for work_order in [early, late] {
             shop.accept(Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: false }));
@@ -168,7 +169,7 @@ mod tests {
         assert_eq!(shop.balance(SHELF, WHEEL), (20, 20));
         shop.accept(count(13));
         assert_eq!((shop.balance(SHELF, WHEEL), short(&shop)), ((13, 13), vec![7]));
-        // One wheel is still held by the work order; the younger order of the two ends.
+        // The work order still reserves one wheel. The newer of the two sell orders is cancelled.
         let events = shop.accept(count(10));
         let reasons = events.iter().filter_map(|event| match event {
             EventBody::OrderCancelled(it) => Some((it.open.0, it.reason)),
@@ -179,6 +180,6 @@ mod tests {
         let events = shop.accept(count(0));
         assert!(events.iter().any(|event| matches!(event, EventBody::PendingVoided(_))), "{events:?}");
         assert_eq!(shop.balance(SHELF, WHEEL), (0, 0));
-        assert_eq!(shop.refuse(scrap(1)), Rejection::InsufficientAvailable, "what is not there cannot break");
+        assert_eq!(shop.refuse(scrap(1)), Rejection::InsufficientAvailable, "there is no stock left to scrap");
     }
 }

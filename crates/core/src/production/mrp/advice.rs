@@ -1,9 +1,9 @@
-//! What should become of orders that are under way: of one that comes too late, too early, for less than it brings, or for
-//! nothing.
+//! Rescheduling advice for open orders that are late, early, too large or not needed.
 //!
-//! Net requirements take what is under way as it is, and order more where it comes too late. Whoever can have it earlier
-//! needs no other order. So stock and receipts alone, without planned orders, are laid along the item's requirements: the
-//! first unit of a receipt says when it is needed, the last how much of it.
+//! Netting takes open orders as given and plans a new order if one arrives too late. Expediting the open order would
+//! make the new one unnecessary. The advice therefore matches only stock and scheduled receipts, without planned
+//! orders, against the item's requirements. A receipt's first unit determines when it is needed, and its last used unit
+//! how much is needed.
 
 use super::calendar::{Calendar, Day};
 use super::network::Network;
@@ -11,25 +11,25 @@ use super::plan::{Origin, Plan};
 use super::situation::Situation;
 use crate::types::Quantity;
 
-/// An order that comes fewer days too early than this is left alone.
+/// The minimum number of days that an order must be early before postponing it is advised.
 pub const EARLY_DAYS: i32 = 7;
 
-/// What should become of a receipt.
+/// A recommended change to a scheduled receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Advice {
-    /// It is needed by this day, which is before it comes.
+    /// The receipt is needed by this day, which is before it arrives.
     Expedite(Day),
-    /// It is not needed before this day.
+    /// The receipt is not needed until this day.
     Postpone(Day),
-    /// No more than this is needed of it.
+    /// Only this quantity of the receipt is needed.
     Reduce(Quantity),
-    /// Nothing is needed of it.
+    /// The receipt is not needed.
     Cancel,
 }
 
 impl Plan {
-    /// What should become of receipts, by their places in the situation: item by item, those that come first before
-    /// others. One can be for less and for another day.
+    /// Returns advice for receipts, identified by their index in the situation. It is ordered by item, then by arrival.
+    /// One receipt can get advice on both its quantity and its day.
     pub fn advice(&self, network: &Network, situation: &Situation) -> Vec<(u32, Advice)> {
         let mut advice = Vec::new();
         for (section, node) in self.sections.iter().zip(&network.nodes) {
@@ -48,7 +48,7 @@ impl Plan {
                     match needed.filter(|_| used > 0) {
                         None => advice.push((receipt, Advice::Cancel)),
                         Some(needed) => {
-                            // What the lot rule and the maximum make of it is no more than would be ordered.
+                            // Advise a reduction only if a new order under the lot rule and maximum would be smaller.
                             let wanted = Quantity(used + node.maximum.saturating_sub(node.safety_stock));
                             let least = node.lot.orders_for(wanted).map(|(count, size)| count.saturating_mul(size.0));
                             if least.is_ok_and(|least| least < quantity) {
@@ -66,7 +66,7 @@ impl Plan {
     }
 }
 
-/// Whether something that is due on a day, or overdue and expected now, should come on another.
+/// Returns advice to reschedule a receipt, if any. `expected` is its due day, or the planning date if it is overdue.
 fn moved(calendar: &Calendar, due: Day, expected: Day, needed: Day) -> Option<Advice> {
     let needed = calendar.back(needed, 0).unwrap_or(needed);
     if needed < expected {

@@ -1,25 +1,24 @@
-//! The time-phased record of an item: the table that a planner reads, by buckets of days.
+//! An item's time-phased MRP record: the table of time buckets that a planner reads.
 
 use super::calendar::Day;
 use super::plan::{Need, Origin, Plan};
 use crate::types::{AssetId, Quantity};
 
-/// Stretches of days, one after the other. What lies before the first is shown in the first, what
-/// lies behind the last in the last.
+/// Consecutive periods of days. The first bucket also includes all earlier days, and the last all later days.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Buckets {
     starts: Vec<Day>,
 }
 
 impl Buckets {
-    /// Buckets that begin on these days, or nothing when there are none or they do not ascend.
+    /// Creates buckets that start on these days. Returns `None` if `starts` is empty or not strictly ascending.
     #[must_use]
     pub fn new(starts: Vec<Day>) -> Option<Self> {
         (!starts.is_empty() && starts.is_sorted_by(|a, b| a < b)).then_some(Self { starts })
     }
 
-    /// `count` buckets of `days` days each from `first` on, or nothing when either is zero or there are
-    /// no such days.
+    /// Creates `count` buckets of `days` days each, starting at `first`. Returns `None` if either number is zero or a
+    /// day is out of range.
     #[must_use]
     pub fn regular(first: Day, days: u32, count: u32) -> Option<Self> {
         let start = |bucket: u32| i32::try_from(i64::from(first.0) + i64::from(days) * i64::from(bucket)).ok().map(Day);
@@ -27,7 +26,7 @@ impl Buckets {
         Self::new((0..count).map_while(start).collect())
     }
 
-    /// The first days.
+    /// Returns the first day of each bucket.
     #[must_use]
     pub fn starts(&self) -> &[Day] {
         &self.starts
@@ -41,25 +40,25 @@ impl Buckets {
 /// One bucket of an item's time-phased record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Bucket {
-    /// Its first day.
+    /// The first day of the bucket.
     pub start: Day,
-    /// What is needed, by demand and by orders that the item goes into.
+    /// The gross requirement, from demand and from orders that use the item.
     pub gross: Quantity,
-    /// What comes in anyway: scheduled receipts, and by-products of planned orders.
+    /// The scheduled receipts and the by-products of planned orders.
     pub scheduled: Quantity,
-    /// What is left at the end, if all goes as planned.
+    /// The projected stock at the end of the bucket.
     pub projected: Quantity,
-    /// What neither stock nor scheduled receipts cover, safety stock included: the net requirement, on
-    /// the days that the orders for it are due.
+    /// The net requirement, including safety stock, that stock and scheduled receipts do not cover. It is counted on
+    /// the due days of the orders that cover it.
     pub net: Quantity,
-    /// Planned orders by the day they are due.
+    /// The quantity of the planned orders that are due in the bucket.
     pub planned_receipts: Quantity,
-    /// Planned orders by the day they have to begin.
+    /// The quantity of the planned orders that must start in the bucket.
     pub planned_releases: Quantity,
 }
 
 impl Plan {
-    /// The item's record, one bucket after the other; nothing when there is no such item.
+    /// Returns the item's time-phased record, or `None` if the item is unknown.
     #[must_use]
     pub fn record(&self, item: AssetId, buckets: &Buckets) -> Option<Vec<Bucket>> {
         let section = self.section(item)?;
@@ -73,7 +72,7 @@ impl Plan {
             planned_receipts: none,
             planned_releases: none,
         };
-        // No sum can overflow: an item's requirements and its supplies each add up to 63 bits.
+        // No sum can overflow: an item's total requirements and total supplies each fit in 63 bits.
         let mut record: Vec<Bucket> = buckets.starts.iter().map(empty).collect();
         for (_, requirement) in self.requirements_of(item).filter(|(_, row)| row.need != Need::SafetyStock) {
             record[buckets.of(requirement.day)].gross.0 += requirement.quantity.0;
@@ -96,7 +95,7 @@ impl Plan {
         }
         for bucket in &mut record {
             on_hand += bucket.scheduled.0 + bucket.planned_receipts.0;
-            // Requirements of a day are covered by what is there on that day, so of a bucket too.
+            // This cannot underflow: each day's requirements are covered on that day, and so are each bucket's.
             on_hand -= bucket.gross.0;
             bucket.projected = Quantity(on_hand);
         }

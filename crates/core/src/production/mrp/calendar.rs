@@ -1,60 +1,59 @@
-//! The planning calendar: which days are worked, and the way from a due day back to a release day.
+//! The planning calendar: working days, and offsetting a day by a lead time.
 //!
-//! Working days are counted, not walked: a lead time of years costs as much as one of a day.
+//! Working days are calculated rather than iterated, so a lead time of years costs no more than a lead time of one day.
 
 pub use crate::types::Day;
 
-/// Days of a week that are worked, Monday first.
+/// The working days of the week, starting with Monday.
 pub type Week = [bool; WEEK];
 
 const WEEK: usize = 7;
-/// Days from a Monday to day zero.
+/// The number of days from the preceding Monday to day zero.
 const MONDAY_TO_EPOCH: i64 = 3;
 
-/// Why a calendar is none.
+/// The reason why a calendar is invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CalendarError {
-    /// No day of the week is worked.
+    /// No day of the week is a working day.
     NoWorkingDay,
-    /// A working day has no working time.
+    /// The working time per day is zero.
     NoWorkingTime,
 }
 
 impl std::fmt::Display for CalendarError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Self::NoWorkingDay => write!(f, "no day of the week is worked"),
-            Self::NoWorkingTime => write!(f, "a working day has no working time"),
+            Self::NoWorkingDay => write!(f, "the calendar has no working days"),
+            Self::NoWorkingTime => write!(f, "the calendar's working time per day is zero"),
         }
     }
 }
 
 impl std::error::Error for CalendarError {}
 
-/// Which days are worked, and for how long.
+/// The working days and the working time per day.
 ///
-/// Days of the week that are worked are numbered through all weeks. A holiday among them takes its
-/// number away from those behind it, so that both ways between a day and its number are a search.
+/// Working weekdays are numbered consecutively across all weeks. Each holiday among them reduces the numbers of all
+/// later days by one, so converting between a day and its number is a binary search in either direction.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Calendar {
     seconds_per_day: u32,
-    /// Of each day of the week: how many worked days of its week come before it.
+    /// For each day of the week: the number of working weekdays before it in the same week.
     before: [i64; WEEK],
     week: Week,
-    /// The days of the week that are worked, Monday is 0.
+    /// The working weekdays, with 0 for Monday.
     worked: Vec<i64>,
-    /// The numbers, by the week alone, of the holidays that would be worked. Ascending.
+    /// The holidays that fall on working weekdays, numbered as if there were no holidays. Ascending.
     holidays: Vec<i64>,
-    /// Of each of them: how many days are really worked before it. Ascending.
+    /// For each of `holidays`: the number of actual working days before it. Ascending.
     worked_before_holiday: Vec<i64>,
 }
 
 impl Calendar {
-    /// A calendar: the days of the week that are worked, the days that are not although their week
-    /// says so (in any order), and the working time of a day in seconds.
+    /// Creates a calendar from the working weekdays, the holidays (in any order) and the working time per day.
     ///
     /// # Errors
-    /// When nothing is ever worked.
+    /// Returns an error if there is no working weekday or the working time is zero.
     pub fn new(week: Week, holidays: &[Day], seconds_per_day: u32) -> Result<Self, CalendarError> {
         let worked: Vec<i64> = (0..).zip(week).filter(|(_, works)| *works).map(|(day, _)| day).collect();
         if worked.is_empty() {
@@ -81,47 +80,47 @@ impl Calendar {
         Ok(calendar)
     }
 
-    /// The working time of a day, in seconds. Never zero.
+    /// Returns the working time per day, in seconds. Never zero.
     #[must_use]
     pub fn seconds_per_day(&self) -> u32 {
         self.seconds_per_day
     }
 
-    /// Whether the day is worked.
+    /// Returns whether `day` is a working day.
     #[must_use]
     pub fn is_working(&self, day: Day) -> bool {
         let day = i64::from(day.0);
         self.week[weekday(day)] && self.holidays.binary_search(&self.number_by_week(day)).is_err()
     }
 
-    /// The working day that lies `days` working days before the last one on or before `day`, or
-    /// `None` when that is before all days.
+    /// Counts back `days` working days from the last working day on or before `day`. Returns `None` if the result is
+    /// out of range.
     #[must_use]
     pub fn back(&self, day: Day, days: u32) -> Option<Day> {
         let last = self.number(day) - i64::from(!self.is_working(day));
         self.day(last - i64::from(days))
     }
 
-    /// The working day that lies `days` working days behind the first one on or after `day`, or
-    /// `None` when that is behind all days.
+    /// Counts forward `days` working days from the first working day on or after `day`. Returns `None` if the result is
+    /// out of range.
     #[must_use]
     pub fn forward(&self, day: Day, days: u32) -> Option<Day> {
         self.day(self.number(day) + i64::from(days))
     }
 
-    /// How many days of the week that are worked lie before `day`, from some origin.
+    /// Returns the number of working weekdays from a fixed origin to `day`, ignoring holidays.
     fn number_by_week(&self, day: i64) -> i64 {
         let weeks = (day + MONDAY_TO_EPOCH).div_euclid(WEEK as i64);
         weeks * self.worked.len() as i64 + self.before[weekday(day)]
     }
 
-    /// How many days that are really worked lie before `day`, from the same origin.
+    /// Returns the number of actual working days from the same origin to `day`.
     fn number(&self, day: Day) -> i64 {
         let number = self.number_by_week(i64::from(day.0));
         number - self.holidays.partition_point(|holiday| *holiday < number) as i64
     }
 
-    /// The day that is really worked and has this number.
+    /// Returns the working day with this number.
     fn day(&self, number: i64) -> Option<Day> {
         let holidays = self.worked_before_holiday.partition_point(|before| *before <= number);
         let by_week = number + holidays as i64;
@@ -141,7 +140,7 @@ mod tests {
 
     const OFFICE: Week = [true, true, true, true, true, false, false];
 
-    /// Day by day, as one would count on a wall calendar.
+    /// Counts one day at a time, as a reference implementation.
     fn walked(calendar: &Calendar, day: Day, days: u32, step: i32) -> Day {
         let mut day = day;
         while !calendar.is_working(day) {
@@ -163,12 +162,12 @@ mod tests {
         }];
         for week in weeks {
             let holidays = [Day(8), Day(1), Day(2), Day(2), Day(-6), Day(30), Day(31), Day(32)];
-            let calendar = Calendar::new(week, &holidays, 1).expect("some days are worked");
+            let calendar = Calendar::new(week, &holidays, 1).expect("the calendar is valid");
             for day in -40..60 {
                 for days in 0..25 {
                     let day = Day(day);
                     assert_eq!(calendar.back(day, days), Some(walked(&calendar, day, days, -1)), "{day} back {days}");
-                    assert_eq!(calendar.forward(day, days), Some(walked(&calendar, day, days, 1)), "{day} on {days}");
+                    assert_eq!(calendar.forward(day, days), Some(walked(&calendar, day, days, 1)), "{day} plus {days}");
                 }
             }
         }
@@ -176,18 +175,18 @@ mod tests {
 
     #[test]
     fn weekends_and_holidays_are_not_worked() {
-        let calendar = Calendar::new(OFFICE, &[Day(1)], 8 * 3_600).expect("five days are worked");
+        let calendar = Calendar::new(OFFICE, &[Day(1)], 8 * 3_600).expect("the calendar is valid");
         let worked: Vec<i32> = (0..14).filter(|day| calendar.is_working(Day(*day))).collect();
-        // Day 0 is a Thursday, the Friday behind it a holiday.
+        // Day 0 is a Thursday, and the Friday after it is a holiday.
         assert_eq!(worked, [0, 4, 5, 6, 7, 8, 11, 12, 13]);
         assert_eq!(calendar.back(Day(4), 1), Some(Day(0)), "from Monday to Thursday, over the holiday");
-        assert_eq!(calendar.back(Day(10), 0), Some(Day(8)), "what is due on a Sunday is done on the Friday");
+        assert_eq!(calendar.back(Day(10), 0), Some(Day(8)), "work due on a Sunday is done on the Friday");
         assert_eq!(calendar.forward(Day(1), 0), Some(Day(4)));
     }
 
     #[test]
     fn the_ends_of_time_are_not_passed() {
-        let calendar = Calendar::new([true; 7], &[Day(i32::MIN), Day(i32::MAX)], 1).expect("all days are worked");
+        let calendar = Calendar::new([true; 7], &[Day(i32::MIN), Day(i32::MAX)], 1).expect("the calendar is valid");
         assert_eq!(calendar.back(Day(i32::MIN + 1), 0), Some(Day(i32::MIN + 1)));
         assert_eq!(calendar.back(Day(i32::MIN + 1), 1), None);
         assert_eq!(calendar.back(Day(i32::MAX), u32::MAX - 2), Some(Day(i32::MIN + 1)));

@@ -1,11 +1,11 @@
-//! Standard cost, rolled up from purchase costs and operations, level by level.
+//! Standard cost, rolled up level by level from purchase costs and operations.
 //!
-//! A unit's cost is a fraction: a dollar for three screws is ⅓ a screw. Costs are exact fractions,
-//! rounded up once when they become money. Should the numbers of a fraction outgrow 128 bits, it is
-//! rounded up to the next 2⁻⁶⁴ of the money's smallest unit and goes on from there.
+//! A unit cost can be fractional: at three screws per dollar, a screw costs ⅓ of a dollar. Costs are therefore exact
+//! fractions, rounded up once when they are converted to an amount. If a numerator or denominator would exceed 128
+//! bits, the fraction is rounded up to the next 2⁻⁶⁴ of the currency's smallest unit and the calculation continues.
 //!
-//! What an item is made in lots of counts: set-up times and set-up quantities are spread over the
-//! smallest lot that its lot rule allows for one run. A by-product carries no cost: the product bears all.
+//! Lot size affects cost: setup times and setup quantities are spread over the smallest lot that the item's lot rule
+//! allows for one run. By-products carry no cost; the product bears all of it.
 
 use super::calendar::Day;
 use super::item::{Overflow, Work};
@@ -14,7 +14,7 @@ use super::order::{Explosion, Flow};
 use super::situation::PlanError;
 use crate::types::{Amount, AssetId, Quantity};
 
-/// Money per smallest unit of an item, in the money's smallest unit: a fraction.
+/// The cost of an item's smallest unit, as a fraction of the currency's smallest unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Cost {
     numerator: u128,
@@ -22,38 +22,38 @@ pub struct Cost {
     denominator: u128,
 }
 
-/// What a purchase costs.
+/// The purchase price of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PurchaseCost {
-    /// What is bought.
+    /// The item.
     pub item: AssetId,
-    /// What it costs, in the money's smallest unit.
+    /// The price, in the currency's smallest unit.
     pub amount: Amount,
-    /// How much of it that is for.
+    /// The quantity that the price refers to.
     pub per: Quantity,
 }
 
-/// What a unit of an item costs.
+/// The unit cost of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StandardCost {
     /// The item.
     pub item: AssetId,
-    /// The lot whose cost was divided: of what is bought, what the price is for.
+    /// The lot size whose cost was divided. For a bought item, the quantity that the price refers to.
     pub lot: Quantity,
-    /// What goes in.
+    /// The material cost.
     pub materials: Cost,
-    /// What is done.
+    /// The cost of the operations.
     pub operations: Cost,
-    /// Both.
+    /// The sum of materials and operations.
     pub total: Cost,
 }
 
-/// Why costs cannot be rolled up.
+/// An error from [`Network::roll_up`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CostError {
-    /// A purchase cost names something that is no item.
+    /// A purchase cost refers to an unknown item.
     UnknownItem(AssetId),
-    /// A purchase costs less than nothing, or is of nothing.
+    /// A purchase cost is negative or refers to a quantity of zero.
     BadPurchaseCost(AssetId),
     /// The cost or a quantity of the item's lot is too large.
     Overflow(AssetId),
@@ -62,8 +62,8 @@ pub enum CostError {
 impl std::fmt::Display for CostError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Self::UnknownItem(id) => write!(f, "there is no item {id}"),
-            Self::BadPurchaseCost(id) => write!(f, "the purchase cost of item {id} is negative, or for nothing"),
+            Self::UnknownItem(id) => write!(f, "item {id} does not exist"),
+            Self::BadPurchaseCost(id) => write!(f, "the purchase cost of item {id} is negative or has quantity zero"),
             Self::Overflow(id) => write!(f, "the cost of item {id} is too large"),
         }
     }
@@ -72,12 +72,12 @@ impl std::fmt::Display for CostError {
 impl std::error::Error for CostError {}
 
 impl Network {
-    /// The standard cost of every item by the bills in effect on this day, ascending by item; nothing
-    /// for an item that is bought, or made of something bought, without a purchase cost. Of purchase
-    /// costs of one item the last counts; one of what is made is passed over.
+    /// Returns the standard cost of every item by the BOMs in effect on `day`, in ascending order of item. The entry is
+    /// `None` if the item, or any bought item below it, has no purchase cost. If an item has several purchase costs,
+    /// the last applies. Purchase costs of made items are ignored.
     ///
     /// # Errors
-    /// When a purchase cost is wrong or a cost is too large.
+    /// Returns an error if a purchase cost is invalid or a cost overflows.
     pub fn roll_up(&self, purchases: &[PurchaseCost], day: Day) -> Result<Vec<Option<StandardCost>>, CostError> {
         let mut costs: Vec<Option<StandardCost>> = vec![None; self.nodes.len()];
         for purchase in purchases {
@@ -91,7 +91,7 @@ impl Network {
             }
         }
         let mut explosion = Explosion::default();
-        // What is made, behind all that goes into it.
+        // Visit each made item after all its components.
         for &item in self.order.iter().rev().filter(|item| self.nodes[**item as usize].is_made()) {
             costs[item as usize] = self.cost_of_made(item as usize, day, &costs, &mut explosion)?;
         }
@@ -148,29 +148,29 @@ impl Network {
     }
 }
 
-/// Binary places of a fraction that was rounded.
+/// The number of binary places in a rounded fraction.
 const PLACES: u32 = 64;
 
 impl Cost {
-    /// Nothing.
+    /// A cost of zero.
     pub const ZERO: Self = Self { numerator: 0, denominator: 1 };
 
-    /// `numerator / denominator`, or nothing when that is no number.
+    /// Returns `numerator / denominator`, or `None` if the denominator is zero.
     #[must_use]
     pub fn new(numerator: u128, denominator: u128) -> Option<Self> {
         (denominator > 0).then(|| Self { numerator, denominator }.reduced())
     }
 
-    /// The numerator and denominator, in lowest terms.
+    /// Returns the numerator and denominator, in lowest terms.
     #[must_use]
     pub const fn fraction(self) -> (u128, u128) {
         (self.numerator, self.denominator)
     }
 
-    /// What this quantity costs, rounded up to the money's smallest unit.
+    /// Returns the cost of `quantity`, rounded up to the currency's smallest unit.
     ///
     /// # Errors
-    /// When it does not fit 63 bits.
+    /// Returns [`Overflow`] if the result does not fit in 63 bits.
     pub fn of(self, quantity: Quantity) -> Result<Amount, Overflow> {
         let all = self.times(quantity.0)?;
         i64::try_from(all.numerator.div_ceil(all.denominator)).map(Amount).map_err(|_| Overflow)
@@ -195,7 +195,7 @@ impl Cost {
         exact(self).or_else(|| exact(self.rounded()?)).ok_or(Overflow)
     }
 
-    /// Divides by what is not zero.
+    /// Divides by `divisor`, which must not be zero.
     fn over(self, divisor: u64) -> Result<Self, Overflow> {
         let common = gcd(divisor.into(), self.numerator);
         let exact = self.denominator.checked_mul(u128::from(divisor) / common);
@@ -211,10 +211,10 @@ impl Cost {
         Self { numerator: self.numerator / common, denominator: self.denominator / common }
     }
 
-    /// The next fraction of [`PLACES`] binary places that is not less, not in lowest terms.
+    /// Rounds up to [`PLACES`] binary places. The result is not in lowest terms.
     fn rounded(self) -> Option<Self> {
         let (whole, rest) = (self.numerator / self.denominator, self.numerator % self.denominator);
-        // A denominator of more bits than these loses its last ones, which makes the fraction larger.
+        // A longer denominator loses its low bits, which can only increase the fraction.
         let surplus = (u128::BITS - self.denominator.leading_zeros()).saturating_sub(PLACES);
         let denominator = self.denominator >> surplus;
         let rest = rest.div_ceil(1 << surplus).min(denominator);
@@ -224,7 +224,7 @@ impl Cost {
     }
 }
 
-/// The greatest common divisor; of zero and `b` it is `b`.
+/// Returns the greatest common divisor. For zero and `b`, this is `b`.
 fn gcd(mut a: u128, mut b: u128) -> u128 {
     while a > 0 {
         (a, b) = (b % a, a);
@@ -237,7 +237,7 @@ mod tests {
     use super::*;
 
     fn cost(numerator: u128, denominator: u128) -> Cost {
-        Cost::new(numerator, denominator).expect("a number")
+        Cost::new(numerator, denominator).expect("the denominator is not zero")
     }
 
     #[test]
@@ -254,13 +254,13 @@ mod tests {
 
     #[test]
     fn what_does_not_fit_is_rounded_up_a_little() {
-        // Denominators without a common factor, of 89 and 61 bits.
+        // Coprime denominators of 89 and 61 bits.
         let (small, large) = (cost(1, (1 << 89) - 1), cost(7, (1 << 61) - 1));
-        // A little more than 56 and a little more than nothing, in 2⁻⁶⁴.
+        // In units of 2⁻⁶⁴, these are slightly more than 56 and slightly more than 0.
         assert_eq!(small.plus(large), Ok(cost(59, 1 << 64)));
         let half = cost((1 << 125) + 1, (1 << 126) - 1);
         assert_eq!(half.times(1 << 62).and_then(|cost| cost.of(Quantity(1))), Ok(Amount((1 << 61) + 1)));
-        assert_eq!(half.over(1 << 62), Ok(cost(3, 1 << 64)), "a tiny cost is not nothing");
+        assert_eq!(half.over(1 << 62), Ok(cost(3, 1 << 64)), "a tiny cost does not round to zero");
     }
 
     #[test]

@@ -1,5 +1,4 @@
-//! Looking at bills of materials alone, without stock, lot rules or dates: what something is made of,
-//! and what something goes into.
+//! BOM explosion and where-used queries. They ignore stock, lot rules and lead times.
 
 use std::collections::BTreeMap;
 
@@ -9,54 +8,54 @@ use super::network::{CompiledLine, Network, Version};
 use super::situation::PlanError;
 use crate::types::{AssetId, Quantity};
 
-/// What is needed of one item, in all.
+/// The total gross requirement for one item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GrossNeed {
     /// The item.
     pub item: AssetId,
-    /// How much, over all that it goes into.
+    /// The quantity, summed over all items that use it.
     pub quantity: Quantity,
-    /// Whether nothing goes into it: it is bought, or made of nothing.
+    /// Whether the item has no components: it is bought, or its BOM is empty.
     pub leaf: bool,
 }
 
 /// One line of an indented bill of materials.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct IndentedLine {
-    /// How deep it is: 0 for the item asked for.
+    /// The depth, with 0 for the requested item.
     pub depth: u32,
     /// The item.
     pub item: AssetId,
-    /// How much goes into what stands above it.
+    /// The quantity required by the parent line.
     pub quantity: Quantity,
-    /// The version of the bill whose lines follow below; nothing of what is bought.
+    /// The BOM version whose lines follow, or `None` for a bought item.
     pub version: Option<u32>,
-    /// Whether it is a phantom.
+    /// Whether the item is a phantom.
     pub phantom: bool,
 }
 
-/// One line of a bill of materials that names an item.
+/// A BOM line that uses an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Use {
-    /// Whose bill it is.
+    /// The product of the BOM.
     pub parent: AssetId,
-    /// The number of the bill's version.
+    /// The BOM's version number.
     pub version: u32,
-    /// How much of the item one run takes.
+    /// The quantity of the item that one run requires.
     pub quantity: Quantity,
-    /// How much of the parent one run yields.
+    /// The quantity of the parent that one run makes.
     pub output: Quantity,
-    /// Whether the line counts.
+    /// Whether the line is included.
     pub presence: Presence,
 }
 
 impl Network {
-    /// All that goes into `quantity` of an item by the bills in effect on this day, level by level: an
-    /// item that goes into several others is summed first, so that its attrition, set-up and rounding
-    /// count once. The item itself comes first, then by low-level code.
+    /// Returns the gross requirements for `quantity` of an item by the BOMs in effect on `day`, level by level. A
+    /// component of several items is summed before it is exploded, so its attrition, setup and rounding apply once. The
+    /// item itself comes first, followed by the others in order of low-level code.
     ///
     /// # Errors
-    /// When there is no such item, or a quantity does not fit.
+    /// Returns an error if the item is unknown or a quantity overflows.
     pub fn explode(&self, item: AssetId, quantity: Quantity, day: Day) -> Result<Vec<GrossNeed>, PlanError> {
         let first = self.place(item).ok_or(PlanError::UnknownItem(item))?;
         let mut open = BTreeMap::from([(self.rank[first], quantity)]);
@@ -80,13 +79,12 @@ impl Network {
         Ok(needs)
     }
 
-    /// The indented bill of materials of `quantity` of an item: each line followed by what it is made
-    /// of, down to `depth_max` levels below the item (1 is the single-level bill). It can be very long,
-    /// since what goes into several others is shown below each; take as many lines as you need. Ends
-    /// with an error where a quantity does not fit.
+    /// Returns the indented BOM for `quantity` of an item: each line followed by its components, down to `depth_max`
+    /// levels below the item (1 gives the single-level BOM). The result can be very long, because a shared component
+    /// appears under each parent, so it is produced lazily. It ends with an error if a quantity overflows.
     ///
     /// # Errors
-    /// When there is no such item.
+    /// Returns an error if the item is unknown.
     pub fn indented(
         &self,
         item: AssetId,
@@ -101,7 +99,7 @@ impl Network {
             let node = &self.nodes[place];
             let lines = self.lines_on(place, day);
             if depth < depth_max {
-                // The stack gives them back in the order of the bill.
+                // Push in reverse, so that the lines are popped in BOM order.
                 let below = lines.iter().flat_map(|(version, lines)| lines.iter().rev().map(|line| (*version, *line)));
                 for (version, line) in below {
                     let component = line.component as usize;
@@ -119,10 +117,10 @@ impl Network {
         }))
     }
 
-    /// The lines of all bills, of any version, that name an item: where it goes in directly.
+    /// Returns the lines of all BOM versions that use an item directly.
     ///
     /// # Errors
-    /// When there is no such item.
+    /// Returns an error if the item is unknown.
     pub fn where_used(&self, item: AssetId) -> Result<impl Iterator<Item = Use>, PlanError> {
         let place = self.place(item).ok_or(PlanError::UnknownItem(item))?;
         Ok(self.uses_of(place).map(|(version, line)| Use {
@@ -134,11 +132,11 @@ impl Network {
         }))
     }
 
-    /// All that an item goes into through any number of levels and by any version, each once, by
-    /// ascending number of the fewest levels between the two (1 is directly), then by item.
+    /// Returns every item that uses an item directly or indirectly in any BOM version. Each appears once, ordered by
+    /// its minimum distance in levels (1 for direct use), then by item.
     ///
     /// # Errors
-    /// When there is no such item.
+    /// Returns an error if the item is unknown.
     pub fn where_used_at_all(&self, item: AssetId) -> Result<Vec<(u32, AssetId)>, PlanError> {
         let place = self.place(item).ok_or(PlanError::UnknownItem(item))?;
         let mut seen = vec![false; self.nodes.len()];
@@ -159,7 +157,7 @@ impl Network {
         Ok(found)
     }
 
-    /// The lines that count of what is made, by the version in effect.
+    /// Returns a made item's BOM version in effect on `day` and its included lines.
     fn lines_on(&self, item: usize, day: Day) -> Option<(&Version, Vec<&CompiledLine>)> {
         let version = self.version(item, day)?;
         let lines = self.lines_of(version).iter().filter(|line| line.line.presence.counts());

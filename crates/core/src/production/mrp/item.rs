@@ -1,141 +1,139 @@
-//! What is planned: items with their bills of materials, lot rules and lead times, and the
-//! arithmetic of one line, one lot and one order.
+//! Items as planning input: BOMs, lot rules and lead times, and the arithmetic for one line, lot or order.
 
 use super::calendar::{Calendar, Day};
 pub use crate::types::LotRule;
 use crate::types::{Amount, AssetId, Code, Quantity};
 
-/// The largest quantity: what a balance of the ledger can hold.
+/// The largest quantity that a ledger balance can hold.
 pub(super) const QUANTITY_MAX: u64 = i64::MAX as u64;
 
-/// A material or product, and how more of it is got.
+/// A material or product, and how it is procured.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Item {
     /// The asset.
     pub id: AssetId,
-    /// Where more of it comes from.
+    /// Whether the item is made or bought.
     pub source: Source,
-    /// Working days that an order of what is made takes at least, whatever its operations take.
+    /// The minimum lead time of a made item in working days, regardless of its operations.
     pub lead_days_min: u32,
-    /// Which sizes an order may have.
+    /// The rule for order quantities.
     pub lot: LotRule,
-    /// What must be left over for the unforeseen.
+    /// The stock kept in reserve.
     pub safety_stock: Quantity,
-    /// An order fills the stock up to this, unless its size is fixed. Zero is no more than is needed.
+    /// The stock level that an order fills up to, unless its size is fixed. Zero orders only what is needed.
     pub maximum: Quantity,
-    /// Whether it is never there for itself: where it is a component, what it is made of goes into
-    /// the parent's order instead. Its operations, lot rule and stock count only where it is demanded
-    /// for itself.
+    /// Whether the item is a phantom. Where it is a component, its own components go into the parent's order instead.
+    /// Its operations, lot rule and stock apply only to direct demand for it.
     pub phantom: bool,
 }
 
-/// Where more of an item comes from.
+/// How an item is procured.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Source {
-    /// It is bought.
+    /// The item is bought.
     Buy {
         /// Working days from order to receipt.
         lead_days: u32,
     },
-    /// It is made by one of these versions of its bill of materials: the last in effect on the day that
-    /// the order is due, or the first of all when none is yet.
+    /// The item is made. An order uses the BOM version in effect on its due day, or the earliest version if none is in
+    /// effect yet.
     Make(Vec<Bom>),
 }
 
-/// One version of a bill of materials: what one run takes and gives.
+/// One BOM version: the inputs and outputs of one run.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Bom {
-    /// The caller's number of the version.
+    /// The version number, chosen by the caller.
     pub version: u32,
-    /// The first day that it is in effect. No two versions of an item begin on one day.
+    /// The day on which the version takes effect. Two versions of an item cannot start on the same day.
     pub effective_from: Day,
-    /// What one run yields. An order need not be of whole runs; a lot rule can demand it.
+    /// The quantity that one run makes. An order need not consist of whole runs unless its lot rule requires that.
     pub output: Quantity,
-    /// What goes in.
+    /// The components.
     pub lines: Vec<Line>,
-    /// What comes out besides, when the order is completed.
+    /// The by-products, which become available when the order is completed.
     pub by_products: Vec<ByProduct>,
-    /// What is done, one after the other.
+    /// The operations, in order.
     pub operations: Vec<Operation>,
 }
 
 /// A component of a bill of materials.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Line {
-    /// What goes in.
+    /// The component item.
     pub component: AssetId,
-    /// How much of it one run takes.
+    /// The quantity that one run requires.
     pub quantity: Quantity,
-    /// What is lost on the way, on top of the quantity, in millionths of it: 50,000 are 5 %.
+    /// The extra quantity allowed for losses, in millionths of the quantity: 50,000 is 5%.
     pub attrition: u32,
-    /// What an order takes besides, whatever its size.
+    /// The extra quantity required once per order, regardless of its size.
     pub setup: Quantity,
-    /// The sum is rounded up to a multiple of this. Zero is none.
+    /// The total is rounded up to a multiple of this. Zero disables rounding.
     pub multiple: Quantity,
-    /// Whether it goes in at all.
+    /// Whether the line is included.
     pub presence: Presence,
 }
 
-/// Whether a line of a bill of materials counts.
+/// Whether a BOM line is included in orders.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Presence {
-    /// It does.
+    /// The line is mandatory.
     Required,
-    /// It need not, and was chosen.
+    /// The line is optional and was selected.
     Chosen,
-    /// It need not, and was not chosen. It is known to cycles and where-used alone.
+    /// The line is optional and was not selected. Only cycle detection and where-used queries consider it.
     LeftOut,
 }
 
 impl Presence {
-    /// Whether the line is part of what is made.
+    /// Returns whether the line is included in orders.
     #[must_use]
     pub const fn counts(self) -> bool {
         !matches!(self, Self::LeftOut)
     }
 }
 
-/// What a run yields besides its product.
+/// An additional output of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ByProduct {
-    /// What comes out.
+    /// The by-product item.
     pub item: AssetId,
-    /// How much of it one run gives.
+    /// The quantity that one run yields.
     pub quantity: Quantity,
 }
 
-/// A step of making.
+/// One step of a routing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Operation {
-    /// Where it is done.
+    /// The work centre that performs the operation.
     pub work_centre: Code,
     /// Working time before the first run of an order, in seconds.
     pub setup_seconds: u32,
     /// Working time of one run, in seconds.
     pub run_seconds: u32,
-    /// Working days on top: waiting, drying, the way to a subcontractor.
+    /// Additional working days, for example for waiting, drying or transport to a subcontractor.
     pub lead_days: u32,
-    /// What the work centre costs, in the money's smallest unit per hour of working time.
+    /// The work centre's cost per hour of working time, in the currency's smallest unit.
     pub cost_per_hour: Amount,
 }
 
-/// A quantity did not fit 63 bits. The caller knows of which item.
+/// A quantity does not fit in 63 bits. The caller knows which item it belongs to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Overflow;
 
 impl std::fmt::Display for Overflow {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "a quantity does not fit 63 bits")
+        write!(f, "a quantity does not fit in 63 bits")
     }
 }
 
 impl std::error::Error for Overflow {}
 
 impl LotRule {
-    /// The orders that cover a need above zero: how many, and the size of each.
+    /// Returns the number and size of the orders that cover a positive requirement.
     ///
     /// # Errors
-    /// When the size does not fit.
+    /// Returns [`Overflow`] if the size does not fit in 63 bits.
     pub fn orders_for(self, need: Quantity) -> Result<(u64, Quantity), Overflow> {
         match self {
             Self::LotForLot => Ok((1, need)),
@@ -148,36 +146,36 @@ impl LotRule {
     }
 }
 
-/// What goes into, and comes out of, one order: the same for the plan and for the work order.
+/// The inputs and outputs of one order, which are the same for a planned order and a work order.
 impl Bom {
-    /// What an order of this size takes by the line: quantity and attrition, rounded up, then the
-    /// set-up quantity, then rounded up to the multiple.
+    /// Returns a line's requirement for an order of this size: the quantity plus attrition, rounded up, plus the setup
+    /// quantity, rounded up to the multiple.
     ///
     /// # Errors
-    /// When it does not fit.
+    /// Returns [`Overflow`] if the result does not fit in 63 bits.
     pub fn required(&self, line: &Line, order: Quantity) -> Result<Quantity, Overflow> {
         line.required(order, self.output)
     }
 
-    /// What an order of this size yields of the by-product, rounded down: only what is sure is promised.
+    /// Returns the by-product quantity for an order of this size. It is rounded down, so it is never overestimated.
     ///
     /// # Errors
-    /// When it does not fit.
+    /// Returns [`Overflow`] if the result does not fit in 63 bits.
     pub fn yielded(&self, by_product: &ByProduct, order: Quantity) -> Result<Quantity, Overflow> {
         by_product.yielded(order, self.output)
     }
 
-    /// Working time of an order of this size, in seconds, rounded up.
+    /// Returns the working time for an order of this size, in seconds, rounded up.
     #[must_use]
     pub fn work_seconds(&self, order: Quantity) -> u128 {
         Work::of(&self.operations).seconds(order, self.output)
     }
 
-    /// Working days from the release of an order of this size to its completion: the operations'
-    /// days, and their working time in days, rounded up once.
+    /// Returns the working days from release to completion for an order of this size: the operations' lead days plus
+    /// their total working time, rounded up once to whole days.
     ///
     /// # Errors
-    /// When they do not fit.
+    /// Returns [`Overflow`] if the result does not fit in a `u32`.
     pub fn lead_days(&self, order: Quantity, calendar: &Calendar) -> Result<u32, Overflow> {
         Work::of(&self.operations).lead_days(order, self.output, calendar)
     }
@@ -206,7 +204,7 @@ impl ByProduct {
 
 const MILLION: u64 = 1_000_000;
 
-/// The working time of a bill's operations, summed up.
+/// The total working time of a BOM's operations.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Work {
     setup_seconds: u64,
@@ -245,7 +243,7 @@ fn fitting(quantity: u128) -> Result<u64, Overflow> {
     u64::try_from(quantity).ok().filter(|quantity| *quantity <= QUANTITY_MAX).ok_or(Overflow)
 }
 
-/// The sum, when it fits.
+/// Adds two quantities, failing if the sum does not fit in 63 bits.
 pub(super) fn sum(a: u64, b: u64) -> Result<u64, Overflow> {
     fitting(u128::from(a) + u128::from(b))
 }

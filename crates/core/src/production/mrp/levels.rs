@@ -1,12 +1,12 @@
-//! Low-level codes: the order in which items are netted, so that an item that goes into several
-//! others is met once, when all that needs it is known (Orlicky, Material Requirements Planning, 1975).
+//! Low-level codes: the order in which items are netted. A component of several items is visited once, after all its
+//! requirements are known (Orlicky, Material Requirements Planning, 1975).
 //!
-//! A by-product is netted below what yields it, and is there when its order is. Neither may go round
-//! in a circle: what yields it may not need it, and may not have to be netted behind it, be it by way
-//! of other by-products. A by-product of which this does not hold is not counted until it is there.
-//! Which these are depends on the order of nothing: they are the by-products that lie on such circles.
+//! A by-product is netted after the item that yields it, and becomes available when that item's order does. Neither
+//! dependency may form a cycle: the yielding item must not require the by-product, or have to be netted after it, even
+//! through other by-products. A by-product on such a cycle is not counted as supply until it is in stock. The set of
+//! these by-products does not depend on the order of the input.
 
-/// From what is made to what goes in or comes out besides.
+/// An edge from a product to one of its components or by-products.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Edge {
     pub from: u32,
@@ -19,30 +19,30 @@ impl Edge {
     }
 }
 
-/// A by-product that comes out of an order of some item.
+/// A by-product yielded by the orders of one item.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Yield {
-    /// Which by-product, by its number.
+    /// The by-product's index.
     pub by_product: u32,
-    /// From what is made to what comes out.
+    /// The edge from the product to the by-product.
     pub edge: Edge,
 }
 
-/// What the edges say.
+/// The levels derived from the edges.
 #[derive(Debug)]
 pub(super) struct Levels {
-    /// Of each node: above all that goes into it or comes out besides. The way down goes by these.
+    /// Each node's level for the downward pass. A node is above all its components and by-products.
     pub down: Vec<u32>,
-    /// Of each node: above all that it waits for, which are what goes into it, and of a by-product what
-    /// yields it. The way up goes by these, backwards.
+    /// Each node's level for the upward pass, which visits levels in reverse. A node is above everything that it waits
+    /// for: its components and, for a by-product, the items that yield it.
     pub up: Vec<u32>,
-    /// Of each by-product, by its number, whether it counts.
+    /// For each by-product index: whether the by-product counts as supply.
     pub counted: Vec<bool>,
 }
 
 impl Levels {
-    /// The levels of `count` nodes, or the nodes of a cycle of components. A by-product that comes out of
-    /// orders of several items counts for all of them or for none.
+    /// Computes the levels of `count` nodes, or returns the nodes of a component cycle as the error. A by-product that
+    /// orders of several items yield counts for all of them or for none.
     pub(super) fn new(count: usize, components: &[Edge], yields: &[Yield]) -> Result<Self, Vec<u32>> {
         let (levels, settled) = Graph::new(count, components.iter().copied()).longest_paths();
         if settled < count {
@@ -60,7 +60,7 @@ impl Levels {
                 counted[*by_product as usize] &= circle[edge.from as usize] != circle[edge.to as usize];
             }
         }
-        // Every circle lost its by-products, and of components alone there is none.
+        // Every cycle has lost its by-product edges, and the component edges alone are acyclic.
         let left = || yields.iter().filter(|of| counted[of.by_product as usize]).map(|of| of.edge);
         let down = Graph::new(count, components.iter().copied().chain(left())).longest_paths().0;
         let up = Graph::new(count, components.iter().copied().chain(left().map(Edge::turned))).longest_paths().0;
@@ -69,10 +69,10 @@ impl Levels {
 }
 
 fn levels_of_all(levels: Vec<Option<u32>>) -> Vec<u32> {
-    levels.into_iter().map(|level| level.expect("a level, where there is no circle")).collect()
+    levels.into_iter().map(|level| level.expect("every node of an acyclic graph has a level")).collect()
 }
 
-/// The edges by the node they leave.
+/// Adjacency lists: the edges grouped by source node.
 struct Graph {
     starts: Vec<u32>,
     to: Vec<u32>,
@@ -105,8 +105,8 @@ impl Graph {
         &self.to[self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize]
     }
 
-    /// For each node the length of the longest path to it, nothing where a cycle leads to it; and how
-    /// many have one (Kahn 1962).
+    /// Returns the length of the longest path to each node, or `None` if a cycle leads to it, and the number of nodes
+    /// that have a length (Kahn 1962).
     fn longest_paths(&self) -> (Vec<Option<u32>>, usize) {
         let mut waiting_for = vec![0_u32; self.count()];
         for to in &self.to {
@@ -131,8 +131,8 @@ impl Graph {
         (levels, settled)
     }
 
-    /// For each node the number of its strongly connected component (Tarjan 1972, with a stack of our
-    /// own, since a network may be deep).
+    /// Returns the number of each node's strongly connected component (Tarjan 1972). Uses an explicit stack, because a
+    /// network may be deep.
     fn strong_components(&self) -> Vec<u32> {
         const NONE: u32 = u32::MAX;
         let mut part = vec![NONE; self.count()];
@@ -181,10 +181,10 @@ impl Graph {
     }
 }
 
-/// The nodes of a cycle, each before what it contains. `levels` are nothing for its nodes, and for
-/// those that it leads to.
+/// Returns the nodes of a cycle, each before its component. `levels` is `None` for the nodes on a cycle and for those
+/// reachable from one.
 fn cycle(levels: &[Option<u32>], components: &[Edge]) -> Vec<u32> {
-    // Every node without a level is contained in one without: following these must come round.
+    // Every node without a level has a parent without a level, so following parents must reach a cycle.
     let mut parent = vec![None; levels.len()];
     for edge in components.iter().filter(|edge| levels[edge.from as usize].is_none()) {
         parent[edge.to as usize] = Some(edge.from);

@@ -1,21 +1,21 @@
-//! Material requirements planning: what has to be made and bought, how much and when, so that demand
-//! is met.
+//! Material requirements planning (MRP): the quantities and dates of the orders needed to meet demand.
 //!
-//! A [`Network`] holds items and their bills of materials, a [`Situation`] what is asked for and what
-//! is there. [`calculate`] makes a [`Plan`] of the two and changes nothing, so that a what-if is
-//! another call. It knows nothing of the ledger's records: who calls it builds its input from them.
+//! A [`Network`] holds items and their bills of materials (BOMs). A [`Situation`] holds demand and supply.
+//! [`calculate`] derives a [`Plan`] from both without side effects, so a what-if is just another call. This module does
+//! not depend on the ledger's records; the caller builds the input from them.
 //!
-//! - `calendar`: working days; `item`: what is planned and the arithmetic of lines, lots and orders;
-//!   `network`: all of it, checked and laid out; `levels`: the order of netting, cycles.
-//! - `netting`: the way down, from demand to planned orders; `order`: what one order takes and gives;
-//!   `readiness`: the way up, from what is there to when demand can be met.
-//! - `plan`: the outcome; `trace`: pegging through all levels; `pegging`: of everything at once, within
-//!   bounds; `buckets`: the time-phased record.
-//! - `schedule`: the orders within the hours of work centres; `timeline`: those hours.
-//! - `explosion`, `cost`: bills alone: indented, where-used, standard cost.
+//! - `calendar`: working days.
+//! - `item`: items, and the arithmetic for lines, lots and orders.
+//! - `network`: the validated and indexed items. `levels`: the netting order and cycle detection.
+//! - `netting`: the downward pass, from demand to planned orders. `order`: one order's inputs and outputs.
+//! - `readiness`: the upward pass, from supply to the days on which demand can be met.
+//! - `plan`: the result. `buckets`: the time-phased record.
+//! - `trace`: exact multi-level pegging. `pegging`: bounded pegging of a whole plan.
+//! - `schedule`: finite-capacity scheduling. `timeline`: the working time of work centres.
+//! - `explosion`, `cost`: queries on BOMs only (indented BOM, where-used, standard cost).
 //!
-//! Nothing here calls itself, so that no network is too deep, and all lists are flat: 100,000 lines
-//! of demand over 5,000 items are planned in about a second.
+//! The code uses no recursion, so network depth is not limited, and all lists are flat. Planning 100,000 demand lines
+//! over 5,000 items takes about a second.
 
 mod advice;
 mod buckets;
@@ -51,11 +51,11 @@ pub use schedule::{Job, Load, Schedule, Scheduled, ScheduledStep, Scheduling, St
 pub use situation::{Demand, ORDERS_MAX, PlanError, REQUIREMENTS_MAX, Receipt, STEPS_MAX, Situation, Stock};
 pub use trace::{Cause, Contribution, Downward, Share};
 
-/// Plans what has to be made and bought.
+/// Calculates the orders needed to meet the demand.
 ///
 /// # Errors
-/// When the situation names what is no item, or a quantity, a day or the plan itself outgrows its
-/// bounds, see [`PlanError`].
+/// Returns a [`PlanError`] if the situation refers to an unknown item, or if a quantity, a day or the size of the plan
+/// exceeds its limit.
 pub fn calculate(network: &Network, situation: &Situation) -> Result<Plan, PlanError> {
     let mut plan = netting::net(network, situation)?;
     readiness::settle(network, situation, &mut plan)?;

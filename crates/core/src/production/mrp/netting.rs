@@ -1,16 +1,16 @@
-//! The way down: item by item in the order of low-level codes, what is needed is netted against what
-//! is there, the rest becomes planned orders, and these need what they are made of.
+//! The downward pass. In order of low-level code, each item's requirements are netted against its supply. The remainder
+//! becomes planned orders, which create requirements for their components.
 //!
-//! Dates are days, not buckets; buckets are a way to look at the result. An item's orders are found
-//! in one sweep over its requirements by day:
+//! Netting works on days; buckets are only a view of the result. An item's orders are found in one sweep over its
+//! requirements by day, using cumulative quantities:
 //!
-//! net = needed so far + safety stock − available − receipts and by-products so far − ordered so far
+//! net = requirements + safety stock − available − receipts and by-products − planned orders
 //!
-//! The safety stock counts from the day on that a new order could be there, if one were placed on the
-//! planning date. Until then it is what it is kept for: an order for it alone would be too late by
-//! definition, and hide the orders that are.
+//! Safety stock counts from the day on which an order placed on the planning date could arrive. Before that day it may
+//! be used, which is its purpose. An earlier order for safety stock alone would always be late, and would hide the
+//! orders that really are late.
 //!
-//! Where an item has a maximum, an order is for the net requirement and for what then fills the stock up to it.
+//! If an item has a maximum, an order covers the net requirement and then fills the stock up to the maximum.
 
 use super::calendar::Day;
 use super::item::{Overflow, sum};
@@ -20,7 +20,7 @@ use super::plan::{Lot, NO_ROW, Need, Order, OrderIndex, Origin, Plan, Row, Secti
 use super::situation::{Demand, ORDERS_MAX, PlanError, REQUIREMENTS_MAX, Situation};
 use crate::types::{AssetId, Quantity};
 
-/// A requirement whose item's turn has not come.
+/// A requirement for an item that has not been netted yet.
 #[derive(Debug, Clone, Copy)]
 struct Pending {
     quantity: u64,
@@ -28,7 +28,7 @@ struct Pending {
     need: Need,
 }
 
-/// A supply that is there without an order for it.
+/// A supply that exists without a planned order for it.
 #[derive(Debug, Clone, Copy)]
 struct Given {
     quantity: u64,
@@ -39,18 +39,18 @@ struct Given {
 pub(super) struct Netting<'a> {
     network: &'a Network,
     situation: &'a Situation,
-    /// Per item, what is known of it before its turn.
+    /// For each item: the requirements collected before it is netted.
     pending: Vec<Vec<Pending>>,
     given: Vec<Vec<Given>>,
-    /// Requirements and by-products, of which memory holds so many.
+    /// The number of requirements and by-products so far, counted to limit memory use.
     count: usize,
-    /// The most orders, [`ORDERS_MAX`] but in tests.
+    /// The maximum number of orders: [`ORDERS_MAX`], except in tests.
     orders_max: usize,
     explosion: Explosion,
     plan: Plan,
 }
 
-/// Nets every item. The orders' and supplies' `ready` are left at their planned days.
+/// Nets every item. The `ready` day of each order and supply is left at its planned day.
 pub(super) fn net(network: &Network, situation: &Situation) -> Result<Plan, PlanError> {
     let mut netting = Netting::new(network, situation)?;
     for &item in &network.order {
@@ -92,7 +92,7 @@ impl<'a> Netting<'a> {
         Ok(netting)
     }
 
-    /// Stock, then receipts by day: in this order they are used.
+    /// Collects stock and receipts. Stock is used first, then receipts by day.
     fn take_supplies(&mut self) -> Result<(), PlanError> {
         let today = self.situation.planning_date;
         let mut stock = vec![0; self.network.nodes.len()];
@@ -137,7 +137,7 @@ impl<'a> Netting<'a> {
         Ok(())
     }
 
-    /// Counts a requirement or a by-product.
+    /// Counts a requirement or a by-product against the limit.
     fn count_one(&mut self, item: usize) -> Result<(), PlanError> {
         if self.count == REQUIREMENTS_MAX {
             return Err(PlanError::TooManyRequirements(self.network.nodes[item].id));
@@ -151,7 +151,7 @@ impl<'a> Netting<'a> {
         self.require_safety_stock(item)?;
         let mut needs = std::mem::take(&mut self.pending[item]);
         let mut given = std::mem::take(&mut self.given[item]);
-        // Stable: on one day demand comes first, then orders by their number, then the safety stock.
+        // The sort is stable: within a day, demand comes first, then orders by index, then safety stock.
         needs.sort_by_key(|need| need.day);
         given.sort_by_key(|given| (given.day, given.origin));
 
@@ -183,7 +183,7 @@ impl<'a> Netting<'a> {
         Ok(())
     }
 
-    /// From the day on that an order for it could be there.
+    /// Adds the safety stock as a requirement on the first day that an order for it could arrive.
     fn require_safety_stock(&mut self, item: usize) -> Result<(), PlanError> {
         let network = self.network;
         let node = &network.nodes[item];
@@ -208,7 +208,7 @@ impl<'a> Netting<'a> {
         version.map_or(Ok(node.lead_days), |version| node.days_to_make(version, size, &self.situation.calendar))
     }
 
-    /// Plans orders that cover the net requirement of a day and fill the room above it; gives what they add up to.
+    /// Plans orders for a day's net requirement plus `room` up to the maximum. Returns their total quantity.
     fn order(&mut self, item: usize, day: Day, net: u64, room: u64) -> Result<u64, PlanError> {
         let (network, calendar) = (self.network, &self.situation.calendar);
         let id = network.nodes[item].id;
@@ -245,7 +245,7 @@ impl<'a> Netting<'a> {
         u64::try_from(all).map_err(|_| PlanError::Overflow(id))
     }
 
-    /// The item with the most orders, when `more` are to come of this one, whose turn it is.
+    /// Returns the item with the most orders, assuming that the item being netted gets `more` further orders.
     fn most_ordered(&self, item: usize, more: u64) -> AssetId {
         let own = self.plan.orders.iter().rev().take_while(|order| order.item as usize == item).count() as u64;
         let of_item = |section: &Section| (section.orders.len() as u64, section.id);
@@ -253,7 +253,7 @@ impl<'a> Netting<'a> {
         most.map_or(self.network.nodes[item].id, |(_, id)| id)
     }
 
-    /// What an order takes on its release day and gives besides on its due day.
+    /// Adds an order's material requirements on its release day and its by-products on its due day.
     fn explode(&mut self, order: OrderIndex, version: &Version, size: Quantity) -> Result<(), PlanError> {
         let Order { release, due, .. } = self.plan.orders[order.0 as usize];
         let mut explosion = std::mem::take(&mut self.explosion);
@@ -286,7 +286,7 @@ impl<'a> Netting<'a> {
         section.needed = start;
     }
 
-    /// Lays what is given and what is ordered, both by day, into one order by day.
+    /// Merges the existing supplies and the planned orders, both sorted by day, into one list sorted by day.
     fn lay_lots(&mut self, item: usize, given: Vec<Given>, orders: std::ops::Range<u32>) -> Result<(), PlanError> {
         let first = self.plan.lots.len() as u32;
         let mut start = 0;
@@ -332,7 +332,7 @@ mod tests {
             lead_days_min: 0,
             phantom: false,
         };
-        let network = Network::new(vec![bought(1, 1), bought(2, 10)]).expect("they are items");
+        let network = Network::new(vec![bought(1, 1), bought(2, 10)]).expect("the items are valid");
         let demand = |id: u32, quantity| Demand {
             id: u64::from(id),
             item: AssetId(id),
@@ -341,20 +341,20 @@ mod tests {
         };
         let refused = |one, other| {
             let situation = Situation {
-                calendar: Calendar::new([true; 7], &[], 1).expect("all days are worked"),
+                calendar: Calendar::new([true; 7], &[], 1).expect("the calendar is valid"),
                 planning_date: Day(0),
                 available: Vec::new(),
                 receipts: Vec::new(),
                 demands: vec![demand(1, one), demand(2, other)],
                 kept_elsewhere: BTreeSet::new(),
             };
-            let mut netting = Netting::new(&network, &situation).expect("they are known");
+            let mut netting = Netting::new(&network, &situation).expect("the items exist");
             netting.orders_max = 10;
             network.order.iter().try_for_each(|&item| netting.net_item(item as usize)).err()
         };
         assert_eq!(refused(6, 40), None);
         assert_eq!(refused(6, 41), Some(PlanError::TooManyOrders(AssetId(1))));
         assert_eq!(refused(4, 100), Some(PlanError::TooManyOrders(AssetId(2))));
-        assert_eq!(refused(u64::MAX >> 1, 0), Some(PlanError::TooManyOrders(AssetId(1))), "at once");
+        assert_eq!(refused(u64::MAX >> 1, 0), Some(PlanError::TooManyOrders(AssetId(1))), "fails immediately");
     }
 }

@@ -1,5 +1,5 @@
-//! Items and what they are made of, checked once and laid out for the algorithms: items by the rank
-//! of their id, everything else in flat lists that they point into.
+//! Items and their BOMs, validated once and indexed for the algorithms. Items are sorted by id and refer to ranges of
+//! flat lists that hold everything else.
 
 use std::ops::Range;
 
@@ -9,56 +9,56 @@ use super::levels::{Edge, Levels, Yield};
 use super::situation::PlanError;
 use crate::types::{AssetId, Quantity};
 
-/// Why items and bills of materials do not make a network.
+/// The reason why items and BOMs do not form a valid network.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NetworkError {
     /// Two items have this id.
     DuplicateItem(AssetId),
-    /// A bill of materials names something that is no item.
+    /// A BOM refers to an unknown item.
     UnknownItem {
-        /// Whose bill it is.
+        /// The product of the BOM.
         parent: AssetId,
-        /// What it names.
+        /// The unknown item.
         named: AssetId,
     },
-    /// These items contain one another: each the next, the last the first.
+    /// These items form a cycle: each contains the next, and the last contains the first.
     Cycle(Vec<AssetId>),
-    /// The item is made and has no bill of materials.
+    /// The item is made but has no BOM.
     NoBom(AssetId),
-    /// Two versions of the item's bill of materials begin on one day.
+    /// Two of the item's BOM versions take effect on the same day.
     SameEffectiveDay(AssetId, Day),
-    /// A run of the item yields nothing.
+    /// One of the item's BOMs has an output of zero.
     NoOutput(AssetId),
-    /// The item's lot rule has a size or step of zero.
+    /// The item's lot rule has a size or multiple of zero.
     EmptyLot(AssetId),
-    /// The item is a phantom, and bought.
+    /// The item is both a phantom and bought.
     BoughtPhantom(AssetId),
-    /// A quantity of the item or of its bills does not fit 63 bits.
+    /// A quantity of the item or its BOMs does not fit in 63 bits.
     QuantityTooLarge(AssetId),
-    /// An operation of the item costs less than nothing.
+    /// One of the item's operations has a negative cost.
     NegativeCost(AssetId),
 }
 
 impl NetworkError {
-    /// In words, with items by the names that `name` has for them.
+    /// Formats the error, using `name` to display items.
     #[must_use]
     pub fn told(&self, name: &dyn Fn(AssetId) -> String) -> String {
         match self {
-            Self::DuplicateItem(id) => format!("item {} is there twice", name(*id)),
+            Self::DuplicateItem(id) => format!("item {} is defined twice", name(*id)),
             Self::UnknownItem { parent, named } => {
-                format!("the bill of item {} names {named}, which is no item", name(*parent))
+                format!("the bill of materials of item {} refers to {named}, which is not an item", name(*parent))
             }
             Self::Cycle(path) => {
                 let names: Vec<String> = path.iter().map(|id| name(*id)).collect();
-                format!("items contain one another: {}", names.join(" in turn "))
+                format!("the bills of materials form a cycle: {}", names.join(" contains "))
             }
-            Self::NoBom(id) => format!("item {} is made and has no bill of materials", name(*id)),
-            Self::SameEffectiveDay(id, day) => format!("two bills of item {} begin on day {day}", name(*id)),
-            Self::NoOutput(id) => format!("a run of item {} yields nothing", name(*id)),
+            Self::NoBom(id) => format!("item {} is made but has no bill of materials", name(*id)),
+            Self::SameEffectiveDay(id, day) => format!("two BOM versions of item {} start on day {day}", name(*id)),
+            Self::NoOutput(id) => format!("a bill of materials of item {} has an output of zero", name(*id)),
             Self::EmptyLot(id) => format!("the lot rule of item {} has a size of zero", name(*id)),
-            Self::BoughtPhantom(id) => format!("item {} is a phantom, which cannot be bought", name(*id)),
-            Self::QuantityTooLarge(id) => format!("a quantity of item {} does not fit 63 bits", name(*id)),
-            Self::NegativeCost(id) => format!("an operation of item {} costs less than nothing", name(*id)),
+            Self::BoughtPhantom(id) => format!("item {} is a phantom and cannot be bought", name(*id)),
+            Self::QuantityTooLarge(id) => format!("a quantity of item {} does not fit in 63 bits", name(*id)),
+            Self::NegativeCost(id) => format!("an operation of item {} has a negative cost", name(*id)),
         }
     }
 }
@@ -71,25 +71,25 @@ impl std::fmt::Display for NetworkError {
 
 impl std::error::Error for NetworkError {}
 
-/// Items with all they are made of, free of cycles.
+/// An acyclic graph of items and their BOMs.
 #[derive(Debug, Clone)]
 pub struct Network {
-    /// By ascending id; everywhere below an item is its place here.
+    /// The items, sorted by id. All other fields refer to an item by its index here.
     pub(super) nodes: Vec<Node>,
     versions: Vec<Version>,
     lines: Vec<CompiledLine>,
     by_products: Vec<CompiledByProduct>,
-    /// Low-level code of each item, see [`Network::level`].
+    /// The low-level code of each item. See [`Network::level`].
     pub(super) levels: Vec<u32>,
-    /// Every item once, by level: each behind all that it goes into.
+    /// The items in netting order: each after all items that use it.
     pub(super) order: Vec<u32>,
-    /// Every item once: each behind all that goes into it and, of a by-product, all that yields it.
+    /// The items in upward order: each after its components and, for a by-product, after the items that yield it.
     pub(super) upwards: Vec<u32>,
-    /// Where in `order` each item is.
+    /// The index of each item in `order`.
     pub(super) rank: Vec<u32>,
-    /// For each item where its uses begin in `uses`; one more at the end.
+    /// The start of each item's range in `uses`, plus a final end offset.
     use_starts: Vec<u32>,
-    /// The lines that name an item, as places in `lines` with the version they belong to.
+    /// The lines that use each item, as indexes into `lines` and `versions`.
     uses: Vec<UseOf>,
 }
 
@@ -102,9 +102,9 @@ pub(super) struct Node {
     /// Zero where lots are fixed.
     pub maximum: u64,
     pub phantom: bool,
-    /// Working days of a purchase, and the least of an order of what is made.
+    /// The lead time of a purchase, or the minimum lead time of a made item, in working days.
     pub lead_days: u32,
-    /// Its versions by their first day; empty when it is bought.
+    /// The item's BOM versions, sorted by effective day. Empty for a bought item.
     versions: Range<u32>,
 }
 
@@ -113,7 +113,7 @@ impl Node {
         !self.versions.is_empty()
     }
 
-    /// Working days of an order: those of its operations, and no fewer than the item takes in any case.
+    /// Returns an order's lead time in working days: that of its operations, but at least the item's minimum.
     pub(super) fn days_to_make(&self, by: &Version, size: Quantity, calendar: &Calendar) -> Result<u32, PlanError> {
         let worked = by.work.lead_days(size, by.output, calendar);
         worked.map(|days| days.max(self.lead_days)).map_err(|Overflow| PlanError::NoSuchDay(self.id))
@@ -130,23 +130,23 @@ pub(super) struct Version {
     pub work: Work,
     lines: Range<u32>,
     by_products: Range<u32>,
-    /// What its operations cost, see [`super::cost`].
+    /// The operations, kept for costing. See [`super::cost`].
     pub operations: Vec<Operation>,
 }
 
-/// A line, with its component's place.
+/// A BOM line with the index of its component.
 #[derive(Debug, Clone)]
 pub(super) struct CompiledLine {
     pub component: u32,
     pub line: Line,
 }
 
-/// A by-product, with its place.
+/// A by-product with the index of its item.
 #[derive(Debug, Clone)]
 pub(super) struct CompiledByProduct {
     pub item: u32,
     pub by_product: ByProduct,
-    /// Whether it is counted as supply before it is there, see [`super::levels`].
+    /// Whether the by-product counts as supply before it is in stock. See [`super::levels`].
     pub counted: bool,
 }
 
@@ -157,10 +157,10 @@ struct UseOf {
 }
 
 impl Network {
-    /// Checks the items, in any order, and lays them out.
+    /// Validates and indexes the items, which may be in any order.
     ///
     /// # Errors
-    /// When they do not make a network, see [`NetworkError`].
+    /// Returns a [`NetworkError`] if the items do not form a valid network.
     pub fn new(mut items: Vec<Item>) -> Result<Self, NetworkError> {
         items.sort_by_key(|item| item.id);
         if let Some(pair) = items.windows(2).find(|pair| pair[0].id == pair[1].id) {
@@ -188,33 +188,33 @@ impl Network {
         Ok(network)
     }
 
-    /// How many items there are.
+    /// Returns the number of items.
     #[must_use]
     pub fn len(&self) -> usize {
         self.nodes.len()
     }
 
-    /// Whether there is no item.
+    /// Returns whether there are no items.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.nodes.is_empty()
     }
 
-    /// The items, ascending.
+    /// Returns the item ids in ascending order.
     pub fn items(&self) -> impl Iterator<Item = AssetId> {
         self.nodes.iter().map(|node| node.id)
     }
 
-    /// The item's low-level code: 0 for what goes into nothing, else one more than the largest of all
-    /// that it goes into. What an order yields as a by-product counts as if it went in, since it is
-    /// known only when the order is. Nothing when there is no such item.
+    /// Returns the item's low-level code, or `None` if the item is unknown. The code is 0 for an item that nothing
+    /// uses, and otherwise one more than the highest code of the items that use it. A by-product is treated like a
+    /// component, because its quantity is known only once the order is.
     #[must_use]
     pub fn level(&self, item: AssetId) -> Option<u32> {
         self.place(item).map(|place| self.levels[place])
     }
 
-    /// The by-products that are not counted as supply before they are there, behind what yields them:
-    /// what yields them needs them, or other by-products for which they are needed.
+    /// Returns the pairs of product and by-product where the by-product is not counted as supply until it is in stock.
+    /// This happens if the product requires the by-product, directly or through other by-products.
     pub fn uncounted_by_products(&self) -> impl Iterator<Item = (AssetId, AssetId)> {
         self.versions.iter().flat_map(|version| {
             let parent = self.nodes[version.item as usize].id;
@@ -227,7 +227,7 @@ impl Network {
         self.nodes.binary_search_by_key(&item, |node| node.id).ok()
     }
 
-    /// The version of what is made that is in effect on this day.
+    /// Returns a made item's BOM version in effect on `day`.
     pub(super) fn version(&self, item: usize, day: Day) -> Option<&Version> {
         let versions = self.versions_of(item);
         let begun = versions.partition_point(|version| version.effective_from <= day);
@@ -246,7 +246,7 @@ impl Network {
         &self.by_products[range(&version.by_products)]
     }
 
-    /// The lines that name the item, with the version that each belongs to.
+    /// Returns the lines that use the item, each with its BOM version.
     pub(super) fn uses_of(&self, item: usize) -> impl Iterator<Item = (&Version, &CompiledLine)> {
         let range = self.use_starts[item] as usize..self.use_starts[item + 1] as usize;
         self.uses[range].iter().map(|of| (&self.versions[of.version as usize], &self.lines[of.line as usize]))
@@ -302,7 +302,7 @@ impl Network {
         Ok(())
     }
 
-    /// Sorts the lines by what they name.
+    /// Indexes the lines by component.
     fn index_uses(&mut self) {
         let mut starts = vec![0_u32; self.nodes.len() + 1];
         for line in &self.lines {
@@ -350,7 +350,8 @@ impl Network {
         Ok(())
     }
 
-    /// Every by-product with each item whose orders yield it: its own, and what a phantom goes into.
+    /// Pairs each by-product with every item whose orders yield it: its own product and, if that is a phantom, the
+    /// items that use the phantom.
     fn yields(&self) -> Vec<Yield> {
         let mut yields = Vec::new();
         let mut seen = vec![u32::MAX; self.nodes.len()];

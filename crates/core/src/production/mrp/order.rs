@@ -1,4 +1,4 @@
-//! What one order takes and gives: its bill of materials, with phantoms made within the order.
+//! The inputs and outputs of one order: its BOM with phantoms expanded.
 
 use std::collections::BTreeMap;
 
@@ -8,26 +8,26 @@ use super::network::{CompiledByProduct, Network, Version};
 use super::situation::PlanError;
 use crate::types::{AssetId, Quantity};
 
-/// What one order of an item takes and gives.
+/// The inputs and outputs of one order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OrderContent {
-    /// The number of the version that it is made by.
+    /// The BOM version number.
     pub version: u32,
-    /// What goes in, in the order of the bill's lines, those of phantoms behind. An item that two lines
-    /// name is there twice.
+    /// The materials in the order of the BOM's lines, followed by those of phantoms. An item that is on two lines
+    /// appears twice.
     pub materials: Vec<(AssetId, Quantity)>,
-    /// What comes out besides the product.
+    /// The by-products.
     pub by_products: Vec<(AssetId, Quantity)>,
     /// Working days from release to completion.
     pub lead_days: u32,
 }
 
 impl Network {
-    /// What an order of this size that is due on this day takes and gives, exactly as a plan counts it;
-    /// nothing of what is bought.
+    /// Returns the inputs and outputs of an order with this size and due day, exactly as a plan counts them. Returns
+    /// `None` for a bought item.
     ///
     /// # Errors
-    /// When there is no such item, or a quantity or the lead time does not fit.
+    /// Returns an error if the item is unknown, or a quantity or the lead time overflows.
     pub fn order_content(
         &self,
         item: AssetId,
@@ -55,7 +55,7 @@ impl Network {
     }
 }
 
-/// Something that an order takes or gives.
+/// An input or output of an order.
 pub(super) enum Flow<'a> {
     /// A material.
     Takes { item: usize, quantity: Quantity },
@@ -63,16 +63,16 @@ pub(super) enum Flow<'a> {
     Gives { by_product: &'a CompiledByProduct, quantity: Quantity },
 }
 
-/// Goes through what orders take and give.
+/// Reusable state for exploding orders.
 #[derive(Debug, Default)]
 pub(super) struct Explosion {
-    /// Phantoms that are still to be made within the order, by rank: each when all of the order that
-    /// needs it is known, so that its set-up and rounding count once.
+    /// The phantoms still to be expanded, keyed by rank. Each is expanded once its total quantity in the order is
+    /// known, so its setup and rounding apply once.
     phantoms: BTreeMap<u32, Quantity>,
 }
 
 impl Explosion {
-    /// Tells of everything above zero that an order takes and gives.
+    /// Calls `tell` for each non-zero input and output of an order.
     pub(super) fn each<'a>(
         &mut self,
         network: &'a Network,

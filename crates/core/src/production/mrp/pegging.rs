@@ -1,22 +1,21 @@
-//! Pegging of a whole plan in one pass, within bounds: of everything the causes that come first on its
-//! item's line, exactly, and what is for others as one rest.
+//! Bounded pegging of a whole plan in one pass. For each order, the first causes on its item's quantity axis are exact,
+//! and all others are combined into one remainder.
 //!
-//! An order for thousands of lines has thousands of causes, and so has each order for what goes into it:
-//! all of them for all orders outgrow any memory. What is cut off stays a part of the division, so that the
-//! shares of every order and of every requirement still add up to it. [`Plan::causes_of_order`] knows all
-//! causes of one.
+//! An order for thousands of demand lines has thousands of causes, and so does each order for its components. Storing
+//! all causes for all orders would exhaust memory. The remainder stays part of the partition, so the shares of every
+//! order and requirement still add up to its quantity. [`Plan::causes_of_order`] returns all causes of a single order.
 
 use std::collections::BTreeSet;
 
 use super::plan::{OrderIndex, Plan, RequirementIndex};
 use super::trace::{Cause, Cuts, Share, push, shares};
 
-/// Parts of an order that are kept apart, for each cause that is: it may come several times on the line.
+/// The number of segments stored per order for each listed cause. A cause can occur in several segments.
 const PARTS_PER_CAUSE: usize = 4;
-/// Parts that are kept in all: some 300 megabytes.
+/// The maximum number of segments stored in total, about 300 MB.
 const PARTS_MAX: usize = 20_000_000;
 
-/// What everything in a plan is for.
+/// The causes of all orders and requirements in a plan.
 #[derive(Debug, Clone)]
 pub struct Pegging<'a> {
     plan: &'a Plan,
@@ -24,12 +23,12 @@ pub struct Pegging<'a> {
 }
 
 impl Plan {
-    /// What everything in the plan is for, at most `causes_max` causes of an order told apart.
+    /// Pegs the whole plan, listing at most `causes_max` causes per order.
     #[must_use]
     pub fn pegging(&self, causes_max: usize) -> Pegging<'_> {
         let mut orders: Vec<Cuts> = Vec::with_capacity(self.order_count());
         let mut room = PARTS_MAX;
-        // What an order goes into has a lower number.
+        // Parent orders have lower indexes, so they have already been processed.
         for order in 0..self.order_count() as u32 {
             let mut cuts = self.cuts_of_order(order, &|above| orders.get(above as usize));
             bound(&mut cuts, causes_max, room.min(PARTS_PER_CAUSE.saturating_mul(causes_max)));
@@ -41,15 +40,14 @@ impl Plan {
 }
 
 impl Pegging<'_> {
-    /// What an order is for: shares that add up to its quantity, each cause once. Nothing when there is no
-    /// such order.
+    /// Returns an order's causes, each once, as shares that add up to its quantity. Empty if there is no such order.
     #[must_use]
     pub fn causes_of_order(&self, order: OrderIndex) -> Vec<Share> {
         self.orders.get(order.0 as usize).map(shares).unwrap_or_default()
     }
 
-    /// What a requirement is for: shares that add up to its quantity, each cause once. Nothing when there is
-    /// no such requirement.
+    /// Returns a requirement's causes, each once, as shares that add up to its quantity. Empty if there is no such
+    /// requirement.
     #[must_use]
     pub fn causes_of_requirement(&self, requirement: RequirementIndex) -> Vec<Share> {
         let row = requirement.0 as usize;
@@ -60,8 +58,8 @@ impl Pegging<'_> {
     }
 }
 
-/// Makes a rest of what lies behind the first `parts_max` parts, or behind those of the first `causes_max`
-/// causes.
+/// Merges everything after the first `parts_max` segments, or after the segments of the first `causes_max` causes, into
+/// one remainder.
 fn bound(cuts: &mut Cuts, causes_max: usize, parts_max: usize) {
     let Some(&(end, _)) = cuts.last() else { return };
     let mut seen = BTreeSet::new();

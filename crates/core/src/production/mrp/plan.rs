@@ -1,8 +1,8 @@
-//! What a calculation finds: planned orders, requirements and supplies, and who is served by what.
+//! The result of a calculation: planned orders, requirements, supplies and the pegs between them.
 //!
-//! The requirements of an item, in the order in which they are served, and its supplies, in the order
-//! in which they are used, are both laid end to end along one line from zero. A peg is where the two
-//! overlap. So pegs need no storage, and what they take from either side adds up by construction.
+//! Each item has a quantity axis that starts at zero. Its requirements are laid end to end on this axis in the order in
+//! which they are served, and so are its supplies in the order in which they are used. A peg is the overlap of a
+//! requirement and a supply. Pegs therefore need no storage, and their quantities add up by construction.
 
 use std::ops::Range;
 
@@ -12,45 +12,46 @@ use crate::codec::newtype;
 use crate::types::{AssetId, Quantity};
 
 newtype! {
-    /// A planned order, by its place in [`Plan::orders`].
+    /// The index of a planned order in [`Plan::orders`].
     pub struct OrderIndex(u32);
 }
 newtype! {
-    /// A requirement, by its place in the plan.
+    /// The index of a requirement in the plan.
     pub struct RequirementIndex(u32);
 }
 newtype! {
-    /// A supply, by its place in the plan.
+    /// The index of a supply in the plan.
     pub struct SupplyIndex(u32);
 }
 
-/// A planned order: make or buy.
+/// A planned order to make or buy an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PlannedOrder {
-    /// What is made or bought.
+    /// The item to make or buy.
     pub item: AssetId,
-    /// The version of the bill of materials that it is made by; nothing when it is bought.
+    /// The BOM version, or `None` for a purchase.
     pub version: Option<u32>,
-    /// How much.
+    /// The order quantity.
     pub quantity: Quantity,
-    /// How much of it the net requirement asked for. The rest is the lot rule's.
+    /// The part of the quantity that covers the net requirement. The rest is due to the lot rule.
     pub net: Quantity,
-    /// When it has to begin, by its lead time alone. Before the planning date it cannot.
+    /// The day on which the order must start, based only on its lead time. A day before the planning date is
+    /// infeasible.
     pub release: Day,
-    /// When it has to be done: the last working day on or before the requirement.
+    /// The due day: the last working day on or before the requirement.
     pub due: Day,
-    /// When it can be done, with all that goes into it. Never before `due`.
+    /// The earliest completion day, allowing for the order's materials. Never before `due`.
     pub ready: Day,
-    /// Working days that it takes.
+    /// The lead time, in working days.
     pub lead_days: u32,
 }
 
-/// What asks for an item.
+/// The source of a requirement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Need {
-    /// A line of demand, by its place in [`Plan::demands`].
+    /// A demand line, by its index in [`Plan::demands`].
     Demand(u32),
-    /// A planned order that it goes into.
+    /// A planned order that uses the item.
     Order(OrderIndex),
     /// The item's safety stock.
     SafetyStock,
@@ -61,75 +62,75 @@ pub enum Need {
 pub struct Requirement {
     /// The item.
     pub item: AssetId,
-    /// How much.
+    /// The required quantity.
     pub quantity: Quantity,
-    /// When, not before the planning date.
+    /// The day on which the quantity is needed. Never before the planning date.
     pub day: Day,
-    /// When it is there in full, by what it is pegged to.
+    /// The day on which the pegged supplies are all available.
     pub ready: Day,
-    /// What for.
+    /// The source of the requirement.
     pub need: Need,
 }
 
-/// Where a quantity of an item comes from.
+/// The source of a supply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Origin {
-    /// It is available.
+    /// Available stock.
     Stock,
-    /// It comes in anyway, by its place in [`Situation::receipts`](super::Situation::receipts).
+    /// A scheduled receipt, by its index in [`Situation::receipts`](super::Situation::receipts).
     Receipt(u32),
-    /// This order yields it besides its product.
+    /// A by-product of this planned order.
     ByProduct(OrderIndex),
-    /// This order is planned for it.
+    /// The product of this planned order.
     Order(OrderIndex),
 }
 
-/// A quantity of an item that is there from a day on.
+/// A quantity of an item that becomes available on a given day.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Supply {
     /// The item.
     pub item: AssetId,
-    /// How much.
+    /// The supplied quantity.
     pub quantity: Quantity,
-    /// When it is planned to be there.
+    /// The planned day of availability.
     pub day: Day,
-    /// When it can be there. Never before `day`.
+    /// The earliest feasible day of availability. Never before `day`.
     pub ready: Day,
-    /// Where it comes from.
+    /// The source of the supply.
     pub origin: Origin,
 }
 
-/// What a requirement takes of a supply.
+/// The part of a supply that is allocated to a requirement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Peg {
-    /// Who takes it.
+    /// The requirement.
     pub requirement: RequirementIndex,
-    /// Of what.
+    /// The supply.
     pub supply: SupplyIndex,
-    /// How much. Never zero.
+    /// The allocated quantity. Never zero.
     pub quantity: Quantity,
 }
 
-/// When a line of demand can be met.
+/// The extent to which a demand line can be met on time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Promise {
-    /// The line.
+    /// The demand line.
     pub demand: Demand,
-    /// How much of it is there when it is due.
+    /// The quantity available on the due day.
     pub on_time: Quantity,
-    /// The earliest day that all of it is there: the due day, unless it is short.
+    /// The earliest day on which the full quantity is available. This is the due day unless there is a shortage.
     pub feasible: Day,
 }
 
 impl Promise {
-    /// What is short on the due day.
+    /// Returns the quantity missing on the due day.
     #[must_use]
     pub const fn short(&self) -> Quantity {
         Quantity(self.demand.quantity.0 - self.on_time.0)
     }
 }
 
-/// A requirement on the item's line, from `start` to the next one's.
+/// A requirement on the item's quantity axis. It extends from `start` to the start of the next requirement.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Row {
     pub start: u64,
@@ -138,7 +139,7 @@ pub(super) struct Row {
     pub need: Need,
 }
 
-/// A supply on the item's line, from `start` to the next one's.
+/// A supply on the item's quantity axis. It extends from `start` to the start of the next supply.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Lot {
     pub start: u64,
@@ -148,15 +149,15 @@ pub(super) struct Lot {
     pub origin: Origin,
 }
 
-/// A planned order, as it is kept.
+/// The internal form of a planned order.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Order {
     pub quantity: u64,
     pub net: u64,
     pub item: u32,
-    /// The number of its bill's version; nothing of a purchase.
+    /// The BOM version number. Unused for a purchase.
     pub version: u32,
-    /// Its place among the supplies.
+    /// The index of the order's supply.
     pub lot: u32,
     pub lead_days: u32,
     pub release: Day,
@@ -173,119 +174,119 @@ pub(super) struct Section {
     pub rows: Range<u32>,
     pub lots: Range<u32>,
     pub orders: Range<u32>,
-    /// The sum of all requirements, where its line of rows ends.
+    /// The total of all requirements, which is where the last row ends.
     pub needed: u64,
-    /// The sum of all supplies, where its line of lots ends. Not less than `needed`.
+    /// The total of all supplies, which is where the last lot ends. At least `needed`.
     pub supplied: u64,
 }
 
-/// What a calculation finds. It refers to nothing outside and changes nothing.
+/// The self-contained result of a calculation.
 #[derive(Debug, Clone)]
 pub struct Plan {
     pub(super) planning_date: Day,
-    /// By ascending item.
+    /// Sorted by item id.
     pub(super) sections: Vec<Section>,
     pub(super) rows: Vec<Row>,
     pub(super) lots: Vec<Lot>,
-    /// Each behind all that its product goes into.
+    /// Each order comes after the orders of all items that use its product.
     pub(super) orders: Vec<Order>,
     pub(super) demands: Vec<Demand>,
-    /// Of each demand its row; [`NO_ROW`] of one for nothing.
+    /// The row of each demand line, or [`NO_ROW`] if its quantity is zero.
     pub(super) demand_rows: Vec<u32>,
 }
 
 pub(super) const NO_ROW: u32 = u32::MAX;
 
 impl Plan {
-    /// The first day that anything can be done on.
+    /// Returns the first day on which work can start.
     #[must_use]
     pub fn planning_date(&self) -> Day {
         self.planning_date
     }
 
-    /// The items with their low-level codes, ascending by item.
+    /// Returns the items and their low-level codes, in ascending order of item.
     pub fn items(&self) -> impl Iterator<Item = (AssetId, u32)> {
         self.sections.iter().map(|section| (section.id, section.level))
     }
 
-    /// The lines of demand, as they were given.
+    /// Returns the demand lines in input order.
     #[must_use]
     pub fn demands(&self) -> &[Demand] {
         &self.demands
     }
 
-    /// How many orders are planned.
+    /// Returns the number of planned orders.
     #[must_use]
     pub fn order_count(&self) -> usize {
         self.orders.len()
     }
 
-    /// How many requirements there are, of demand, of orders and of safety stock.
+    /// Returns the number of requirements from demand, orders and safety stock.
     #[must_use]
     pub fn requirement_count(&self) -> usize {
         self.rows.len()
     }
 
-    /// The planned orders: an item's by due day, and behind those of all that it goes into.
+    /// Returns the planned orders. An item's orders are sorted by due day and follow those of all items that use it.
     pub fn orders(&self) -> impl Iterator<Item = (OrderIndex, PlannedOrder)> {
         (0..self.orders.len() as u32).map(|index| (OrderIndex(index), self.show_order(index)))
     }
 
-    /// The planned orders of one item, by due day. None when there is no such item.
+    /// Returns an item's planned orders, sorted by due day. Empty if the item is unknown.
     pub fn orders_of(&self, item: AssetId) -> impl Iterator<Item = (OrderIndex, PlannedOrder)> {
         let range = self.section(item).map_or(0..0, |section| section.orders.clone());
         range.map(|index| (OrderIndex(index), self.show_order(index)))
     }
 
-    /// One planned order.
+    /// Returns the planned order at `index`.
     #[must_use]
     pub fn order(&self, index: OrderIndex) -> Option<PlannedOrder> {
         ((index.0 as usize) < self.orders.len()).then(|| self.show_order(index.0))
     }
 
-    /// The orders that cannot be begun in time: the cause of every shortage.
+    /// Returns the orders that cannot start on time. They are the cause of every shortage.
     pub fn past_due_orders(&self) -> impl Iterator<Item = (OrderIndex, PlannedOrder)> {
         self.orders().filter(|(_, order)| order.release < self.planning_date)
     }
 
-    /// The requirements of one item, in the order in which they are served. None when there is no
-    /// such item.
+    /// Returns an item's requirements in the order in which they are served. Empty if the item is unknown.
     pub fn requirements_of(&self, item: AssetId) -> impl Iterator<Item = (RequirementIndex, Requirement)> {
         let range = self.section(item).map_or(0..0, |section| section.rows.clone());
         range.map(|index| (RequirementIndex(index), self.show_row(index as usize)))
     }
 
-    /// One requirement.
+    /// Returns the requirement at `index`.
     #[must_use]
     pub fn requirement(&self, index: RequirementIndex) -> Option<Requirement> {
         ((index.0 as usize) < self.rows.len()).then(|| self.show_row(index.0 as usize))
     }
 
-    /// The requirement of a line of demand, by its place in [`Plan::demands`]; none of a line for nothing.
+    /// Returns the requirement of the demand line at this index in [`Plan::demands`], or `None` if its quantity is
+    /// zero.
     #[must_use]
     pub fn requirement_of_demand(&self, demand: usize) -> Option<RequirementIndex> {
         self.demand_rows.get(demand).filter(|row| **row != NO_ROW).map(|row| RequirementIndex(*row))
     }
 
-    /// The supplies of one item, in the order in which they are used. None when there is no such item.
+    /// Returns an item's supplies in the order in which they are used. Empty if the item is unknown.
     pub fn supplies_of(&self, item: AssetId) -> impl Iterator<Item = (SupplyIndex, Supply)> {
         let range = self.section(item).map_or(0..0, |section| section.lots.clone());
         range.map(|index| (SupplyIndex(index), self.show_lot(index as usize)))
     }
 
-    /// One supply.
+    /// Returns the supply at `index`.
     #[must_use]
     pub fn supply(&self, index: SupplyIndex) -> Option<Supply> {
         ((index.0 as usize) < self.lots.len()).then(|| self.show_lot(index.0 as usize))
     }
 
-    /// The supply that a planned order becomes.
+    /// Returns the supply that a planned order produces.
     #[must_use]
     pub fn supply_of_order(&self, order: OrderIndex) -> Option<SupplyIndex> {
         self.orders.get(order.0 as usize).map(|order| SupplyIndex(order.lot))
     }
 
-    /// What a requirement is served from. The quantities add up to the requirement's.
+    /// Returns the pegs that serve a requirement. Their quantities add up to the requirement's.
     pub fn pegs_of_requirement(&self, index: RequirementIndex) -> impl Iterator<Item = Peg> {
         let row = (index.0 as usize) < self.rows.len();
         let overlaps = row.then(|| self.lots_over(index.0 as usize, self.span_of_row(index.0 as usize)));
@@ -296,7 +297,7 @@ impl Plan {
         })
     }
 
-    /// What a supply is used for. The quantities add up to the supply's, or what is missing is left over.
+    /// Returns the pegs that use a supply. Any quantity that they do not cover is surplus.
     pub fn pegs_of_supply(&self, index: SupplyIndex) -> impl Iterator<Item = Peg> {
         let lot = (index.0 as usize) < self.lots.len();
         let overlaps = lot.then(|| self.rows_over(index.0 as usize));
@@ -307,12 +308,12 @@ impl Plan {
         })
     }
 
-    /// When each line of demand can be met.
+    /// Returns, for each demand line, when it can be met.
     pub fn promises(&self) -> impl Iterator<Item = Promise> {
         self.demands.iter().zip(&self.demand_rows).map(|(demand, row)| self.promise(demand, *row))
     }
 
-    /// The lines of demand that are short on their due day.
+    /// Returns the demand lines that are short on their due day.
     pub fn shortages(&self) -> impl Iterator<Item = Promise> {
         self.promises().filter(|promise| promise.short().0 > 0)
     }
@@ -336,21 +337,21 @@ impl Plan {
         self.sections.get(place)
     }
 
-    /// From where to where a requirement lies on its item's line.
+    /// Returns a requirement's range on its item's quantity axis.
     pub(super) fn span_of_row(&self, row: usize) -> Range<u64> {
         let section = &self.sections[self.rows[row].item as usize];
         let last = row + 1 == section.rows.end as usize;
         self.rows[row].start..if last { section.needed } else { self.rows[row + 1].start }
     }
 
-    /// From where to where a supply lies on its item's line.
+    /// Returns a supply's range on its item's quantity axis.
     pub(super) fn span_of_lot(&self, lot: usize) -> Range<u64> {
         let section = &self.sections[self.lots[lot].item as usize];
         let last = lot + 1 == section.lots.end as usize;
         self.lots[lot].start..if last { section.supplied } else { self.lots[lot + 1].start }
     }
 
-    /// The supplies over a part of an item's line, the item being `row`'s, with what each covers of it.
+    /// Returns the supplies that overlap `part` on the quantity axis of `row`'s item, each with its overlap.
     pub(super) fn lots_over(&self, row: usize, part: Range<u64>) -> impl Iterator<Item = (u32, Range<u64>)> {
         let lots = self.sections[self.rows[row].item as usize].lots.clone();
         let slice = &self.lots[lots.start as usize..lots.end as usize];
@@ -360,7 +361,7 @@ impl Plan {
             .take_while(|(_, span)| span.start < span.end)
     }
 
-    /// The requirements over a supply, with what each covers of its item's line.
+    /// Returns the requirements that overlap a supply, each with its overlap.
     pub(super) fn rows_over(&self, lot: usize) -> impl Iterator<Item = (u32, Range<u64>)> {
         let whole = self.span_of_lot(lot);
         let rows = self.sections[self.lots[lot].item as usize].rows.clone();
@@ -398,7 +399,7 @@ impl Plan {
         }
     }
 
-    /// When the last of what a requirement is pegged to is there, be it long before.
+    /// Returns the day on which a requirement's last pegged supply is available, even if that is before it is needed.
     pub(super) fn ready_of_row(&self, row: usize) -> Day {
         let ready = self.lots_over(row, self.span_of_row(row)).map(|(lot, _)| self.lots[lot as usize].ready).max();
         ready.unwrap_or(self.planning_date)

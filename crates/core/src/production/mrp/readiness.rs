@@ -1,12 +1,12 @@
-//! The way up: when planned orders can really be done, given that nothing begins before the planning
-//! date, and so when each requirement can be met.
+//! The upward pass: when each planned order can actually be finished, given that nothing starts before the planning
+//! date, and therefore when each requirement can be met.
 //!
-//! An item whose every requirement can be met in time keeps its pegs as they were netted, which are
-//! the easiest to explain. Where one cannot, what is there first goes to what is needed first, and the
-//! safety stock takes what is left: it is kept for this. No other assignment makes an earlier need
-//! wait less.
+//! If all of an item's requirements can be met on time, the item keeps the pegs from netting, which are the easiest to
+//! explain. Otherwise the earliest supply goes to the earliest requirement, and safety stock gets what is left, which
+//! is its purpose. No other assignment reduces the delay of an earlier requirement.
 //!
-//! The way up meets an item behind all that it waits for: what goes into it, and what yields it besides.
+//! This pass visits an item after everything that it waits for: its components and the items that yield it as a
+//! by-product.
 
 use std::ops::Range;
 
@@ -15,9 +15,9 @@ use super::network::Network;
 use super::plan::{Lot, Need, Order, Origin, Plan, Row};
 use super::situation::{PlanError, Situation};
 
-/// Fills in when supplies and orders can be ready, and moves what is used by whom where it helps.
+/// Sets the ready days of supplies and orders, and re-pegs items that have late requirements.
 pub(super) fn settle(network: &Network, situation: &Situation, plan: &mut Plan) -> Result<(), PlanError> {
-    // For each order, when the last of what it needs is there.
+    // For each order: the day on which its last material is available.
     let mut materials = vec![plan.planning_date; plan.orders.len()];
     for &item in &network.upwards {
         settle_item(item as usize, &situation.calendar, plan, &mut materials)?;
@@ -30,7 +30,7 @@ pub(super) fn settle(network: &Network, situation: &Situation, plan: &mut Plan) 
     Ok(())
 }
 
-/// When an order is done whose materials are there on `materials`.
+/// Returns the completion day of an order whose materials are available on the day `materials`.
 fn ready(plan: &Plan, calendar: &Calendar, order: &Order, materials: Day) -> Result<Day, PlanError> {
     let begin = materials.max(order.release);
     let id = plan.sections[order.item as usize].id;
@@ -68,9 +68,9 @@ fn settle_item(item: usize, calendar: &Calendar, plan: &mut Plan, materials: &mu
     Ok(())
 }
 
-/// Each requirement with the day on which the last of what it is pegged to is there.
+/// Returns each requirement with the day on which its last pegged supply is available.
 fn each_ready<'a>(rows: &'a [Row], needed: u64, lots: &'a [Lot]) -> impl Iterator<Item = (&'a Row, Day)> {
-    // The lots that begin before the row that is looked at, so the last of them reaches into it.
+    // The number of lots that start at or before the current row. The last of them overlaps the row.
     let mut begun = 0;
     rows.iter().enumerate().map(move |(index, row)| {
         while lots.get(begun).is_some_and(|lot| lot.start <= row.start) {
@@ -86,7 +86,7 @@ fn each_ready<'a>(rows: &'a [Row], needed: u64, lots: &'a [Lot]) -> impl Iterato
     })
 }
 
-/// Lays what lies end to end, up to `end`, in the order of a key; what is equal stays as it is.
+/// Stably sorts adjacent segments that extend up to `end` by `key`, and recomputes their start offsets.
 fn lay_anew<T, K: Ord>(items: &mut [T], end: u64, start: impl Fn(&mut T) -> &mut u64, key: impl Fn(&T) -> K) {
     let mut end = end;
     for item in items.iter_mut().rev() {

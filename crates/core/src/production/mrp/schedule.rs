@@ -1,8 +1,10 @@
-//! Capacity: what a plan asks of each work centre, and when its orders are done if none works longer than it can.
+//! Finite-capacity scheduling: the load that a plan puts on each work centre, and when its orders finish if no work
+//! centre exceeds its capacity.
 //!
-//! Netting counts on work centres that are never busy. The schedule has one rule. Orders are taken by their due days, each
-//! behind the orders that make its materials. An order begins on its planned day, or when its materials are there. Each of its
-//! operations takes the first free hours of its work centre behind the operation before. No order moves one that was taken.
+//! Netting assumes infinite capacity. The scheduler uses a single greedy rule. It takes orders by due day, each after
+//! the orders that make its materials. An order starts on its planned day, or later when its materials are available.
+//! Each operation takes the first free time on its work centre after the previous operation. An order never displaces
+//! one that is already scheduled.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -16,122 +18,122 @@ use super::trace::Downward;
 use crate::command::Capacity;
 use crate::types::Code;
 
-/// What is asked of a schedule.
+/// The parameters of a schedule.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Scheduling {
-    /// The days on which the buckets of the load begin, and the one behind the last; in order.
+    /// The first day of each load bucket, followed by the day after the last bucket. Ascending.
     pub bounds: Vec<Day>,
-    /// By how many working days orders may come before their planned days, purchases that are only proposed included.
+    /// The number of working days by which orders, including proposed purchases, may start earlier than planned.
     pub ahead_days: u32,
 }
 
-/// The work centres, and the work that they have already.
+/// The work centres and their existing work.
 #[derive(Debug, Clone, Default)]
 pub struct Workshop {
-    /// Of those that do not work as long as the calendar says.
+    /// The capacities of the work centres that differ from the plant's calendar.
     pub capacities: BTreeMap<Code, Capacity>,
-    /// Open work orders, in the order of their receipts.
+    /// The open work orders, in the order of their receipts.
     pub under_way: Vec<UnderWay>,
 }
 
-/// What is left to do of an open work order.
+/// The remaining work of an open work order.
 #[derive(Debug, Clone)]
 pub struct UnderWay {
-    /// Its first day.
+    /// The start day.
     pub start: Day,
-    /// The day on which it is to be ready.
+    /// The due day.
     pub due: Day,
-    /// In order.
+    /// The remaining operations, in order.
     pub steps: Vec<Step>,
-    /// What it lacks, by places in the situation's demands.
+    /// The order's material shortages, as indexes into the situation's demands.
     pub demands: Range<u32>,
-    /// What it brings, by places in the situation's receipts, the product first.
+    /// The order's outputs, as indexes into the situation's receipts. The product comes first.
     pub receipts: Range<u32>,
 }
 
 /// An operation of one order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Step {
-    /// Where.
+    /// The work centre.
     pub work_centre: Code,
-    /// How long the work centre is busy.
+    /// The time for which the work centre is occupied.
     pub seconds: u64,
-    /// Working days that pass behind it.
+    /// The working days that pass after the operation.
     pub lead_days: u32,
 }
 
 impl Step {
-    /// One that is too long to be counted lasts beyond every horizon.
+    /// Creates a step. A duration that overflows saturates, so the step lasts beyond any horizon.
     #[must_use]
     pub fn new(work_centre: Code, seconds: u128, lead_days: u32) -> Self {
         Self { work_centre, seconds: u64::try_from(seconds).unwrap_or(u64::MAX), lead_days }
     }
 }
 
-/// An order that takes working time.
+/// An order that requires working time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Job {
-    /// An open work order, by the place of its product among the situation's receipts.
+    /// An open work order, by the index of its product in the situation's receipts.
     UnderWay(u32),
-    /// An order of the plan.
+    /// A planned order.
     Planned(OrderIndex),
 }
 
-/// When an order is done.
+/// The scheduled timing of an order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Scheduled {
     /// The order.
     pub job: Job,
-    /// When it is to be ready.
+    /// The due day.
     pub due: Day,
-    /// When it is, which is the working day behind its last work; `None` when that is more than ten years away.
+    /// The working day after the order's last work, or `None` if that is more than ten years away.
     pub ready: Option<Day>,
-    /// Its operations that take working time, as far as they end within those years.
+    /// The operations that require working time and end within those ten years.
     pub steps: Vec<ScheduledStep>,
 }
 
-/// When an operation is done.
+/// The scheduled timing of an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ScheduledStep {
-    /// Where.
+    /// The work centre.
     pub work_centre: Code,
-    /// How long.
+    /// The working time.
     pub seconds: u64,
-    /// The first day with work on it.
+    /// The first day of work.
     pub first: Day,
-    /// The last.
+    /// The last day of work.
     pub last: Day,
 }
 
-/// The seconds of a work centre in one bucket.
+/// The capacity and load of a work centre in one bucket, in seconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Load {
     /// The work centre.
     pub work_centre: Code,
     /// The bucket's first day.
     pub start: Day,
-    /// How long it works.
+    /// The available working time.
     pub capacity: u64,
-    /// What orders take if each is done on its planned days; what is overdue, from the planning date on.
+    /// The load if every order runs on its planned days. Overdue work counts from the planning date.
     pub planned: u64,
-    /// What they take by the schedule. Never more than the capacity.
+    /// The load according to the schedule. Never exceeds the capacity.
     pub scheduled: u64,
 }
 
-/// What the work centres can do of a plan.
+/// A finite-capacity schedule of a plan.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Schedule {
-    /// In the order in which they were taken.
+    /// The orders, in the sequence in which they were scheduled.
     pub orders: Vec<Scheduled>,
-    /// By work centre and day, the buckets in which there is any work.
+    /// The buckets that have any work, ordered by work centre and day.
     pub load: Vec<Load>,
 }
 
 impl Plan {
-    /// Lays the orders on the work centres. Takes time in proportion to operations and pegs.
+    /// Schedules the orders on the work centres. Takes time proportional to the number of operations and pegs.
     ///
     /// # Errors
-    /// When the planned orders have more operations than [`STEPS_MAX`].
+    /// Returns an error if the planned orders have more than [`STEPS_MAX`] operations.
     pub fn schedule(
         &self,
         network: &Network,
@@ -149,13 +151,13 @@ impl Plan {
         let jobs =
             Jobs { plan: self, downward: self.downward(), network, calendar, workshop, ahead_days: how.ahead_days };
         let mut centres = Centres::new(self.planning_date, calendar, workshop, &how.bounds);
-        // Of each job that was met, its place in the schedule once it has one.
+        // For each visited job: its index in the schedule, once it has been scheduled.
         let mut met: BTreeMap<Job, Option<usize>> = BTreeMap::new();
         let mut orders: Vec<Scheduled> = Vec::new();
         let mut open: Vec<(Job, bool)> = jobs.by_due_day().into_iter().rev().map(|job| (job, false)).collect();
         while let Some((job, is_next)) = open.pop() {
             if is_next {
-                // In a circle of work orders one has to be first: it takes the others to be on time.
+                // In a cycle of work orders, the one scheduled first assumes that the others are on time.
                 let there = |supply: Supply| match jobs.maker(&supply).and_then(|maker| *met.get(&maker)?) {
                     Some(place) => orders[place].ready,
                     None => jobs.bought_by(&supply),
@@ -175,7 +177,7 @@ impl Plan {
     }
 }
 
-/// The orders that take working time, and what each waits for.
+/// The orders that require working time, and their dependencies.
 struct Jobs<'a> {
     plan: &'a Plan,
     downward: Downward<'a>,
@@ -185,9 +187,9 @@ struct Jobs<'a> {
     ahead_days: u32,
 }
 
-/// What there is to do for one job.
+/// The work of one job.
 struct Work {
-    /// Its planned first day, and the first on which it may begin.
+    /// The planned start day. `earliest` is the first day on which the job may start.
     start: Day,
     earliest: Day,
     due: Day,
@@ -204,13 +206,13 @@ impl Jobs<'_> {
         jobs.into_iter().map(|(_, job)| job).collect()
     }
 
-    /// The work order that brings a receipt.
+    /// Returns the work order that produces a receipt.
     fn under_way(&self, receipt: u32) -> Option<&UnderWay> {
         let orders = &self.workshop.under_way;
         orders.get(orders.partition_point(|it| it.receipts.end <= receipt)).filter(|it| it.receipts.contains(&receipt))
     }
 
-    /// What a job takes.
+    /// Returns the supplies that a job consumes.
     fn supplies(&self, job: Job) -> impl Iterator<Item = Supply> {
         let rows: Vec<RequirementIndex> = match job {
             Job::Planned(order) => self.downward.materials(order).collect(),
@@ -224,7 +226,7 @@ impl Jobs<'_> {
             .filter_map(|peg| self.plan.supply(peg.supply))
     }
 
-    /// The job that makes a supply, unless it is there or bought.
+    /// Returns the job that makes a supply, or `None` if the supply is in stock or bought.
     fn maker(&self, supply: &Supply) -> Option<Job> {
         match supply.origin {
             Origin::Stock => None,
@@ -235,7 +237,7 @@ impl Jobs<'_> {
         }
     }
 
-    /// When a supply is there that takes no working time.
+    /// Returns the day on which a supply that requires no working time is available.
     fn bought_by(&self, supply: &Supply) -> Option<Day> {
         let Origin::Order(order) = supply.origin else { return Some(supply.ready) };
         let order = self.plan.order(order)?;
@@ -251,12 +253,12 @@ impl Jobs<'_> {
     fn work(&self, job: Job) -> Work {
         let (start, due, lead_days_min, steps) = match job {
             Job::UnderWay(receipt) => {
-                let order = self.under_way(receipt).expect("a job is of a work order");
+                let order = self.under_way(receipt).expect("the job belongs to a work order");
                 (order.start, order.due, 0, order.steps.clone())
             }
             Job::Planned(index) => {
                 let order = &self.plan.orders[index.0 as usize];
-                let version = self.network.version(order.item as usize, order.due).expect("a job is made");
+                let version = self.network.version(order.item as usize, order.due).expect("the job's item is made");
                 let steps = version.operations.iter().map(|it| {
                     let run =
                         (u128::from(it.run_seconds) * u128::from(order.quantity)).div_ceil(version.output.0.into());
@@ -269,15 +271,15 @@ impl Jobs<'_> {
     }
 }
 
-/// The work centres while orders are laid on them.
+/// The state of the work centres during scheduling.
 struct Centres<'a> {
     calendar: &'a Calendar,
     bounds: &'a [Day],
-    /// Of the plant, and of every work centre that has none of its own.
+    /// The plant's timeline, used by every work centre that has no capacity of its own.
     usual: Timeline,
     own: BTreeMap<Code, Timeline>,
     taken: BTreeMap<Code, Taken>,
-    /// Seconds as planned, by work centre and bucket.
+    /// The planned load in seconds, by work centre and bucket.
     planned: BTreeMap<(Code, usize), u64>,
 }
 
@@ -288,7 +290,7 @@ impl<'a> Centres<'a> {
         Self { calendar, bounds, usual, own: own.collect(), taken: BTreeMap::new(), planned: BTreeMap::new() }
     }
 
-    /// Gives a job its hours. Without a day for its materials it gets none.
+    /// Allocates working time to a job. Allocates none if `materials` is `None`, which means beyond the horizon.
     fn lay(&mut self, job: Job, work: &Work, materials: Option<Day>) -> Scheduled {
         let (calendar, usual) = (self.calendar, &self.usual);
         go_through(calendar, work.start, &work.steps, |step, from| {
@@ -332,8 +334,8 @@ impl<'a> Centres<'a> {
     }
 }
 
-/// Goes through operations from a day on; `work` says when one that can begin at a moment is over. Answers the day on which
-/// the order is ready, counted as lead times are.
+/// Runs through the operations starting on `begin`. `work` returns the end of an operation, given its earliest start.
+/// Returns the order's ready day, counted in the same way as lead times.
 fn go_through(
     calendar: &Calendar,
     begin: Day,
@@ -356,7 +358,7 @@ fn begin_of(timeline: &Timeline, day: Day) -> u64 {
     timeline.at(Moment { day, seconds: 0 })
 }
 
-/// Adds a stretch of a work centre's time to the buckets that it lies in.
+/// Adds an interval of a work centre's time to the buckets that it overlaps.
 fn add_up(
     sums: &mut BTreeMap<(Code, usize), u64>,
     name: Code,

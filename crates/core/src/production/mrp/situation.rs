@@ -1,99 +1,102 @@
-//! What a calculation starts from besides the network: demand, stock, what is under way, the calendar.
+//! The input of a calculation apart from the network: demand, stock, scheduled receipts and the calendar.
 
 use std::collections::BTreeSet;
 
 use super::calendar::{Calendar, Day};
 use crate::types::{AssetId, Quantity};
 
-/// All that a calculation is told. A what-if is another one of these.
+/// The demand and supply for one calculation. A what-if is simply a different situation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Situation {
     /// The working days.
     pub calendar: Calendar,
-    /// The first day that anything can be done on.
+    /// The first day on which work can start.
     pub planning_date: Day,
-    /// What is free to be used, per item; an item that is named twice has the sum.
+    /// The available stock per item. Several entries for the same item are summed.
     pub available: Vec<Stock>,
-    /// What will come in anyway: open purchases and work orders.
+    /// The scheduled receipts from open purchases and work orders.
     pub receipts: Vec<Receipt>,
-    /// What is asked for.
+    /// The demand lines.
     pub demands: Vec<Demand>,
-    /// Items whose safety stock is kept by others, unless something here needs them.
+    /// The items whose safety stock is kept by other plants. It is planned here only if this plant requires the item.
     pub kept_elsewhere: BTreeSet<AssetId>,
 }
 
-/// What is free to be used of an item.
+/// The available stock of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Stock {
     /// The item.
     pub item: AssetId,
-    /// Available: on hand and not reserved. An account below zero has none.
+    /// The quantity on hand and not reserved. A negative balance counts as zero.
     pub quantity: Quantity,
 }
 
-/// Something that will come in.
+/// A scheduled receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Receipt {
     /// The item.
     pub item: AssetId,
-    /// How much.
+    /// The expected quantity.
     pub quantity: Quantity,
-    /// When. What is overdue is taken to come on the planning date.
+    /// The due day. An overdue receipt is assumed to arrive on the planning date.
     pub due: Day,
 }
 
 /// A line of demand.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Demand {
-    /// The caller's number of the line: of lines that are due on one day, the lower one is served first.
+    /// The line number, chosen by the caller. Among lines due on the same day, lower numbers are served first.
     pub id: u64,
     /// The item.
     pub item: AssetId,
-    /// How much.
+    /// The required quantity.
     pub quantity: Quantity,
-    /// When it is needed. What is overdue is needed on the planning date.
+    /// The due day. Overdue demand is treated as due on the planning date.
     pub due: Day,
 }
 
-/// The most planned orders of one calculation: some 200 megabytes.
+/// The maximum number of planned orders in one calculation, about 200 MB.
 pub const ORDERS_MAX: usize = 5_000_000;
-/// The most operations of planned orders that are scheduled.
+/// The maximum number of operations of planned orders in one schedule.
 pub const STEPS_MAX: usize = 5_000_000;
-/// The most requirements and by-products of one calculation: some 600 megabytes.
+/// The maximum number of requirements and by-products in one calculation, about 600 MB.
 pub const REQUIREMENTS_MAX: usize = 20_000_000;
 
-/// Why requirements cannot be calculated.
+/// An error from a requirements calculation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PlanError {
-    /// Demand, stock or a receipt names something that is no item of the network.
+    /// Demand, stock or a receipt refers to an item that is not in the network.
     UnknownItem(AssetId),
-    /// A quantity of the item, or the sum of what is needed or comes in, does not fit 63 bits.
+    /// A quantity of the item, or its total requirements or supplies, does not fit in 63 bits.
     Overflow(AssetId),
-    /// An order of the item would take so long that there is no such day.
+    /// An order for the item would start or end outside the range of representable days.
     NoSuchDay(AssetId),
-    /// More orders than [`ORDERS_MAX`]. The item has the most of them: its fixed lot is too small for what is
-    /// needed of it, since each lot is an order.
+    /// There would be more than [`ORDERS_MAX`] orders. This item has the most: each lot is an order, and its fixed lot
+    /// size is too small for its requirements.
     TooManyOrders(AssetId),
-    /// More requirements and by-products than [`REQUIREMENTS_MAX`], when it was the item's turn.
+    /// The number of requirements and by-products exceeded [`REQUIREMENTS_MAX`] at this item.
     TooManyRequirements(AssetId),
-    /// More operations than [`STEPS_MAX`] would have to be scheduled.
+    /// More than [`STEPS_MAX`] operations would have to be scheduled.
     TooManySteps,
 }
 
 impl PlanError {
-    /// In words, with items by the names that `name` has for them.
+    /// Formats the error, using `name` to display items.
     #[must_use]
     pub fn told(&self, name: &dyn Fn(AssetId) -> String) -> String {
         match self {
-            Self::UnknownItem(id) => format!("there is no item {}", name(*id)),
-            Self::Overflow(id) => format!("a quantity of item {} does not fit 63 bits", name(*id)),
-            Self::NoSuchDay(id) => format!("an order of item {} takes longer than there are days", name(*id)),
+            Self::UnknownItem(id) => format!("item {} does not exist", name(*id)),
+            Self::Overflow(id) => format!("a quantity of item {} does not fit in 63 bits", name(*id)),
+            Self::NoSuchDay(id) => format!("an order for item {} falls outside the supported date range", name(*id)),
             Self::TooManyOrders(id) => {
-                format!("more than {ORDERS_MAX} planned orders, most of them for item {}", name(*id))
+                format!(
+                    "the plan needs more than {ORDERS_MAX} orders; item {} has the most, so check its lot size",
+                    name(*id)
+                )
             }
             Self::TooManySteps => format!("more than {STEPS_MAX} operations would have to be scheduled"),
             Self::TooManyRequirements(id) => {
-                format!("more than {REQUIREMENTS_MAX} requirements, at item {}", name(*id))
+                format!("the plan exceeds the limit of {REQUIREMENTS_MAX} requirements at item {}", name(*id))
             }
         }
     }

@@ -1,6 +1,6 @@
-//! The working time of a work centre as one line of seconds, and what of it is taken.
+//! A work centre's working time as a continuous axis of seconds, and the intervals that are booked on it.
 //!
-//! Days off have no length on it. So an operation is a stretch of the line, however many days it lasts.
+//! Non-working days have zero length on the axis, so an operation is a single interval however many days it spans.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -8,10 +8,10 @@ use std::ops::Range;
 use super::calendar::{Calendar, Day};
 use crate::command::Capacity;
 
-/// How far a schedule looks: ten years.
+/// The scheduling horizon: ten years.
 const HORIZON_DAYS: usize = 3_653;
 
-/// A day, and how long work has gone on in it. All work centres begin their days together.
+/// A day and the working time elapsed in it. All work centres start their days at the same time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Moment {
     pub day: Day,
@@ -22,12 +22,12 @@ pub(super) struct Moment {
 #[derive(Debug)]
 pub(super) struct Timeline {
     first: Day,
-    /// Where each day begins; one more at the end.
+    /// The offset at which each day starts, plus a final end offset.
     starts: Vec<u64>,
 }
 
 impl Timeline {
-    /// Of a work centre; without a capacity it works as long as the calendar says.
+    /// Creates a work centre's timeline. Without a capacity, it uses the calendar's working time.
     pub(super) fn new(first: Day, calendar: &Calendar, capacity: Option<&Capacity>) -> Self {
         let usual = capacity.map_or(calendar.seconds_per_day(), |it| it.seconds_per_day);
         let differing = capacity.map_or(&[][..], |it| &it.days);
@@ -43,14 +43,14 @@ impl Timeline {
         Self { first, starts }
     }
 
-    /// Where a moment lies; the end of the line for one behind the horizon.
+    /// Returns the offset of a moment, or the end of the timeline for a moment after the horizon.
     pub(super) fn at(&self, moment: Moment) -> u64 {
         let last = self.starts.len() - 1;
         let place = usize::try_from(i64::from(moment.day.0) - i64::from(self.first.0)).unwrap_or(0).min(last);
         (self.starts[place] + moment.seconds).min(self.starts[(place + 1).min(last)])
     }
 
-    /// The moment at which the second that ends at this point is over; `None` behind the horizon.
+    /// Returns the moment at which work ending at offset `point` finishes, or `None` after the horizon.
     pub(super) fn moment(&self, point: u64) -> Option<Moment> {
         let place = self.starts.partition_point(|start| *start < point).checked_sub(1)?;
         self.starts.get(place + 1)?;
@@ -58,17 +58,18 @@ impl Timeline {
     }
 }
 
-/// The stretches of a line that are taken, none next to another.
+/// The booked intervals of a timeline. Adjacent intervals are merged.
 #[derive(Debug, Default)]
 pub(super) struct Taken(BTreeMap<u64, u64>);
 
 impl Taken {
-    /// Takes the first free seconds from a point on, in as many gaps as it needs. Answers from the first to behind the last.
+    /// Books the first free `seconds` at or after `from`, across as many gaps as needed. Returns the range from the
+    /// first to the last booked second.
     pub(super) fn take(&mut self, from: u64, seconds: u64) -> Range<u64> {
         let around = self.0.range(..=from).next_back().filter(|(_, end)| **end >= from);
         let (start, first) = around.map_or((from, from), |(start, end)| (*start, *end));
         let mut end = first.saturating_add(seconds);
-        // Each stretch that is met becomes a part of this one, so none is passed twice.
+        // Merge each interval encountered into this one, so that no interval is skipped over twice.
         while let Some((&next, &next_end)) = self.0.range(first..end).next() {
             self.0.remove(&next);
             end = end.saturating_add(next_end - next);

@@ -1,11 +1,9 @@
-//! Pegging through all levels: which lines of demand an order is for, and what a line of demand takes
-//! of everything, exactly.
+//! Exact multi-level pegging: the demand lines that an order serves, and the supplies that a demand line uses.
 //!
-//! An order's product is divided among those who take it, and what goes into the order is divided in
-//! the same proportion: where the product is cut at `p` of `q`, a material of `r` is cut at ⌊r·p/q⌋.
-//! Cuts made from the top down through all levels partition every requirement and every order among
-//! the causes, whichever way one asks: what a demand is said to take of an order is what the order is
-//! said to do for that demand, and nothing is counted twice or lost to rounding.
+//! An order's product is divided among its consumers, and its materials are divided in the same proportion. If a
+//! product quantity `q` is cut at `p`, a material quantity `r` is cut at ⌊r·p/q⌋. Applying these cuts top-down through
+//! all levels partitions every requirement and order among the causes. Both directions agree: a demand's share of an
+//! order equals the order's share for that demand. Nothing is counted twice or lost to rounding.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -13,47 +11,46 @@ use std::ops::Range;
 use super::plan::{NO_ROW, Need, OrderIndex, Origin, Plan, RequirementIndex, SupplyIndex};
 use crate::types::{AssetId, Quantity};
 
-/// Why something is needed in the end.
+/// The original source of a requirement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Cause {
-    /// A line of demand, by its place in [`Plan::demands`].
+    /// A demand line, by its index in [`Plan::demands`].
     Demand(u32),
     /// An item's safety stock.
     SafetyStock(AssetId),
-    /// An item's lot rule, which made more than is needed.
+    /// An item's lot rule, which caused more to be ordered than is needed.
     LotRule(AssetId),
-    /// What is not told apart, see [`Plan::pegging`].
+    /// The remainder of causes that are not listed individually. See [`Plan::pegging`].
     Others,
 }
 
-/// What a cause has of something.
+/// One cause's share of a quantity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Share {
     /// The cause.
     pub cause: Cause,
-    /// How much it has. Never zero.
+    /// The quantity attributed to the cause. Never zero.
     pub quantity: Quantity,
 }
 
-/// What a line of demand takes of a supply, at whatever level.
+/// The part of a supply, at any level, that serves a demand line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Contribution {
-    /// The requirement that it serves: the demand's own, or one of an order made for it.
+    /// The requirement served: either the demand's own or that of an order made for it.
     pub requirement: RequirementIndex,
-    /// What it is taken from.
+    /// The supply.
     pub supply: SupplyIndex,
-    /// How much. Never zero.
+    /// The quantity used. Never zero.
     pub quantity: Quantity,
 }
 
-/// A division of something among causes: each from the end of the one before to its own.
+/// A partition of a quantity among causes. Each entry holds a segment's end; it starts where the previous one ends.
 pub(super) type Cuts = Vec<(u64, Cause)>;
-/// The cuts of the orders above, by number.
+/// Looks up the cuts of a parent order by its index.
 type Above<'a> = dyn Fn(u32) -> Option<&'a Cuts> + 'a;
 
 impl Plan {
-    /// What an order is for: shares that add up to its quantity, each cause once. Nothing when there
-    /// is no such order.
+    /// Returns an order's causes, each once, as shares that add up to its quantity. Empty if there is no such order.
     #[must_use]
     pub fn causes_of_order(&self, order: OrderIndex) -> Vec<Share> {
         if order.0 as usize >= self.orders.len() {
@@ -63,8 +60,8 @@ impl Plan {
         shares(&cuts.remove(&order.0).unwrap_or_default())
     }
 
-    /// What a requirement is for: shares that add up to its quantity, each cause once. Nothing when
-    /// there is no such requirement.
+    /// Returns a requirement's causes, each once, as shares that add up to its quantity. Empty if there is no such
+    /// requirement.
     #[must_use]
     pub fn causes_of_requirement(&self, requirement: RequirementIndex) -> Vec<Share> {
         let Some(row) = self.rows.get(requirement.0 as usize) else {
@@ -77,10 +74,10 @@ impl Plan {
         shares(&self.cuts_of_row(requirement.0 as usize, &|order| above.get(&order)))
     }
 
-    /// The cuts of these orders, and of all that they go into.
+    /// Returns the cuts of these orders and of all their direct and indirect parent orders.
     fn cuts_of_orders(&self, mut open: BTreeSet<u32>) -> BTreeMap<u32, Cuts> {
         let mut all = BTreeSet::new();
-        // What an order goes into has a lower number.
+        // Parent orders have lower indexes.
         while let Some(order) = open.pop_last() {
             all.insert(order);
             open.extend(self.rows_over(self.orders[order as usize].lot as usize).filter_map(|(row, _)| {
@@ -143,8 +140,7 @@ impl Plan {
         cuts
     }
 
-    /// A view of the plan from the top down. It takes a pass over the plan to make; keep it for all
-    /// that is asked.
+    /// Builds a top-down view of the plan. This takes a pass over the plan, so reuse the view for several queries.
     #[must_use]
     pub fn downward(&self) -> Downward<'_> {
         let mut starts = vec![0_u32; self.orders.len() + 1];
@@ -168,23 +164,23 @@ impl Plan {
     }
 }
 
-/// A plan from the top down: what goes into each order.
+/// A top-down view of a plan: the material requirements of each order.
 #[derive(Debug, Clone)]
 pub struct Downward<'a> {
     plan: &'a Plan,
-    /// For each order where its requirements begin in `rows`; one more at the end.
+    /// The start of each order's range in `rows`, plus a final end offset.
     starts: Vec<u32>,
     rows: Vec<u32>,
 }
 
 impl Downward<'_> {
-    /// What goes into an order. Nothing when there is no such order.
+    /// Returns an order's material requirements. Empty if there is no such order.
     pub fn materials(&self, order: OrderIndex) -> impl Iterator<Item = RequirementIndex> {
         self.rows_of(order.0).iter().map(|row| RequirementIndex(*row))
     }
 
-    /// All that a line of demand takes, through all levels, by its place in [`Plan::demands`]. At each
-    /// level what it takes for one requirement adds up to its share of that requirement.
+    /// Returns the supplies at all levels that serve the demand line at this index in [`Plan::demands`]. The
+    /// contributions to each requirement add up to the line's share of that requirement.
     #[must_use]
     pub fn contributions(&self, demand: usize) -> Vec<Contribution> {
         let plan = self.plan;
@@ -193,7 +189,7 @@ impl Downward<'_> {
             return Vec::new();
         };
         taken.take(*row, plan.span_of_row(*row as usize));
-        // What goes into an order comes from orders of higher numbers.
+        // An order's materials come from orders with higher indexes.
         while let Some((order, parts)) = taken.orders.pop_first() {
             let ordered = plan.orders[order as usize].quantity;
             for row in self.rows_of(order) {
@@ -209,9 +205,8 @@ impl Downward<'_> {
         taken.contributions
     }
 
-    /// Why a line of demand waits as long as it does: of what it takes the supply that is there last,
-    /// of what that order takes again the last, down to what nothing of the plan delays. Empty when
-    /// there is no such line.
+    /// Returns the chain of supplies that delays a demand line: its latest supply, then that order's latest material,
+    /// and so on down to a supply that nothing else in the plan delays. Empty if there is no such line.
     #[must_use]
     pub fn critical_path(&self, demand: usize) -> Vec<SupplyIndex> {
         let plan = self.plan;
@@ -241,16 +236,16 @@ impl Downward<'_> {
     }
 }
 
-/// What one demand was found to take.
+/// The contributions found so far for one demand line.
 struct Taken<'a> {
     plan: &'a Plan,
     contributions: Vec<Contribution>,
-    /// The parts that it takes of orders whose materials were not looked at yet.
+    /// The ranges used of the orders whose materials have not been visited yet.
     orders: BTreeMap<u32, Vec<Range<u64>>>,
 }
 
 impl Taken<'_> {
-    /// Takes a part of the line of the row's item.
+    /// Records the use of `part` on the quantity axis of the row's item.
     fn take(&mut self, row: u32, part: Range<u64>) {
         for (lot, span) in self.plan.lots_over(row as usize, part) {
             let (requirement, supply) = (RequirementIndex(row), SupplyIndex(lot));
@@ -273,9 +268,9 @@ impl Taken<'_> {
     }
 }
 
-/// Where a material of `quantity` is cut when the product is cut at `at` of `whole`.
+/// Returns the offset at which a material `quantity` is cut if the product is cut at `at` out of `whole`.
 fn cut(quantity: u64, at: u64, whole: u64) -> u64 {
-    // Not above `quantity`, since `at` is not above `whole`; two factors of 64 bits fit 128.
+    // The result is at most `quantity` because `at` is at most `whole`. The 128-bit product cannot overflow.
     (u128::from(quantity) * u128::from(at) / u128::from(whole)) as u64
 }
 
@@ -286,7 +281,7 @@ pub(super) fn push(cuts: &mut Cuts, end: u64, cause: Cause) {
     }
 }
 
-/// What each cause has in all.
+/// Sums the segments of each cause.
 pub(super) fn shares(cuts: &Cuts) -> Vec<Share> {
     let mut sums = BTreeMap::new();
     let mut start = 0;

@@ -1,4 +1,4 @@
-//! From the ledger's state to what is ordered, in a small shop.
+//! Tests of requirements calculations on the ledger of a small shop.
 
 use super::*;
 use crate::command::{Body, CreatePlan, FirmPlan, ReleaseWorkOrder, SetPlanLines};
@@ -15,7 +15,7 @@ fn planned(shop: &mut Shop, quantity: u64) -> PlanId {
 
 fn ask(shop: &Shop, draft: Option<PlanId>) -> Requirements {
     let question = Question { draft, ..Question::new(PLANT, Day(10)) };
-    shop.ledger.inquire(&question).and_then(Inquiry::calculate).expect("it can be calculated")
+    shop.ledger.inquire(&question).and_then(Inquiry::calculate).expect("the calculation succeeds")
 }
 
 fn orders(requirements: &Requirements) -> Vec<(AssetId, u64)> {
@@ -43,8 +43,8 @@ fn firm(shop: &mut Shop, plan: PlanId) {
 fn what_is_firmed_is_not_planned_again() {
     let mut shop = Shop::stocked();
     let plan = planned(&mut shop, 8);
-    assert_eq!(orders(&ask(&shop, None)), [], "a draft concerns nobody");
-    // 32 wheels, 16 axles and 9 of glue, of which there are 20, 12 and 9.
+    assert_eq!(orders(&ask(&shop, None)), [], "a draft is ignored by default");
+    // The plan needs 32 wheels, 16 axles and 9 units of glue. The stock is 20, 12 and 9.
     assert_eq!(orders(&ask(&shop, Some(plan))), [(CART, 8), (WHEEL, 12), (AXLE, 4)]);
     firm(&mut shop, plan);
     assert_eq!(orders(&ask(&shop, None)), []);
@@ -69,14 +69,14 @@ fn every_order_says_which_line_it_is_for() {
 fn what_an_order_holds_is_not_available_and_what_it_lacks_is_needed() {
     let mut shop = Shop::stocked();
     let work_order = shop.create(cart(6));
-    // 24 wheels are needed, 20 are there, be it planned or released.
+    // 24 wheels are needed and 20 are in stock, whether the order is planned or released.
     assert_eq!(orders(&ask(&shop, None)), [(WHEEL, 4)]);
     shop.accept(Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: true }));
     assert_eq!(orders(&ask(&shop, None)), [(WHEEL, 4)]);
     let requirements = ask(&shop, None);
     assert_eq!(requirements.askers, [Asker::WorkOrder(work_order)]);
     assert_eq!(requirements.coming, [Coming::WorkOrder(work_order)]);
-    // What it makes is under way.
+    // The work order's output is a scheduled receipt.
     let plan = planned(&mut shop, 6);
     assert_eq!(orders(&ask(&shop, Some(plan))), [(WHEEL, 4)]);
 }
@@ -87,7 +87,7 @@ fn a_what_if_changes_nothing() {
     let before = shop.content();
     let line = DemandLine { line: PlanLineId(1), product: CART, quantity: Quantity(10), due: Day(30) };
     let question = Question { what_if: vec![line], ..Question::new(PLANT, Day(10)) };
-    let found = shop.ledger.inquire(&question).and_then(Inquiry::calculate).expect("it can be calculated");
+    let found = shop.ledger.inquire(&question).and_then(Inquiry::calculate).expect("the calculation succeeds");
     assert_eq!(orders(&found), [(CART, 10), (WHEEL, 20), (AXLE, 8), (GLUE, 2)]);
     assert_eq!(found.askers, [Asker::WhatIf(PlanLineId(1))]);
     assert_eq!(shop.content(), before);
