@@ -1,4 +1,4 @@
-//! Compiles every file under proto/ to Rust, without a protoc on the machine.
+//! Compiles every file under proto/ to Rust. Does not require `protoc`.
 
 use std::path::{Path, PathBuf};
 
@@ -6,10 +6,10 @@ use prost_build::{Service, ServiceGenerator};
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FileDescriptorSet};
 
-/// What clients speak.
+/// The package of the client API.
 const CLIENT_PACKAGE: &str = "counterfoil.v1";
 
-/// The contract, by a link to proto/: `cargo package` takes along only what is inside of the crate's folder.
+/// A symlink to proto/. `cargo package` includes only files inside the crate's directory.
 const PROTO: &str = "schema";
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
@@ -26,19 +26,19 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
 
     prost_build::Config::new()
         .bytes(["."])
-        // Larger than every other command, and a batch holds thousands of the largest.
+        // This variant is far larger than the others, and a batch holds thousands of commands.
         .boxed(".counterfoil.v1.Command.body.describe_item")
         .service_generator(Box::new(Services::new()))
         .compile_fds(compiler.file_descriptor_set())?;
     Ok(())
 }
 
-/// Makes clients and servers of services. Both use the messages as they are, but for the server of the command
-/// service: what it answers with is encoded before the transport has it, see `encoded.rs`.
+/// Generates the clients and servers. All use the message types directly, except the command service's server, whose
+/// responses are pre-encoded (see `encoded.rs`).
 struct Services {
     clients: Box<dyn ServiceGenerator>,
     servers: Box<dyn ServiceGenerator>,
-    /// Of what the nodes speak among themselves.
+    /// The generator for the servers of the node-to-node API.
     peer_servers: Box<dyn ServiceGenerator>,
     command_server: Box<dyn ServiceGenerator>,
 }
@@ -73,8 +73,8 @@ impl ServiceGenerator for Services {
     }
 }
 
-/// A macro that names every call of a service, so that nobody lists them again: it hands `$rows!` what stands behind
-/// that name, and a row for each call that has one request and one answer.
+/// Generates a macro that lists a service's calls, so that no other code has to repeat them. The macro invokes `$rows!`
+/// with its remaining arguments, followed by one row per unary call.
 fn calls(service: &Service) -> String {
     let name = service.proto_name.strip_suffix("Service").unwrap_or(&service.proto_name).to_lowercase();
     let mut rows = String::new();
@@ -85,13 +85,13 @@ fn calls(service: &Service) -> String {
         rows += &format!("{}({}) -> {}; ", method.name, method.input_type, method.output_type);
     }
     format!(
-        "/// Every call of the {}, as rows of `$rows!`.\n#[macro_export]\nmacro_rules! {name}_calls {{ \
+        "/// Lists the unary calls of {} as rows of `$rows!`.\n#[macro_export]\nmacro_rules! {name}_calls {{ \
          ($rows:ident $($about:tt)*) => {{ $rows! {{ $($about)*; {rows} }} }}; }}\n",
         service.proto_name
     )
 }
 
-/// The shapes of all messages that clients speak, for `weight.rs`.
+/// Generates the shapes of all client API messages, for `weight.rs`.
 fn shapes(files: &FileDescriptorSet) -> String {
     let files = files.file.iter().filter(|file| file.package() == CLIENT_PACKAGE);
     let messages: Vec<&DescriptorProto> = files.flat_map(|file| &file.message_type).collect();
@@ -116,10 +116,10 @@ fn shapes(files: &FileDescriptorSet) -> String {
     code
 }
 
-/// Whether a message has a list of messages, at whatever depth.
+/// Returns whether a message contains a repeated message field at any depth.
 fn holds_lists<'a>(messages: &[&'a DescriptorProto], name: &str, above: &mut Vec<&'a str>) -> bool {
     let Some(message) = messages.iter().find(|message| message.name() == name) else { return false };
-    assert!(!above.contains(&message.name()), "{name} holds itself, and has no shape");
+    assert!(!above.contains(&message.name()), "{name} is recursive, so its shape cannot be generated");
     above.push(message.name());
     let fields = message.field.iter().filter(|field| field.r#type() == Type::Message);
     let found = fields.into_iter().any(|field| {
@@ -130,7 +130,7 @@ fn holds_lists<'a>(messages: &[&'a DescriptorProto], name: &str, above: &mut Vec
     found
 }
 
-/// Adds every .proto file below `folder`.
+/// Adds every .proto file under `folder` to `files`.
 fn collect(folder: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
     for entry in std::fs::read_dir(folder)? {
         let path = entry?.path();

@@ -1,4 +1,4 @@
-//! How messages are written for the transport, and read.
+//! The gRPC codecs that encode and decode messages.
 
 use std::marker::PhantomData;
 
@@ -10,16 +10,16 @@ use tonic_prost::ProstEncoder;
 
 use crate::weight::{MEMORY_TIMES_MAX, Shaped, WEIGHED_BYTES_MIN, memory};
 
-/// What sends an `E` and receives a `D`: prost's codec, but for the memory that messages are encoded into and decoded from.
+/// A codec that sends `E` and receives `D`. It differs from prost's codec only in the buffers that it uses.
 pub type Codec<E, D> = With<E, D, Encoder<E>, Decoder<D>>;
 
-/// The same for a service that anybody may ask: requests are [weighed](crate::weight) before they are decoded.
+/// A codec for client-facing services. It [estimates](crate::weight) a request's memory use before decoding it.
 pub type RequestCodec<E, D> = With<E, D, Encoder<E>, RequestDecoder<D>>;
 
-/// The same for what sends messages that are [encoded](crate::Encoded) already: their bytes are copied once.
+/// Like [`RequestCodec`], but for [pre-encoded](crate::Encoded) responses, whose bytes are copied only once.
 pub type EncodedCodec<E, D> = With<E, D, ProstEncoder<E>, RequestDecoder<D>>;
 
-/// A codec whose messages are written by a `W` and read by an `R`.
+/// A codec with the encoder `W` and the decoder `R`.
 #[derive(Debug)]
 pub struct With<E, D, W, R>(PhantomData<fn(E, D, W, R)>);
 
@@ -50,8 +50,8 @@ where
     }
 }
 
-/// Encodes a message into a vector and copies it from there. prost writes integers byte by byte, and the
-/// transport's buffer takes a byte several times slower than a vector does.
+/// Encodes a message into a `Vec`, then copies it to the transport's buffer. prost writes integers byte by byte, which
+/// is several times slower in the transport's buffer than in a `Vec`.
 #[derive(Debug)]
 pub struct Encoder<E>(PhantomData<fn() -> E>);
 
@@ -71,8 +71,8 @@ impl<E: Message> tonic::codec::Encoder for Encoder<E> {
     }
 }
 
-/// Takes a message's bytes out of the transport's buffer, without a copy, and decodes them then: prost reads integers byte by
-/// byte, too, each of which costs more in that buffer.
+/// Takes a message's bytes out of the transport's buffer without copying, then decodes them. prost also reads integers
+/// byte by byte, which is slower in the transport's buffer.
 #[derive(Debug)]
 pub struct Decoder<D>(PhantomData<fn() -> D>);
 
@@ -95,7 +95,7 @@ fn decode<D: Message + Default>(bytes: Bytes) -> Result<Option<D>, Status> {
     D::decode(bytes).map(Some).map_err(|error| Status::internal(error.to_string()))
 }
 
-/// The same, but for requests that would take far more memory than they have bytes.
+/// Like [`Decoder`], but rejects requests whose decoded size would far exceed their encoded size.
 #[derive(Debug)]
 pub struct RequestDecoder<D>(PhantomData<fn() -> D>);
 
@@ -114,8 +114,8 @@ impl<D: Message + Shaped + Default> tonic::codec::Decoder for RequestDecoder<D> 
         if bytes.len() >= WEIGHED_BYTES_MIN {
             let memory = memory(D::SHAPE, &bytes);
             if memory / MEMORY_TIMES_MAX > bytes.len() {
-                // In the words in which the transport refuses what has too many bytes.
-                let message = "decoded message length too large: its lists are of empty messages, and would take";
+                // Use the same prefix as the transport's error for oversized messages.
+                let message = "decoded message length too large: its lists of mostly empty messages would occupy";
                 return Err(Status::out_of_range(format!("{message} {memory} bytes")));
             }
         }

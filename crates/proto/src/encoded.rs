@@ -1,4 +1,4 @@
-//! A message that is encoded before it is handed to the transport.
+//! Pre-encoded messages.
 
 use std::marker::PhantomData;
 
@@ -6,8 +6,8 @@ use bytes::{Buf, BufMut};
 use prost::encoding::{DecodeContext, WireType};
 use prost::{DecodeError, Message};
 
-/// The encoding of an `M`, which is sent as it is. Whoever makes a large answer can write it piece by piece,
-/// instead of making messages of all of it first.
+/// The encoding of an `M`, which is sent unchanged. It allows a large response to be written incrementally instead of
+/// being built as messages first.
 #[derive(Debug, Default)]
 pub struct Encoded<M> {
     bytes: Vec<u8>,
@@ -15,7 +15,7 @@ pub struct Encoded<M> {
 }
 
 impl<M> Encoded<M> {
-    /// These bytes, which have to be the encoding of an `M`.
+    /// Wraps `bytes`, which must be a valid encoding of an `M`.
     #[must_use]
     pub fn new(bytes: Vec<u8>) -> Self {
         Self { bytes, message: PhantomData }
@@ -37,7 +37,8 @@ impl<M: Message + Default> Message for Encoded<M> {
         self.bytes.len()
     }
 
-    /// Encodings of one message can be put behind one another: the later fields are merged into the earlier.
+    /// Appends the field's encoding. Protobuf merges concatenated encodings, with later fields merged into earlier
+    /// ones.
     fn merge_field(
         &mut self,
         tag: u32,

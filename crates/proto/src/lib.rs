@@ -1,8 +1,8 @@
-//! What goes over the wire: the messages and services that build.rs makes of proto/, and [`convert`], the only
-//! place that translates between their words and the core's.
+//! The wire format: the messages and services that build.rs generates from proto/, and [`convert`], the only code that
+//! converts between them and the core types.
 //!
-//! The generated types are seen by the conversion, the gRPC services and the clients: nothing below the wire
-//! knows them. May call the core, for its types.
+//! Only the conversion, the gRPC services and the clients use the generated types; lower layers do not. This crate
+//! depends on the core crate for its types.
 
 mod codec;
 pub mod convert;
@@ -12,15 +12,15 @@ mod weight;
 pub use codec::{Codec, EncodedCodec, RequestCodec};
 pub use encoded::Encoded;
 
-/// What clients speak.
+/// The client API.
 #[allow(missing_docs, clippy::all, clippy::pedantic, clippy::nursery)]
 pub mod v1 {
     tonic::include_proto!("counterfoil.v1");
 }
 
-/// What the nodes of a cluster speak among themselves.
+/// The node-to-node API.
 pub mod raft {
-    /// The first version.
+    /// Version 1.
     #[allow(missing_docs, clippy::all, clippy::pedantic, clippy::nursery)]
     pub mod v1 {
         tonic::include_proto!("counterfoil.raft.v1");

@@ -1,44 +1,46 @@
-//! What a request takes in memory once it is decoded, told from its bytes before.
+//! Estimates the memory that a request would occupy once decoded, from its encoded bytes.
 //!
-//! An empty message in a list takes two bytes on the wire and some hundred in memory, so that a request which is as large as
-//! it may be would take a hundred times as much, only to be refused by its first element.
+//! An empty message in a list takes 2 bytes on the wire and a few hundred in memory. A request of the maximum size
+//! could therefore expand 100-fold, only to be rejected at its first element.
 
 use prost::encoding::{DecodeContext, WireType, decode_key, decode_varint, skip_field};
 
-/// How many times its own size a request may take in memory. Whatever has a meaning has an id and a body, and takes less.
+/// The maximum ratio of a request's decoded size to its encoded size. Valid commands have an id and a body, so they
+/// stay below it.
 pub const MEMORY_TIMES_MAX: usize = 16;
 
-/// Smaller requests are not weighed: they take little, whatever they hold.
+/// Requests below this size are not checked, because they use little memory whatever they contain.
 pub const WEIGHED_BYTES_MIN: usize = 16 << 10;
 
-/// Messages within messages, deeper than any that there is.
+/// The maximum nesting depth to inspect. It exceeds that of every message in the API.
 const DEPTH_MAX: usize = 16;
 
-/// The fields of a message that hold lists of messages, at whatever depth.
+/// The fields of a message that contain lists of messages, at any depth.
 #[derive(Debug)]
 pub struct Shape {
-    /// In the order of their numbers.
+    /// The fields, in field number order.
     pub fields: &'static [Field],
 }
 
-/// Such a field.
+/// A field that is, or contains, a list of messages.
 #[derive(Debug)]
 pub struct Field {
-    /// Its number.
+    /// The field number.
     pub number: u32,
-    /// What each element takes in memory; nothing when it is no list, and takes its place in the message around it.
+    /// The in-memory size of each element. Zero if the field is not a list and is stored inline in its parent.
     pub bytes: usize,
-    /// What it holds.
+    /// The shape of the field's message type.
     pub shape: &'static Shape,
 }
 
 /// A message whose shape is known.
 pub trait Shaped {
-    /// Its shape.
+    /// The message's shape.
     const SHAPE: &'static Shape;
 }
 
-/// What the lists of a message take in memory, at least; what is no message counts as far as it is one.
+/// Returns a lower bound on the memory that a message's lists occupy once decoded. Malformed input is counted up to the
+/// first error.
 #[must_use]
 pub fn memory(shape: &Shape, message: &[u8]) -> usize {
     let mut rest = message;
@@ -93,7 +95,7 @@ mod tests {
         assert_eq!(memory(pb::SubmitRequest::SHAPE, &empty.encode_to_vec()), 1_000 * size_of::<pb::Command>());
         assert!(times(&empty) > 2 * MEMORY_TIMES_MAX);
         let small = pb::VoidPending { transfer_id: vec![7; 16].into() };
-        assert!(times(&batch(Body::VoidPending(small))) < MEMORY_TIMES_MAX, "the smallest that can be meant");
+        assert!(times(&batch(Body::VoidPending(small))) < MEMORY_TIMES_MAX, "smallest valid command");
         let line = |line| pb::DefineBom { lines: vec![line; 500], ..Default::default() };
         let real = line(pb::BomLine { component_id: 9, quantity: 1, ..Default::default() });
         assert!(times(&batch(Body::DefineBom(real))) < MEMORY_TIMES_MAX, "small numbers");

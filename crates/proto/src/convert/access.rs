@@ -1,4 +1,4 @@
-//! Who may do what, from the wire and to it.
+//! Conversion of access control commands, events and state.
 
 use super::shape::{account, chosen, command_id, line, market, time};
 use super::{Invalid, Reason, id_bytes, production, wire_number};
@@ -8,7 +8,7 @@ use counterfoil_core::command::{AddAuditEntry, AddToken, RemoveToken, SetAccess,
 use counterfoil_core::event::{PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved};
 use counterfoil_core::types::{AuditAct, Over, PrincipalId, PrincipalName, Role};
 
-/// How the text of a token begins: behind it stand the token's id and its secret, both in hexadecimal.
+/// The prefix of a token's text form. The token's id and secret follow, both in hexadecimal.
 pub const TOKEN_PREFIX: &str = "cf_";
 
 type Checked<T> = Result<T, Invalid>;
@@ -19,7 +19,7 @@ fn principal(text: &str) -> Checked<PrincipalName> {
     }
     let wrong = || {
         let message =
-            format!("must be 1 to {} bytes without control characters or spaces around", PrincipalName::LEN_MAX);
+            format!("must be 1 to {} bytes, with no control characters or surrounding spaces", PrincipalName::LEN_MAX);
         Invalid::new("principal", Reason::Malformed, message)
     };
     PrincipalName::new(text).ok_or_else(wrong)
@@ -46,7 +46,7 @@ fn right(wire: Option<&pb::Right>) -> Checked<Right> {
 pub(super) fn set_role(wire: &pb::SetRole) -> Checked<Box<SetRole>> {
     let Right { role, over } = right(wire.right.as_ref())?;
     if wire.granted && role == Role::Administrator && !matches!(over, Over::Everything | Over::SameAs(_)) {
-        return Err(Invalid::not_allowed("right.over", "has to be everything: nobody administers a part of it"));
+        return Err(Invalid::not_allowed("right.over", "must be everything for the administrator role"));
     }
     Ok(Box::new(SetRole { principal: principal(&wire.principal)?, role, over, granted: wire.granted }))
 }
@@ -66,7 +66,7 @@ pub(super) fn remove_token(wire: &pb::RemoveToken) -> Checked<RemoveToken> {
     Ok(RemoveToken { token: command_id(&wire.token_id, "token_id")? })
 }
 
-#[allow(clippy::unnecessary_wraps, reason = "as every command is checked")]
+#[allow(clippy::unnecessary_wraps, reason = "has the same signature as the other validators")]
 pub(super) fn set_access(wire: &pb::SetAccess) -> Checked<SetAccess> {
     Ok(SetAccess { enabled: wire.enabled })
 }
@@ -83,7 +83,7 @@ pub(super) fn add_audit_entry(wire: &pb::AddAuditEntry) -> Checked<Box<AddAuditE
     }))
 }
 
-/// An entry of the audit trail to the wire.
+/// Converts an audit entry to protobuf.
 #[must_use]
 pub fn to_audit_entry(it: &AddAuditEntry) -> pb::AddAuditEntry {
     pb::AddAuditEntry {
@@ -97,7 +97,7 @@ pub fn to_audit_entry(it: &AddAuditEntry) -> pb::AddAuditEntry {
     }
 }
 
-/// A right for the answer.
+/// Converts a permission to protobuf.
 #[must_use]
 pub fn to_right(right: Right) -> pb::Right {
     use pb::right::Over as Wire;
@@ -111,7 +111,7 @@ pub fn to_right(right: Right) -> pb::Right {
     pb::Right { role: wire_number!(right.role), over: Some(over) }
 }
 
-/// A principal with its roles and tokens.
+/// Converts a principal, with its roles and tokens, to protobuf.
 #[must_use]
 pub fn to_principal(entry: &PrincipalEntry) -> pb::Principal {
     let token = |token: &counterfoil_core::access::records::Token| pb::Token {

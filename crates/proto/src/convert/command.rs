@@ -1,4 +1,4 @@
-//! Commands from the wire, with every check of their shape.
+//! Validation and conversion of incoming commands.
 
 use super::shape::{
     account, amount, amount_or_zero, asset, choice, chosen, code, command_id, market, order, price, quantity, time,
@@ -15,22 +15,23 @@ use counterfoil_core::types::{AccountState, AssetKind, FeeRate, Phase, SelfTrade
 
 type Checked<T> = Result<T, Invalid>;
 
-/// One command.
+/// Validates and converts a command.
 ///
 /// # Errors
-/// The first field that has no meaning.
+/// Returns [`Invalid`] for the first invalid field.
 pub fn command(wire: &pb::Command) -> Checked<Command> {
     let id = command_id(&wire.id, "id")?;
     let body = body(wire.body.as_ref().ok_or_else(|| Invalid::missing("body"))?)?;
     if wire.linked
         && !matches!(body, Body::Transfer(_) | Body::PostPending(_) | Body::VoidPending(_) | Body::ReverseTransfer(_))
     {
-        return Err(Invalid::not_allowed("linked", "only transfers, posts, voids and reversals can be linked"));
+        return Err(Invalid::not_allowed("linked", "is allowed only for transfers, posts, voids and reversals"));
     }
     Ok(Command { id, linked: wire.linked, body })
 }
 
-/// The command of each name, checked by its function. A refusal says the command's field, as it is called in the API.
+/// Dispatches each command to its validator. An error's field path is prefixed with the command's field name in the
+/// API.
 macro_rules! checked {
     ($wire:expr; $($command:ident => $check:path as $field:literal,)*) => {
         match $wire {
@@ -172,7 +173,7 @@ fn transfer(wire: &pb::Transfer) -> Checked<Transfer> {
     let mode = match (wire.pending, time(wire.expires_at)) {
         (true, expires_at) => TransferMode::Pending { expires_at },
         (false, None) => TransferMode::Immediate,
-        (false, Some(_)) => return Err(Invalid::not_allowed("expires_at", "is for pending transfers alone")),
+        (false, Some(_)) => return Err(Invalid::not_allowed("expires_at", "is allowed only for pending transfers")),
     };
     Ok(Transfer {
         debit: account(wire.debit_account_id, "debit_account_id")?,
@@ -194,7 +195,7 @@ fn reverse_transfer(wire: &pb::ReverseTransfer) -> Checked<Box<ReverseTransfer>>
     let original = command_id(&wire.original_id, "original_id")?;
     let back = wire.transfer.as_ref().ok_or_else(|| Invalid::missing("transfer"))?;
     if back.pending {
-        return Err(Invalid::not_allowed("transfer.pending", "is not for reversals"));
+        return Err(Invalid::not_allowed("transfer.pending", "is not allowed for reversals"));
     }
     Ok(Box::new(ReverseTransfer { original, transfer: transfer(back).map_err(|error| error.within("transfer"))? }))
 }
@@ -203,7 +204,8 @@ fn void_pending(wire: &pb::VoidPending) -> Checked<VoidPending> {
     Ok(VoidPending { transfer: command_id(&wire.transfer_id, "transfer_id")? })
 }
 
-/// An order with few terms keeps the bytes that it has always had, by which it is recognised when it is sent again.
+/// Converts an order. An order without extra terms keeps its original encoding, so a retry is still recognized as the
+/// same command.
 fn enter_order(wire: &pb::NewOrder) -> Checked<Body> {
     let order = new_order(wire)?;
     if first_term(wire).is_none() {
@@ -213,7 +215,7 @@ fn enter_order(wire: &pb::NewOrder) -> Checked<Body> {
     Ok(Body::EnterOrder(Box::new(EnterOrder { order, terms })))
 }
 
-/// The first of the fields that few orders have, if this one has any.
+/// Returns the name of the first stop, trailing or iceberg field that is set, if any.
 const fn first_term(wire: &pb::NewOrder) -> Option<&'static str> {
     match wire {
         pb::NewOrder { stop_price: 1.., .. } => Some("stop_price"),
@@ -231,10 +233,10 @@ const fn has_stop(wire: &pb::NewOrder) -> bool {
 
 fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Checked<Vec<OrderTerm>> {
     if has_stop(wire) && wire.post_only {
-        return Err(Invalid::not_allowed("post_only", "is not for stop orders"));
+        return Err(Invalid::not_allowed("post_only", "is not allowed for stop orders"));
     }
     if has_stop(wire) && matches!(order.pricing, Pricing::MarketForBudget(_)) {
-        return Err(Invalid::not_allowed("quote_budget", "is not for stop orders: name a worst_price"));
+        return Err(Invalid::not_allowed("quote_budget", "is not allowed for stop orders; use worst_price instead"));
     }
     let mut terms = Vec::new();
     if wire.stop_price != 0 {
@@ -242,13 +244,13 @@ fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Checked<Vec<OrderTerm>> {
     }
     if wire.display_quantity != 0 {
         if !rests(order) {
-            return Err(Invalid::not_allowed("display_quantity", "is for limit orders that can rest alone"));
+            return Err(Invalid::not_allowed("display_quantity", "is allowed only for limit orders that can rest"));
         }
         terms.push(OrderTerm::Display(quantity(wire.display_quantity, "display_quantity")?));
     }
     if wire.trail != 0 {
         if wire.stop_price != 0 {
-            return Err(Invalid::not_allowed("trail", "is in place of a stop price"));
+            return Err(Invalid::not_allowed("trail", "cannot be combined with stop_price"));
         }
         terms.push(OrderTerm::Trail(price(wire.trail, "trail")?));
     }
@@ -261,15 +263,15 @@ fn stop_leg(wire: &pb::NewOrder, order: &NewOrder) -> Checked<Option<Pricing>> {
         (0, 0) => return Ok(None),
         (limit, 0) => ("stop_limit_price", Pricing::Limit(price(limit, "stop_limit_price")?)),
         (0, worst) => ("stop_worst_price", Pricing::MarketToPrice(price(worst, "stop_worst_price")?)),
-        _ => return Err(Invalid::not_allowed("stop_worst_price", "is in place of a stop limit")),
+        _ => return Err(Invalid::not_allowed("stop_worst_price", "cannot be combined with stop_limit_price")),
     };
     if !(has_stop(wire) && rests(order)) {
-        return Err(Invalid::not_allowed(field, "is for limit orders that can rest, and have a stop price or a trail"));
+        return Err(Invalid::not_allowed(field, "requires a limit order that can rest, and stop_price or trail"));
     }
     Ok(Some(pricing))
 }
 
-/// Whether what does not trade at once stays in the book.
+/// Returns whether the order's unfilled remainder stays in the book.
 fn rests(order: &NewOrder) -> bool {
     stays(order.time_in_force) && matches!(order.pricing, Pricing::Limit(_))
 }
@@ -286,10 +288,10 @@ fn new_order(wire: &pb::NewOrder) -> Checked<NewOrder> {
     match (time_in_force, expires_at) {
         (TimeInForce::GoodTillDate, None) => return Err(Invalid::missing("expires_at")),
         (TimeInForce::GoodTillDate, Some(_)) | (_, None) => {}
-        (_, Some(_)) => return Err(Invalid::not_allowed("expires_at", "is for good-till-date orders alone")),
+        (_, Some(_)) => return Err(Invalid::not_allowed("expires_at", "is allowed only for good-till-date orders")),
     }
     if wire.post_only && !stays(time_in_force) {
-        return Err(Invalid::not_allowed("post_only", "is for limit orders that can rest alone"));
+        return Err(Invalid::not_allowed("post_only", "is allowed only for limit orders that can rest"));
     }
     let prevention = choice(wire.self_trade_prevention, SelfTradePrevention::from_number, "self_trade_prevention")?;
     Ok(NewOrder {
@@ -309,7 +311,7 @@ fn buy_purchase(wire: &pb::BuyPurchase) -> Checked<BuyPurchase> {
     let purchase = planning::purchase(wire.purchase_id)?;
     let order = wire.order.as_ref().ok_or_else(|| Invalid::missing("order"))?;
     if let Some(field) = first_term(order) {
-        return Err(Invalid::not_allowed(field, "is not for orders that buy a purchase").within("order"));
+        return Err(Invalid::not_allowed(field, "is not allowed for orders that buy a purchase").within("order"));
     }
     let order = new_order(order).map_err(|e| e.within("order"))?;
     Ok(BuyPurchase { purchase, order })
@@ -321,7 +323,7 @@ fn pricing(wire: &pb::new_order::Pricing, side: Side) -> Checked<Pricing> {
         Wire::LimitPrice(limit) => price(limit, "limit_price").map(Pricing::Limit),
         Wire::WorstPrice(worst) => price(worst, "worst_price").map(Pricing::MarketToPrice),
         Wire::QuoteBudget(_) if side == Side::Sell => {
-            Err(Invalid::not_allowed("quote_budget", "is for buy orders alone"))
+            Err(Invalid::not_allowed("quote_budget", "is allowed only for buy orders"))
         }
         Wire::QuoteBudget(budget) => amount(budget, "quote_budget").map(Pricing::MarketForBudget),
     }
@@ -329,10 +331,10 @@ fn pricing(wire: &pb::new_order::Pricing, side: Side) -> Checked<Pricing> {
 
 fn time_in_force(wire: i32, pricing: &Pricing, waits: bool) -> Checked<TimeInForce> {
     let asked = choice(wire, TimeInForce::from_number, "time_in_force")?;
-    // A market order that waits has to end some time, too.
+    // A stop market order waits for its trigger, so it needs the same time-in-force options as a limit order.
     if waits || matches!(pricing, Pricing::Limit(_)) {
         if waits && asked == Some(TimeInForce::GoodForAuction) {
-            return Err(Invalid::not_allowed("time_in_force", "of a stop order cannot be good-for-auction"));
+            return Err(Invalid::not_allowed("time_in_force", "cannot be good-for-auction for a stop order"));
         }
         return Ok(asked.unwrap_or(TimeInForce::GoodTillCancel));
     }
@@ -341,15 +343,15 @@ fn time_in_force(wire: i32, pricing: &Pricing, waits: bool) -> Checked<TimeInFor
         immediate if !stays(immediate) => Ok(immediate),
         _ => Err(Invalid::not_allowed(
             "time_in_force",
-            "of a market order is immediate-or-cancel or fill-or-kill, or good-for-auction with a worst_price",
+            "of a market order must be immediate-or-cancel or fill-or-kill, or good-for-auction with worst_price",
         )),
     }
 }
 
-/// An order by either of its names.
+/// Converts a reference to an order by order id or client order id.
 ///
 /// # Errors
-/// When there is no name, or one that has no meaning.
+/// Returns [`Invalid`] if the reference is missing or its id is invalid.
 pub fn order_reference(wire: Option<&pb::OrderReference>) -> Checked<OrderRef> {
     use pb::order_reference::Reference;
     let reference = wire.and_then(|wire| wire.reference.as_ref()).ok_or_else(|| Invalid::missing("order"))?;

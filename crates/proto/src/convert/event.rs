@@ -1,4 +1,4 @@
-//! Events and records to the wire.
+//! Conversion of events and records to protobuf.
 
 use bytes::Bytes;
 use prost::Message;
@@ -18,26 +18,26 @@ use counterfoil_core::event::{
 };
 use counterfoil_core::types::{Amount, Sequence, Stamp, Timestamp};
 
-/// A count that is never negative in the core.
+/// Converts an amount that the core guarantees to be non-negative.
 #[must_use]
 pub fn unsigned(amount: Amount) -> u64 {
     u64::try_from(amount.0).unwrap_or_default()
 }
 
-/// Where something happened.
+/// Builds the log position of an event.
 #[must_use]
 pub fn position(stamp: Stamp, sequence: Sequence) -> pb::Position {
     pb::Position { term: stamp.term.0, index: stamp.index.0, sequence: sequence.0 }
 }
 
-/// One record with all its events and postings.
+/// Converts a record with all its events and postings.
 #[must_use]
 pub fn record(record: RecordView<'_>) -> pb::Record {
     let events = record.events().map(|(sequence, body, postings)| event(sequence, record.stamp.time, body, postings));
     pb::Record { events: events.collect(), ..record_head(record) }
 }
 
-/// A record without its events.
+/// Converts a record without its events.
 fn record_head(record: RecordView<'_>) -> pb::Record {
     pb::Record {
         position: Some(position(record.stamp, record.sequence)),
@@ -49,8 +49,8 @@ fn record_head(record: RecordView<'_>) -> pb::Record {
     }
 }
 
-/// One record with its events from `from` on and their postings, in as many parts as it takes for none to
-/// be larger than `bytes_max`, unless a single event is. Each comes with its size.
+/// Converts a record's events from the sequence `from` onward, with their postings. The record is split into parts of
+/// at most `bytes_max` bytes, unless a single event is larger. Returns each part with its encoded size.
 #[must_use]
 pub fn record_parts(record: RecordView<'_>, from: Sequence, bytes_max: usize) -> Vec<(pb::Record, usize)> {
     let head = record_head(record);
@@ -73,7 +73,7 @@ pub fn record_parts(record: RecordView<'_>, from: Sequence, bytes_max: usize) ->
     parts
 }
 
-/// What the flag that a record continues adds to it.
+/// The encoded size of a record's `continues` flag.
 const FLAG_BYTES: usize = 2;
 
 /// The field number of a record's events.
@@ -190,7 +190,7 @@ fn event(sequence: Sequence, time: Timestamp, body: &EventBody, postings: &[Post
     pb::Event { sequence: sequence.0, body: Some(body), postings: postings.iter().map(posting).collect() }
 }
 
-/// One change of a balance.
+/// Converts a posting.
 #[must_use]
 pub fn posting(posting: &Posting) -> pb::Posting {
     pb::Posting {
@@ -204,7 +204,7 @@ pub fn posting(posting: &Posting) -> pb::Posting {
     }
 }
 
-/// One trade; its id is its event's sequence.
+/// Converts a trade. Its id is the sequence of its event.
 #[must_use]
 pub fn trade(sequence: Sequence, time: Timestamp, trade: &Trade) -> pb::Trade {
     pb::Trade {
@@ -226,7 +226,7 @@ pub fn trade(sequence: Sequence, time: Timestamp, trade: &Trade) -> pb::Trade {
     }
 }
 
-/// A transfer's content.
+/// Converts a transfer.
 #[must_use]
 pub fn transfer(transfer: &Transfer) -> pb::Transfer {
     let (pending, expires_at) = match transfer.mode {
@@ -321,7 +321,7 @@ pub(super) fn new_order(it: &NewOrder) -> pb::NewOrder {
         expires_at: it.expires_at.map_or(0, |time| time.0),
         post_only: it.post_only,
         self_trade_prevention: wire_number!(it.self_trade_prevention),
-        // Further terms are told by an event of their own.
+        // A separate event reports any further terms.
         ..Default::default()
     }
 }

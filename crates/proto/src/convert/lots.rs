@@ -1,4 +1,4 @@
-//! What is known of lots: from the wire, with every check of its shape, and to it.
+//! Validation and conversion of lot expiry and quarantine.
 
 use super::shape::{asset, code};
 use super::{Invalid, Reason};
@@ -8,14 +8,14 @@ use counterfoil_core::event::LotSet;
 use counterfoil_core::production::records::{Lot, LotTerms};
 use counterfoil_core::types::Day;
 
-/// What is said of a lot.
+/// Validates and converts a `SetLot` command.
 pub(super) fn set_lot(wire: &pb::SetLot) -> Result<SetLot, Invalid> {
     use pb::set_lot::Change;
     let change = match wire.change.as_ref().ok_or_else(|| Invalid::missing("change"))? {
         Change::ExpiresDay(day) => LotChange::Expires(Some(Day(*day))),
         Change::NeverExpires(true) => LotChange::Expires(None),
         Change::NeverExpires(false) => {
-            return Err(Invalid::new("never_expires", Reason::OutOfRange, "must be true, or left out"));
+            return Err(Invalid::new("never_expires", Reason::OutOfRange, "must be true when it is set"));
         }
         Change::Quarantine(reason) => LotChange::Quarantine(code(reason, "quarantine")?),
         Change::Release(reason) => LotChange::Release(code(reason, "release")?),
@@ -23,7 +23,7 @@ pub(super) fn set_lot(wire: &pb::SetLot) -> Result<SetLot, Invalid> {
     Ok(SetLot { asset: asset(wire.asset_id, "asset_id")?, lot: code(&wire.lot, "lot")?, change })
 }
 
-/// What is known of a lot.
+/// Converts a lot's expiry and quarantine status to protobuf.
 #[must_use]
 pub fn terms(terms: &LotTerms) -> pb::LotTerms {
     pb::LotTerms {
@@ -35,7 +35,7 @@ pub fn terms(terms: &LotTerms) -> pb::LotTerms {
     }
 }
 
-/// The event of what was said.
+/// Converts a `LotSet` event to protobuf.
 pub(super) fn set(set: &LotSet) -> pb::LotSet {
     use pb::set_lot::Change;
     let change = match set.change {
@@ -49,7 +49,7 @@ pub(super) fn set(set: &LotSet) -> pb::LotSet {
     pb::LotSet { terms: Some(known), set: Some(said) }
 }
 
-/// Units of a lot in a location.
+/// Converts a location's holding of a lot to protobuf.
 #[must_use]
 pub fn stocked(lot: &Lot, known: &LotTerms) -> pb::StockedLot {
     pb::StockedLot { location_id: lot.account.0, quantity: lot.quantity.0, terms: Some(terms(known)) }

@@ -1,4 +1,4 @@
-//! What an operator sets of markets and for those who trade: hours, price bands, trading limits.
+//! Validation and conversion of market schedules, price bands and trading limits.
 
 use super::event::unsigned;
 use super::shape::{account, amount_or_zero, asset, chosen, market};
@@ -11,13 +11,13 @@ use counterfoil_core::types::{Phase, Timestamp};
 
 type Checked<T> = Result<T, Invalid>;
 
-/// When a market's phase changes by itself.
+/// Validates and converts a market's schedule.
 ///
 /// # Errors
-/// When the changes are too many, or do not stand by their times.
+/// Returns [`Invalid`] if there are too many changes or their times are not strictly ascending.
 pub fn set_schedule(wire: &pb::SetMarketSchedule) -> Checked<Box<SetMarketSchedule>> {
     if wire.changes.len() > SetMarketSchedule::CHANGES_MAX {
-        let message = format!("can have at most {}", SetMarketSchedule::CHANGES_MAX);
+        let message = format!("must have at most {} items", SetMarketSchedule::CHANGES_MAX);
         return Err(Invalid::new("changes", Reason::TooMany, message));
     }
     let change = |wire: &pb::PhaseChange| {
@@ -26,15 +26,15 @@ pub fn set_schedule(wire: &pb::SetMarketSchedule) -> Checked<Box<SetMarketSchedu
     let changes: Checked<Vec<PhaseChange>> = wire.changes.iter().map(change).collect();
     let changes = changes.map_err(|error| error.within("changes"))?;
     if !changes.is_sorted_by(|one, next| one.at < next.at) {
-        return Err(Invalid::not_allowed("changes", "must stand by their times, each at another one"));
+        return Err(Invalid::not_allowed("changes", "must be in strictly ascending order of time"));
     }
     Ok(Box::new(SetMarketSchedule { market: market(wire.market_id, "market_id")?, changes }))
 }
 
-/// How far the price of a market may go at once.
+/// Validates and converts a market's price bands.
 ///
 /// # Errors
-/// When a number is too large.
+/// Returns [`Invalid`] if a value is too large.
 pub fn set_price_bands(wire: &pb::SetPriceBands) -> Checked<SetPriceBands> {
     let bands = wire.bands.unwrap_or_default();
     for (value, most, field) in [
@@ -51,10 +51,10 @@ pub fn set_price_bands(wire: &pb::SetPriceBands) -> Checked<SetPriceBands> {
     Ok(SetPriceBands { market: market(wire.market_id, "market_id")?, bands })
 }
 
-/// What an account may trade at most.
+/// Validates and converts an account's trading limits.
 ///
 /// # Errors
-/// When an id is missing, or a limit is no amount.
+/// Returns [`Invalid`] if an id is missing or a limit is too large.
 pub fn set_trading_limits(wire: &pb::SetTradingLimits) -> Checked<SetTradingLimits> {
     let limits = wire.limits.unwrap_or_default();
     let limits = TradingLimits {
@@ -69,7 +69,7 @@ pub fn set_trading_limits(wire: &pb::SetTradingLimits) -> Checked<SetTradingLimi
     })
 }
 
-/// The same on the way out.
+/// Converts trading limits to protobuf.
 #[must_use]
 pub fn trading_limits(set: &SetTradingLimits) -> pb::SetTradingLimits {
     let TradingLimits { order_max, open_max, position_max } = set.limits;
@@ -79,14 +79,14 @@ pub fn trading_limits(set: &SetTradingLimits) -> pb::SetTradingLimits {
     pb::SetTradingLimits { account_id: set.account.0, asset_id: set.asset.0, limits }
 }
 
-/// They, unless there are none.
+/// Converts price bands to protobuf. Returns `None` if no band is set.
 #[must_use]
 pub fn price_bands(bands: PriceBands) -> Option<pb::PriceBands> {
     let PriceBands { static_band, dynamic_band, auction_seconds } = bands;
     (bands != PriceBands::default()).then_some(pb::PriceBands { static_band, dynamic_band, auction_seconds })
 }
 
-/// A change of a market's phase that is to come.
+/// Converts a scheduled phase change to protobuf.
 #[must_use]
 pub fn phase_change(change: PhaseChange) -> pb::PhaseChange {
     pb::PhaseChange { time: change.at.0, phase: wire_number!(change.phase) }

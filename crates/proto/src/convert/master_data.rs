@@ -1,4 +1,4 @@
-//! Details of items, stock policies and capacities: from the wire, with every check of their shape, and to it.
+//! Validation and conversion of item details, stock policies and capacities.
 
 use super::production::{list, plant, quantity_or_zero};
 use super::shape::{account, asset, code, line, price, quantity};
@@ -17,7 +17,7 @@ fn ensure(holds: bool, field: &str, message: &str) -> Checked<()> {
     if holds { Ok(()) } else { Err(Invalid::new(field, Reason::OutOfRange, message)) }
 }
 
-/// A message that may be left out.
+/// Converts an optional nested message, prefixing errors with `field`.
 fn part<W, T>(wire: Option<&W>, field: &str, read: impl FnOnce(&W) -> Checked<T>) -> Checked<Option<T>> {
     wire.map(read).transpose().map_err(|invalid| invalid.within(field))
 }
@@ -37,17 +37,17 @@ pub(super) fn describe_item(wire: &pb::DescribeItem) -> Checked<Box<DescribeItem
     }))
 }
 
-/// The units of an item.
+/// Validates and converts an item's units of measure.
 ///
 /// # Errors
-/// The first field that has no meaning.
+/// Returns [`Invalid`] for the first invalid field.
 pub fn units(wire: &pb::Units) -> Checked<Units> {
     let conversion = |it: &pb::UnitConversion| {
         Ok(Conversion { unit: line(&it.unit, "unit")?, quantity: quantity(it.quantity, "quantity")? })
     };
     let conversions = list(&wire.conversions, Units::CONVERSIONS_MAX, "conversions", conversion)?;
     let units = Units { stock: line(&wire.stock_unit, "stock_unit")?, conversions };
-    ensure(units.is_whole(), "conversions", "must each have a name of their own").map(|()| units)
+    ensure(units.is_whole(), "conversions", "must each have a unique, non-empty unit name").map(|()| units)
 }
 
 fn substitute(wire: &pb::Substitute) -> Checked<Substitute> {
@@ -66,7 +66,7 @@ fn supplier(wire: &pb::Supplier) -> Checked<Supplier> {
     ensure(
         prices.is_sorted_by(|one, next| one.from < next.from),
         "prices",
-        "must be by ascending quantity, each once",
+        "must be in strictly ascending order of quantity",
     )?;
     Ok(Supplier {
         account: account(wire.account_id, "account_id")?,
@@ -97,7 +97,7 @@ pub(super) fn set_stock_policy(wire: &pb::SetStockPolicy) -> Checked<Box<SetStoc
             lead_days: it.lead_days,
         };
         if policy.lead_days > 0 && (policy.from.is_none() || key.location.is_some()) {
-            return Err(Invalid::not_allowed("lead_days", "is for transfers between plants"));
+            return Err(Invalid::not_allowed("lead_days", "is allowed only for transfers between plants"));
         }
         ensure(policy.is_whole(), "maximum", "must be above the reorder point, and not below the safety stock")
             .map(|()| policy)
@@ -111,7 +111,7 @@ pub(super) fn set_work_centre(wire: &pb::SetWorkCentre) -> Checked<Box<SetWorkCe
         let day = |it: &pb::DayCapacity| Ok(DayCapacity { day: Day(it.on_day), seconds: it.working_seconds });
         let capacity =
             Capacity { seconds_per_day: it.seconds_per_day, days: list(&it.days, Capacity::DAYS_MAX, "days", day)? };
-        ensure(capacity.is_whole(), "days", "must be in order, each day once").map(|()| capacity)
+        ensure(capacity.is_whole(), "days", "must be in ascending order, without duplicates").map(|()| capacity)
     };
     Ok(Box::new(SetWorkCentre { key, capacity: part(wire.capacity.as_ref(), "capacity", capacity)? }))
 }
@@ -169,7 +169,7 @@ pub(super) fn stock_policy_set(SetStockPolicy { key, policy }: &SetStockPolicy) 
     }
 }
 
-/// A stock policy to the wire.
+/// Converts a stock policy to protobuf.
 #[must_use]
 pub fn stock_policy(it: &StockPolicy) -> pb::StockPolicy {
     pb::StockPolicy {
@@ -189,7 +189,7 @@ pub(super) fn work_centre_set(set: &SetWorkCentre) -> pb::SetWorkCentre {
     }
 }
 
-/// A capacity to the wire.
+/// Converts a capacity to protobuf.
 #[must_use]
 pub fn capacity(it: &Capacity) -> pb::Capacity {
     let days = it.days.iter().map(|it| pb::DayCapacity { on_day: it.day.0, working_seconds: it.seconds });

@@ -1,8 +1,8 @@
-//! Between the words of the wire and the words of the core; the only place that translates.
+//! Conversion between protobuf messages and core types. No other code converts between them.
 //!
-//! On the way in ([`command`], [`request`]) every shape is checked here, once, and a wrong one is
-//! named by its field path and a reason ([`Invalid`]): what comes out is a command that could be
-//! valid. On the way out ([`event`], [`state`], [`result`]) nothing can fail.
+//! Incoming messages ([`command`], [`request`]) are validated here, once. An error identifies the field path and a
+//! reason ([`Invalid`]). A command that passes is well-formed, although the ledger may still reject it. Outgoing
+//! conversions ([`event`], [`state`], [`result`]) cannot fail.
 
 pub mod access;
 pub mod command;
@@ -28,18 +28,18 @@ use bytes::Bytes;
 
 use counterfoil_core::types::CommandId;
 
-/// A client's 128-bit number as 16 bytes, most significant first.
+/// Encodes a client's 128-bit id as 16 big-endian bytes.
 #[must_use]
 pub fn id_bytes(id: CommandId) -> Bytes {
     Bytes::copy_from_slice(&id.0.to_be_bytes())
 }
 
-/// The client's own number: empty when it is zero.
+/// Encodes application-defined user data. Zero is encoded as empty.
 fn user_data_bytes(number: u128) -> Bytes {
     if number == 0 { Bytes::new() } else { Bytes::copy_from_slice(&number.to_be_bytes()) }
 }
 
-/// The number on the wire of a core enum, which is the number it has on disk; zero is for none.
+/// Returns a core enum's protobuf number, which equals its number on disk. Zero is reserved for "unspecified".
 macro_rules! wire_number {
     ($value:expr) => {
         i32::from($value.number())
@@ -56,8 +56,7 @@ mod words {
     };
     use counterfoil_core::{Rejection, command::Scope};
 
-    /// Every variant of the core has the wire's variant of the same number and name, and the wire
-    /// has no more.
+    /// Asserts that a core enum and a protobuf enum have exactly the same variant numbers and names.
     macro_rules! same {
         ($core:ty, $wire:ty, $prefix:literal) => {
             for number in 0..=255_u8 {

@@ -1,5 +1,4 @@
-//! Commands, events and state of plans and planned purchases: from the wire, with every check of their
-//! shape, and to it.
+//! Validation and conversion of the commands, events and state of plans and planned purchases.
 
 use super::production::{list, lot, plant};
 use super::shape::{account, asset, choice, code, command_id, quantity};
@@ -18,28 +17,28 @@ use counterfoil_core::types::{AccountId, BomVersion, Day, OverIssue, PlanId, Pla
 
 type Checked<T> = Result<T, Invalid>;
 
-/// A plan's id.
+/// Validates a plan id.
 ///
 /// # Errors
-/// When there is none.
+/// Returns [`Invalid`] if the id is zero.
 pub fn plan(number: u64) -> Checked<PlanId> {
     if number == 0 { Err(Invalid::missing("plan_id")) } else { Ok(PlanId(number)) }
 }
 
-/// A planned purchase's id.
+/// Validates a purchase id.
 ///
 /// # Errors
-/// When there is none.
+/// Returns [`Invalid`] if the id is zero.
 pub fn purchase(number: u64) -> Checked<PurchaseId> {
     if number == 0 { Err(Invalid::missing("purchase_id")) } else { Ok(PurchaseId(number)) }
 }
 
-/// A new plan.
+/// Validates and converts a `CreatePlan` command.
 pub(super) fn create_plan(wire: &pb::CreatePlan) -> Checked<CreatePlan> {
     Ok(CreatePlan { plant: plant(wire.plant_id)?, name: code(&wire.name, "name")? })
 }
 
-/// What a customer orders.
+/// Validates and converts a `PlaceCustomerOrder` command.
 pub(super) fn place_customer_order(wire: &pb::PlaceCustomerOrder) -> Checked<PlaceCustomerOrder> {
     if wire.lines.is_empty() {
         return Err(Invalid::missing("lines"));
@@ -52,7 +51,7 @@ pub(super) fn place_customer_order(wire: &pb::PlaceCustomerOrder) -> Checked<Pla
     })
 }
 
-/// Lines set and removed.
+/// Validates and converts a `SetPlanLines` command.
 pub(super) fn set_plan_lines(wire: &pb::SetPlanLines) -> Checked<SetPlanLines> {
     Ok(SetPlanLines {
         plan: plan(wire.plan_id)?,
@@ -61,10 +60,10 @@ pub(super) fn set_plan_lines(wire: &pb::SetPlanLines) -> Checked<SetPlanLines> {
     })
 }
 
-/// A line of demand.
+/// Validates and converts a demand line.
 ///
 /// # Errors
-/// The first field that has no meaning.
+/// Returns [`Invalid`] for the first invalid field.
 pub fn demand_line(wire: &pb::DemandLine) -> Checked<DemandLine> {
     Ok(DemandLine {
         line: PlanLineId(wire.line_id),
@@ -74,7 +73,7 @@ pub fn demand_line(wire: &pb::DemandLine) -> Checked<DemandLine> {
     })
 }
 
-/// Orders to make of what was calculated.
+/// Validates and converts a `FirmPlan` command.
 pub(super) fn firm_plan(wire: &pb::FirmPlan) -> Checked<FirmPlan> {
     let location = account(wire.location_id, "location_id")?;
     Ok(FirmPlan {
@@ -108,12 +107,12 @@ fn demand_peg(wire: &pb::DemandPeg) -> Checked<DemandPeg> {
     Ok(DemandPeg { plan: plan(wire.plan_id)?, line: PlanLineId(wire.line_id), quantity })
 }
 
-/// The end of a plan.
+/// Validates and converts a `ClosePlan` command.
 pub(super) fn close_plan(wire: &pb::ClosePlan) -> Checked<ClosePlan> {
     Ok(ClosePlan { plan: plan(wire.plan_id)? })
 }
 
-/// Goods of a purchase.
+/// Validates and converts a `ReceivePurchase` command.
 pub(super) fn receive_purchase(wire: &pb::ReceivePurchase) -> Checked<ReceivePurchase> {
     Ok(ReceivePurchase {
         purchase: purchase(wire.purchase_id)?,
@@ -126,24 +125,24 @@ fn receipt(wire: &pb::PurchaseReceipt) -> Checked<PurchaseReceipt> {
     Ok(PurchaseReceipt { from: account(wire.from_account_id, "from_account_id")?, lot: lot(&wire.lot, "lot")? })
 }
 
-/// The order that buys a purchase.
+/// Validates and converts a `LinkPurchase` command.
 pub(super) fn link_purchase(wire: &pb::LinkPurchase) -> Checked<LinkPurchase> {
     let named = (!wire.client_order_id.is_empty()).then(|| command_id(&wire.client_order_id, "client_order_id"));
     Ok(LinkPurchase { purchase: purchase(wire.purchase_id)?, order: named.transpose()? })
 }
 
-/// The end of a purchase.
+/// Validates and converts a `ClosePurchase` command.
 pub(super) fn close_purchase(wire: &pb::ClosePurchase) -> Checked<ClosePurchase> {
     Ok(ClosePurchase { purchase: purchase(wire.purchase_id)? })
 }
 
-/// The event of a customer's order.
+/// Converts a `CustomerOrderPlaced` event to protobuf.
 pub(super) fn customer_order_placed(placed: &CustomerOrderPlaced) -> pb::CustomerOrderPlaced {
     let plan = production_plan(&placed.plan, Some(placed.customer));
     pb::CustomerOrderPlaced { plan: Some(plan), lines: placed.lines.iter().map(line).collect() }
 }
 
-/// A plan to the wire, with whose order it is.
+/// Converts a plan to protobuf. `customer` is set if the plan is a customer order.
 #[must_use]
 pub fn production_plan(plan: &ProductionPlan, customer: Option<AccountId>) -> pb::ProductionPlan {
     pb::ProductionPlan {
@@ -158,7 +157,7 @@ pub fn production_plan(plan: &ProductionPlan, customer: Option<AccountId>) -> pb
     }
 }
 
-/// A line of a plan to the wire.
+/// Converts a plan line to protobuf.
 #[must_use]
 pub fn plan_line(row: &PlanLine) -> pb::DemandLine {
     pb::DemandLine { delivered: row.delivered.0, ..line(&row.line) }
@@ -169,12 +168,12 @@ fn line(line: &DemandLine) -> pb::DemandLine {
     pb::DemandLine { line_id, product_id, quantity, due_day: line.due.0, delivered: 0 }
 }
 
-/// An ordered purchase to the wire.
+/// Converts an ordered purchase and its terms to protobuf.
 pub(super) fn ordered(purchase: &Purchase, terms: &PurchaseTerms) -> pb::Purchase {
     pb::Purchase { terms: Some(purchase_terms(terms)), ..planned_purchase(purchase) }
 }
 
-/// What was agreed with a supplier, to the wire.
+/// Converts a purchase's terms to protobuf.
 #[must_use]
 pub fn purchase_terms(terms: &PurchaseTerms) -> pb::PurchaseTerms {
     pb::PurchaseTerms {
@@ -188,7 +187,7 @@ pub fn purchase_terms(terms: &PurchaseTerms) -> pb::PurchaseTerms {
     }
 }
 
-/// A planned purchase to the wire.
+/// Converts a purchase to protobuf, without its terms.
 #[must_use]
 pub fn planned_purchase(purchase: &Purchase) -> pb::Purchase {
     pb::Purchase {
@@ -206,12 +205,12 @@ pub fn planned_purchase(purchase: &Purchase) -> pb::Purchase {
     }
 }
 
-/// A new plan's event.
+/// Converts a `PlanCreated` event to protobuf.
 pub(super) fn created(created: &PlanCreated) -> pb::PlanCreated {
     pb::PlanCreated { plan: Some(production_plan(&created.plan, None)) }
 }
 
-/// The event of lines that were set.
+/// Converts a `PlanLinesSet` event to protobuf.
 pub(super) fn lines_set(set: &SetPlanLines) -> pb::SetPlanLines {
     pb::SetPlanLines {
         plan_id: set.plan.0,
@@ -220,7 +219,7 @@ pub(super) fn lines_set(set: &SetPlanLines) -> pb::SetPlanLines {
     }
 }
 
-/// The event of a firming.
+/// Converts a `PlanFirmed` event to protobuf.
 pub(super) fn firmed(firmed: &PlanFirmed) -> pb::PlanFirmed {
     pb::PlanFirmed {
         plan: Some(production_plan(&firmed.plan, None)),
@@ -236,7 +235,7 @@ fn peg(peg: &OrderPeg) -> pb::OrderPeg {
     pb::OrderPeg { order_id: peg.order.0, plan_id: peg.plan.0, line_id: peg.line.0, quantity: peg.quantity.0 }
 }
 
-/// The event of a delivery.
+/// Converts a `DemandDelivered` event to protobuf.
 pub(super) fn delivered(delivered: &DemandDelivered) -> pb::DemandDelivered {
     let line = |it: &DeliveredLine| pb::DeliveredLine {
         plan_id: it.plan.0,
@@ -248,27 +247,27 @@ pub(super) fn delivered(delivered: &DemandDelivered) -> pb::DemandDelivered {
     pb::DemandDelivered { lines: delivered.lines.iter().map(line).collect() }
 }
 
-/// The event of a plan's end.
+/// Converts a `PlanClosed` event to protobuf.
 pub(super) fn closed(closed: &PlanClosed) -> pb::PlanClosed {
     pb::PlanClosed { plan: Some(production_plan(&closed.plan, None)) }
 }
 
-/// A new purchase's event.
+/// Converts a `PurchasePlanned` event to protobuf.
 pub(super) fn purchase_planned(planned: &PurchasePlanned) -> pb::PurchasePlanned {
     pb::PurchasePlanned { purchase: Some(planned_purchase(&planned.purchase)) }
 }
 
-/// The event of goods that came.
+/// Converts a `PurchaseReceived` event to protobuf.
 pub(super) fn purchase_received(received: &PurchaseReceived) -> pb::PurchaseReceived {
     pb::PurchaseReceived { purchase: Some(planned_purchase(&received.purchase)), quantity: received.quantity.0 }
 }
 
-/// A purchase of which it was said which order buys it.
+/// Converts a `PurchaseLinked` event to protobuf.
 pub(super) fn purchase_linked(linked: &PurchaseLinked) -> pb::PurchaseLinked {
     pb::PurchaseLinked { purchase: Some(planned_purchase(&linked.purchase)) }
 }
 
-/// The event of a purchase's end.
+/// Converts a `PurchaseClosed` event to protobuf.
 pub(super) fn purchase_closed(closed: &PurchaseClosed) -> pb::PurchaseClosed {
     pb::PurchaseClosed { purchase: Some(planned_purchase(&closed.purchase)) }
 }

@@ -1,4 +1,4 @@
-//! Commands of production and inventory from the wire, with every check of their shape.
+//! Validation and conversion of production and inventory commands.
 
 use super::shape::{account, amount_or_zero, asset, choice, chosen, code, price, quantity};
 use super::{Invalid, Reason};
@@ -16,22 +16,22 @@ use counterfoil_core::types::{
 
 type Checked<T> = Result<T, Invalid>;
 
-/// A plant's id.
+/// Validates a plant id.
 pub(super) fn plant(number: u32) -> Checked<PlantId> {
     if number == 0 { Err(Invalid::missing("plant_id")) } else { Ok(PlantId(number)) }
 }
 
-/// A work order's id.
+/// Validates a work order id.
 pub(super) fn work_order(number: u64) -> Checked<WorkOrderId> {
     if number == 0 { Err(Invalid::missing("work_order_id")) } else { Ok(WorkOrderId(number)) }
 }
 
-/// A code that may be left out.
+/// Validates an optional lot number.
 pub(super) fn lot(text: &str, field: &str) -> Checked<Option<Code>> {
     if text.is_empty() { Ok(None) } else { code(text, field).map(Some) }
 }
 
-/// A quantity that may be zero.
+/// Validates a quantity that may be zero.
 pub(super) fn quantity_or_zero(number: u64, field: &str) -> Checked<Quantity> {
     amount_or_zero(number, field).map(|amount| Quantity(amount.0.unsigned_abs()))
 }
@@ -41,14 +41,14 @@ fn at_most<T>(list: &[T], most: usize, field: &str) -> Checked<()> {
     if list.len() > most { Err(too_many()) } else { Ok(()) }
 }
 
-/// A list of so many items at most.
+/// Converts a list of at most `most` elements, adding the element's index to the path of an error.
 pub fn list<W, T>(wire: &[W], most: usize, field: &str, item: impl Fn(&W) -> Checked<T>) -> Checked<Vec<T>> {
     at_most(wire, most, field)?;
     let items = wire.iter().enumerate().map(|(place, wire)| item(wire).map_err(|e| e.within_item(field, place)));
     items.collect()
 }
 
-/// A plant.
+/// Validates and converts a `DefinePlant` command.
 pub(super) fn define_plant(wire: &pb::DefinePlant) -> Checked<DefinePlant> {
     at_most(&wire.location_ids, DefinePlant::LOCATIONS_MAX, "location_ids")?;
     let locations = wire.location_ids.iter().map(|number| account(*number, "location_ids"));
@@ -62,13 +62,13 @@ pub(super) fn define_plant(wire: &pb::DefinePlant) -> Checked<DefinePlant> {
     })
 }
 
-/// A calendar.
+/// Validates and converts a `SetCalendar` command.
 pub(super) fn set_calendar(wire: &pb::SetCalendar) -> Checked<SetCalendar> {
     at_most(&wire.holidays, SetCalendar::HOLIDAYS_MAX, "holidays")?;
     let out_of_range = |field, message: &str| Invalid::new(field, Reason::OutOfRange, message);
     let weekdays = u8::try_from(wire.weekdays).ok().filter(|days| (1..=SetCalendar::EVERY_DAY).contains(days));
     if !wire.holidays.is_sorted_by(|one, next| one < next) {
-        return Err(out_of_range("holidays", "must be in order, each day once"));
+        return Err(out_of_range("holidays", "must be in ascending order, without duplicates"));
     }
     if wire.seconds_per_day == 0 {
         return Err(Invalid::missing("seconds_per_day"));
@@ -81,7 +81,7 @@ pub(super) fn set_calendar(wire: &pb::SetCalendar) -> Checked<SetCalendar> {
     })
 }
 
-/// An item.
+/// Validates and converts a `DefineItem` command.
 pub(super) fn define_item(wire: &pb::DefineItem) -> Checked<DefineItem> {
     Ok(DefineItem {
         asset: asset(wire.asset_id, "asset_id")?,
@@ -112,7 +112,7 @@ fn lot_rule(wire: Option<&pb::LotRule>) -> Checked<LotRule> {
     }
 }
 
-/// A version of a bill of materials.
+/// Validates and converts a `DefineBom` command.
 pub(super) fn define_bom(wire: &pb::DefineBom) -> Checked<DefineBom> {
     Ok(DefineBom {
         product: asset(wire.product_id, "product_id")?,
@@ -154,7 +154,7 @@ fn operation(wire: &pb::Operation) -> Checked<Operation> {
     })
 }
 
-/// A receipt.
+/// Validates and converts a `ReceiveStock` command.
 pub(super) fn receive_stock(wire: &pb::ReceiveStock) -> Checked<ReceiveStock> {
     Ok(ReceiveStock {
         location: account(wire.location_id, "location_id")?,
@@ -165,7 +165,7 @@ pub(super) fn receive_stock(wire: &pb::ReceiveStock) -> Checked<ReceiveStock> {
     })
 }
 
-/// An issue.
+/// Validates and converts an `IssueStock` command.
 pub(super) fn issue_stock(wire: &pb::IssueStock) -> Checked<IssueStock> {
     Ok(IssueStock {
         location: account(wire.location_id, "location_id")?,
@@ -176,10 +176,10 @@ pub(super) fn issue_stock(wire: &pb::IssueStock) -> Checked<IssueStock> {
     })
 }
 
-/// An adjustment.
+/// Validates and converts an `AdjustStock` command.
 pub(super) fn adjust_stock(wire: &pb::AdjustStock) -> Checked<AdjustStock> {
     if wire.difference == 0 || wire.difference == i64::MIN {
-        return Err(Invalid::new("difference", Reason::OutOfRange, "must be a quantity, not zero"));
+        return Err(Invalid::new("difference", Reason::OutOfRange, "must be non-zero and fit in 63 bits"));
     }
     Ok(AdjustStock {
         location: account(wire.location_id, "location_id")?,
@@ -190,7 +190,7 @@ pub(super) fn adjust_stock(wire: &pb::AdjustStock) -> Checked<AdjustStock> {
     })
 }
 
-/// A count.
+/// Validates and converts a `CountStock` command.
 pub(super) fn count_stock(wire: &pb::CountStock) -> Checked<CountStock> {
     Ok(CountStock {
         location: account(wire.location_id, "location_id")?,
@@ -201,7 +201,7 @@ pub(super) fn count_stock(wire: &pb::CountStock) -> Checked<CountStock> {
     })
 }
 
-/// Scrap.
+/// Validates and converts a `ScrapStock` command.
 pub(super) fn scrap_stock(wire: &pb::ScrapStock) -> Checked<ScrapStock> {
     Ok(ScrapStock {
         location: account(wire.location_id, "location_id")?,
@@ -212,7 +212,7 @@ pub(super) fn scrap_stock(wire: &pb::ScrapStock) -> Checked<ScrapStock> {
     })
 }
 
-/// A move between locations.
+/// Validates and converts a `MoveStock` command.
 pub(super) fn move_stock(wire: &pb::MoveStock) -> Checked<MoveStock> {
     Ok(MoveStock {
         from: account(wire.from_location_id, "from_location_id")?,
@@ -223,7 +223,7 @@ pub(super) fn move_stock(wire: &pb::MoveStock) -> Checked<MoveStock> {
     })
 }
 
-/// A new work order.
+/// Validates and converts a `CreateWorkOrder` command.
 pub(super) fn create_work_order(wire: &pb::CreateWorkOrder) -> Checked<CreateWorkOrder> {
     let location = account(wire.location_id, "location_id")?;
     if wire.due_day < wire.start_day {
@@ -244,12 +244,12 @@ pub(super) fn create_work_order(wire: &pb::CreateWorkOrder) -> Checked<CreateWor
     })
 }
 
-/// A release.
+/// Validates and converts a `ReleaseWorkOrder` command.
 pub(super) fn release_work_order(wire: &pb::ReleaseWorkOrder) -> Checked<ReleaseWorkOrder> {
     Ok(ReleaseWorkOrder { work_order: work_order(wire.work_order_id)?, partial: wire.partial })
 }
 
-/// A change of state.
+/// Validates and converts a `SetWorkOrder` command.
 pub(super) fn set_work_order(wire: &pb::SetWorkOrder) -> Checked<SetWorkOrder> {
     Ok(SetWorkOrder {
         work_order: work_order(wire.work_order_id)?,
@@ -265,7 +265,7 @@ pub(super) fn material(wire: &pb::Material) -> Checked<Material> {
     })
 }
 
-/// An issue to a work order.
+/// Validates and converts an `IssueMaterials` command.
 pub(super) fn issue_materials(wire: &pb::IssueMaterials) -> Checked<IssueMaterials> {
     Ok(IssueMaterials {
         work_order: work_order(wire.work_order_id)?,
@@ -273,7 +273,7 @@ pub(super) fn issue_materials(wire: &pb::IssueMaterials) -> Checked<IssueMateria
     })
 }
 
-/// A return from a work order.
+/// Validates and converts a `ReturnMaterials` command.
 pub(super) fn return_materials(wire: &pb::ReturnMaterials) -> Checked<ReturnMaterials> {
     let returned = wire.material.as_ref().ok_or_else(|| Invalid::missing("material"))?;
     Ok(ReturnMaterials {
@@ -282,13 +282,13 @@ pub(super) fn return_materials(wire: &pb::ReturnMaterials) -> Checked<ReturnMate
     })
 }
 
-/// Some of several quantities has to be more than nothing.
+/// Checks that at least one of the quantities is positive.
 pub(super) fn some(quantities: &[Quantity], field: &str) -> Checked<()> {
     let nothing = quantities.iter().all(|quantity| quantity.0 == 0);
-    if nothing { Err(Invalid::new(field, Reason::Missing, "or another quantity is required")) } else { Ok(()) }
+    if nothing { Err(Invalid::new(field, Reason::Missing, "or another quantity must be positive")) } else { Ok(()) }
 }
 
-/// A report of work.
+/// Validates and converts a `ReportOperation` command.
 pub(super) fn report_operation(wire: &pb::ReportOperation) -> Checked<ReportOperation> {
     let (good, scrap) = (quantity_or_zero(wire.good, "good")?, quantity_or_zero(wire.scrap, "scrap")?);
     some(&[good, scrap], "good")?;
@@ -296,7 +296,7 @@ pub(super) fn report_operation(wire: &pb::ReportOperation) -> Checked<ReportOper
     Ok(ReportOperation { work_order, operation: wire.operation, good, scrap })
 }
 
-/// A completion.
+/// Validates and converts a `CompleteWorkOrder` command.
 pub(super) fn complete_work_order(wire: &pb::CompleteWorkOrder) -> Checked<CompleteWorkOrder> {
     let good = quantity_or_zero(wire.good, "good")?;
     let scrap = quantity_or_zero(wire.scrap, "scrap")?;

@@ -1,4 +1,4 @@
-//! Events and state of production and inventory to the wire.
+//! Conversion of production and inventory events to protobuf.
 
 use super::{id_bytes, wire_number};
 use crate::v1 as pb;
@@ -11,7 +11,7 @@ use counterfoil_core::event::{
 use counterfoil_core::production::records::{OrderYield, Requirement, WorkOrder, cost_rounded};
 use counterfoil_core::types::{Code, LotRule, Sequence};
 
-/// A cost of the core in the currency's smallest unit, rounded up; the end of the range where it is beyond.
+/// Rounds an exact cost up to the currency's smallest unit. Saturates at `i64::MAX`.
 pub(super) fn cost(exact: i128) -> i64 {
     i64::try_from(cost_rounded(exact)).unwrap_or(i64::MAX)
 }
@@ -20,7 +20,7 @@ pub(super) fn text(code: Option<Code>) -> String {
     code.map_or_else(String::new, |code| code.to_string())
 }
 
-/// A plant.
+/// Converts a `PlantDefined` event.
 pub(super) fn define_plant(plant: &DefinePlant) -> pb::DefinePlant {
     pb::DefinePlant {
         plant_id: plant.plant.0,
@@ -32,7 +32,7 @@ pub(super) fn define_plant(plant: &DefinePlant) -> pb::DefinePlant {
     }
 }
 
-/// A calendar.
+/// Converts a `CalendarSet` event.
 pub(super) fn set_calendar(set: &SetCalendar) -> pb::SetCalendar {
     pb::SetCalendar {
         plant_id: set.plant.0,
@@ -42,7 +42,7 @@ pub(super) fn set_calendar(set: &SetCalendar) -> pb::SetCalendar {
     }
 }
 
-/// An item.
+/// Converts an `ItemDefined` event.
 pub(super) fn define_item(item: &DefineItem) -> pb::DefineItem {
     pb::DefineItem {
         asset_id: item.asset.0,
@@ -58,7 +58,7 @@ pub(super) fn define_item(item: &DefineItem) -> pb::DefineItem {
     }
 }
 
-/// How much is ordered at once; nothing for what is needed, no more.
+/// Converts a lot rule. Returns `None` for lot-for-lot.
 pub(super) fn lot_rule(rule: LotRule) -> Option<pb::LotRule> {
     use pb::lot_rule::Rule;
     let rule = match rule {
@@ -71,7 +71,7 @@ pub(super) fn lot_rule(rule: LotRule) -> Option<pb::LotRule> {
     Some(pb::LotRule { rule: Some(rule) })
 }
 
-/// A version of a bill of materials.
+/// Converts a `BomDefined` event.
 pub(super) fn define_bom(bom: &DefineBom) -> pb::DefineBom {
     pb::DefineBom {
         product_id: bom.product.0,
@@ -109,7 +109,7 @@ pub(super) fn operation(operation: &Operation) -> pb::Operation {
     }
 }
 
-/// A movement of stock.
+/// Converts a `StockMoved` event.
 pub(super) fn stock_moved(moved: &StockMoved) -> pb::StockMoved {
     pb::StockMoved {
         kind: wire_number!(moved.kind),
@@ -124,7 +124,7 @@ pub(super) fn stock_moved(moved: &StockMoved) -> pb::StockMoved {
     }
 }
 
-/// The lots of the event before.
+/// Converts a `LotsMoved` event.
 pub(super) fn lots_moved(lots: &LotsMoved) -> pb::LotsMoved {
     pb::LotsMoved { moves: lots.moves.iter().map(lot_move).collect() }
 }
@@ -140,7 +140,7 @@ fn lot_move(moved: &LotMove) -> pb::LotMove {
     }
 }
 
-/// A move of a part of a lot, and the event `before` it, which is its cause.
+/// Converts a lot movement for a trace. `cause` is the preceding event, and `before` is that event's sequence.
 #[must_use]
 pub fn traced_move(
     sequence: Sequence,
@@ -168,7 +168,7 @@ pub fn traced_move(
     }
 }
 
-/// A work order.
+/// Converts a work order.
 #[must_use]
 pub fn work_order(order: &WorkOrder) -> pb::WorkOrder {
     pb::WorkOrder {
@@ -195,7 +195,7 @@ pub fn work_order(order: &WorkOrder) -> pb::WorkOrder {
     }
 }
 
-/// What a work order requires of one component.
+/// Converts a work order's requirement for one component.
 #[must_use]
 pub fn requirement(line: &Requirement) -> pb::Requirement {
     pb::Requirement {
@@ -207,30 +207,30 @@ pub fn requirement(line: &Requirement) -> pb::Requirement {
     }
 }
 
-/// What a work order yields besides.
+/// Converts a work order's by-product.
 pub(super) fn order_yield(order_yield: &OrderYield) -> pb::OrderYield {
     let OrderYield { asset, quantity, per } = order_yield;
     pb::OrderYield { asset_id: asset.0, quantity: quantity.0, per: per.0 }
 }
 
-/// A new work order.
+/// Converts a `WorkOrderCreated` event.
 pub(super) fn created(created: &WorkOrderCreated) -> pb::WorkOrderCreated {
     pb::WorkOrderCreated { work_order: Some(work_order(&created.order)) }
 }
 
-/// A released one.
+/// Converts a `WorkOrderReleased` event.
 pub(super) fn released(released: &WorkOrderReleased) -> pb::WorkOrderReleased {
     let lines = released.lines.iter().map(requirement).collect();
     let yields = released.yields.iter().map(order_yield).collect();
     pb::WorkOrderReleased { work_order: Some(work_order(&released.order)), lines, yields }
 }
 
-/// One that changed by itself.
+/// Converts a `WorkOrderChanged` event.
 pub(super) fn changed(changed: &WorkOrderChanged) -> pb::WorkOrderChanged {
     pb::WorkOrderChanged { work_order: Some(work_order(&changed.order)), change: wire_number!(changed.change) }
 }
 
-/// One whose goods are gone.
+/// Converts a `ReservationLost` event.
 pub(super) fn reservation_lost(lost: &ReservationLost) -> pb::ReservationLost {
     pb::ReservationLost {
         work_order: Some(work_order(&lost.order)),
@@ -239,7 +239,7 @@ pub(super) fn reservation_lost(lost: &ReservationLost) -> pb::ReservationLost {
     }
 }
 
-/// What a release was refused for.
+/// Converts a `MaterialsMissing` event.
 pub(super) fn missing(missing: &MaterialsMissing) -> pb::MaterialsMissing {
     let materials = missing.materials.iter();
     let materials = materials.map(|it| pb::MissingMaterial { component_id: it.component.0, quantity: it.quantity.0 });
@@ -256,13 +256,13 @@ fn material(moved: &MaterialMoved) -> pb::MaterialMoved {
     }
 }
 
-/// An issue of materials.
+/// Converts a `MaterialsIssued` event.
 pub(super) fn issued(issued: &MaterialsIssued) -> pb::MaterialsIssued {
     let materials = issued.materials.iter().map(material).collect();
     pb::MaterialsIssued { work_order: Some(work_order(&issued.order)), materials }
 }
 
-/// A return of material.
+/// Converts a `MaterialsReturned` event.
 pub(super) fn returned(returned: &MaterialsReturned) -> pb::MaterialsReturned {
     pb::MaterialsReturned {
         work_order: Some(work_order(&returned.order)),
@@ -270,7 +270,7 @@ pub(super) fn returned(returned: &MaterialsReturned) -> pb::MaterialsReturned {
     }
 }
 
-/// A report of work.
+/// Converts an `OperationReported` event.
 pub(super) fn reported(reported: &OperationReported) -> pb::OperationReported {
     pb::OperationReported {
         work_order: Some(work_order(&reported.order)),
@@ -282,7 +282,7 @@ pub(super) fn reported(reported: &OperationReported) -> pb::OperationReported {
     }
 }
 
-/// A completion.
+/// Converts a `WorkOrderCompleted` event.
 pub(super) fn completed(completed: &WorkOrderCompleted) -> pb::WorkOrderCompleted {
     pb::WorkOrderCompleted {
         work_order: Some(work_order(&completed.order)),

@@ -1,4 +1,4 @@
-//! The live state of production and inventory to the wire.
+//! Conversion of the current production and inventory state to protobuf.
 
 use super::production_event::{
     bom_line, by_product, lot_rule, operation as bom_operation, order_yield, requirement, work_order,
@@ -14,11 +14,11 @@ use counterfoil_core::production::records::{
 use counterfoil_core::production::{BomView, GrossNeed, ItemStock, Shortage, StockCause, StockValue, Worth};
 use counterfoil_core::types::{AssetId, Day, Quantity, WorkOrderId};
 
-/// A sum of the item does not fit the answer.
+/// A total for this item is too large for its response field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TooLarge(pub AssetId);
 
-/// A plant with its calendar.
+/// Converts a plant and its calendar.
 #[must_use]
 pub fn plant(plant: &Plant, calendar: &Calendar) -> pb::Plant {
     pb::Plant {
@@ -35,7 +35,7 @@ pub fn plant(plant: &Plant, calendar: &Calendar) -> pb::Plant {
     }
 }
 
-/// An item.
+/// Converts an item.
 #[must_use]
 pub fn item(item: &Item, details: Option<&ItemDetails>) -> pb::Item {
     pb::Item {
@@ -54,7 +54,7 @@ pub fn item(item: &Item, details: Option<&ItemDetails>) -> pb::Item {
     }
 }
 
-/// A version of a bill of materials.
+/// Converts a version of a bill of materials.
 #[must_use]
 pub fn bom(view: BomView<'_>) -> pb::Bom {
     pb::Bom {
@@ -68,17 +68,17 @@ pub fn bom(view: BomView<'_>) -> pb::Bom {
     }
 }
 
-/// What is needed of an item; `exact_cost` is in 10⁻¹² of the currency's smallest unit.
+/// Converts a gross requirement. `exact_cost` is in 10⁻¹² of the currency's smallest unit.
 fn gross_need(need: GrossNeed, exact_cost: i128) -> Result<pb::GrossNeed, TooLarge> {
     let GrossNeed { item, quantity, leaf } = need;
     let cost = i64::try_from(cost_rounded(exact_cost)).map_err(|_| TooLarge(item.asset))?;
     Ok(pb::GrossNeed { asset_id: item.asset.0, quantity: quantity.0, leaf, cost })
 }
 
-/// All that goes into a product.
+/// Converts a product's BOM explosion.
 ///
 /// # Errors
-/// When what a part costs, or the product with all its parts, is too large.
+/// Returns [`TooLarge`] if the cost of a component or the total cost overflows.
 pub fn explosion(
     product: AssetId,
     needs: Vec<(GrossNeed, i128)>,
@@ -90,7 +90,7 @@ pub fn explosion(
     Ok(pb::ExplodeBomResponse { needs, cost: cost?, currency_asset_id: currency.0, position: None })
 }
 
-/// A line that needs an item.
+/// Converts a BOM line that uses an item.
 #[must_use]
 pub fn where_used(bom: &Bom, line: &BomLine) -> pb::WhereUsed {
     pb::WhereUsed {
@@ -102,10 +102,10 @@ pub fn where_used(bom: &Bom, line: &BomLine) -> pb::WhereUsed {
     }
 }
 
-/// What a plant has of an item, in these balances, each with what of it must not be used, and in all.
+/// Converts a plant's stock of an item. `balances` holds each location's balance and blocked quantity.
 ///
 /// # Errors
-/// When a sum over the locations, or of what is on order, does not fit 63 bits.
+/// Returns [`TooLarge`] if a total over the locations, or the on-order quantity, does not fit in 63 bits.
 pub fn stock_level(
     policy: &StockPolicy,
     stock: ItemStock,
@@ -126,10 +126,10 @@ pub fn stock_level(
     })
 }
 
-/// What an item's stock is worth, and why that changed.
+/// Converts the valuation of an item's stock.
 ///
 /// # Errors
-/// When a sum over the locations, or its value, does not fit 63 bits.
+/// Returns [`TooLarge`] if a total quantity or its value does not fit in 63 bits.
 pub fn stock_value(item: &Item, value: &StockValue, days: &[(Day, Worth)]) -> Result<pb::StockValue, TooLarge> {
     let number = |number: i128| i64::try_from(number).map_err(|_| TooLarge(item.asset));
     let change = |(cause, worth): &(StockCause, Worth)| {
@@ -169,7 +169,7 @@ const fn stock_cause(cause: StockCause) -> pb::StockCause {
 }
 
 fn location_stock(balance: &Balance, blocked: u64) -> pb::LocationStock {
-    // No more than the balance has, which is of 63 bits.
+    // The blocked quantity is at most the balance, which fits in 63 bits.
     let blocked = blocked as i64;
     pb::LocationStock {
         location_id: balance.account.0,
@@ -180,7 +180,7 @@ fn location_stock(balance: &Balance, blocked: u64) -> pb::LocationStock {
     }
 }
 
-/// The units of a lot that an account has, and what is known of the lot.
+/// Converts an account's holding of a lot, with the lot's expiry and quarantine status.
 #[must_use]
 pub fn lot(lot: &Lot, terms: &LotTerms) -> pb::Lot {
     pb::Lot {
@@ -195,7 +195,7 @@ pub fn lot(lot: &Lot, terms: &LotTerms) -> pb::Lot {
     }
 }
 
-/// A work order with its parts. `work_centres` are those of its bill of materials, in order.
+/// Converts a work order with its parts. `work_centres` lists the work centre of each BOM operation, in order.
 #[must_use]
 pub fn work_order_detail<'a>(
     order: &WorkOrder,
@@ -218,10 +218,10 @@ pub fn work_order_detail<'a>(
     pb::WorkOrderDetail { work_order: Some(work_order(order)), lines, operations, yields, standard: Vec::new() }
 }
 
-/// What a work order should take of a component; `exact_cost` is in 10⁻¹² of the currency's smallest unit.
+/// Converts a work order's standard usage of a component. `exact_cost` is in 10⁻¹² of the currency's smallest unit.
 ///
 /// # Errors
-/// When the cost is too large.
+/// Returns [`TooLarge`] if the cost overflows.
 pub fn standard_material(
     (component, quantity, exact_cost): (AssetId, Quantity, i128),
 ) -> Result<pb::StandardMaterial, TooLarge> {
@@ -229,17 +229,17 @@ pub fn standard_material(
     Ok(pb::StandardMaterial { component_id: component.0, quantity: quantity.0, cost })
 }
 
-/// A component that a work order lacks.
+/// Converts a work order's shortage of a component.
 #[must_use]
 pub fn shortage(shortage: Shortage) -> pb::MaterialShortage {
     let Shortage { work_order: WorkOrderId(work_order_id), component: AssetId(component_id), short } = shortage;
     pb::MaterialShortage { work_order_id, component_id, short }
 }
 
-/// What is being made of a product. `exact_cost` is in 10⁻¹² of the currency's smallest unit.
+/// Converts a product's work in progress. `exact_cost` is in 10⁻¹² of the currency's smallest unit.
 ///
 /// # Errors
-/// When the sum of the orders, or of what they cost, is too large.
+/// Returns [`TooLarge`] if the total quantity or cost overflows.
 pub fn work_in_progress(
     product: AssetId,
     currency: AssetId,

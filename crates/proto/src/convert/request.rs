@@ -1,4 +1,4 @@
-//! Requests around the commands: consistency, ids, pages, filters.
+//! Validation of query parameters: consistency levels, ids, page sizes and filters.
 
 use super::shape::choice;
 use super::{Invalid, Reason, production, shape};
@@ -8,21 +8,21 @@ use counterfoil_core::types::{
     AccountId, AssetId, Code, CommandId, MarketId, PlantId, Quantity, Sequence, Side, WorkOrderId, WorkOrderState,
 };
 
-/// How fresh a read must be.
+/// The consistency level of a read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Consistency {
-    /// Sees every command acknowledged before.
+    /// The read sees every command that was acknowledged before it.
     Linearizable,
-    /// Sees this event.
+    /// The read sees at least the event with this sequence.
     AtLeast(Sequence),
-    /// Sees what there is.
+    /// The read sees the node's local state, which may be out of date.
     Stale,
 }
 
-/// How fresh a read must be; linearizable when nothing is asked for.
+/// Converts a consistency level. The default is linearizable.
 ///
 /// # Errors
-/// When a level is named and not meant.
+/// Returns [`Invalid`] if a level is selected but set to `false`.
 pub fn consistency(wire: Option<&pb::Consistency>) -> Result<Consistency, Invalid> {
     use pb::consistency::Level;
     match wire.and_then(|wire| wire.level.as_ref()) {
@@ -38,132 +38,132 @@ pub fn consistency(wire: Option<&pb::Consistency>) -> Result<Consistency, Invali
     }
 }
 
-/// An account's id.
+/// Validates an account id.
 ///
 /// # Errors
-/// When it is zero.
+/// Returns [`Invalid`] if the id is zero.
 pub fn account_id(number: u64, field: &str) -> Result<AccountId, Invalid> {
     shape::account(number, field)
 }
 
-/// An account's id, or nothing when it is left out.
+/// Converts an account filter. Zero becomes `None`, which means all accounts.
 #[must_use]
 pub fn account_id_or_all(number: u64) -> Option<AccountId> {
     (number != 0).then_some(AccountId(number))
 }
 
-/// An asset's id.
+/// Validates an asset id.
 ///
 /// # Errors
-/// When it is zero.
+/// Returns [`Invalid`] if the id is zero.
 pub fn asset_id(number: u32, field: &str) -> Result<AssetId, Invalid> {
     shape::asset(number, field)
 }
 
-/// An asset's id, or nothing when it is left out.
+/// Converts an asset filter. Zero becomes `None`, which means all assets.
 #[must_use]
 pub fn asset_id_or_all(number: u32) -> Option<AssetId> {
     (number != 0).then_some(AssetId(number))
 }
 
-/// A market's id.
+/// Validates a market id.
 ///
 /// # Errors
-/// When it is zero.
+/// Returns [`Invalid`] if the id is zero.
 pub fn market_id(number: u32, field: &str) -> Result<MarketId, Invalid> {
     shape::market(number, field)
 }
 
-/// A market's id, or nothing when it is left out.
+/// Converts a market filter. Zero becomes `None`, which means all markets.
 #[must_use]
 pub fn market_id_or_all(number: u32) -> Option<MarketId> {
     (number != 0).then_some(MarketId(number))
 }
 
-/// A quantity.
+/// Validates a quantity.
 ///
 /// # Errors
-/// When it is nothing, or does not fit.
+/// Returns [`Invalid`] if the quantity is zero or does not fit in 63 bits.
 pub fn quantity(number: u64, field: &str) -> Result<Quantity, Invalid> {
     shape::quantity(number, field)
 }
 
-/// A plant's id.
+/// Validates a plant id.
 ///
 /// # Errors
-/// When it is zero.
+/// Returns [`Invalid`] if the id is zero.
 pub fn plant_id(number: u32) -> Result<PlantId, Invalid> {
     production::plant(number)
 }
 
-/// A work order's id.
+/// Validates a work order id.
 ///
 /// # Errors
-/// When it is zero.
+/// Returns [`Invalid`] if the id is zero.
 pub fn work_order_id(number: u64) -> Result<WorkOrderId, Invalid> {
     production::work_order(number)
 }
 
-/// A work order's state, or nothing for every one.
+/// Converts a work order state filter. Unspecified becomes `None`, which means all states.
 ///
 /// # Errors
-/// When it is not known.
+/// Returns [`Invalid`] if the value is unknown.
 pub fn work_order_state_or_all(number: i32, field: &str) -> Result<Option<WorkOrderState>, Invalid> {
     choice(number, WorkOrderState::from_number, field)
 }
 
-/// A lot number.
+/// Validates a lot number.
 ///
 /// # Errors
-/// When it is none.
+/// Returns [`Invalid`] if the text is empty or not a valid code.
 pub fn lot_number(text: &str, field: &str) -> Result<Code, Invalid> {
     shape::code(text, field)
 }
 
-/// A client's 128-bit id.
+/// Validates a client's 128-bit id.
 ///
 /// # Errors
-/// When it is not 16 bytes, or all zero.
+/// Returns [`Invalid`] if the id is not 16 bytes or is all zero.
 pub fn client_id(bytes: &[u8], field: &str) -> Result<CommandId, Invalid> {
     shape::command_id(bytes, field)
 }
 
-/// A number of the client's own; zero when it is empty.
+/// Validates application-defined user data. Empty data becomes zero.
 ///
 /// # Errors
-/// When it is longer than 16 bytes.
+/// Returns [`Invalid`] if the data is neither empty nor 16 bytes.
 pub fn user_data(bytes: &[u8], field: &str) -> Result<u128, Invalid> {
     shape::user_data(bytes, field)
 }
 
-/// A side, or nothing for both.
+/// Converts a side filter. Unspecified becomes `None`, which means both sides.
 ///
 /// # Errors
-/// When it is not known.
+/// Returns [`Invalid`] if the value is unknown.
 pub fn side_or_both(number: i32, field: &str) -> Result<Option<Side>, Invalid> {
     choice(number, Side::from_number, field)
 }
 
-/// The idempotency key that a request names.
+/// Validates the idempotency key in a `GetCommandResult` request.
 ///
 /// # Errors
-/// When a part of it has no meaning.
+/// Returns [`Invalid`] if the scope, account or id is invalid.
 pub fn command_key(wire: &pb::GetCommandResultRequest) -> Result<CommandKey, Invalid> {
     let scope = shape::chosen(wire.scope, Scope::from_number, "scope")?;
     let account = match scope {
         Scope::Trading => shape::account(wire.account_id, "account_id")?,
         Scope::Admin | Scope::Transfer | Scope::Production if wire.account_id != 0 => {
-            return Err(Invalid::not_allowed("account_id", "is for the trading scope alone"));
+            return Err(Invalid::not_allowed("account_id", "is allowed only in the trading scope"));
         }
         Scope::Admin | Scope::Transfer | Scope::Production => AccountId(0),
     };
     Ok(CommandKey { scope, account, id: shape::command_id(&wire.id, "id")? })
 }
 
-/// A size between 1 and `max`; `default` when it is left out.
+/// Validates a size between 1 and `max`. Zero selects `default`.
 ///
 /// # Errors
-/// When it is larger.
+/// Returns [`Invalid`] if the size exceeds `max`.
 pub fn size(number: u32, field: &str, default: usize, max: usize) -> Result<usize, Invalid> {
     match number as usize {
         0 => Ok(default),

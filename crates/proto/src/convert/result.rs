@@ -1,5 +1,5 @@
-//! Answers to commands, made of their records alone: a fresh one and the answer to a command sent
-//! again are the same, but for the flag that says so.
+//! Command results. They are derived only from the command's record, so a retry gets the same result as the original,
+//! apart from the `duplicate` flag.
 
 use std::marker::PhantomData;
 
@@ -14,7 +14,7 @@ use counterfoil_core::Rejection;
 use counterfoil_core::reply::{BalanceLeft, OrderSummary, Summary};
 use counterfoil_core::types::Sequence;
 
-/// The answer to the command with this id.
+/// Builds the result of the command with this id.
 #[must_use]
 pub fn result(id: Bytes, summary: &Summary, duplicate: bool) -> pb::CommandResult {
     pb::CommandResult {
@@ -33,8 +33,8 @@ pub fn result(id: Bytes, summary: &Summary, duplicate: bool) -> pb::CommandResul
     }
 }
 
-/// The answer to a command whose id belongs to another one, whose record begins at `sequence`. It made no
-/// record of its own, so that it has neither position nor time.
+/// Builds the result of a command whose id was already used by the command whose record starts at `sequence`. The
+/// rejected command has no record, so the result has no position or time.
 #[must_use]
 pub fn id_reused(id: Bytes, sequence: Sequence) -> pb::CommandResult {
     pb::CommandResult {
@@ -69,9 +69,9 @@ fn balance(left: &BalanceLeft) -> pb::BalanceLeft {
     }
 }
 
-/// An answer that holds the results of a request's commands.
+/// A response that contains command results.
 pub trait WithResults: Message {
-    /// The number of the field with the results.
+    /// The field number of the results.
     const RESULTS_TAG: u32;
 }
 
@@ -87,29 +87,29 @@ impl WithResults for pb::SessionResponse {
     const RESULTS_TAG: u32 = 2;
 }
 
-/// Writes the results of a request's commands into its answer, one after the other, as the bytes that
-/// [`result`] and [`id_reused`] are encoded to. A batch has thousands: as messages, each would need memory of
-/// its own, and all would have to be there before the first is encoded.
+/// Encodes command results directly into a response, producing the same bytes as encoding [`result`] and [`id_reused`].
+/// A batch has thousands of results. As messages, each would need its own allocations, and all would have to be in
+/// memory before the first is encoded.
 #[derive(Debug)]
 pub struct ResultWriter<M> {
     answer: Vec<u8>,
-    /// Room for the longest result so far. prost writes integers byte by byte, for each of which a vector would see
-    /// whether it has to grow.
+    /// A scratch buffer sized for the largest result so far. prost writes integers byte by byte, and a `Vec` would
+    /// check its capacity for every byte.
     room: Vec<u8>,
     message: PhantomData<fn() -> M>,
 }
 
-/// What the result of a transfer takes, with some room.
+/// The typical encoded size of a transfer's result, with some margin.
 const RESULT_BYTES: usize = 96;
 
-/// More than any result takes without its id and its balances: some forty integers of ten bytes.
+/// An upper bound on a result's size without its id and balances: about 40 integers of 10 bytes each.
 const RESULT_BYTES_MAX: usize = 1_024;
 
-/// More than a balance takes, of five integers, or a shortage, of three.
+/// An upper bound on the size of a balance (five integers) or a shortage (three).
 const PART_BYTES_MAX: usize = 64;
 
 impl<M: WithResults> ResultWriter<M> {
-    /// Begins an answer that has `count` results beside what `head` says.
+    /// Starts a response with the fields of `head` and capacity for `count` results.
     #[must_use]
     pub fn new(head: &M, count: usize) -> Self {
         let mut answer = Vec::with_capacity(head.encoded_len() + count * RESULT_BYTES);
@@ -117,7 +117,7 @@ impl<M: WithResults> ResultWriter<M> {
         Self { answer, room: Vec::new(), message: PhantomData }
     }
 
-    /// Adds the answer to the command with this id.
+    /// Appends the result of the command with this id.
     pub fn result(&mut self, id: &Bytes, summary: &Summary, duplicate: bool) {
         let enough = RESULT_BYTES_MAX + id.len() + (summary.balances.len() + summary.lacking.len()) * PART_BYTES_MAX;
         if self.room.len() < enough {
@@ -131,19 +131,19 @@ impl<M: WithResults> ResultWriter<M> {
         self.answer.extend_from_slice(&self.room[..len]);
     }
 
-    /// Adds the answer to a command whose id belongs to another one, whose record begins at `sequence`.
+    /// Appends the result of a command whose id was already used by the command whose record starts at `sequence`.
     pub fn id_reused(&mut self, id: Bytes, sequence: Sequence) {
         message::encode(M::RESULTS_TAG, &id_reused(id, sequence), &mut self.answer);
     }
 
-    /// The answer with all results.
+    /// Returns the encoded response.
     #[must_use]
     pub fn finish(self) -> Encoded<M> {
         Encoded::new(self.answer)
     }
 }
 
-/// Writes what [`result`] makes, field by field in the order of their numbers.
+/// Writes the encoding of [`result`], in field number order.
 fn write_result(id: &Bytes, summary: &Summary, duplicate: bool, out: &mut impl BufMut) {
     if !id.is_empty() {
         encoding::bytes::encode(1, id, out);
@@ -170,7 +170,7 @@ fn write_result(id: &Bytes, summary: &Summary, duplicate: bool, out: &mut impl B
     }
 }
 
-/// Writes a number of any type that is never negative; zero is left out.
+/// Writes a non-negative integer field of any type. Zero is omitted.
 fn write_number(tag: u32, number: u64, out: &mut impl BufMut) {
     if number != 0 {
         uint64::encode(tag, &number, out);
@@ -191,12 +191,13 @@ mod tests {
         OverIssue, PlanId, PlantId, Quantity, Role, Stamp, Term, Timestamp, WorkOrderId, WorkOrderState,
     };
 
-    /// Numbers to make an answer of, of any length.
+    /// Generates the numbers for one summary, with varints of every length.
     fn numbers() -> impl Strategy<Value = Vec<u64>> {
         vec((any::<u64>(), 0_u32..64).prop_map(|(number, shift)| number >> shift), 64)
     }
 
-    /// Any answer that a record could give, and many that none does. Signed numbers are negative half of the time.
+    /// Builds an arbitrary summary, including many that no record could produce. Half of the signed values are
+    /// negative.
     fn summary(numbers: &[u64]) -> Summary {
         let mut numbers = numbers.iter().copied();
         let mut next = || numbers.next().unwrap_or_default();
@@ -320,7 +321,7 @@ mod tests {
             let head = pb::SessionResponse { request_number, ..Default::default() };
             let answer = pb::SessionResponse { results, ..head.clone() }.encode_to_vec();
             prop_assert_eq!(written(&head, &given, reused).encode_to_vec(), &answer[..]);
-            let read = Encoded::<pb::SessionResponse>::decode(&answer[..]).expect("it is one");
+            let read = Encoded::<pb::SessionResponse>::decode(&answer[..]).expect("the response is valid");
             prop_assert_eq!(read.encode_to_vec(), answer);
         }
     }

@@ -1,30 +1,30 @@
-//! What is wrong with a field, and the checks that every message shares.
+//! Validation errors, and the field validators that all messages share.
 
 use counterfoil_core::types::{
     AccountId, Amount, AssetId, Code, CommandId, Line, MarketId, OrderId, Price, Quantity, Timestamp,
 };
 
-/// Why a field has no meaning.
+/// The reason why a field is invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Reason {
-    /// It is needed and not there.
+    /// The field is required but not set.
     Missing,
-    /// It is below or above what is possible.
+    /// The value is outside the allowed range.
     OutOfRange,
-    /// It has the wrong number of bytes.
+    /// The value has the wrong number of bytes.
     WrongLength,
-    /// Its number has no meaning.
+    /// The enum value is unknown.
     UnknownValue,
-    /// It does not go with another field.
+    /// The field conflicts with another field.
     NotAllowed,
-    /// It has too many items.
+    /// The list has too many elements.
     TooMany,
-    /// Its text cannot be read.
+    /// The text is malformed.
     Malformed,
 }
 
 impl Reason {
-    /// The reason in the words of the wire.
+    /// Returns the machine-readable reason used in the API.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -39,44 +39,44 @@ impl Reason {
     }
 }
 
-/// A field that has no meaning.
+/// A validation error for one field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Invalid {
-    /// Its path in the request, such as `commands[3].new_order.quantity`.
+    /// The field's path in the request, such as `commands[3].new_order.quantity`.
     pub field: String,
-    /// What kind of wrong it is.
+    /// The kind of error.
     pub reason: Reason,
-    /// What it must be, for people.
+    /// A human-readable description, written to follow the field path.
     pub message: String,
 }
 
 impl Invalid {
-    /// A field of the message at hand.
+    /// Creates an error for a field of the current message.
     #[must_use]
     pub fn new(field: &str, reason: Reason, message: impl Into<String>) -> Self {
         Self { field: field.to_owned(), reason, message: message.into() }
     }
 
-    /// A field that is needed and not there.
+    /// Creates an error for a required field that is not set.
     #[must_use]
     pub fn missing(field: &str) -> Self {
         Self::new(field, Reason::Missing, "is required")
     }
 
-    /// A field that does not go with another one.
+    /// Creates an error for a field that conflicts with another field.
     #[must_use]
     pub fn not_allowed(field: &str, message: &str) -> Self {
         Self::new(field, Reason::NotAllowed, message)
     }
 
-    /// The same, seen from the message that holds this one in `field`.
+    /// Prefixes the path with the parent message's `field`.
     #[must_use]
     pub fn within(mut self, field: &str) -> Self {
         self.field = format!("{field}.{}", self.field);
         self
     }
 
-    /// The same, seen from the message that holds this one as an item of the list `field`.
+    /// Prefixes the path with the parent message's list `field` and the index `place`.
     #[must_use]
     pub fn within_item(mut self, field: &str, place: usize) -> Self {
         self.field = format!("{field}[{place}].{}", self.field);
@@ -112,7 +112,7 @@ pub(super) fn order(number: u64, field: &str) -> Result<OrderId, Invalid> {
     id(number, field).map(OrderId)
 }
 
-/// A client's id: 16 bytes, not all zero.
+/// Validates a client's id: 16 bytes, not all zero.
 pub(super) fn command_id(bytes: &[u8], field: &str) -> Result<CommandId, Invalid> {
     if bytes.is_empty() {
         return Err(Invalid::missing(field));
@@ -124,7 +124,7 @@ pub(super) fn command_id(bytes: &[u8], field: &str) -> Result<CommandId, Invalid
     }
 }
 
-/// A number of the client's own: nothing, or 16 bytes.
+/// Validates application-defined user data: empty or 16 bytes.
 pub(super) fn user_data(bytes: &[u8], field: &str) -> Result<u128, Invalid> {
     if bytes.is_empty() {
         return Ok(0);
@@ -133,7 +133,7 @@ pub(super) fn user_data(bytes: &[u8], field: &str) -> Result<u128, Invalid> {
     <[u8; 16]>::try_from(bytes).map(u128::from_be_bytes).map_err(wrong)
 }
 
-/// A line of text, which may be empty.
+/// Validates a line of text, which may be empty.
 pub(super) fn line<const MAX: usize>(text: &str, field: &str) -> Result<Line<MAX>, Invalid> {
     let wrong = || {
         let message = format!("must be at most {MAX} bytes, without control characters");
@@ -142,7 +142,7 @@ pub(super) fn line<const MAX: usize>(text: &str, field: &str) -> Result<Line<MAX
     Line::new(text).ok_or_else(wrong)
 }
 
-/// A count that may be zero.
+/// Validates an amount that may be zero.
 pub(super) fn amount_or_zero(number: u64, field: &str) -> Result<Amount, Invalid> {
     let wrong = |_| Invalid::new(field, Reason::OutOfRange, format!("must be at most {}", i64::MAX));
     i64::try_from(number).map(Amount).map_err(wrong)
@@ -167,7 +167,7 @@ pub(super) fn price(number: u64, field: &str) -> Result<Price, Invalid> {
     positive(number, field).map(Price)
 }
 
-/// A time that may be left out.
+/// Converts an optional time. Zero becomes `None`.
 pub(super) fn time(nanoseconds: u64) -> Option<Timestamp> {
     (nanoseconds != 0).then_some(Timestamp(nanoseconds))
 }
@@ -183,16 +183,16 @@ pub(super) fn code(text: &str, field: &str) -> Result<Code, Invalid> {
     Code::new(text).ok_or_else(wrong)
 }
 
-/// An enum that may be left out.
+/// Validates an optional enum value.
 pub(super) fn choice<T>(number: i32, from: fn(u8) -> Option<T>, field: &str) -> Result<Option<T>, Invalid> {
     if number == 0 {
         return Ok(None);
     }
-    let unknown = || Invalid::new(field, Reason::UnknownValue, format!("has no value {number}"));
+    let unknown = || Invalid::new(field, Reason::UnknownValue, format!("has unknown value {number}"));
     u8::try_from(number).ok().and_then(from).map(Some).ok_or_else(unknown)
 }
 
-/// An enum that is needed.
+/// Validates a required enum value.
 pub(super) fn chosen<T>(number: i32, from: fn(u8) -> Option<T>, field: &str) -> Result<T, Invalid> {
     choice(number, from, field)?.ok_or_else(|| Invalid::missing(field))
 }

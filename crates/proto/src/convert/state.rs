@@ -1,4 +1,4 @@
-//! Records of the live state to the wire.
+//! Conversion of the ledger's current state to protobuf.
 
 use super::event::unsigned;
 use super::{id_bytes, user_data_bytes, wire_number};
@@ -8,7 +8,7 @@ use counterfoil_core::ledger::Hold;
 use counterfoil_core::ledger::records::{Account, Asset, Balance, Market, Order};
 use counterfoil_core::types::{Amount, AssetId, CancelReason, Side};
 
-/// An asset.
+/// Converts an asset.
 #[must_use]
 pub fn asset(asset: &Asset) -> pb::Asset {
     pb::Asset {
@@ -19,7 +19,7 @@ pub fn asset(asset: &Asset) -> pb::Asset {
     }
 }
 
-/// A market.
+/// Converts a market.
 #[must_use]
 pub fn market(market: &Market) -> pb::Market {
     pb::Market {
@@ -43,7 +43,7 @@ pub fn market(market: &Market) -> pb::Market {
     }
 }
 
-/// An account.
+/// Converts an account.
 #[must_use]
 pub fn account(account: &Account) -> pb::Account {
     pb::Account {
@@ -55,7 +55,7 @@ pub fn account(account: &Account) -> pb::Account {
     }
 }
 
-/// A balance.
+/// Converts a balance.
 #[must_use]
 pub fn balance(balance: &Balance) -> pb::Balance {
     pb::Balance {
@@ -69,8 +69,8 @@ pub fn balance(balance: &Balance) -> pb::Balance {
     }
 }
 
-/// An order, with why it ended where that is not by its last fill. `accepted_at` is in nanoseconds
-/// since the Unix epoch.
+/// Converts an order. `reason` is set if the order ended before it was completely filled. `accepted_at` is in
+/// nanoseconds since the Unix epoch.
 #[must_use]
 pub fn order(order: &Order, terms: &OrderTerms, reason: Option<CancelReason>, accepted_at: u64) -> pb::Order {
     use pb::order::Pricing as Wire;
@@ -109,7 +109,7 @@ pub fn order(order: &Order, terms: &OrderTerms, reason: Option<CancelReason>, ac
     }
 }
 
-/// An open order as the book shows it.
+/// Converts an open order as it is displayed in the book.
 #[must_use]
 pub fn book_order(order: &Order) -> pb::BookOrder {
     pb::BookOrder {
@@ -124,13 +124,13 @@ pub fn book_order(order: &Order) -> pb::BookOrder {
     }
 }
 
-/// A side's number on the wire.
+/// Returns a side's protobuf number.
 #[must_use]
 pub fn side(side: Side) -> i32 {
     wire_number!(side)
 }
 
-/// What holds a part of a reservation.
+/// Converts one holder's part of a reserved balance.
 #[must_use]
 pub fn hold(hold: Hold<'_>, asset: AssetId, amount: Amount) -> pb::Hold {
     use pb::hold::Holder;

@@ -1,4 +1,4 @@
-//! Purchase orders, changed work orders and disassembly: from the wire, with every check of their shape, and to it.
+//! Validation and conversion of purchase orders, work order changes and disassembly.
 
 use super::planning::purchase;
 use super::production::{list, lot, material, plant, quantity_or_zero, some, work_order};
@@ -16,7 +16,7 @@ use counterfoil_core::types::{Day, Price, PurchaseId};
 
 type Checked<T> = Result<T, Invalid>;
 
-/// A purchase order.
+/// Validates and converts a `PlacePurchaseOrder` command.
 pub(super) fn place_purchase_order(wire: &pb::PlacePurchaseOrder) -> Checked<PlacePurchaseOrder> {
     if wire.lines.is_empty() {
         return Err(Invalid::missing("lines"));
@@ -40,13 +40,13 @@ fn order_line(wire: &pb::PurchaseOrderLine) -> Checked<PurchaseOrderLine> {
     })
 }
 
-/// What a supplier has confirmed.
+/// Validates and converts a `ConfirmPurchase` command.
 pub(super) fn confirm_purchase(wire: &pb::ConfirmPurchase) -> Checked<ConfirmPurchase> {
     let quantity = quantity(wire.quantity, "quantity")?;
     Ok(ConfirmPurchase { purchase: purchase(wire.purchase_id)?, quantity, due: Day(wire.due_day) })
 }
 
-/// Goods that go back.
+/// Validates and converts a `ReturnPurchase` command.
 pub(super) fn return_purchase(wire: &pb::ReturnPurchase) -> Checked<ReturnPurchase> {
     Ok(ReturnPurchase {
         purchase: purchase(wire.purchase_id)?,
@@ -57,7 +57,7 @@ pub(super) fn return_purchase(wire: &pb::ReturnPurchase) -> Checked<ReturnPurcha
     })
 }
 
-/// Another quantity and other days.
+/// Validates and converts a `ReplanWorkOrder` command.
 pub(super) fn replan_work_order(wire: &pb::ReplanWorkOrder) -> Checked<ReplanWorkOrder> {
     if wire.due_day < wire.start_day {
         return Err(Invalid::new("due_day", Reason::OutOfRange, "must not be before start_day"));
@@ -70,7 +70,7 @@ pub(super) fn replan_work_order(wire: &pb::ReplanWorkOrder) -> Checked<ReplanWor
     })
 }
 
-/// What was not completed.
+/// Validates and converts an `UndoCompletion` command.
 pub(super) fn undo_completion(wire: &pb::UndoCompletion) -> Checked<UndoCompletion> {
     let good = quantity_or_zero(wire.good, "good")?;
     let scrap = quantity_or_zero(wire.scrap, "scrap")?;
@@ -79,7 +79,7 @@ pub(super) fn undo_completion(wire: &pb::UndoCompletion) -> Checked<UndoCompleti
     Ok(UndoCompletion { work_order: work_order(wire.work_order_id)?, good, scrap, loss, lot: lot(&wire.lot, "lot")? })
 }
 
-/// A work order that was changed.
+/// Converts a `WorkOrderReplanned` event to protobuf.
 pub(super) fn replanned(replanned: &WorkOrderReplanned) -> pb::WorkOrderReplanned {
     pb::WorkOrderReplanned {
         work_order: Some(to_work_order(&replanned.order)),
@@ -88,7 +88,7 @@ pub(super) fn replanned(replanned: &WorkOrderReplanned) -> pb::WorkOrderReplanne
     }
 }
 
-/// A completion that was taken back.
+/// Converts a `CompletionUndone` event to protobuf.
 pub(super) fn undone(undone: &CompletionUndone) -> pb::CompletionUndone {
     pb::CompletionUndone {
         work_order: Some(to_work_order(&undone.order)),
@@ -100,7 +100,7 @@ pub(super) fn undone(undone: &CompletionUndone) -> pb::CompletionUndone {
     }
 }
 
-/// Other materials.
+/// Validates and converts a `ChangeMaterials` command.
 pub(super) fn change_materials(wire: &pb::ChangeMaterials) -> Checked<ChangeMaterials> {
     use pb::change_materials::Change;
     let (work_order, component) = (work_order(wire.work_order_id)?, asset(wire.component_id, "component_id")?);
@@ -114,7 +114,7 @@ pub(super) fn change_materials(wire: &pb::ChangeMaterials) -> Checked<ChangeMate
     Ok(ChangeMaterials { work_order, component, change })
 }
 
-/// A work order that requires other materials.
+/// Converts a `MaterialsChanged` event to protobuf.
 pub(super) fn materials_changed(changed: &MaterialsChanged) -> pb::MaterialsChanged {
     use pb::change_materials::Change;
     let change = Some(match changed.change {
@@ -134,7 +134,7 @@ pub(super) fn materials_changed(changed: &MaterialsChanged) -> pb::MaterialsChan
     }
 }
 
-/// Products that are taken apart.
+/// Validates and converts a `Disassemble` command.
 pub(super) fn disassemble(wire: &pb::Disassemble) -> Checked<Box<Disassemble>> {
     let location = account(wire.location_id, "location_id")?;
     let product = wire.product.as_ref().ok_or_else(|| Invalid::missing("product"))?;

@@ -1,4 +1,4 @@
-//! Every shape that a command can get wrong, by field path and reason.
+//! Tests that each invalid command is reported with the right field path and reason.
 
 use bytes::Bytes;
 
@@ -55,7 +55,7 @@ fn reference(reference: pb::order_reference::Reference) -> Option<pb::OrderRefer
     Some(pb::OrderReference { reference: Some(reference) })
 }
 
-/// A changed copy.
+/// Returns `message` with `change` applied.
 fn with<T>(mut message: T, change: impl FnOnce(&mut T)) -> T {
     change(&mut message);
     message
@@ -218,24 +218,24 @@ fn set_time_in_force(command: &mut pb::Command, number: i32) {
 #[test]
 fn what_is_left_out_has_its_default() {
     let Ok(Body::NewOrder(limit)) = command(&of(Wire::NewOrder(order()))).map(|it| it.body) else {
-        panic!("a good order");
+        panic!("expected a valid order");
     };
     assert_eq!(limit.time_in_force, TimeInForce::GoodTillCancel);
     assert_eq!(limit.self_trade_prevention, SelfTradePrevention::CancelNewest);
     let market_order = with(order(), |it| it.pricing = Some(pb::new_order::Pricing::QuoteBudget(9)));
     let Ok(Body::NewOrder(market_order)) = command(&of(Wire::NewOrder(market_order))).map(|it| it.body) else {
-        panic!("a good order");
+        panic!("expected a valid order");
     };
     assert_eq!(market_order.time_in_force, TimeInForce::ImmediateOrCancel);
     assert_eq!(market_order.pricing, Pricing::MarketForBudget(Amount(9)));
     let Ok(Body::CreateMarket(created)) = command(&of(Wire::CreateMarket(market()))).map(|it| it.body) else {
-        panic!("a good market");
+        panic!("expected a valid market");
     };
     assert_eq!(created.phase, Phase::Continuous);
     let Ok(Body::PostPending(post)) =
         command(&of(Wire::PostPending(pb::PostPending { transfer_id: id(1), amount: 0 }))).map(|it| it.body)
     else {
-        panic!("a good post");
+        panic!("expected a valid post");
     };
     assert_eq!(post.amount, None);
     let pending = with(transfer(), |it| {
@@ -243,12 +243,12 @@ fn what_is_left_out_has_its_default() {
         it.expires_at = 5;
     });
     let Ok(Body::Transfer(pending)) = command(&of(Wire::Transfer(pending))).map(|it| it.body) else {
-        panic!("a good transfer");
+        panic!("expected a valid transfer");
     };
     assert_eq!(pending.mode, TransferMode::Pending { expires_at: Some(Timestamp(5)) });
 }
 
-/// What the core says of a command is what the client asked for.
+/// Converting a command to core types and back yields the client's original message.
 #[test]
 fn content_survives_the_way_in_and_out() {
     let asked = with(order(), |it| {
@@ -258,7 +258,7 @@ fn content_survives_the_way_in_and_out() {
         it.self_trade_prevention = pb::SelfTradePrevention::Decrement.into();
     });
     let Ok(Body::NewOrder(inside)) = command(&of(Wire::NewOrder(asked))).map(|it| it.body) else {
-        panic!("a good order");
+        panic!("expected a valid order");
     };
     assert_eq!(super::event::new_order(&inside), asked);
     let asked = with(transfer(), |it| {
@@ -268,7 +268,7 @@ fn content_survives_the_way_in_and_out() {
         it.code = 11;
     });
     let Ok(Body::Transfer(inside)) = command(&of(Wire::Transfer(asked.clone()))).map(|it| it.body) else {
-        panic!("a good transfer");
+        panic!("expected a valid transfer");
     };
     assert_eq!(super::event::transfer(&inside), asked);
 }
