@@ -1,7 +1,7 @@
-//! The apply thread: it owns the engine, applies what is committed, and lets readers look between.
+//! The apply thread, which owns the engine, applies committed entries, and runs reads between them.
 //!
-//! Others reach it through two bounded queues: jobs, in order, and looks at the state. Jobs go
-//! first, but after each one the looks that wait get their turn, so that neither starves.
+//! Work arrives through two bounded queues: jobs, which run in order, and reads of the state. Jobs have priority, but
+//! waiting reads run after each job, so that neither queue starves.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::io;
@@ -25,39 +25,40 @@ use counterfoil_store::engine::{self, Engine, Payload, Readers};
 use counterfoil_store::snapshot::{ReceivedSnapshot, SnapshotJob, Snapshots};
 use counterfoil_store::{Position, StoreError};
 
-/// Jobs that may wait. Each of the few callers waits for its answer, so this is never reached.
+/// Capacity of the job queue. It is never reached, because there are few callers and each awaits its result.
 const JOBS_MAX: usize = 64;
 
-/// Looks that run before the next job.
+/// Maximum number of reads that run before the next job.
 const LOOKS_PER_TURN: usize = 64;
 
-/// A closure that looks at the state.
+/// A closure that reads the state.
 type Look = Box<dyn FnOnce(&Ledger) + Send>;
 
-/// What the apply thread is asked to do.
+/// A request to the apply thread.
 enum Job {
-    /// Apply committed entries in order, answering those that somebody waits for.
+    /// Applies committed entries in order, and responds to those that have a waiting proposer.
     Entries(Vec<EntryResponder<TypeConfig>>, oneshot::Sender<io::Result<()>>),
-    /// Say how far the state has come.
+    /// Returns the applied position.
     Applied(oneshot::Sender<engine::Applied>),
-    /// The same with the state's digest, which is known of few positions unless somebody asks.
+    /// Returns the applied position and the state digest there. Otherwise digests are only taken at a few positions.
     Digest(oneshot::Sender<(engine::Applied, StateDigest)>),
-    /// Take the state as it is now, or a little newer, to be written elsewhere; `None` when nothing was applied yet.
+    /// Captures the current state, or a slightly newer one, for another thread to write. Returns `None` if nothing has
+    /// been applied yet.
     BeginSnapshot(oneshot::Sender<Option<SnapshotJob>>),
-    /// Replace the state.
+    /// Replaces the state with a snapshot.
     Install(Box<ReceivedSnapshot>, oneshot::Sender<io::Result<()>>),
-    /// The recent state digests.
+    /// Returns the recent state digests.
     Digests(oneshot::Sender<Vec<(LogIndex, StateDigest)>>),
 }
 
-/// What waits for the thread.
+/// The apply thread's queues.
 #[derive(Default)]
 struct Waiting {
     jobs: VecDeque<Job>,
     looks: VecDeque<Look>,
-    /// No more will come in; what waits is still done.
+    /// Whether new work is refused. Work that is already queued still runs.
     closed: bool,
-    /// Whether the last thing done was a job.
+    /// Whether the last step was a job.
     job_done: bool,
 }
 
@@ -71,8 +72,8 @@ struct ApplyInner {
     bytes_since_snapshot: AtomicU64,
 }
 
-/// Who belongs to the cluster by what is committed and applied, and every id that ever did. It
-/// follows from the log alone, so every node has the same.
+/// The applied membership, and every id that has ever been a member. It is derived from the log alone, so it is the
+/// same on every node.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Roll {
     pub members: BTreeSet<NodeId>,
@@ -87,7 +88,7 @@ impl Roll {
         Ok(Self { members: membership.nodes().map(|(id, _)| *id).collect(), used })
     }
 
-    /// Whether this id belonged to a member that was removed.
+    /// Returns whether `id` belonged to a member that was removed.
     pub fn removed(&self, id: NodeId) -> bool {
         self.used.contains(&id) && !self.members.contains(&id)
     }
@@ -99,7 +100,7 @@ impl ApplyInner {
     }
 
     fn lock(&self) -> MutexGuard<'_, Waiting> {
-        // Nothing that runs under this lock can panic half-way through a change.
+        // No code under this lock can panic halfway through an update.
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -110,7 +111,7 @@ impl ApplyInner {
     }
 }
 
-/// What the thread does next.
+/// The thread's next step.
 enum Step {
     Job(Job),
     Looks(Vec<Look>),
@@ -119,7 +120,7 @@ enum Step {
 }
 
 impl ApplyInner {
-    /// What to do next; when nothing comes for so long, that.
+    /// Waits for the next step. Returns `Step::Idle` if no work arrives within `rest`.
     fn next(&self, rest: Duration) -> Step {
         let mut waiting = self.lock();
         loop {
@@ -145,7 +146,7 @@ impl ApplyInner {
     }
 }
 
-/// Reaches the apply thread. Cheap to clone.
+/// A handle to the apply thread. Cheap to clone.
 #[derive(Clone)]
 pub struct ApplyHandle {
     shared: Arc<ApplyInner>,
@@ -173,8 +174,8 @@ impl std::fmt::Debug for ApplyThread {
     }
 }
 
-/// Gives the engine to an apply thread that is still to be run, and the handle that reaches it.
-/// `reads_max` closures may wait for the state.
+/// Moves the engine into an apply thread body, which the caller must run, and returns the body with its handle. At most
+/// `reads_max` reads may be queued.
 #[must_use]
 pub fn apply_thread(mut engine: Engine, reads_max: usize, faults: FaultCell) -> (ApplyHandle, ApplyThread) {
     let principals = Principals::default();
@@ -184,7 +185,7 @@ pub fn apply_thread(mut engine: Engine, reads_max: usize, faults: FaultCell) -> 
         wake: Signal::default(),
         looks_max: reads_max,
         published: watch::Sender::new(published(&engine)),
-        // What cannot be read is told when Raft asks for the applied membership.
+        // A decoding error is reported later, when Raft requests the applied membership.
         roll: Mutex::new(Roll::of(&engine).unwrap_or_default()),
         principals,
         bytes_since_snapshot: AtomicU64::new(0),
@@ -209,14 +210,14 @@ fn published(engine: &Engine) -> Published {
 }
 
 impl ApplyThread {
-    /// Applies until the handle is closed, then closes the engine.
+    /// Applies entries until the handle is closed, then closes the engine.
     ///
     /// # Errors
-    /// The fault that ended it, which is also in the fault cell. The node must stop.
+    /// Returns the fault that ended the thread, which is also stored in the fault cell. The node must stop.
     pub fn run(mut self) -> Result<(), Fault> {
         let result = self.serve();
         self.shared.close();
-        // Whoever still waits learns of the end by their dropped answer.
+        // Dropping the queued work drops its response channels, which wakes the remaining callers.
         *self.shared.lock() = Waiting { closed: true, ..Waiting::default() };
         let result = match result {
             Ok(()) => self.engine.close().map_err(Fault::Store),
@@ -229,7 +230,8 @@ impl ApplyThread {
     }
 
     fn serve(&mut self) -> Result<(), Fault> {
-        // Since when the engine had no turn to write. Entries give it one; who asks and looks may come for ever.
+        // When the engine last had a chance to write its state. Applying entries gives it one. Reads and other jobs do
+        // not, and may keep arriving indefinitely.
         let mut since = Instant::now();
         loop {
             let rest = self.engine.rest();
@@ -253,7 +255,7 @@ impl ApplyThread {
     }
 
     fn run_job(&mut self, job: Job) -> Result<(), Fault> {
-        // Who asked may be gone; an answer that nobody waits for is dropped.
+        // The caller may have gone away, in which case the response is dropped.
         match job {
             Job::Entries(entries, done) => {
                 let result = self.apply_entries(entries);
@@ -277,8 +279,11 @@ impl ApplyThread {
             Job::Install(received, done) => {
                 let told = received.checkpoint().membership.clone();
                 let result = self.engine.install(*received).map_err(Fault::Store);
-                // Raft goes on from the membership that it was told; another one here would show after a restart alone.
-                debug_assert!(result.is_err() || self.engine.applied().membership == told, "the snapshot's membership");
+                // Raft continues with the membership it was given. A mismatch here would only show after a restart.
+                debug_assert!(
+                    result.is_err() || self.engine.applied().membership == told,
+                    "the applied membership must match the snapshot"
+                );
                 let result = result.and_then(|()| Roll::of(&self.engine)).map(|roll| *self.shared.roll() = roll);
                 if result.is_ok() {
                     self.shared.principals.follow(&mut self.engine);
@@ -318,14 +323,14 @@ impl ApplyThread {
                     let bytes = proposal.proposal();
                     self.shared.bytes_since_snapshot.fetch_add(bytes.len() as u64, Ordering::Relaxed);
                     let effects = self.engine.apply(position, Payload::Commands(bytes))?;
-                    // The ledger raises a time that runs backwards, so it knows the time that counts.
+                    // The ledger never lets time run backwards, so its time is the effective one.
                     let time = self.engine.ledger().time();
                     let stamp = Stamp { term: position.term, index: position.index, time };
                     Reply(Some(Applied { stamp, effects }))
                 }
             };
             self.shared.principals.follow(&mut self.engine);
-            // Before the answer: who has it can read what it did.
+            // Publish before responding, so that a client with a response can read its own write.
             self.publish(position.term, position.index);
             if let Some(responder) = responder {
                 responder.send(reply);
@@ -350,7 +355,7 @@ fn as_io(result: &Result<(), Fault>) -> io::Result<()> {
 }
 
 impl ApplyHandle {
-    /// Queues a job and waits for its answer.
+    /// Queues a job and waits for its result.
     async fn ask<T>(&self, job: impl FnOnce(oneshot::Sender<T>) -> Job) -> io::Result<T> {
         let (sender, receiver) = oneshot::channel();
         {
@@ -382,7 +387,7 @@ impl ApplyHandle {
         self.ask(Job::Applied).await
     }
 
-    /// What is applied, and the state's digest there.
+    /// Returns the applied position and the state digest at that position.
     pub(crate) async fn digest(&self) -> io::Result<(engine::Applied, StateDigest)> {
         self.ask(Job::Digest).await
     }
@@ -399,7 +404,7 @@ impl ApplyHandle {
         self.ask(Job::Digests).await
     }
 
-    /// Runs `look` on the state as of some moment after this call.
+    /// Runs `look` on the state as of some point after this call.
     pub(crate) async fn read<T: Send + 'static>(
         &self,
         look: impl FnOnce(&Ledger) -> T + Send + 'static,
@@ -419,57 +424,57 @@ impl ApplyHandle {
         receiver.await.map_err(|_| ReadError::ShuttingDown)
     }
 
-    /// What is applied, and each change of it.
+    /// Subscribes to the applied position.
     #[must_use]
     pub fn published(&self) -> watch::Receiver<Published> {
         self.shared.published.subscribe()
     }
 
-    /// The last entry applied; the default before the first.
+    /// Returns the position of the last applied entry, or the default position if there is none.
     pub(crate) fn position(&self) -> Position {
         let published = *self.shared.published.borrow();
         Position { term: published.term, index: published.index }
     }
 
-    /// Who may do what.
+    /// Returns the principals and their permissions.
     #[must_use]
     pub fn principals(&self) -> &Principals {
         &self.shared.principals
     }
 
-    /// Who belongs to the cluster, and every id that ever did.
+    /// Returns the current members and every id that has ever been a member.
     pub(crate) fn roll(&self) -> Roll {
         self.shared.roll().clone()
     }
 
-    /// Whether this id belonged to a member that was removed.
+    /// Returns whether `id` belonged to a member that was removed.
     pub(crate) fn removed(&self, id: NodeId) -> bool {
         self.shared.roll().removed(id)
     }
 
-    /// Bytes of proposals applied since the last snapshot was begun.
+    /// Returns the bytes of proposals applied since the last snapshot started.
     pub(crate) fn bytes_since_snapshot(&self) -> u64 {
         self.shared.bytes_since_snapshot.load(Ordering::Relaxed)
     }
 
-    /// What history is read from.
+    /// Returns the readers of the event history.
     #[must_use]
     pub fn readers(&self) -> &Readers {
         &self.readers
     }
 
-    /// The snapshot files.
+    /// Returns the snapshot files.
     pub(crate) fn snapshots(&self) -> &Snapshots {
         &self.snapshots
     }
 
-    /// Where faults are reported.
+    /// Returns the cell to which faults are reported.
     #[must_use]
     pub fn faults(&self) -> &FaultCell {
         &self.faults
     }
 
-    /// Ends the thread once it has done what waits.
+    /// Stops the thread once it has finished the queued work.
     pub fn close(&self) {
         self.shared.close();
     }
@@ -487,7 +492,7 @@ pub(super) mod testing {
         Position { term: Term(1), index: LogIndex(index) }
     }
 
-    /// The apply thread of a node that has applied so many entries.
+    /// Starts the apply thread of a node that has applied `entries` blank entries.
     pub fn node(dir: &Path, entries: u64) -> ApplyHandle {
         let (mut engine, persister) = Engine::open(dir, EngineOptions::default()).expect("opens");
         machine::spawn("persister", move || drop(persister.run())).expect("a thread");

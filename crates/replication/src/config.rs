@@ -1,4 +1,4 @@
-//! What can be tuned, the defaults, and the limits, in one place.
+//! Replication settings, their defaults, and fixed limits.
 
 use std::time::Duration;
 
@@ -6,33 +6,33 @@ use openraft::{Config, SnapshotPolicy};
 
 use counterfoil_core::rules::LEVEL_NEWEST;
 
-/// Log entries read, sent or applied in one step, in bytes of content (one entry at least).
+/// Maximum payload bytes of log entries read, sent or applied in one step. A step has at least one entry.
 pub const ENTRIES_BYTES_MAX: usize = 1 << 20;
 
-/// The largest proposal, in bytes: a linked chain of the largest batch fits.
+/// Maximum size of a proposal, in bytes. A linked chain as long as the largest batch fits.
 pub const PROPOSAL_BYTES_MAX: usize = 4 << 20;
 
-/// The largest message between nodes, in bytes: the entries of one step, the last of which may be
-/// as large as a proposal, and their frame.
+/// Maximum size of a message between nodes, in bytes: the entries of one step, the last of which may be a proposal of
+/// maximum size, plus framing.
 pub const MESSAGE_BYTES_MAX: usize = ENTRIES_BYTES_MAX + PROPOSAL_BYTES_MAX + (64 << 10);
 
-/// Bytes of a snapshot's file, or of journal records, in one message.
+/// Maximum bytes of snapshot file or journal records in one message.
 pub const SNAPSHOT_PART_BYTES_MAX: usize = 1 << 20;
 
-/// The largest batch of journal records a snapshot's receiver puts together: one record of the
-/// largest size there is, of a mass cancel.
+/// Maximum size of a batch of journal records that a snapshot receiver reassembles. It fits the largest possible
+/// record, which is that of a mass cancel.
 pub const JOURNAL_BATCH_BYTES_MAX: usize = 257 << 20;
 
-/// Proposals in flight, in bytes together.
+/// Maximum total size of the proposals in flight, in bytes.
 pub const PROPOSALS_BYTES_MAX: usize = 128 << 20;
 
-/// Proposals in flight, in number.
+/// Maximum number of proposals in flight.
 pub const PROPOSALS_MAX: usize = 1024;
 
-/// Streams and calls that one connection between nodes may have open at a time.
+/// Maximum number of concurrent streams and calls on one connection between nodes.
 pub const STREAMS_PER_CONNECTION_MAX: u32 = 64;
 
-/// Callers that share one confirmation of a linearizable read.
+/// Maximum number of linearizable reads that share one ReadIndex round.
 pub const BARRIER_CALLERS_MAX: usize = 16_384;
 
 /// Flow-control window of one stream between nodes, in bytes.
@@ -41,62 +41,62 @@ pub const STREAM_WINDOW_BYTES: u32 = 8 << 20;
 /// Flow-control window of one connection between nodes, in bytes.
 pub const CONNECTION_WINDOW_BYTES: u32 = 16 << 20;
 
-/// A setting that cannot work.
+/// An invalid setting.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("replication.{key}: {reason}")]
 pub struct ConfigError {
-    /// The setting.
+    /// The name of the setting.
     pub key: &'static str,
-    /// What is wrong with it.
+    /// Why the value is invalid.
     pub reason: String,
 }
 
-/// How this node replicates. The defaults suit one data centre.
+/// Replication settings of this node. The defaults suit a single data centre.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReplicationConfig {
-    /// Between two heartbeats of the leader.
+    /// Interval between the leader's heartbeats.
     pub heartbeat: Duration,
-    /// The shortest silence after which a follower asks to lead.
+    /// Minimum election timeout.
     pub election_min: Duration,
-    /// The longest; also the lease during which followers refuse to elect another.
+    /// Maximum election timeout. It is also the leader lease, during which followers refuse to elect another node.
     pub election_max: Duration,
-    /// How long a leader that hears from no majority goes on taking proposals.
+    /// How long a leader keeps accepting proposals without responses from a quorum (a majority of the voters).
     pub quorum_loss: Duration,
-    /// Until a connection stands.
+    /// Timeout for establishing a connection.
     pub connect_timeout: Duration,
-    /// Until a single call is answered, elections and heartbeats apart, which have their own pace.
+    /// Timeout of a unary call. Votes and heartbeats have their own timeouts.
     pub call_timeout: Duration,
-    /// How long a follower may leave sent entries unanswered before the stream is opened anew.
+    /// How long a follower may leave sent entries unacknowledged before the stream is reopened.
     pub append_timeout: Duration,
-    /// How long a stream of entries may be silent before the follower ends it; it is opened anew.
+    /// How long an append stream may be idle before the follower closes it. The leader then reopens it.
     pub append_idle: Duration,
-    /// How long a snapshot's transfer may stand still.
+    /// How long a snapshot transfer may stall.
     pub snapshot_timeout: Duration,
     /// How long a receiver may take to verify and install a snapshot.
     pub install_timeout: Duration,
-    /// How long a sync of the log may run before a leader hands its leadership over.
+    /// How long an fsync of the log may take before a leader transfers its leadership.
     pub sync_slow: Duration,
-    /// How long it may run before the node ends.
+    /// How long an fsync of the log may take before the node stops.
     pub sync_hung: Duration,
-    /// How long a linearizable read may wait for its confirmation and its state.
+    /// How long a linearizable read may wait for its read index to be confirmed and applied.
     pub barrier_timeout: Duration,
-    /// How long a leader may take to hand its leadership over.
+    /// Timeout of one leadership transfer attempt.
     pub transfer_timeout: Duration,
-    /// Between two questions for the peers' state digests.
+    /// Interval between requests for the peers' state digests.
     pub digest_interval: Duration,
-    /// Log entries after which a snapshot is made.
+    /// Number of log entries after which a snapshot is taken.
     pub snapshot_entries: u64,
-    /// Bytes of log entries after which a snapshot is made, whichever comes first.
+    /// Bytes of log entries after which a snapshot is taken, if `snapshot_entries` is not reached first.
     pub snapshot_bytes: u64,
-    /// Entries kept in the log below the snapshot, so that a follower away for a while needs none.
+    /// Number of entries kept in the log before the snapshot, so that a briefly absent follower needs no snapshot.
     pub keep_entries: u64,
-    /// The log is purged by [`Replica::tend_log`](crate::Replica::tend_log) alone, since it waits for backups.
+    /// Whether the log is retained for backups. If so, only [`Replica::tend_log`](crate::Replica::tend_log) purges it.
     pub hold_log: bool,
-    /// Most entries in one message.
+    /// Maximum number of entries in one message.
     pub append_entries_max: u64,
-    /// Closures that wait for the state.
+    /// Maximum number of reads queued for the apply thread.
     pub reads_max: usize,
-    /// The newest feature level that this node says it knows: a lower one where an upgrade is tried.
+    /// The highest feature level that this node advertises. Upgrade tests lower it.
     pub level_known: u32,
 }
 
@@ -130,14 +130,14 @@ impl Default for ReplicationConfig {
 }
 
 impl ReplicationConfig {
-    /// Checks the settings against each other.
+    /// Validates the settings, individually and against each other.
     ///
     /// # Errors
-    /// The first setting that cannot work.
+    /// Returns the first invalid setting.
     pub fn validate(&self) -> Result<(), ConfigError> {
         let wrong = |key, reason: &str| Err(ConfigError { key, reason: reason.to_owned() });
         if self.heartbeat < Duration::from_millis(5) {
-            return wrong("heartbeat", "below 5 ms the heartbeats alone keep the nodes busy");
+            return wrong("heartbeat", "must be at least 5 ms, or heartbeats alone keep the nodes busy");
         }
         if self.heartbeat * 3 > self.election_min {
             return wrong(
@@ -146,10 +146,10 @@ impl ReplicationConfig {
             );
         }
         if self.election_min >= self.election_max {
-            return wrong("election_max", "must be above election_min, or followers elect against each other");
+            return wrong("election_max", "must be above election_min, or followers split the vote");
         }
         if self.quorum_loss < self.election_max {
-            return wrong("quorum_loss", "must be at least election_max, during which no other can lead");
+            return wrong("quorum_loss", "must be at least election_max, during which no other node can become leader");
         }
         if self.append_timeout < self.election_max {
             return wrong("append_timeout", "must be at least election_max, or a short stall breaks the stream");
@@ -187,17 +187,17 @@ impl ReplicationConfig {
         Ok(())
     }
 
-    /// The longest round trip between two nodes at which heartbeats are answered in time: openraft waits for three quarters
-    /// of their interval.
+    /// Returns the longest round-trip time between two nodes at which heartbeat responses arrive in time. openraft
+    /// waits for 75% of the heartbeat interval.
     #[must_use]
     pub fn round_trip_max(&self) -> Duration {
         self.heartbeat * 3 / 4
     }
 
-    /// The same in openraft's words.
+    /// Converts the settings to an openraft configuration.
     ///
     /// # Errors
-    /// As [`Self::validate`].
+    /// Returns the errors of [`Self::validate`].
     pub(crate) fn to_raft(&self) -> Result<Config, ConfigError> {
         self.validate()?;
         let millis = |duration: Duration| duration.as_millis() as u64;
@@ -208,17 +208,17 @@ impl ReplicationConfig {
             election_timeout_max: millis(self.election_max),
             install_snapshot_timeout: millis(self.install_timeout),
             max_payload_entries: self.append_entries_max,
-            // A follower is sent a snapshot only when the log it needs is purged, so this bound
-            // must never be what decides.
+            // A follower must get a snapshot only when the entries it needs are purged, so make this threshold
+            // unreachable.
             replication_lag_threshold: u64::MAX / 2,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_entries),
             max_in_snapshot_log_to_keep: if self.hold_log { u64::MAX } else { self.keep_entries },
             purge_batch_size: (self.keep_entries / 8).max(1),
             api_channel_size: Some(PROPOSALS_MAX as u64 * 2),
-            // A follower under repair begins anew. Others that lack what they acknowledged are not heard by
-            // openraft: see the roster.
+            // A follower under repair restarts with an empty log. If any other follower has lost acknowledged entries,
+            // the roster hides its responses from openraft.
             allow_log_reversion: Some(true),
-            // Leadership is won by an election alone: a restarted leader has no lease to stand on.
+            // Leadership is only won by election: a restarted leader has no valid lease.
             enable_leader_restore: Some(false),
             enable_pre_vote: Some(true),
             backoff: "20ms 40ms 80ms ...400ms".to_owned(),

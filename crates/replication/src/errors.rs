@@ -1,38 +1,37 @@
-//! Why replication did not do what the server asked of it.
+//! Errors that replication returns to the server.
 
 use crate::types::{Node, NodeId};
 
-/// Why a proposal has no answer. Each is safe to send again, to the node that leads: a command
-/// takes effect once, however often it is proposed.
+/// The reason a proposal has no result. After any of these errors it is safe to retry on the leader: a command takes
+/// effect once, however often it is proposed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ProposeError {
-    /// Another node leads, or none is known to.
-    #[error("this node does not lead")]
+    /// Another node is the leader, or no leader is known.
+    #[error("this node is not the leader")]
     NotLeader {
-        /// Who does, as far as this node knows.
+        /// The leader, if this node knows it.
         leader: Option<(NodeId, Node)>,
     },
-    /// Too many proposals are in flight, too much waits for the disk, or this one is larger than
-    /// [`PROPOSAL_BYTES_MAX`](crate::config::PROPOSAL_BYTES_MAX); nothing was queued.
+    /// Too many proposals are in flight, the log's write queue is full, or the proposal is larger than
+    /// [`PROPOSAL_BYTES_MAX`](crate::config::PROPOSAL_BYTES_MAX). Nothing was queued.
     #[error("too many proposals in flight")]
     Overloaded,
-    /// This node leads but cannot reach a majority. A proposal that was accepted before may still
-    /// be committed.
-    #[error("no majority of the cluster can be reached")]
+    /// This node is the leader but cannot reach a quorum. A proposal that was already accepted may still commit.
+    #[error("a majority of the cluster is unreachable")]
     Unavailable,
     /// The node is stopping.
     #[error("the node is shutting down")]
     ShuttingDown,
 }
 
-/// Why a read cannot be answered as fresh as was asked.
+/// The reason a read cannot be served with the requested consistency.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
-    /// Nobody is known to lead, or the leader did not confirm its leadership. Retry.
+    /// No leader is known, or the leader could not confirm its leadership. Retryable.
     #[error("no leader could confirm the read")]
     NoLeader,
-    /// The state asked for was not reached in time. Retry.
-    #[error("the state was not reached in time")]
+    /// This node did not reach the requested state in time. Retryable.
+    #[error("timed out waiting for this node to reach the requested state")]
     TimedOut,
     /// Too many reads are waiting.
     #[error("too many reads are waiting")]
@@ -42,27 +41,27 @@ pub enum ReadError {
     ShuttingDown,
 }
 
-/// Why the membership did not change.
+/// The reason a membership change failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum MembershipError {
-    /// Another node leads, or none is known to.
-    #[error("this node does not lead")]
+    /// Another node is the leader, or no leader is known.
+    #[error("this node is not the leader")]
     NotLeader {
-        /// Who does, as far as this node knows.
+        /// The leader, if this node knows it.
         leader: Option<(NodeId, Node)>,
     },
-    /// This node leads but cannot reach a majority.
-    #[error("no majority of the cluster can be reached")]
+    /// This node is the leader but cannot reach a quorum.
+    #[error("a majority of the cluster is unreachable")]
     Unavailable,
-    /// The change is not possible.
+    /// The change is invalid or unsafe, for the given reason.
     #[error("{0}")]
     Refused(String),
-    /// The node has too little of the log to be given a vote. It is being sent the rest.
-    #[error("node {node} is {behind} log entries behind; it gets a vote when it has caught up")]
+    /// The learner lags too far to become a voter. It is still receiving the log.
+    #[error("node {node} is {behind} log entries behind; it can become a voter once it has caught up")]
     NotInSync {
-        /// Which.
+        /// The learner.
         node: NodeId,
-        /// How far it is behind.
+        /// Its lag, in log entries.
         behind: u64,
     },
     /// The node is stopping.

@@ -1,4 +1,4 @@
-//! What ends the node.
+//! Fatal errors, which stop the node.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -9,62 +9,63 @@ use counterfoil_core::StateDigest;
 use counterfoil_core::types::LogIndex;
 use counterfoil_store::{Position, StoreError};
 
-/// A fault of the machine. Nothing may go on after it: the node logs it and ends its process.
+/// A fatal error. The node must not continue: it logs the error and exits.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum Fault {
-    /// The disk, or what is on it.
+    /// A disk failure or corrupt data.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// A committed entry that cannot be read as one.
+    /// A committed entry cannot be decoded.
     #[error("log entry {index} cannot be decoded: {reason}")]
     Entry {
-        /// Which.
+        /// The entry's index.
         index: LogIndex,
-        /// Why.
+        /// The decoding error.
         reason: String,
     },
-    /// Raft stopped by itself.
+    /// Raft stopped unexpectedly.
     #[error("raft stopped: {0}")]
     Raft(String),
-    /// The other nodes do not take this node for what it says it is.
-    #[error("node {by} refuses this one: {reason}")]
+    /// Another node does not accept this node's identity.
+    #[error("node {by} refused this node: {reason}")]
     Expelled {
-        /// Who refused it.
+        /// The node that refused this one.
         by: u64,
-        /// Why, and what to do.
+        /// The reason, and what the operator should do.
         reason: String,
     },
-    /// What this node acknowledged is not in its log.
+    /// An entry that this node acknowledged is missing from its log.
     #[error(
-        "this node acknowledged log entry {acknowledged}, and its log ends at {last}: the data folder was put back to \
-         an older state. It may have voted since, so it must not come back under its old id: give it a new id and an \
-         empty folder, and run `counterfoil ctl cluster replace {node} NEW-ID`"
+        "this node acknowledged log entry {acknowledged}, but its log ends at {last}: the data directory was \
+         rolled back to an older state. The node may have voted since then, so it must not rejoin under its old \
+         id. Give it a new id and an empty data directory, and run `counterfoil ctl cluster replace {node} \
+         NEW-ID`"
     )]
     Reverted {
         /// This node.
         node: u64,
-        /// What a leader has from it.
+        /// The last entry that it acknowledged, according to the leader.
         acknowledged: Position,
-        /// What is there.
+        /// The last entry in its log.
         last: Position,
     },
-    /// This node's state is not what the majority's is.
+    /// This node's state differs from the majority's.
     #[error("state diverged at log index {index}: {mine} here, {majority} on the majority; this node's data is wrong")]
     Diverged {
-        /// Where they were compared.
+        /// The log index at which the digests were compared.
         index: LogIndex,
         /// This node's digest.
         mine: StateDigest,
-        /// The digest most members have.
+        /// The majority's digest.
         majority: StateDigest,
     },
 }
 
-/// Where a fault is reported, and waited for. The first one counts.
+/// A cell for reporting and awaiting a fault. Only the first fault is kept.
 #[derive(Debug, Clone, Default)]
 pub struct FaultCell {
     cell: watch::Sender<Option<Fault>>,
-    /// Whether damage of the history is known, and nobody can make it good.
+    /// Whether the journal is known to be corrupt and there is no node to repair it from.
     bears_damage: Arc<AtomicBool>,
 }
 
@@ -80,26 +81,27 @@ impl FaultCell {
         });
     }
 
-    /// Reports what kept somebody from reading the history. Damage that is [borne](Self::bear_damaged_history) is no fault.
+    /// Reports an error from reading the event history. [Tolerated](Self::bear_damaged_history) corruption is not a
+    /// fault.
     pub fn report_unread(&self, error: StoreError) {
         if !(error.is_damage() && self.bears_damage.load(Ordering::Relaxed)) {
             self.report(Fault::Store(error));
         }
     }
 
-    /// The node goes on although a part of its history is damaged: there is no other one to repair it from, and it would end
-    /// again whenever somebody asks for that part.
+    /// Keeps the node running although part of its history is corrupt. There is no other node to repair it from, so the
+    /// node would otherwise stop every time a client reads that part.
     pub fn bear_damaged_history(&self) {
         self.bears_damage.store(true, Ordering::Relaxed);
     }
 
-    /// The fault, if there was one.
+    /// Returns the fault, if one was reported.
     #[must_use]
     pub fn get(&self) -> Option<Fault> {
         self.cell.borrow().clone()
     }
 
-    /// Waits for a fault; for ever when there is none.
+    /// Waits for a fault. Never completes if none is reported.
     pub async fn wait(&self) -> Fault {
         let mut receiver = self.cell.subscribe();
         match receiver.wait_for(Option::is_some).await.map(|fault| fault.clone()) {

@@ -1,4 +1,4 @@
-//! The decoders of what the log holds and of what other nodes say, for the fuzzers: see docs/internals/testing.md.
+//! Fuzz targets for the decoders of log contents and peer messages. See docs/internals/testing.md.
 
 use bytes::Bytes;
 use openraft::EntryPayload;
@@ -11,12 +11,13 @@ use counterfoil_core::types::{LogIndex, Term};
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::Position;
 
-/// The payload of a log entry, a membership, a vote and a mark: what reads back has the same bytes.
+/// Decodes `bytes` as an entry payload, a membership, a vote and a log id. Checks that entries, votes and log ids
+/// round-trip.
 pub fn log_payload(bytes: &[u8]) {
     let position = Position { term: Term(1), index: LogIndex(1) };
     if let Ok(entry) = codec::decode_entry(position, Bytes::copy_from_slice(bytes)) {
         let again = codec::decode_entry(position, codec::encode_payload(&entry.payload));
-        assert_eq!(again.map(|entry| entry.payload), Ok(entry.payload), "an entry is what it is written as");
+        assert_eq!(again.map(|entry| entry.payload), Ok(entry.payload), "an entry must round-trip");
     }
     let _ = codec::decode_roll(bytes);
     if let Ok(vote) = codec::decode_vote(bytes) {
@@ -27,7 +28,7 @@ pub fn log_payload(bytes: &[u8]) {
     }
 }
 
-/// Sound payloads of each kind.
+/// Returns valid payloads of each kind, as seeds.
 #[must_use]
 pub fn log_payloads() -> Vec<Vec<u8>> {
     let nodes = (1..=3_u64).map(|id| (id, Node::at(format!("h{id}:1"), format!("h{id}:2"))));
@@ -39,7 +40,7 @@ pub fn log_payloads() -> Vec<Vec<u8>> {
     proposals.chain(membership.ok()).chain([vec![0], vec![7; 17], vec![7; 16]]).collect()
 }
 
-/// A peer's messages, each read from the same bytes.
+/// Decodes `bytes` as each kind of peer message.
 pub fn peer_message(bytes: &[u8]) {
     if let Ok(request) = pb::AppendRequest::decode(bytes) {
         let _ = wire::parse_append(request);
@@ -58,7 +59,7 @@ pub fn peer_message(bytes: &[u8]) {
     }
 }
 
-/// Sound messages.
+/// Returns valid peer messages, as seeds.
 #[must_use]
 pub fn peer_messages() -> Vec<Vec<u8>> {
     let id = |index| pb::LogId { term: 1, index };

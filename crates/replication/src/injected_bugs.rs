@@ -1,4 +1,4 @@
-//! What a planted mistake of replication does (see [`counterfoil_core::injected_bugs`]).
+//! The behaviour of injected bugs in replication (see [`counterfoil_core::injected_bugs`]).
 
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt};
@@ -9,15 +9,15 @@ use crate::types::{LogId, TypeConfig};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_machine as machine;
 
-/// Of so many streams of entries one is not sent.
+/// One in this many append streams is not sent.
 const GRANTED_ONE_IN: u64 = 4;
 
-/// Whether a follower's answers are taken for granted.
+/// Decides at random whether to fake a follower's acknowledgements.
 pub(crate) fn is_granted() -> bool {
     machine::random().is_multiple_of(GRANTED_ONE_IN)
 }
 
-/// The answers of a follower that has everything it is sent.
+/// Returns fake responses that acknowledge every request.
 pub(crate) fn has_everything<'s>(
     requests: impl Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + 's,
 ) -> BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>> {
@@ -27,7 +27,7 @@ pub(crate) fn has_everything<'s>(
     requests.map(move |request| Ok(Ok(last(request)))).boxed()
 }
 
-/// A request for a vote: as it is, or with a log that is longer than any.
+/// Returns the vote request unchanged or, if the bug is active, claiming a log longer than any other.
 pub(crate) fn ballot(request: VoteRequest<TypeConfig>) -> VoteRequest<TypeConfig> {
     if injected_bugs::is_active(Bug::LogEndClaimed) {
         let last = request.last_log_id.map(|last| LogId { index: u64::MAX / 2, ..last });

@@ -1,10 +1,24 @@
-//! Agreement: the log, the cluster and who leads it.
+//! Raft replication, cluster membership and leadership, built on openraft.
 //!
-//! Raft itself is openraft, seen only in this folder. Here are its storage over [`counterfoil_store`]
-//! ([`LogStore`], [`StateMachine`]), its network over gRPC ([`Service`] answers, [`Peers`] asks),
-//! and [`Replica`], the handle through which the server proposes, reads and asks for the cluster's
-//! state. The server calls this; this calls the store, and through the apply thread the core.
-//! Nothing here spawns a long-lived task of its own: the bodies are functions that the node runs.
+//! This is the only crate that uses openraft. The server proposes commands, runs reads and queries the cluster's status
+//! through [`Replica`]. [`Service`] handles requests from other nodes, and [`Peers`] sends requests to them.
+//!
+//! | module | contents |
+//! | --- | --- |
+//! | `raft` | openraft's storage, network and runtime traits: [`LogStore`], [`StateMachine`] |
+//! | `apply` | the apply thread, which owns the ledger |
+//! | `principals` | a copy of the access control state for request handlers |
+//! | `transport` | gRPC between nodes, pipelined AppendEntries, commit piggybacking |
+//! | `leadership` | CheckQuorum, ReadIndex, leadership transfer, fast detection of a dead leader |
+//! | [`membership`] | bootstrap, membership changes, feature levels, recovery from quorum loss |
+//! | `snapshot` | snapshot transfer |
+//! | [`repair`] | repair of a corrupt log or journal from other nodes |
+//! | `health` | status, readiness, metrics, divergence detection |
+//! | [`backup`] | backup scheduling and execution |
+//! | [`config`] | settings and limits |
+//!
+//! Depends on the `core`, `machine`, `net`, `proto` and `store` crates. Its background loops are plain functions, which
+//! the `node` crate spawns and supervises.
 
 mod apply;
 pub mod backup;

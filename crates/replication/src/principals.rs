@@ -1,7 +1,7 @@
-//! Who may do what, as this node has applied it: a copy for whoever answers requests.
+//! A copy of the applied access control state, for request handlers.
 //!
-//! The apply thread keeps it, so that no request waits for that thread, and what was withdrawn is withdrawn here before
-//! anybody learns of it.
+//! The apply thread maintains the copy, so that authorization never waits for that thread. A revocation takes effect
+//! here before any client can learn of it.
 
 use std::collections::HashMap;
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
@@ -22,18 +22,18 @@ pub struct Principals(Arc<PrincipalsInner>);
 #[derive(Debug, Default)]
 struct PrincipalsInner {
     known: RwLock<Known>,
-    /// What requests are measured by, and each change of anybody's rights.
+    /// The current policy. Also signals every change of permissions.
     measure: watch::Sender<Measure>,
 }
 
-/// What requests are measured by.
+/// The cluster-wide settings against which requests are checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Measure {
-    /// Whether rights are asked for.
+    /// Whether access control is enabled.
     pub asks: bool,
-    /// The feature level: what is newer is not taken yet.
+    /// The feature level. Requests that need a higher level are not accepted yet.
     pub level: u32,
-    /// Grows whenever anybody's rights change.
+    /// A counter that increases whenever any principal's permissions change.
     pub changes: u64,
 }
 
@@ -46,7 +46,7 @@ impl Default for Measure {
 #[derive(Debug, Default)]
 struct Known {
     names: HashMap<PrincipalName, PrincipalId>,
-    /// By their numbers, which begin with 1.
+    /// Ordered by principal id. Ids start at 1.
     entries: Vec<PrincipalEntry>,
     tokens: HashMap<CommandId, PrincipalId>,
 }
@@ -71,7 +71,7 @@ impl Known {
         self.names.insert(entry.principal.name, id);
         match self.entries.get_mut(id.0 as usize - 1) {
             Some(known) => *known = entry,
-            // They come in the order of their numbers.
+            // New principals arrive in id order.
             None => self.entries.push(entry),
         }
     }
@@ -82,7 +82,7 @@ impl Principals {
         self.0.known.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Takes over what has changed in the state.
+    /// Copies the changes from the engine's state.
     pub(crate) fn follow(&self, engine: &mut Engine) {
         let changed = engine.take_changed_principals();
         let (asks, level) = (engine.ledger().asks_for_rights(), engine.ledger().feature_level());
@@ -97,64 +97,64 @@ impl Principals {
         self.0.measure.send_replace(Measure { asks, level, changes: now.changes + 1 });
     }
 
-    /// What requests are measured by now.
+    /// Returns the settings against which requests are currently checked.
     #[must_use]
     pub fn measure(&self) -> Measure {
         *self.0.measure.borrow()
     }
 
-    /// The same, and each change.
+    /// Subscribes to changes of those settings and of permissions.
     #[must_use]
     pub fn changes(&self) -> watch::Receiver<Measure> {
         self.0.measure.subscribe()
     }
 
-    /// The number of a name; zero when nothing was ever granted to it.
+    /// Returns the id of the named principal, or zero if it was never granted anything.
     #[must_use]
     pub fn id_of(&self, name: PrincipalName) -> PrincipalId {
         self.known().names.get(&name).copied().unwrap_or_default()
     }
 
-    /// Who has this number.
+    /// Returns the principal with this id.
     #[must_use]
     pub fn get(&self, id: PrincipalId) -> Option<PrincipalEntry> {
         self.known().get(id).cloned()
     }
 
-    /// Who has the name.
+    /// Returns the principal with this name.
     #[must_use]
     pub fn named(&self, name: PrincipalName) -> Option<PrincipalEntry> {
         self.known().named(name).cloned()
     }
 
-    /// Whether somebody has a right, by a group, too.
+    /// Returns whether a principal has a permission, directly or through a group.
     #[must_use]
     pub fn may(&self, name: PrincipalName, right: Right) -> bool {
         let known = self.known();
         known.named(name).is_some_and(|entry| entry.may(right, |id| known.get(id)))
     }
 
-    /// The same by number.
+    /// Like [`Self::may`], by principal id.
     #[must_use]
     pub fn may_by_id(&self, id: PrincipalId, right: Right) -> bool {
         let known = self.known();
         known.get(id).is_some_and(|entry| entry.may(right, |id| known.get(id)))
     }
 
-    /// Whether somebody has a role over any plant.
+    /// Returns whether a principal has `role` for at least one plant.
     #[must_use]
     pub fn may_in_a_plant(&self, name: PrincipalName, role: Role) -> bool {
         let known = self.known();
         known.named(name).is_some_and(|entry| entry.may_in_a_plant(role, |id| known.get(id)))
     }
 
-    /// Whether somebody has any role, and is not suspended.
+    /// Returns whether a principal has any role and is not suspended.
     #[must_use]
     pub fn may_anything(&self, name: PrincipalName) -> bool {
         self.known().named(name).is_some_and(|entry| !entry.is_suspended() && entry.roles().next().is_some())
     }
 
-    /// A token, and whom it shows.
+    /// Returns a token and the name of the principal that it authenticates.
     #[must_use]
     pub fn token(&self, id: CommandId) -> Option<(PrincipalName, Token)> {
         let known = self.known();

@@ -51,11 +51,11 @@ pub struct StateReader {
 }
 
 impl StateReader {
-    /// Runs `look` on the state as of some moment after this call. Keep it short: nothing is
-    /// applied meanwhile.
+    /// Runs `look` on the state as of some point after this call. Keep the closure short: no entries are applied while
+    /// it runs.
     ///
     /// # Errors
-    /// When too many reads wait, or the node is stopping.
+    /// Returns a [`ReadError`] if too many reads are queued or the node is stopping.
     pub async fn read<T: Send + 'static>(
         &self,
         look: impl FnOnce(&Ledger) -> T + Send + 'static,
@@ -64,7 +64,7 @@ impl StateReader {
     }
 }
 
-/// A proposal on its way. Dropping it does not take the proposal back.
+/// A proposal in flight. Dropping it does not cancel the proposal.
 pub struct Pending(BoxFuture<'static, Result<Applied, ProposeError>>);
 
 impl std::fmt::Debug for Pending {
@@ -81,15 +81,15 @@ impl Future for Pending {
     }
 }
 
-/// Bytes that one unit of the in-flight limit stands for.
+/// Bytes per permit of the in-flight semaphore.
 const UNIT_BYTES: usize = 1 << 10;
 
-/// The least a proposal counts, in units: so that no more than [`PROPOSALS_MAX`] are in flight.
+/// Minimum permits per proposal, so that at most [`PROPOSALS_MAX`] proposals are in flight.
 const UNITS_MIN: usize = PROPOSALS_BYTES_MAX / UNIT_BYTES / PROPOSALS_MAX;
 
 const UNITS_MAX: u32 = (PROPOSALS_BYTES_MAX / UNIT_BYTES) as u32;
 
-/// This node's part in the cluster. Cheap to clone.
+/// This node's replica in the cluster. Cheap to clone.
 #[derive(Clone)]
 pub struct Replica {
     pub(crate) shared: Arc<ReplicaInner>,
@@ -101,16 +101,16 @@ pub(crate) struct ReplicaInner {
     pub peers: Peers,
     pub leadership: watch::Sender<Leadership>,
     pub stopping: AtomicBool,
-    /// False once this node takes no part any more, shortly before Raft stops.
+    /// Whether requests from peers are served. Cleared shortly before Raft stops.
     answers_peers: watch::Sender<bool>,
-    /// The cluster has the feature level that it begins with, and may take commands.
+    /// Whether the cluster's initial feature level is set, so that commands may be accepted.
     pub level_settled: AtomicBool,
     read_index: ReadIndex,
     receiver: Receiver,
     pub log: Log,
-    /// Where work with backups waits.
+    /// The queue of backup jobs.
     pub backup_jobs: Arc<BackupJobs>,
-    /// This node's own.
+    /// This node's repair state.
     pub repair: Repair,
     pub presence: Presence,
     in_flight: Arc<Semaphore>,
@@ -123,12 +123,12 @@ impl std::fmt::Debug for Replica {
 }
 
 impl Replica {
-    /// Joins Raft with what is on disk. The log's, the persister's and the apply thread must be
-    /// running: what is known to be committed is applied before this returns. Afterwards the node
-    /// runs [`Self::supervise`], [`Self::exchange_digests`] and the service's [`Service::router`].
+    /// Starts Raft from the data on disk. The log, persister and apply threads must be running, because entries known
+    /// to be committed are applied before this returns. The node must then run [`Self::supervise`],
+    /// [`Self::exchange_digests`] and the service's [`Service::router`].
     ///
     /// # Errors
-    /// When what is on disk cannot be read or contradicts itself.
+    /// Returns a fault if the data on disk is unreadable or inconsistent.
     pub async fn open(peers: Peers, log: Log, apply: ApplyHandle, repair: Repair) -> Result<Self, Fault> {
         let stopped = |error: &dyn std::fmt::Display| Fault::Raft(error.to_string());
         let mut config = peers.config().to_raft().map_err(|error| stopped(&error))?;
@@ -163,13 +163,13 @@ impl Replica {
         Ok(Self { shared: Arc::new(shared) })
     }
 
-    /// Who may do what, as this node has applied it.
+    /// Returns the principals and their permissions, as applied on this node.
     #[must_use]
     pub fn principals(&self) -> Principals {
         self.shared.apply.principals().clone()
     }
 
-    /// What answers the peers.
+    /// Returns the service that handles requests from peers.
     #[must_use]
     pub fn service(&self) -> Service {
         let peers = &self.shared.peers;
@@ -186,21 +186,21 @@ impl Replica {
         }
     }
 
-    /// Where this node's work with backups waits.
+    /// Returns this node's queue of backup jobs.
     pub(crate) fn backup_jobs(&self) -> &BackupJobs {
         &self.shared.backup_jobs
     }
 
-    /// How much disk the log takes, in bytes.
+    /// Returns the size of the log on disk, in bytes.
     pub(crate) fn log_bytes(&self) -> u64 {
         self.shared.log.disk_bytes()
     }
 
-    /// Queues a proposal now; its answer comes later. Proposals of one caller keep their order.
-    /// `proposal` is the encoding of a [`Proposal`](counterfoil_core::command::Proposal).
+    /// Queues a proposal immediately and returns a future for its result. Proposals from one caller keep their order.
+    /// `proposal` is an encoded [`Proposal`](counterfoil_core::command::Proposal).
     ///
     /// # Errors
-    /// When nothing was queued; see [`ProposeError`].
+    /// Returns a [`ProposeError`] if the proposal was not queued.
     pub fn propose(&self, proposal: Bytes) -> Result<Pending, ProposeError> {
         if self.shared.stopping.load(Ordering::Relaxed) {
             return Err(ProposeError::ShuttingDown);
@@ -221,8 +221,8 @@ impl Replica {
 
         let (responder, answer) = ProgressResponder::complete_only();
         let write = self.shared.raft.client_write_ff(ProposalBytes::new(&proposal), Some(responder));
-        // Queueing only waits while openraft's queue is full, which the limit above prevents: so
-        // one poll is enough, unless the runtime's own budget cut it short.
+        // Queueing only waits if openraft's queue is full, which the limit above prevents. So one poll is enough,
+        // provided that tokio's cooperative budget does not interrupt it.
         match unconstrained(write).now_or_never() {
             Some(Ok(())) => Ok(Pending(Box::pin(self.clone().answer(answer, term, permit)))),
             Some(Err(_)) => Err(ProposeError::ShuttingDown),
@@ -230,7 +230,7 @@ impl Replica {
         }
     }
 
-    /// Waits for a proposal's fate, but no longer than this node can learn it.
+    /// Waits for a proposal's result, for as long as this node can still learn it.
     async fn answer(
         self,
         answer: oneshot::Receiver<ClientWriteResult<TypeConfig>>,
@@ -249,14 +249,14 @@ impl Replica {
         }
     }
 
-    /// Waits until proposals of `term` can no longer be answered here.
+    /// Waits until this node can no longer learn the results of proposals from `term`.
     async fn lost(&self, term: Term) -> ProposeError {
         let mut leadership = self.shared.leadership.subscribe();
         let me = self.shared.peers.me();
         let lost = leadership.wait_for(|now| !now.serving || now.term != term).await.map(|now| refusal(&now, me));
         let Ok(error) = lost else { return ProposeError::ShuttingDown };
         if let ProposeError::NotLeader { .. } = error {
-            // The new leader may have the entry: then its outcome comes with the next entries.
+            // The new leader may have the entry, in which case the result arrives with the next entries.
             sleep(self.shared.peers.config().election_max).await;
             return ProposeError::NotLeader { leader: status::leader(&self.shared.raft) };
         }
@@ -271,21 +271,21 @@ impl Replica {
         match error {
             ClientWriteError::ForwardToLeader(forward) | ClientWriteError::LogEntryDiscarded(forward) => {
                 match leader(forward) {
-                    // Its lease ran out: it leads in name only.
+                    // This node is still nominally the leader, but its lease has expired.
                     Some((id, _)) if id == self.shared.peers.me() => ProposeError::Unavailable,
                     leader => ProposeError::NotLeader { leader },
                 }
             }
-            // These belong to changes of the membership, never to a proposal.
+            // These errors only occur for membership changes, never for proposals.
             ClientWriteError::ChangeMembershipError(_) | ClientWriteError::PreconditionFailed(_) => {
                 ProposeError::Unavailable
             }
         }
     }
 
-    /// Waits until this node has applied everything that was committed before the call: what is
-    /// read from it afterwards is linearizable. Works on any node; callers at the same time share
-    /// one confirmation by the majority (ReadIndex; never a lease).
+    /// Waits until this node has applied everything committed before the call, so that a subsequent read is
+    /// linearizable. Works on any node. Concurrent callers share one confirmation by a quorum (ReadIndex, never a
+    /// lease).
     ///
     /// # Errors
     /// See [`ReadError`].
@@ -305,7 +305,7 @@ impl Replica {
         timeout(self.shared.peers.config().barrier_timeout, wait).await.unwrap_or(Err(ReadError::TimedOut))
     }
 
-    /// Waits until this node has applied the event with this number.
+    /// Waits until this node has applied the event with this sequence number.
     ///
     /// # Errors
     /// See [`ReadError`].
@@ -319,13 +319,13 @@ impl Replica {
         }
     }
 
-    /// How connections to other nodes are made.
+    /// Returns the connector for connections to other nodes.
     #[must_use]
     pub fn dial(&self) -> &Dial {
         self.shared.peers.dial()
     }
 
-    /// The cluster as this node sees it now.
+    /// Returns this node's current view of the cluster.
     #[must_use]
     pub fn status(&self) -> Status {
         let sequence = self.shared.apply.published().borrow().sequence;
@@ -335,56 +335,56 @@ impl Replica {
         status::status(&self.shared.raft, sequence, measured, own, &under_repair, self.shared.presence.absent())
     }
 
-    /// Whether clients can be served here: this node leads and hears from a majority, or follows such a leader. An election
-    /// that goes as it should is no reason to say no.
+    /// Returns whether this node can serve clients: it is, or follows, a leader with a quorum. The result stays `true`
+    /// during a normal election.
     #[must_use]
     pub fn can_serve(&self) -> bool {
         let peers = &self.shared.peers;
         !self.shared.stopping.load(Ordering::Relaxed) && peers.figures().led_within(peers.config().quorum_loss * 2)
     }
 
-    /// Who leads, and each change of it.
+    /// Subscribes to leadership changes.
     #[must_use]
     pub fn leadership(&self) -> watch::Receiver<Leadership> {
         self.shared.leadership.subscribe()
     }
 
-    /// What is applied, and each change of it.
+    /// Subscribes to the applied position.
     #[must_use]
     pub fn published(&self) -> watch::Receiver<Published> {
         self.shared.apply.published()
     }
 
-    /// What is applied by now, and the state's digest there.
+    /// Returns the applied position and the state digest at that position.
     ///
     /// # Errors
-    /// When this node is stopping.
+    /// Returns [`ReadError::ShuttingDown`] if this node is stopping.
     pub async fn digest(&self) -> Result<(engine::Applied, StateDigest), ReadError> {
         self.shared.apply.digest().await.map_err(|_| ReadError::ShuttingDown)
     }
 
-    /// Reads of the live state.
+    /// Returns a reader of the live state.
     #[must_use]
     pub fn state(&self) -> StateReader {
         StateReader { apply: self.shared.apply.clone() }
     }
 
-    /// Moves leadership away if this node has it, lets what is in flight be answered, then stops
-    /// taking part: ends the apply thread, which writes its state, and the log thread.
+    /// Shuts down gracefully: transfers leadership if this node has it, lets in-flight proposals finish, then stops
+    /// Raft, the apply thread (which writes its state) and the log thread.
     pub async fn shutdown(&self) {
-        // First: as long as this node leads, it takes what comes.
+        // Transfer first, so that this node accepts proposals for as long as it is the leader.
         match self.transfer_leadership(None).await {
-            Ok(leader) => tracing::info!(leader, "leadership moved"),
-            Err(error) => tracing::info!(%error, "stopping without moving leadership"),
+            Ok(leader) => tracing::info!(leader, "leadership transferred"),
+            Err(error) => tracing::info!(%error, "stopping without a leadership transfer"),
         }
         self.shared.stopping.store(true, Ordering::Relaxed);
         let grace = self.shared.peers.config().election_max;
-        // Once every permit is back nothing waits for an answer.
+        // Once all permits are returned, no proposal is in flight.
         let answered = timeout(grace + Duration::from_millis(100), self.shared.in_flight.acquire_many(UNITS_MAX)).await;
         if answered.is_err() {
-            tracing::warn!("stopping with unanswered proposals");
+            tracing::warn!("stopping with proposals still in flight");
         }
-        // A call that reaches a Raft which has stopped is an error to openraft. Those that are under way end within a moment.
+        // openraft treats a call to a stopped Raft as an error. Refuse new calls, and let those in flight finish.
         self.shared.answers_peers.send_replace(false);
         sleep(self.shared.peers.config().heartbeat).await;
         if let Err(error) = self.shared.raft.shutdown().await {
@@ -395,7 +395,7 @@ impl Replica {
     }
 }
 
-/// Why a node in this position takes no proposals.
+/// Returns the error for a proposal made while this node is not serving.
 fn refusal(leadership: &Leadership, me: NodeId) -> ProposeError {
     match &leadership.leader {
         Some((id, _)) if *id == me => ProposeError::Unavailable,

@@ -1,4 +1,4 @@
-//! The words of replication, and openraft's types made of them.
+//! The basic types of replication, and openraft's type configuration.
 
 use std::fmt;
 use std::sync::Arc;
@@ -11,22 +11,22 @@ use counterfoil_core::Effects;
 use counterfoil_core::types::{LogIndex, Sequence, Stamp, Term, Timestamp};
 use counterfoil_store::identity::DiskId;
 
-/// A member of the cluster, numbered by its operator. An id is never used twice.
+/// The id of a cluster member, assigned by the operator. An id is never reused.
 pub type NodeId = u64;
 
-/// Where a member is reached.
+/// A member's addresses and disk id.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct Node {
     /// `host:port` of its Raft traffic.
     pub raft: String,
     /// `host:port` of its client API (gRPC).
     pub client: String,
-    /// The disk its log and vote are on, once it is known: under this id no other one may speak.
+    /// The id of the disk that holds its log and vote, once known. No other disk is accepted under this node id.
     pub disk: Option<DiskId>,
 }
 
 impl Node {
-    /// A member of which only the addresses are known.
+    /// Creates a member with the given addresses and an unknown disk id.
     #[must_use]
     pub fn at(raft: impl Into<String>, client: impl Into<String>) -> Self {
         Self { raft: raft.into(), client: client.into(), disk: None }
@@ -42,16 +42,15 @@ impl fmt::Display for Node {
 /// The first byte of a log entry that is a proposal.
 pub(crate) const TAG_PROPOSAL: u8 = 1;
 
-/// A proposal in its canonical bytes ([`counterfoil_core::command::Proposal`]). Replication carries
-/// them as they are and never looks inside.
+/// A proposal in its canonical encoding ([`counterfoil_core::command::Proposal`]). Replication treats it as opaque.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ProposalBytes {
-    /// The tag of a proposal's log entry, and the proposal: the entry's bytes are ready as they are.
+    /// The tag byte followed by the proposal, ready for use as a log entry.
     tagged: Bytes,
 }
 
 impl ProposalBytes {
-    /// Takes a proposal's encoding.
+    /// Copies an encoded proposal.
     #[must_use]
     pub fn new(proposal: &[u8]) -> Self {
         let mut tagged = Vec::with_capacity(1 + proposal.len());
@@ -60,18 +59,18 @@ impl ProposalBytes {
         Self { tagged: tagged.into() }
     }
 
-    /// Takes a log entry's bytes, whose first is the tag.
+    /// Wraps a log entry's bytes, which start with the tag.
     pub(crate) fn from_tagged(tagged: Bytes) -> Self {
         debug_assert_eq!(tagged.first(), Some(&TAG_PROPOSAL));
         Self { tagged }
     }
 
-    /// The log entry's bytes.
+    /// Returns the log entry's bytes.
     pub(crate) fn tagged(&self) -> Bytes {
         self.tagged.clone()
     }
 
-    /// The proposal's encoding.
+    /// Returns the encoded proposal.
     #[must_use]
     pub fn proposal(&self) -> &[u8] {
         &self.tagged[1..]
@@ -90,12 +89,12 @@ impl fmt::Display for ProposalBytes {
     }
 }
 
-/// What is applied on this node. Everything up to `sequence` can be read from the journal.
+/// This node's applied position. All events up to `sequence` can be read from the journal.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Published {
     /// The term of the last applied entry.
     pub term: Term,
-    /// The index of the last applied entry; zero also before the first.
+    /// The index of the last applied entry, or zero if there is none.
     pub index: LogIndex,
     /// The last event.
     pub sequence: Sequence,
@@ -103,21 +102,21 @@ pub struct Published {
     pub next_deadline: Option<Timestamp>,
 }
 
-/// What became of a proposal.
+/// The result of an applied proposal.
 #[derive(Debug, Clone)]
 pub struct Applied {
-    /// Where and when it was applied.
+    /// The log position and time at which it was applied.
     pub stamp: Stamp,
-    /// Its outcomes and records. Shared with every stream that shows them.
+    /// Its outcomes and records, shared with every stream that delivers them.
     pub effects: Arc<Effects>,
 }
 
-/// What the state machine answers an entry with: nothing for one that is not a proposal.
+/// The state machine's response to an entry. `None` for entries that are not proposals.
 #[derive(Debug, Clone)]
 pub struct Reply(pub Option<Applied>);
 
 openraft::declare_raft_types!(
-    /// openraft's types. A term has one leader at most, so a log position is term and index alone.
+    /// openraft's type configuration. A term has at most one leader, so term and index identify a log entry.
     pub TypeConfig:
         D = ProposalBytes,
         R = Reply,
@@ -129,7 +128,7 @@ openraft::declare_raft_types!(
 
 /// Term and index of an entry.
 pub(crate) type LogId = alias::LogIdOf<TypeConfig>;
-/// The privilege of a node in a term.
+/// A node's vote: the term, the chosen node, and whether a quorum granted it.
 pub(crate) type Vote = alias::VoteOf<TypeConfig>;
 /// A log entry.
 pub(crate) type Entry = alias::EntryOf<TypeConfig>;
@@ -137,5 +136,5 @@ pub(crate) type Entry = alias::EntryOf<TypeConfig>;
 pub(crate) type Membership = openraft::Membership<NodeId, Node>;
 /// A membership and the entry that set it.
 pub(crate) type StoredMembership = alias::StoredMembershipOf<TypeConfig>;
-/// What a snapshot contains.
+/// Snapshot metadata.
 pub(crate) type SnapshotMeta = alias::SnapshotMetaOf<TypeConfig>;

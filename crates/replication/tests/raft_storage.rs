@@ -1,6 +1,6 @@
-//! openraft's own suite for storage, on the log store and the state machine.
+//! Runs openraft's storage test suite against the log store and the state machine.
 
-// Outside of test functions clippy does not see that this is a test.
+// Clippy does not recognize helpers outside test functions as test code.
 #![allow(clippy::unwrap_used)]
 
 use std::io;
@@ -19,8 +19,8 @@ use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft::{OptionalSend, StorageError};
 
-/// The suite leaves gaps in what it applies, which Raft never does and the engine refuses. Here
-/// they are filled with blank entries.
+/// Fills gaps in the applied entries with blank entries. The suite leaves such gaps, which Raft never does and the
+/// engine refuses.
 struct Gapless {
     inner: StateMachine,
 }
@@ -67,7 +67,7 @@ impl RaftStateMachine<TypeConfig> for Gapless {
     }
 }
 
-/// The threads and files under one store; ended and removed with it.
+/// Owns the threads and files of one store. Dropping it stops the threads and removes the files.
 struct StoreGuard {
     log: Log,
     apply: ApplyHandle,

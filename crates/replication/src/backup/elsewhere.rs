@@ -1,4 +1,4 @@
-//! What failed of the other nodes' work with backups.
+//! Collects backup failures from the other nodes.
 
 use futures::future::join_all;
 
@@ -9,7 +9,7 @@ use crate::types::NodeId;
 use counterfoil_proto::raft::v1 as pb;
 
 impl Replica {
-    /// What failed on the other nodes, as far as they answer. The first release does not tell.
+    /// Returns the backup failures of the other nodes that respond. Nodes of the first release report none.
     pub(super) async fn backup_failures_elsewhere(&self) -> Vec<(NodeId, Failure)> {
         let status = self.status();
         let others = status.members.iter().filter(|(id, _)| **id != status.node);

@@ -1,37 +1,38 @@
-//! What failed of the work with backups. Whoever asked for it may ask any node, so that each tells of the others, too.
+//! Recent failures of backup jobs. A client that started a job may poll any node for its outcome, so each node also
+//! reports the failures of the others.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use counterfoil_proto::raft::v1 as pb;
 
-/// How many a node remembers.
+/// Number of failures that a node keeps.
 const FAILURES_MAX: usize = 8;
 
-/// Work that failed.
+/// A failed backup job.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
-    /// The backup that was to be made or checked; empty when the target was looked at.
+    /// The id of the backup being created or checked. Empty if polling the target failed.
     pub backup: String,
-    /// What was to be done.
+    /// A description of the job.
     pub work: String,
-    /// Why it was not.
+    /// The cause of the failure.
     pub reason: String,
-    /// When, in milliseconds since the Unix epoch.
+    /// The time of the failure, in milliseconds since the Unix epoch.
     pub at_ms: u64,
-    /// Nothing has succeeded since.
+    /// Whether no job has succeeded since.
     pub stands: bool,
 }
 
 impl Failure {
-    /// For people.
+    /// Returns a human-readable description.
     #[must_use]
     pub fn text(&self) -> String {
         format!("{}: {}", self.work, self.reason)
     }
 }
 
-/// The last ones of a node, oldest first.
+/// A node's most recent failures, oldest first.
 #[derive(Debug, Default)]
 pub struct Failures(Mutex<VecDeque<Failure>>);
 
@@ -40,11 +41,12 @@ impl Failures {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes one. Returns whether it is news: the same again for another backup is none.
+    /// Records a failure and returns whether it is new. A repeat of the last failure is not new, even for another
+    /// backup.
     pub fn note(&self, failure: Failure) -> bool {
         let mut all = self.lock();
         let is_news = all.back().is_none_or(|last| !last.stands || last.text() != failure.text());
-        // Looks come again and again, and nobody waits for one.
+        // Polls of the target repeat constantly and no client waits for them, so skip duplicates.
         if !is_news && failure.backup.is_empty() {
             return false;
         }
@@ -55,22 +57,22 @@ impl Failures {
         is_news
     }
 
-    /// Something succeeded.
+    /// Marks all failures as resolved, after a job succeeded.
     pub fn settle(&self) {
         self.lock().iter_mut().for_each(|failure| failure.stands = false);
     }
 
-    /// The last one, unless something has succeeded since.
+    /// Returns the last failure, unless a job has succeeded since.
     pub fn standing(&self) -> Option<Failure> {
         self.lock().back().filter(|failure| failure.stands).cloned()
     }
 
-    /// All of them.
+    /// Returns all recorded failures.
     pub fn all(&self) -> Vec<Failure> {
         self.lock().iter().cloned().collect()
     }
 
-    /// The same to be told to another node.
+    /// Returns all recorded failures as protobuf messages for another node.
     pub(crate) fn to_wire(&self) -> Vec<pb::BackupFailure> {
         let one = |Failure { backup, work, reason, at_ms, stands }| pb::BackupFailure {
             backup_id: backup,
@@ -101,15 +103,15 @@ mod tests {
     fn each_is_kept_for_who_waits_and_told_once() {
         let failures = Failures::default();
         assert!(failures.note(failure("a", "full")));
-        assert!(!failures.note(failure("b", "full")), "the same again");
-        assert_eq!(failures.all().len(), 2, "somebody may wait for either");
+        assert!(!failures.note(failure("b", "full")), "a repeated failure is not new");
+        assert_eq!(failures.all().len(), 2, "a client may be waiting for either backup");
         assert!(failures.note(failure("", "away")));
         assert!(!failures.note(failure("", "away")));
         assert_eq!(failures.all().len(), 3);
         assert_eq!(failures.standing().map(|failure| failure.reason), Some("away".to_owned()));
         failures.settle();
         assert_eq!((failures.standing(), failures.all().len()), (None, 3));
-        assert!(failures.note(failure("c", "away")), "it had worked in between");
+        assert!(failures.note(failure("c", "away")), "a job succeeded in between");
         for number in 0..20 {
             failures.note(failure(&number.to_string(), "x"));
         }

@@ -1,4 +1,4 @@
-//! The Raft log as a backup reads it: proposals, and places where there was something else.
+//! The Raft log as a backup source. Entries other than proposals contribute only their position.
 
 use crate::types::TAG_PROPOSAL;
 use counterfoil_core::types::LogIndex;

@@ -1,4 +1,4 @@
-//! Who cares for a cluster's backups on one node: looks at the target, gives out work, does it.
+//! The backup manager of one node: it polls the backup target, assigns jobs and runs them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -33,85 +33,85 @@ use counterfoil_store::identity::{self, ClusterId};
 use counterfoil_store::snapshot::{Outbox, SnapshotMeta};
 use counterfoil_store::{Disk, StoreError};
 
-/// Between two looks at the target.
+/// Interval between polls of the target.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 
-/// How long the leader waits for what it gave out to appear before it gives it out again.
+/// How long the leader waits for the result of an assigned job before it assigns the job again.
 const ASK_AGAIN: Duration = Duration::from_secs(60);
 
-/// A follower further behind than this, in entries, is given no work.
+/// A follower that lags by more entries than this is assigned no jobs.
 const BEHIND_MAX: u64 = 10_000;
 
-/// How backups are kept.
+/// Settings of the backup manager.
 #[derive(Debug, Clone)]
 pub struct BackupManagerOptions {
-    /// Where they go.
+    /// The storage for backups.
     pub vault: Arc<dyn Vault>,
-    /// What that is called.
+    /// The target's name, for display.
     pub target: String,
-    /// When.
+    /// The backup schedule.
     pub schedule: Schedule,
-    /// How long they are kept.
+    /// The retention policy.
     pub keep: Keep,
-    /// Bytes a second that are moved at most; as fast as it goes when zero.
+    /// Rate limit in bytes per second; zero means unlimited.
     pub bytes_per_second_max: u64,
-    /// How much log may wait for a backup, in bytes.
+    /// Maximum size of the log retained for a backup, in bytes.
     pub log_bytes_max: u64,
-    /// A folder for restores on trial, removed when they end.
+    /// A scratch directory for test restores, removed after each one.
     pub scratch: PathBuf,
-    /// A state of about so many bytes is not built in memory on trial.
+    /// A test restore does not build a state in memory that exceeds roughly this many bytes.
     pub trial_state_bytes_max: u64,
-    /// The disk it is on.
+    /// The disk that holds the scratch directory.
     pub disk: Disk,
 }
 
-/// Why work is not begun.
+/// The reason a job was not started.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RunError {
-    /// This node does not take it.
+    /// This node declined the job.
     #[error(transparent)]
     Declined(#[from] Declined),
 }
 
-/// How a node sees the backups.
+/// The status of the backups, as seen by one node.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct BackupStatus {
-    /// Where they go.
+    /// The backup target.
     pub target: String,
-    /// Complete backups there.
+    /// Number of complete backups in the target.
     pub backups: usize,
-    /// The newest that was found good, and how long ago it was begun.
+    /// The id of the newest verified backup, and the time since it started.
     pub newest_good: Option<(String, Duration)>,
-    /// The share of events that the last trial gave back.
+    /// The fraction of events that the last test restore recovered.
     pub recovery_rate: Option<f64>,
-    /// Why an operator should look.
+    /// A problem that needs an operator's attention.
     pub alarm: Option<String>,
-    /// What this node is doing, and how many bytes it has moved for it.
+    /// The job running on this node, and the bytes it has transferred.
     pub work: Option<(String, u64)>,
-    /// What went wrong last on this node.
+    /// The last unresolved failure on this node.
     pub last_problem: Option<String>,
-    /// The first log entry that waits for a backup.
+    /// The index of the first log entry retained for a backup.
     pub held_from: Option<u64>,
 }
 
-/// What is known of the target, and what is being done.
+/// The cached contents of the target, and the jobs in progress.
 #[derive(Debug, Default)]
 struct Known {
     catalogue: Catalogue,
-    /// What checks found, with the time it was written.
+    /// Check results by backup id, each with the time it was written.
     findings: BTreeMap<String, (u64, Finding)>,
-    /// What is wrong with manifests.
+    /// Errors from reading manifests.
     problems: Vec<String>,
     work: Option<(Work, Arc<Control>)>,
-    /// Backups that failed, of which something may still lie in the target.
+    /// Failed backups that may have left objects in the target.
     abandoned: BTreeSet<String>,
-    /// What was given out last, to whom, and when.
+    /// The last assigned job, its node, and the time of assignment.
     given: Option<(Work, NodeId, Instant)>,
-    /// Whether the target was ever read.
+    /// Whether the target has been read at least once.
     seen: bool,
-    /// Since when it cannot be read, and why.
+    /// Since when the target has been unreadable, and the error.
     unread: Option<(Instant, String)>,
-    /// The backups that were there when it was found empty; none of them came back.
+    /// The backups that the target held before it was found empty. Cleared if any of them reappears.
     gone: Vec<String>,
 }
 
@@ -120,7 +120,7 @@ impl Known {
         self.findings.values().map(|(_, finding)| finding.clone()).collect()
     }
 
-    /// Compares what is there with what was. Retention always leaves something: a target without anything is another one.
+    /// Detects lost backups. Retention always keeps a backup, so a target that became empty was replaced or wiped.
     fn compare(&mut self, found: &Catalogue) {
         let old = &self.catalogue.backups;
         if found.backups.is_empty() && !old.is_empty() {
@@ -130,12 +130,13 @@ impl Known {
         }
     }
 
-    /// Why an operator should look at the target itself.
+    /// Returns a problem with the target itself that needs an operator's attention.
     fn target_alarm(&self, grace: Duration) -> Option<String> {
         if let Some(newest) = self.gone.last() {
             let count = self.gone.len();
             return Some(format!(
-                "{count} backup(s) that were in the target, to {newest}, are gone: is it still the same?"
+                "{count} backup(s), up to {newest}, have disappeared from the target: check whether it was \
+                 replaced"
             ));
         }
         let (since, reason) = self.unread.as_ref()?;
@@ -154,14 +155,14 @@ struct KeeperInner {
     changed: Notify,
 }
 
-/// Cares for the backups. Cheap to clone.
+/// Schedules, runs and monitors backups. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct BackupManager {
     shared: Arc<KeeperInner>,
 }
 
 impl BackupManager {
-    /// Begins to take work. The node runs [`Self::look`] and [`Self::work`], and [`Self::tend_log`].
+    /// Starts accepting jobs. The node must run [`Self::look`], [`Self::work`] and [`Self::tend_log`].
     #[must_use]
     pub fn new(options: BackupManagerOptions, cluster: ClusterId, replica: Replica, readers: Readers) -> Self {
         replica.backup_jobs().open(identity::NodeId(replica.status().node));
@@ -174,16 +175,15 @@ impl BackupManager {
         self.shared.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Purges the log as far as it does not wait for a backup, until the node is stopped.
+    /// Periodically purges the log entries that no backup needs, until the node stops.
     ///
     /// # Errors
-    /// When Raft has ended.
+    /// Returns a fault if Raft has stopped.
     pub async fn tend_log(&self) -> Result<(), crate::Fault> {
         self.shared.replica.tend_log(&self.shared.hold).await
     }
 
-    /// Looks at the target again and again, holds the log for the next backup, and on the leader gives
-    /// out what is due.
+    /// Polls the target in a loop, retains the log for the next backup and, on the leader, assigns jobs that are due.
     pub async fn look(&self) {
         loop {
             let keeper = self.clone();
@@ -194,7 +194,7 @@ impl BackupManager {
                     self.give_out_what_is_due().await;
                 }
                 Ok(Err(error)) => {
-                    self.complain("look at the backups", "", &error);
+                    self.complain("listing of backups", "", &error);
                     self.known().unread.get_or_insert_with(|| (Instant::now(), String::new())).1 = error.to_string();
                 }
                 // The node is stopping.
@@ -205,36 +205,36 @@ impl BackupManager {
     }
 
     fn complain(&self, work: &str, backup: &str, error: &BackupError) {
-        // Of an orderly stop there is nothing to be told.
+        // An orderly shutdown is not a failure.
         if matches!(error, BackupError::Stopped) {
             return;
         }
         let (backup, reason) = (backup.to_owned(), error.to_string());
         let failure = Failure { backup, work: work.to_owned(), reason, at_ms: machine::unix_ms(), stands: true };
         if self.shared.replica.backup_jobs().failures.note(failure) {
-            tracing::error!(%error, what = work, "a backup failed");
+            tracing::error!(%error, what = work, "backup job failed");
         }
     }
 
-    /// What failed last, on whichever node, as far as these answer; this node's own comes first.
+    /// Returns the recent failures of all nodes that respond, starting with this node's.
     pub async fn failures(&self) -> Vec<(NodeId, Failure)> {
         let replica = &self.shared.replica;
         let own = replica.backup_jobs().failures.all().into_iter().map(|failure| (replica.status().node, failure));
         own.chain(replica.backup_failures_elsewhere().await).collect()
     }
 
-    /// Removes what is left of backups that failed while the target was away.
+    /// Removes the leftovers of backups that failed while the target was unavailable.
     fn clear_abandoned(&self, catalogue: &Catalogue) {
         let vault = self.shared.options.vault.as_ref();
         let abandoned = self.known().abandoned.clone();
-        // One whose manifest is there was complete, and only the answer was lost.
+        // A backup with a manifest did complete: only the target's response was lost.
         let is_settled = |id: &&String| catalogue.find(id).is_some() || abandon(vault, id).is_ok();
         for id in abandoned.iter().filter(is_settled) {
             self.known().abandoned.remove(id);
         }
     }
 
-    /// Reads what is new in the target. Blocks.
+    /// Refreshes the cached contents of the target. Blocks.
     fn refresh(&self) -> Result<(), BackupError> {
         let vault = self.shared.options.vault.as_ref();
         let old = self.known().catalogue.clone();
@@ -262,12 +262,12 @@ impl BackupManager {
         Ok(())
     }
 
-    /// Keeps the log from where the newest backup ends.
+    /// Retains the log from the end of the newest backup.
     fn hold(&self) {
         let next = self.known().catalogue.newest().map(|newest| newest.end.next_index());
         match next.filter(|_| !self.shared.options.schedule.is_empty()) {
             Some(next) => self.shared.hold.keep_from(next),
-            // The first backup begins with a snapshot.
+            // The first backup starts from a snapshot.
             None => self.shared.hold.release(),
         }
     }
@@ -276,7 +276,7 @@ impl BackupManager {
         self.shared.hold.presses(self.shared.replica.log_bytes())
     }
 
-    /// Lets the work under way hurry while the log that waits for it grows towards its bound.
+    /// Lifts the rate limit of the running job while the retained log approaches its size limit.
     fn pace(&self) {
         if let Some((_, control)) = &self.known().work {
             control.hurry(self.log_presses());
@@ -303,18 +303,18 @@ impl BackupManager {
         let Some(work) = due else { return };
         match self.run(work.clone()).await {
             Ok((node, backup)) => {
-                tracing::info!(%work, node, backup, "given out");
+                tracing::info!(%work, node, backup, "assigned backup job");
                 self.known().given = Some((work, node, Instant::now()));
             }
-            Err(error) => tracing::warn!(%work, %error, "nobody takes it"),
+            Err(error) => tracing::warn!(%work, %error, "no node accepted the backup job"),
         }
     }
 
-    /// Has work done: by a follower if this node leads and one takes it, here otherwise. Returns by which node,
-    /// and the backup that is made or checked.
+    /// Starts a job: on a follower if this node is the leader and a follower accepts it, otherwise on this node.
+    /// Returns the node that runs the job and the id of the backup being created or checked.
     ///
     /// # Errors
-    /// When nobody takes it.
+    /// Returns [`RunError`] if no node accepts the job.
     pub async fn run(&self, work: Work) -> Result<(NodeId, String), RunError> {
         let status = self.shared.replica.status();
         if status.role == Role::Leader {
@@ -325,13 +325,13 @@ impl BackupManager {
                 .filter(|(_, peer)| near(peer.matched.map(|matched| matched.0)))
                 .map(|(id, peer)| (*id, peer.node.clone()))
                 .collect();
-            // Who did it last has it at hand, and does not do it twice.
+            // Prefer the previous assignee: if it is still running this job, it will not start a duplicate.
             let before = self.known().given.as_ref().map(|(_, node, _)| *node);
             able.sort_by_key(|(id, _)| (Some(*id) != before, *id));
             for (id, node) in able {
                 match self.assign(id, &node, &work).await {
                     Ok(backup) => return Ok((id, backup)),
-                    Err(reason) => tracing::info!(node = id, %work, reason, "not taken"),
+                    Err(reason) => tracing::info!(node = id, %work, reason, "follower did not accept the backup job"),
                 }
             }
         }
@@ -341,7 +341,7 @@ impl BackupManager {
         }
     }
 
-    /// Gives work to another node. Returns the backup that is made or checked.
+    /// Assigns a job to another node. Returns the id of the backup being created or checked.
     async fn assign(&self, id: NodeId, node: &Node, work: &Work) -> Result<String, String> {
         let peers = &self.shared.replica.shared.peers;
         let request =
@@ -351,7 +351,7 @@ impl BackupManager {
         if answer.accepted { Ok(answer.backup_id) } else { Err(answer.reason) }
     }
 
-    /// Does the work that comes to this node, until the node is stopped.
+    /// Runs the jobs queued on this node, until the node stops.
     pub async fn work(&self) {
         loop {
             let job = self.shared.replica.backup_jobs().next().await;
@@ -364,26 +364,26 @@ impl BackupManager {
             match done {
                 Some(Ok(())) => {
                     let (bytes, took) = (control.bytes(), begun.elapsed());
-                    tracing::info!(%work, bytes, ?took, "done");
+                    tracing::info!(%work, bytes, ?took, "backup job finished");
                     self.shared.replica.backup_jobs().failures.settle();
                 }
                 Some(Err(error)) => self.complain(&work.to_string(), &backup, &error),
                 None => return,
             }
             self.shared.changed.notify_one();
-            // Work that fails at once must not come round and round.
+            // Avoid a busy loop when jobs fail immediately.
             sleep(Duration::from_millis(100)).await;
         }
     }
 
-    /// Tells the work to end, for a node that is stopping.
+    /// Cancels the running job. Called when the node shuts down.
     pub fn stop(&self) {
         if let Some((_, control)) = &self.known().work {
             control.stop();
         }
     }
 
-    /// What is applied now: everything that was committed before.
+    /// Returns the applied position, which includes everything committed before this call.
     async fn point(&self) -> Result<Point, ReadError> {
         self.shared.replica.barrier().await?;
         let feature_level = self.shared.replica.state().read(counterfoil_core::Ledger::feature_level).await?;
@@ -392,7 +392,7 @@ impl BackupManager {
         Ok(Point { position, sequence: applied.sequence, digest, feature_level })
     }
 
-    /// Does one piece of work; nothing when the node is stopping.
+    /// Runs one job. Returns `None` if the node is stopping.
     async fn run_job(&self, job: Job, control: Arc<Control>) -> Option<Result<(), BackupError>> {
         let keeper = self.clone();
         let kind = match job.work {
@@ -402,7 +402,8 @@ impl BackupManager {
                 return machine::blocking(check).await.ok();
             }
         };
-        // The log stays, then the image is opened, then the end is chosen: there is all from the one to the other.
+        // The order matters: retain the log, open the snapshot, then choose the end point. This guarantees that the log
+        // has every entry from the snapshot to the end point.
         let _writing = self.shared.hold.write();
         let snapshots = self.shared.replica.shared.apply.snapshots().clone();
         let image = match machine::blocking(move || snapshots.send_latest()).await.ok()? {
@@ -424,7 +425,7 @@ impl BackupManager {
         Ok(catalogue)
     }
 
-    /// Makes a backup, checks it, and removes those that are too old.
+    /// Creates a backup, checks it, and removes expired backups.
     fn back_up(
         &self,
         (kind, id): (Kind, &str),
@@ -462,7 +463,7 @@ impl BackupManager {
         };
         let made = match write(options.vault.as_ref(), &origin, &order(kind), control) {
             Err(error @ BackupError::LogGone { .. }) if kind == Kind::Incremental => {
-                tracing::warn!(%error, "a differential backup is made instead");
+                tracing::warn!(%error, "cannot create an incremental backup; creating a differential backup instead");
                 write(options.vault.as_ref(), &origin, &order(Kind::Differential), control)
             }
             made => made,
@@ -470,7 +471,7 @@ impl BackupManager {
         if made.is_err() {
             self.known().abandoned.insert(id.to_owned());
         }
-        // What is damaged here the others make good at the next start. Until then this node could make no backup.
+        // Stop on local corruption: the next start repairs it from other nodes. Until then this node cannot back up.
         if let Err(BackupError::Store(error @ StoreError::Corrupt { .. })) = &made
             && replica.status().members.len() > 1
         {
@@ -479,7 +480,7 @@ impl BackupManager {
         made
     }
 
-    /// Checks a backup, and stores what is found.
+    /// Checks a backup and stores the result in the target.
     fn check(&self, catalogue: &Catalogue, id: &str, depth: Depth, control: &Control) -> Result<(), BackupError> {
         let BackupManagerOptions { vault, scratch, disk, trial_state_bytes_max, .. } = &self.shared.options;
         let vault = vault.as_ref();
@@ -508,7 +509,7 @@ impl BackupManager {
         problem.map_or(Ok(()), Err)
     }
 
-    /// Stores of each damaged backup what is wrong with it, so that none goes on from it.
+    /// Stores a check result for each corrupt backup, so that no later backup builds on it.
     fn note(&self, catalogue: &Catalogue, survey: &Survey) -> Result<(), BackupError> {
         let kept = survey.newest.map_or(0, |mark| mark.sequence);
         for (id, problem) in &survey.damaged {
@@ -519,7 +520,7 @@ impl BackupManager {
         Ok(())
     }
 
-    /// Removes what is too old.
+    /// Removes expired backups.
     fn retire(&self, catalogue: &Catalogue) -> Result<(), BackupError> {
         let vault = self.shared.options.vault.as_ref();
         let mut good = Vec::new();
@@ -530,7 +531,7 @@ impl BackupManager {
         }
         let found_good = |manifest: &Manifest| good.contains(&manifest.id);
         for manifest in retention::expired(catalogue, found_good, self.shared.options.keep, machine::unix_ms()) {
-            tracing::info!(backup = manifest.id, "removed, since it is too old");
+            tracing::info!(backup = manifest.id, "removing expired backup");
             retention::remove(vault, manifest)?;
         }
         let listed: Vec<String> = vault.list(MANIFESTS)?.into_iter().map(|listed| listed.name).collect();
@@ -538,10 +539,10 @@ impl BackupManager {
         retention::remove_unfinished(vault, is_listed, machine::unix_ms()).map(drop)
     }
 
-    /// The complete backups with what checks found, and what is wrong with manifests. Reads the target.
+    /// Reads the target. Returns the complete backups with their check results, and errors from reading manifests.
     ///
     /// # Errors
-    /// See [`BackupError`].
+    /// Returns a [`BackupError`] if the target cannot be read or the node is stopping.
     pub async fn list(&self) -> Result<(Vec<(Manifest, Option<Finding>)>, Vec<String>), BackupError> {
         let keeper = self.clone();
         machine::blocking(move || keeper.refresh()).await.unwrap_or(Err(BackupError::Stopped))?;
@@ -551,7 +552,7 @@ impl BackupManager {
         Ok((backups, known.problems.clone()))
     }
 
-    /// How the backups are doing, by what was last read of the target.
+    /// Returns the backup status as of the last read of the target.
     #[must_use]
     pub fn status(&self) -> BackupStatus {
         let known = self.known();
@@ -563,7 +564,7 @@ impl BackupManager {
         let newest_good = sound.backups.iter().rev().find(|manifest| found_good(&manifest.id));
         let age = |begun_ms: u64| Duration::from_millis(now_ms.saturating_sub(begun_ms));
         let trials = findings.iter().filter(|finding| finding.depth == Depth::Trial);
-        // Before anything happened there is nothing to be late with.
+        // No backup can be overdue before the first event.
         let begun = known.seen && self.shared.replica.published().borrow().sequence > Sequence(0);
         let alarm = begun.then(|| self.shared.options.schedule.alarm(&seen)).flatten();
         BackupStatus {
@@ -579,7 +580,7 @@ impl BackupManager {
     }
 }
 
-/// What was found of a backup just now, when everything up to the event `kept` can be had back.
+/// Builds the result of a check that just finished. Events up to sequence `kept` are recoverable.
 fn finding(manifest: &Manifest, depth: Depth, problem: Option<&BackupError>, kept: u64) -> Finding {
     Finding {
         backup: manifest.id.clone(),

@@ -1,10 +1,12 @@
-//! Backups of a running cluster: who makes one, when, and from what.
+//! Backups of a running cluster: scheduling, assignment to a node, and bootstrap after a restore.
 //!
-//! Every node that has a target looks at it from time to time, and keeps its log until that is backed up. The
-//! leader decides by the [`schedule`] what is due and gives the [`work`] to a follower, so that it has
-//! nothing to do with it itself; what is made and found lies in the target, nothing else is remembered.
-//! If two nodes should ever do the same work, that costs space and nothing else.
-//! [`keeper`] is all of this put together, [`hold`] what keeps the log.
+//! Every node with a backup target polls it periodically, and retains its log until that is backed up ([`hold`]). The
+//! leader decides from the [`schedule`] which job ([`work`]) is due and assigns it to a follower, to keep the load off
+//! itself. Backups and check results are stored in the target; there is no other persistent state. If two nodes ever
+//! run the same job, the only cost is storage space.
+//!
+//! [`manager`] ties these parts together, [`failures`] records failed jobs, and [`restore`] turns a restored state into
+//! a new cluster. The backup format is in [`counterfoil_store::backup`].
 
 mod elsewhere;
 pub mod failures;

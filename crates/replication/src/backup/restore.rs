@@ -1,9 +1,8 @@
-//! From a restored state to a node that can start: the first member of a new cluster.
+//! Turns a restored state into a node that can start as the first member of a new cluster.
 //!
-//! The state comes from a [backup](counterfoil_store::backup). What it lacks is a log, a membership and an
-//! identity. The new cluster has one voter, whatever the old one had: more are added to it, each with an
-//! empty folder. Its identity is another one, so that no node of the old cluster can ever join it, nor
-//! it the old cluster.
+//! The state comes from a [backup](counterfoil_store::backup), which provides no log, membership or identity. The new
+//! cluster has one voter, however many the old one had; further nodes are added with empty data directories. It has a
+//! different cluster id, so that nodes of the old and the new cluster can never join each other.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -21,11 +20,11 @@ use counterfoil_store::identity::{ClusterId, DataFolder, DiskId, NodeId};
 use counterfoil_store::log::{Done, Log, LogEntry, LogOptions, LogWriter};
 use counterfoil_store::{Disk, Position, StoreError};
 
-/// Makes the restored folder that of the only voter of a new cluster, which is reached by these addresses.
-/// Can be done again when it was broken off.
+/// Makes the restored directory the data directory of `node`, the only voter of a new cluster. Safe to repeat after an
+/// interruption.
 ///
 /// # Errors
-/// When the disk fails, or the folder is somebody's.
+/// Returns a fault if the disk fails or the directory belongs to another node.
 pub fn found(
     dir: &Path,
     restored: &Restored,
@@ -39,7 +38,7 @@ pub fn found(
     folder.check(cluster, id)?;
     let log_dir = dir.join("log");
     if folder.identity.is_none() && disk.exists(&log_dir)? {
-        // Of a founding that was broken off before anything could start from it.
+        // Left over from an interrupted attempt. No node can have started from it.
         disk.remove_folder(&log_dir)?;
     }
     if folder.identity.is_none() {
@@ -53,7 +52,7 @@ pub fn found(
     Ok(finish(&disk, dir)?)
 }
 
-/// The log of a cluster that begins behind `position`: a vote, and the membership as its only entry.
+/// Writes the log of a cluster that starts after `position`: a vote, and the membership as the only entry.
 fn begin_log(log: &Log, writer: LogWriter, position: Option<Position>, me: (u64, Node)) -> Result<(), Fault> {
     let (id, node) = me;
     let nodes = BTreeMap::from([(id, node)]);
@@ -76,7 +75,7 @@ fn begin_log(log: &Log, writer: LogWriter, position: Option<Position>, me: (u64,
     Ok(())
 }
 
-/// Runs the log's thread while `write` asks it for what is to be written, and ends it.
+/// Runs the log writer thread while `write` submits operations to it, then stops the thread.
 pub(crate) fn write_log(
     log: &Log,
     writer: LogWriter,
@@ -94,7 +93,7 @@ pub(crate) fn write_log(
 /// Waits for an operation of the log thread.
 pub(crate) fn wait(start: impl FnOnce(Done)) -> Result<(), StoreError> {
     let (sender, receiver) = sync_channel(1);
-    // The receiver waits below until the answer is there.
+    // The send cannot fail: the receiver below waits for the result.
     start(Box::new(move |result| drop(sender.send(result))));
     receiver.recv().unwrap_or(Err(StoreError::Closed))
 }

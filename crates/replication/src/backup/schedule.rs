@@ -1,7 +1,7 @@
-//! When backups are due: cron words, in UTC, over what the target already has.
+//! Decides when backups are due, from cron expressions (in UTC) and the contents of the target.
 //!
-//! Nothing is remembered beside the target. A backup is due when the words named a moment since the last
-//! one that does as much was begun; so a moment that was missed is made up for, once.
+//! There is no state besides the target. A backup is due if a scheduled time has passed since the start of the last
+//! backup of the same or a more complete kind. A missed run is therefore made up, once.
 
 use std::str::FromStr as _;
 use std::time::Duration;
@@ -14,70 +14,70 @@ use counterfoil_store::backup::Kind;
 use counterfoil_store::backup::check::{Depth, Finding};
 use counterfoil_store::backup::plan::Catalogue;
 
-/// Cron words.
+/// A cron expression.
 #[derive(Debug, Clone)]
 pub struct Words(Cron);
 
 impl Words {
-    /// Reads cron words: minute, hour, day of the month, month, day of the week.
+    /// Parses a cron expression: minute, hour, day of the month, month, day of the week.
     ///
     /// # Errors
-    /// What is wrong with them.
+    /// Returns the reason if the expression is invalid or never matches.
     pub fn parse(text: &str) -> Result<Self, String> {
         if text.split_whitespace().count() != FIELDS && !text.starts_with('@') {
-            return Err(format!("cron words are {FIELDS}: minute, hour, day, month, weekday"));
+            return Err(format!("a cron expression must have {FIELDS} fields: minute, hour, day, month, weekday"));
         }
         let cron = Cron::from_str(text).map_err(|error| error.to_string())?;
         let words = Self(cron);
         match words.last_before(DateTime::<Utc>::from_timestamp_millis(REFERENCE_MS).unwrap_or_default()) {
             Some(_) => Ok(words),
-            None => Err("they name no moment".to_owned()),
+            None => Err("the cron expression never matches".to_owned()),
         }
     }
 
-    /// The last moment that they name, at or before `now`.
+    /// Returns the last scheduled time at or before `now`.
     fn last_before(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
         self.0.find_previous_occurrence(&now, true).ok()
     }
 
-    /// The same in milliseconds since the Unix epoch.
+    /// Like `last_before`, in milliseconds since the Unix epoch.
     fn last_ms(&self, now_ms: u64) -> Option<u64> {
         let now = DateTime::<Utc>::from_timestamp_millis(i64::try_from(now_ms).ok()?)?;
         u64::try_from(self.last_before(now)?.timestamp_millis()).ok()
     }
 }
 
-/// How many words there are.
+/// Number of fields in a cron expression.
 const FIELDS: usize = 5;
 
-/// A moment before which every set of words has named one: 2026.
+/// 2026-01-01. Any expression that can match has matched before this time.
 const REFERENCE_MS: i64 = 1_767_225_600_000;
 
-/// What is done when. What has no words is not done by itself.
+/// The schedule of each kind of job. A job without a cron expression never runs automatically.
 #[derive(Debug, Clone, Default)]
 pub struct Schedule {
     /// Full backups.
     pub full: Option<Words>,
-    /// Differential ones.
+    /// Differential backups.
     pub differential: Option<Words>,
-    /// Incremental ones.
+    /// Incremental backups.
     pub incremental: Option<Words>,
-    /// Restores of the newest backup on trial.
+    /// Test restores of the newest backup.
     pub trial: Option<Words>,
-    /// How long something may be due before that is an alarm.
+    /// How long a backup may be overdue before an alarm is raised.
     pub grace: Duration,
 }
 
-/// The state of the backups, as the schedule looks at it.
+/// The inputs of a scheduling decision.
 #[derive(Debug, Clone, Copy)]
 pub struct Seen<'a> {
     /// The complete backups.
     pub catalogue: &'a Catalogue,
-    /// What checks found of the newest of them; the order does not matter.
+    /// The latest check results, in any order.
     pub findings: &'a [Finding],
-    /// Whether the log has grown so far that it should be backed up to be purged.
+    /// Whether the log has grown so large that it should be backed up and purged.
     pub log_presses: bool,
-    /// The time of day, in milliseconds since the Unix epoch.
+    /// The current time, in milliseconds since the Unix epoch.
     pub now_ms: u64,
 }
 
@@ -86,12 +86,13 @@ impl Seen<'_> {
         self.findings.iter().find(|finding| finding.backup == id)
     }
 
-    /// The backups of which a restore can be made, by what is known of them.
+    /// Returns the backups that can be restored, according to the check results.
     pub fn sound(&self) -> Catalogue {
         self.catalogue.sound(|id| self.finding(id).is_some_and(|finding| finding.problem.is_some()))
     }
 
-    /// When the newest `sound` backup was begun that does at least as much, and is good if that is asked.
+    /// Returns the start time of the newest backup in `sound` that is at least as complete as `kind`. If `good` is set,
+    /// only verified backups count.
     fn newest_ms(&self, sound: &Catalogue, kind: Kind, good: bool) -> Option<u64> {
         let backups = sound.backups.iter().filter(|manifest| manifest.kind <= kind);
         let found_good = |id: &str| self.finding(id).is_some_and(|finding| finding.problem.is_none());
@@ -108,19 +109,19 @@ impl Schedule {
         ]
     }
 
-    /// Whether anything is done by itself.
+    /// Returns whether no backups are scheduled.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.backups().iter().all(|(_, words)| words.is_none())
     }
 
-    /// What is due, the most needed first.
+    /// Returns the most urgent job that is due.
     #[must_use]
     pub fn due(&self, seen: &Seen<'_>) -> Option<Work> {
         if self.is_empty() {
             return None;
         }
-        // Nothing goes on from what is damaged.
+        // Never build on a corrupt backup.
         let sound = seen.sound();
         if sound.newest_full().is_none() {
             return Some(Work::BackUp(Kind::Full));
@@ -130,7 +131,7 @@ impl Schedule {
         late.or_else(pressed).or_else(|| self.due_trial(seen, &sound))
     }
 
-    /// The first kind of which none was begun since its words named a moment more than `grace` ago.
+    /// Returns the first kind for which no backup has started since its last scheduled time more than `grace` ago.
     fn late(&self, seen: &Seen<'_>, sound: &Catalogue, grace: Duration, good: bool) -> Option<Kind> {
         let by = seen.now_ms.saturating_sub(u64::try_from(grace.as_millis()).unwrap_or(u64::MAX));
         let late = |(kind, words): &(Kind, Option<&Words>)| {
@@ -148,19 +149,22 @@ impl Schedule {
         (tried.unwrap_or(0) < moment).then(|| Work::Check(newest.id.clone(), Depth::Trial))
     }
 
-    /// Why an operator should look at the backups: one is overdue, or the newest check went wrong.
+    /// Returns an alarm message if a backup is overdue or the newest backup failed its check.
     #[must_use]
     pub fn alarm(&self, seen: &Seen<'_>) -> Option<String> {
         let sound = seen.sound();
-        // A newer one that stands by itself makes good for those that are damaged.
+        // A newer backup that does not depend on the corrupt ones clears the alarm.
         let is_sound = sound.newest() == seen.catalogue.newest();
         let bad = seen.catalogue.backups.iter().rev().filter(|_| !is_sound).find_map(|manifest| {
             let problem = seen.finding(&manifest.id)?.problem.as_ref()?;
-            Some(format!("backup {} is not good: {problem}", manifest.id))
+            Some(format!("backup {} failed verification: {problem}", manifest.id))
         });
         let late = || {
             let kind = self.late(seen, &sound, self.grace, true)?;
-            Some(format!("no good {kind} backup was begun since one was due, more than {:?} ago", self.grace))
+            Some(format!(
+                "{kind} backup is overdue by more than {:?}: no verified backup has started since it was due",
+                self.grace
+            ))
         };
         bad.or_else(late)
     }
@@ -180,7 +184,7 @@ mod tests {
     const START: u64 = 1_767_225_600_000;
 
     fn schedule() -> Schedule {
-        let words = |text| Some(Words::parse(text).expect("cron words"));
+        let words = |text| Some(Words::parse(text).expect("a valid cron expression"));
         Schedule {
             full: words("0 3 * * sun"),
             differential: words("0 3 * * *"),
@@ -214,13 +218,13 @@ mod tests {
     #[test]
     fn what_was_missed_is_made_up_for_once_and_more_stands_for_less() {
         let tried = [good("f", Depth::Trial, START + 5 * HOUR)];
-        assert_eq!(due(&Catalogue::default(), &[], START), Some(Work::BackUp(Kind::Full)), "the first one");
+        assert_eq!(due(&Catalogue::default(), &[], START), Some(Work::BackUp(Kind::Full)), "the first backup");
         let one = |kind, begun| Catalogue::new(vec![backup("f", Kind::Full, START - DAY), backup("x", kind, begun)]);
         let now = START + 6 * HOUR + MINUTE;
         assert_eq!(due(&one(Kind::Full, now), &tried, now + MINUTE), None);
         assert_eq!(due(&one(Kind::Full, now), &tried, now + 9 * MINUTE), Some(Work::BackUp(Kind::Incremental)));
         let old = one(Kind::Incremental, now);
-        assert_eq!(due(&old, &tried, now), Some(Work::BackUp(Kind::Differential)), "since three o'clock");
+        assert_eq!(due(&old, &tried, now), Some(Work::BackUp(Kind::Differential)), "due since 03:00");
         let sunday = START + 3 * DAY + 4 * HOUR;
         let tried = [good("f", Depth::Trial, sunday)];
         assert_eq!(due(&one(Kind::Differential, sunday), &tried, sunday), Some(Work::BackUp(Kind::Full)));
@@ -237,7 +241,7 @@ mod tests {
         let findings = [good("f", Depth::Trial, now)];
         let seen = Seen { catalogue: &catalogue, findings: &findings, log_presses: true, now_ms: now };
         assert_eq!(schedule().due(&seen), Some(Work::BackUp(Kind::Incremental)));
-        assert_eq!(Schedule::default().due(&seen), None, "nothing is done that nobody asked for");
+        assert_eq!(Schedule::default().due(&seen), None, "an empty schedule runs nothing");
     }
 
     #[test]
@@ -250,7 +254,7 @@ mod tests {
         let fine = [good("f", Depth::Parts, now)];
         assert_eq!(alarm(&fine, now + 25 * MINUTE), None);
         assert!(alarm(&fine, now + 45 * MINUTE).is_some_and(|text| text.contains("incremental")));
-        assert!(alarm(&[], now).is_some(), "one that was never checked is not known to be good");
+        assert!(alarm(&[], now).is_some(), "an unchecked backup does not count as verified");
         let bad = [Finding { problem: Some("a bit".to_owned()), ..good("f", Depth::Parts, now) }];
         assert!(alarm(&bad, now).is_some_and(|text| text.contains("a bit")));
     }

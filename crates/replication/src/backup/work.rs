@@ -1,4 +1,4 @@
-//! Work with backups that a node is given: what it is, and the short queue where it waits.
+//! Backup jobs, and the short per-node queue in which they wait.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -10,12 +10,12 @@ use counterfoil_store::backup::check::Depth;
 use counterfoil_store::backup::{Kind, new_id};
 use counterfoil_store::identity::NodeId;
 
-/// One piece of work.
+/// The task that a backup job performs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Work {
-    /// Make a backup, check it, and remove those that are too old.
+    /// Creates a backup, checks it, and removes expired backups.
     BackUp(Kind),
-    /// Check a backup.
+    /// Checks a backup.
     Check(String, Depth),
 }
 
@@ -24,55 +24,55 @@ impl std::fmt::Display for Work {
         match self {
             Self::BackUp(kind) => write!(f, "{kind} backup"),
             Self::Check(id, Depth::Parts) => write!(f, "check of backup {id}"),
-            Self::Check(id, Depth::Trial) => write!(f, "restore of backup {id} on trial"),
+            Self::Check(id, Depth::Trial) => write!(f, "test restore of backup {id}"),
         }
     }
 }
 
-/// Work that may wait at a node. More is refused: the leader asks again.
+/// Capacity of a node's job queue. Further jobs are declined, and the leader retries.
 const WAITING_MAX: usize = 8;
 
-/// Work that was taken in.
+/// An accepted job.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Job {
-    /// What is done.
+    /// The task to perform.
     pub work: Work,
-    /// The backup that is made or checked. One that is made has its name from here on, so that whoever asked for it
-    /// knows it among others.
+    /// The id of the backup being created or checked. A new backup gets its id on acceptance, so that the requester can
+    /// identify it later.
     pub backup: String,
 }
 
-/// Why work is not taken.
+/// The reason a job was declined.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Declined {
-    /// Nobody works here.
+    /// No backup manager runs on this node.
     #[error("this node has no backup target in its configuration")]
     NoTarget,
-    /// It is being done or waits already.
-    #[error("this node is at it already")]
+    /// The same job is already running or queued.
+    #[error("the same backup job is already running or queued on this node")]
     AtIt {
-        /// The backup that is made or checked.
+        /// The id of the backup being created or checked.
         backup: String,
     },
-    /// Too much waits.
-    #[error("too much other work with backups waits at this node")]
+    /// The queue is full.
+    #[error("too many backup jobs are queued on this node")]
     Busy,
 }
 
 #[derive(Debug, Default)]
 struct Waiting {
-    /// The node of which somebody works here.
+    /// This node's id, once a backup manager runs on it.
     staffed: Option<NodeId>,
     queue: VecDeque<Job>,
     under_way: Option<Job>,
 }
 
-/// Where a node's work with backups waits.
+/// A node's queue of backup jobs.
 #[derive(Debug, Default)]
 pub struct BackupJobs {
     waiting: Mutex<Waiting>,
     came: Notify,
-    /// What failed of it.
+    /// Recent job failures.
     pub failures: Failures,
 }
 
@@ -81,16 +81,16 @@ impl BackupJobs {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// From now on somebody works here.
+    /// Starts accepting jobs.
     pub fn open(&self, node: NodeId) {
         self.lock().staffed = Some(node);
     }
 
-    /// Takes work in, at this time of day in milliseconds since the Unix epoch. Returns the backup that is made or
-    /// checked.
+    /// Queues a job. `now_ms` is the current time in milliseconds since the Unix epoch. Returns the id of the backup
+    /// being created or checked.
     ///
     /// # Errors
-    /// [`Declined`].
+    /// Returns [`Declined`] if there is no backup target, the job is a duplicate, or the queue is full.
     pub fn put(&self, work: Work, now_ms: u64) -> Result<String, Declined> {
         let mut waiting = self.lock();
         let node = waiting.staffed.ok_or(Declined::NoTarget)?;
@@ -110,7 +110,7 @@ impl BackupJobs {
         Ok(backup)
     }
 
-    /// Waits for the next piece of work; the one before is done.
+    /// Marks the previous job as finished and waits for the next one.
     pub async fn next(&self) -> Job {
         loop {
             {
@@ -124,7 +124,7 @@ impl BackupJobs {
         }
     }
 
-    /// Whether anything is done or waits.
+    /// Returns whether a job is running or queued.
     #[must_use]
     pub fn is_busy(&self) -> bool {
         let waiting = self.lock();
@@ -142,11 +142,11 @@ mod tests {
         let full = Work::BackUp(Kind::Full);
         assert_eq!(jobs.put(full.clone(), 1), Err(Declined::NoTarget));
         jobs.open(NodeId(3));
-        let backup = jobs.put(full.clone(), 1).expect("taken");
+        let backup = jobs.put(full.clone(), 1).expect("accepted");
         let at_it = Err(Declined::AtIt { backup: backup.clone() });
-        assert_eq!(jobs.put(full.clone(), 2), at_it, "it waits");
+        assert_eq!(jobs.put(full.clone(), 2), at_it, "already queued");
         assert_eq!(jobs.next().await, Job { work: full.clone(), backup: backup.clone() });
-        assert_eq!(jobs.put(full, 3), at_it, "it is being done");
+        assert_eq!(jobs.put(full, 3), at_it, "already running");
         let check = |number: usize| Work::Check(number.to_string(), Depth::Parts);
         for number in 0..WAITING_MAX {
             assert_eq!(jobs.put(check(number), 4), Ok(number.to_string()));

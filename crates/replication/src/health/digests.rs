@@ -1,4 +1,4 @@
-//! Replicas compare their states: one that differs from the majority stops itself.
+//! Divergence detection: replicas compare state digests, and a replica that differs from the majority stops.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -18,21 +18,21 @@ use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::LogIndex;
 use counterfoil_proto::raft::v1 as pb;
 
-/// One node's digests at some indexes.
+/// One node's state digests, by log index.
 type Digests = BTreeMap<LogIndex, StateDigest>;
 
-/// What a comparison showed.
+/// The result of a digest comparison.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Verdict {
-    /// No two digests of one index differ.
+    /// All digests at the same index are equal.
     Equal,
-    /// Some differ, but this node is not alone against a majority.
+    /// Some digests differ, but no majority agrees on a digest other than this node's.
     Disagreement(LogIndex),
-    /// A majority of the members has another digest than this node.
+    /// A majority of the members agrees on a digest other than this node's.
     Wrong { index: LogIndex, mine: StateDigest, majority: StateDigest },
 }
 
-/// Compares this node's digests with its peers', in a cluster of `members`.
+/// Compares this node's digests with its peers', in a cluster of `members` nodes.
 fn judge(mine: &Digests, peers: &[Digests], members: usize) -> Verdict {
     let mut verdict = Verdict::Equal;
     for (&index, &own) in mine {
@@ -49,10 +49,10 @@ fn judge(mine: &Digests, peers: &[Digests], members: usize) -> Verdict {
 }
 
 impl Replica {
-    /// Compares with the peers again and again, until the node is stopped or proven wrong.
+    /// Periodically compares digests with the peers, until the node stops or is found to have diverged.
     ///
     /// # Errors
-    /// [`Fault::Diverged`], which is also in the fault cell. The node must stop.
+    /// Returns [`Fault::Diverged`], which is also stored in the fault cell. The node must stop.
     pub async fn exchange_digests(&self) -> Result<(), Fault> {
         let mut tick = interval(self.shared.peers.config().digest_interval);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -71,7 +71,7 @@ impl Replica {
                 Verdict::Disagreement(index) => {
                     tracing::error!(
                         index = index.0,
-                        "state digests differ between replicas, without a majority against this one"
+                        "state digests differ between replicas, but no majority disagrees with this node"
                     );
                 }
                 Verdict::Wrong { .. } if injected_bugs::is_active(Bug::DigestsNotCompared) => {}
@@ -84,7 +84,7 @@ impl Replica {
         }
     }
 
-    /// A peer's digests, if it tells them.
+    /// Fetches a peer's digests. Returns `None` if the request fails.
     async fn digests_of(&self, id: NodeId, node: &Node) -> Option<Digests> {
         let peers = &self.shared.peers;
         let request = pb::GetDigestsRequest { header: Some(peers.route(id).header()) };
@@ -103,7 +103,8 @@ impl Replica {
     }
 }
 
-/// Says so when a peer is too far away for the heartbeats: the nodes would elect again and again, and nothing else would say why.
+/// Warns if the round trip to a peer is too long for the heartbeat interval. That causes repeated elections, which no
+/// other log line would explain.
 fn check_distance(config: &ReplicationConfig, peer: NodeId, round_trip: Duration) {
     let most = config.round_trip_max();
     if round_trip >= most {
@@ -111,7 +112,8 @@ fn check_distance(config: &ReplicationConfig, peer: NodeId, round_trip: Duration
             peer,
             round_trip_ms = round_trip.as_millis(),
             allowed_ms = most.as_millis(),
-            "this node is too far away for raft.heartbeat_ms: no leader can keep its place; config/regions.toml has a timing for that"
+            "the round trip to this peer is too long for raft.heartbeat_ms, so no leader will be stable; see \
+             config/regions.toml for suitable timing"
         );
     }
 }

@@ -1,57 +1,56 @@
-//! How sure a node is that another one is gone: the φ accrual failure detector (Hayashibara et al., "The
-//! φ accrual failure detector", SRDS 2004).
+//! The φ accrual failure detector (Hayashibara et al., "The φ accrual failure detector", SRDS 2004).
 //!
-//! φ = −log₁₀ of the probability that a live peer would have been silent for so long, judged by the
-//! times between its last signs of life: at φ = 1 one in ten such silences is of a live peer, at
-//! φ = 8 one in a hundred million. It is shown and exported, and never a reason to elect. The
-//! published crates for it read the clock themselves, which a simulated node must not.
+//! φ is −log₁₀ of the probability that a live peer would be silent for this long, estimated from the intervals between
+//! its recent messages. At φ = 1 that probability is 10%, and at φ = 8 it is 10⁻⁸. φ is displayed and exported as a
+//! metric, but never triggers an election. The published crates for φ read the system clock directly, which a simulated
+//! node must not do.
 
 use std::collections::VecDeque;
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// Times between signs that are kept.
+/// Number of inter-arrival times in the sliding window.
 const WINDOW: usize = 200;
 
-/// Fewer say nothing.
+/// Minimum number of samples for an estimate.
 const SAMPLES_MIN: usize = 8;
 
-/// The least deviation assumed, as a part of the mean: signs that come like clockwork would make
-/// the first late one a catastrophe.
+/// The standard deviation is assumed to be at least the mean divided by this. Otherwise, with perfectly regular
+/// messages, the first late one would yield a huge φ.
 const DEVIATION_MIN_PARTS: f64 = 4.0;
 
-/// The largest φ told; beyond it the arithmetic has no digits left.
+/// The largest φ reported. Beyond it, floating-point precision runs out.
 pub(crate) const PHI_MAX: f64 = 300.0;
 
-/// Where signs of life come from. Each has its own rhythm, so they are not mixed.
+/// The source of a liveness signal. Each source has its own interval, so their samples are not mixed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Sign {
-    /// An answer to the regular question for state digests: any pair of nodes.
+    /// A response to the periodic request for state digests, which every pair of nodes exchanges.
     Digest,
-    /// A heartbeat, or the answer to one: leader and follower.
+    /// A heartbeat or its response, which only a leader and its followers exchange.
     Heartbeat,
 }
 
-/// The signs of one peer.
+/// The failure detector for one peer.
 #[derive(Debug)]
 pub(crate) struct Detector {
     sign: Sign,
     last: Instant,
-    /// The last times between signs, in seconds, with their sum and the sum of their squares.
+    /// Recent inter-arrival times, in seconds, followed by their sum and the sum of their squares.
     times: VecDeque<f64>,
     sum: f64,
     squares: f64,
 }
 
 impl Detector {
-    /// Begins with a first sign.
+    /// Creates a detector from a first signal.
     pub fn new(sign: Sign, at: Instant) -> Self {
         Self { sign, last: at, times: VecDeque::with_capacity(WINDOW), sum: 0.0, squares: 0.0 }
     }
 
-    /// Notes a sign. The better kind takes over at once; the other one when the better has been
-    /// missing for longer than `patience`, as after a change of the leader.
+    /// Records a signal. The detector switches to heartbeats immediately. It falls back to digest responses once
+    /// heartbeats have been missing for `patience`, as after a leader change.
     pub fn heard(&mut self, sign: Sign, at: Instant, patience: Duration) {
         if sign != self.sign {
             if sign < self.sign && at.saturating_duration_since(self.last) < patience {
@@ -73,12 +72,12 @@ impl Detector {
         self.squares += time * time;
     }
 
-    /// Since the last sign.
+    /// Returns the time since the last signal.
     pub fn silence(&self, now: Instant) -> Duration {
         now.saturating_duration_since(self.last)
     }
 
-    /// φ now; `None` as long as there are too few signs to judge by.
+    /// Returns the current φ, or `None` if there are too few samples.
     pub fn phi(&self, now: Instant) -> Option<f64> {
         let count = self.times.len();
         if count < SAMPLES_MIN {
@@ -91,9 +90,8 @@ impl Detector {
     }
 }
 
-/// −log₁₀ of the probability that a normally distributed time is more than `y` deviations above the
-/// mean, by the logistic approximation of the cumulative distribution (Bowling et al. 2009; error
-/// below 0.00014).
+/// Returns −log₁₀ of the probability that a normally distributed value is more than `y` standard deviations above the
+/// mean. Uses the logistic approximation of the cumulative distribution (Bowling et al. 2009; error below 0.00014).
 fn phi(y: f64) -> f64 {
     let exponent = y * (1.5976 + 0.070_566 * y * y);
     // −log₁₀(1 / (1 + eˣ)), which for a large x is x · log₁₀ e.
@@ -123,7 +121,7 @@ mod tests {
 
     #[test]
     fn phi_is_the_probability_of_such_a_silence() {
-        // Of a normal distribution: half lies above the mean, 2.275 % above two deviations, 0.135 % above three.
+        // In a normal distribution, 50% lies above the mean, 2.275% above 2σ and 0.135% above 3σ.
         for (y, above) in [(0.0, 0.5), (2.0, 0.022_75), (3.0, 0.001_35)] {
             assert!((phi(y) + f64::log10(above)).abs() < 0.05, "{y}: {}", phi(y));
         }
@@ -134,12 +132,12 @@ mod tests {
     #[test]
     fn suspicion_grows_with_silence_and_goes_with_a_sign() {
         let (mut detector, last) = steady(300);
-        assert!(detector.phi(last + BEAT).expect("enough signs") < 1.0);
-        let phis: Vec<f64> = (1..20).map(|beats| detector.phi(last + BEAT * beats).expect("enough signs")).collect();
+        assert!(detector.phi(last + BEAT).expect("enough samples") < 1.0);
+        let phis: Vec<f64> = (1..20).map(|beats| detector.phi(last + BEAT * beats).expect("enough samples")).collect();
         assert!(phis.is_sorted() && phis[4] > 8.0, "{phis:?}");
         detector.heard(Sign::Heartbeat, last + BEAT * 4, TIMEOUT);
-        assert!(detector.phi(last + BEAT * 5).expect("enough signs") < 1.0);
-        assert_eq!(steady(5).0.phi(last), None, "too few to judge by");
+        assert!(detector.phi(last + BEAT * 5).expect("enough samples") < 1.0);
+        assert_eq!(steady(5).0.phi(last), None, "too few samples");
     }
 
     #[test]
@@ -160,7 +158,7 @@ mod tests {
     fn the_rhythms_of_two_kinds_of_signs_are_not_mixed() {
         let (mut detector, last) = steady(100);
         detector.heard(Sign::Digest, last + BEAT, TIMEOUT);
-        assert_eq!(detector.silence(last + BEAT), BEAT, "the heartbeats count");
+        assert_eq!(detector.silence(last + BEAT), BEAT, "only heartbeats count");
         detector.heard(Sign::Digest, last + TIMEOUT, TIMEOUT);
         assert_eq!((detector.silence(last + TIMEOUT), detector.phi(last + TIMEOUT)), (Duration::ZERO, None));
         detector.heard(Sign::Heartbeat, last + TIMEOUT + BEAT, TIMEOUT);

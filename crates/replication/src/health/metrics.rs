@@ -1,5 +1,5 @@
-//! What a node measures of its cluster: signs of life, time without a leader, how long a peer that
-//! came back took until it was in sync, copies in sync.
+//! Cluster metrics that a node measures: peer liveness, time without a leader, catch-up time of returning peers, and
+//! the number of in-sync replicas.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -14,20 +14,20 @@ use counterfoil_core::types::Term;
 use counterfoil_machine as machine;
 use counterfoil_store::log::SyncTimes;
 
-/// How far behind the leader's log a copy may be and still be in sync, in entries.
+/// Maximum lag behind the leader's log, in entries, at which a replica counts as in sync.
 pub const IN_SYNC_LAG_MAX: u64 = 100;
 
-/// How long a new leader waits for a follower's first answer before it counts as away.
+/// How long a new leader waits for a follower's first response before it counts the follower as down.
 const FIRST_WORD: Duration = Duration::from_secs(1);
 
-/// How often something happened, and how long it took.
+/// The count and durations of a recurring condition.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Spans {
-    /// How often.
+    /// Number of occurrences.
     pub count: u64,
-    /// How long it took last.
+    /// Duration of the last occurrence.
     pub last: Duration,
-    /// How long altogether.
+    /// Total duration.
     pub total: Duration,
 }
 
@@ -39,51 +39,50 @@ impl Spans {
     }
 }
 
-/// One peer's signs of life, as this node sees them.
+/// The liveness of one peer, as seen by this node.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Life {
-    /// Since the last one.
+    /// Time since the last contact.
     pub silence: Duration,
-    /// How surely it is gone: −log₁₀ of the probability that a live peer is silent for so long. `None`
-    /// while there are too few signs to judge by.
+    /// The suspicion level: −log₁₀ of the probability that a live peer is silent for this long. `None` while there are
+    /// too few samples.
     pub phi: Option<f64>,
 }
 
-/// What a node measured since it started.
+/// The metrics that a node has collected since it started.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Measured {
-    /// Times without a leader: silences that outlast a leader's lease, and changes of the leader.
+    /// Periods without a leader: leader changes, and gaps between heartbeats longer than the leader lease.
     pub leaderless: Spans,
-    /// For how long there is no leader now, if there is none: none was heard for longer than its lease.
+    /// Time since the last contact with a leader, if that exceeds the leader lease.
     pub leaderless_now: Option<Duration>,
-    /// Peers that were away and came back, from their return until they were in sync. Measured by the
-    /// leader.
+    /// Catch-up times of peers that were down, from their return until they were in sync. Measured by the leader.
     pub resyncs: Spans,
-    /// Members whose copy of the log is in sync, this node's too. Known to the leader.
+    /// Number of members whose log is in sync, including this node. Only known on the leader.
     pub copies_in_sync: Option<usize>,
-    /// Members.
+    /// Number of members.
     pub copies_wanted: usize,
-    /// The peers that gave signs of life.
+    /// The liveness of each peer that this node has had contact with.
     pub peers: BTreeMap<NodeId, Life>,
-    /// Syncs of the log to disk.
+    /// Durations of the log's fsyncs.
     pub log_syncs: SyncTimes,
-    /// Who led since this node started, oldest first.
+    /// The leaders since this node started, oldest first.
     pub terms: Vec<TermLeader>,
 }
 
-/// How a leader sees a follower at one moment.
+/// The leader's view of a follower at one moment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Sample {
-    /// It answered within the time that a majority has to.
+    /// Whether the follower responded within the `quorum_loss` timeout.
     pub reachable: bool,
-    /// How many entries it lacks.
+    /// The follower's lag, in entries.
     pub behind: u64,
 }
 
-/// Where a follower is on its way back.
+/// The catch-up state of a follower.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Way {
-    /// Not heard of since this node leads, or since the follower was added.
+    /// No response yet since this node became leader or the follower was added.
     New(Instant),
     InSync,
     Away,
@@ -91,12 +90,12 @@ enum Way {
 }
 
 impl Way {
-    /// The next step, and how long a return took that ends with it.
+    /// Returns the next state, and the catch-up time if this transition completes a catch-up.
     fn next(self, sample: Sample, now: Instant) -> (Self, Option<Duration>) {
         let near = sample.reachable && sample.behind <= IN_SYNC_LAG_MAX;
         match self {
             Self::New(since) if !sample.reachable && now.saturating_duration_since(since) < FIRST_WORD => (self, None),
-            // Who is in sync when it is first heard of was not away.
+            // A follower that is in sync at first contact was not down.
             Self::New(_) if near => (Self::InSync, None),
             _ if !sample.reachable => (Self::Away, None),
             Self::New(_) | Self::Away if !near => (Self::Back(now), None),
@@ -110,9 +109,9 @@ impl Way {
 #[derive(Debug)]
 struct FiguresState {
     peers: BTreeMap<NodeId, Detector>,
-    /// Who led last.
+    /// The last known leader.
     leader: Option<NodeId>,
-    /// When it was last known to lead; the start, before there was one.
+    /// When that leader was last known to be active. Before the first leader, the node's start time.
     led: Instant,
     leaderless: Spans,
     terms: Terms,
@@ -120,19 +119,19 @@ struct FiguresState {
     resyncs: Spans,
     copies_in_sync: Option<usize>,
     copies_wanted: usize,
-    /// How many first answers each peer gave, and the fastest of them.
+    /// For each peer, the number of round-trip samples taken and the shortest of them.
     round_trips: BTreeMap<NodeId, (u32, Duration)>,
 }
 
-/// Answers by which a round trip is judged: the first one waits for the connection, and any may for a busy node.
+/// Number of samples for a round-trip estimate. The first includes connection setup, and any may hit a busy node.
 const ROUND_TRIPS: u32 = 3;
 
-/// Measures. Shared by whatever sees signs.
+/// Collects the metrics. Shared by all code that observes peer activity.
 #[derive(Debug)]
 pub(crate) struct Figures {
-    /// A silence longer than this is one without a leader.
+    /// A gap in leader contact longer than this counts as time without a leader.
     lease: Duration,
-    /// How long signs of the better kind may be missing.
+    /// How long heartbeats may be missing before a failure detector falls back to digest responses.
     patience: Duration,
     inner: Mutex<FiguresState>,
 }
@@ -158,14 +157,14 @@ impl Figures {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A peer gave a sign of life.
+    /// Records a liveness signal from a peer.
     pub fn heard(&self, peer: NodeId, sign: Sign) {
         let now = Instant::now();
         let mut inner = self.lock();
         inner.peers.entry(peer).or_insert_with(|| Detector::new(sign, now)).heard(sign, now, self.patience);
     }
 
-    /// A peer answered a small question. Answers the round trip to it, once it is known.
+    /// Records the latency of a small request. Returns the round-trip estimate once, when enough samples are in.
     pub fn answered_within(&self, peer: NodeId, time: Duration) -> Option<Duration> {
         let mut inner = self.lock();
         let (count, fastest) = inner.round_trips.entry(peer).or_insert((0, Duration::MAX));
@@ -176,7 +175,7 @@ impl Figures {
         (*count == ROUND_TRIPS).then_some(*fastest)
     }
 
-    /// Somebody leads: this node, or the one whose heartbeat came.
+    /// Records an active leader: this node, or the sender of a heartbeat.
     pub fn led_by(&self, leader: NodeId, term: Term) {
         self.led_by_at(leader, Instant::now());
         self.lock().terms.led_by(leader, term, machine::unix_ms());
@@ -191,13 +190,13 @@ impl Figures {
         }
     }
 
-    /// Whether somebody was known to lead within this time.
+    /// Returns whether a leader was known to be active within the last `time`.
     pub fn led_within(&self, time: Duration) -> bool {
         let inner = self.lock();
         inner.leader.is_some() && inner.led.elapsed() <= time
     }
 
-    /// How this node as the leader sees its followers; `None` when it does not lead.
+    /// Records the leader's view of its followers. `followers` is `None` if this node is not the leader.
     pub fn sample(&self, followers: Option<&BTreeMap<NodeId, Sample>>, members: usize) {
         self.sample_at(followers, members, Instant::now());
     }
@@ -223,7 +222,7 @@ impl Figures {
         inner.copies_in_sync = Some(in_sync);
     }
 
-    /// Everything, now.
+    /// Returns the current values of all metrics.
     pub fn measured(&self) -> Measured {
         self.measured_at(Instant::now())
     }
@@ -247,7 +246,7 @@ impl Figures {
         }
     }
 
-    /// Forgets peers that are no members any more.
+    /// Drops the metrics of peers that are no longer members.
     pub fn keep(&self, is_member: impl Fn(NodeId) -> bool) {
         let mut inner = self.lock();
         inner.peers.retain(|id, _| is_member(*id));
@@ -272,7 +271,7 @@ mod tests {
             figures.led_by_at(leader, at(millis));
         }
         let gone = |millis| figures.measured_at(at(millis)).leaderless_now.map(|gone| gone.as_millis());
-        assert_eq!((gone(1_530), gone(1_531)), (None, Some(301)), "a leader is one for as long as its lease");
+        assert_eq!((gone(1_530), gone(1_531)), (None, Some(301)), "a leader counts until its lease expires");
         let leaderless = figures.measured().leaderless;
         assert_eq!((leaderless.count, leaderless.last.as_millis(), leaderless.total.as_millis()), (2, 1_000, 1_080));
     }
@@ -283,14 +282,14 @@ mod tests {
         let told = [90, 41, 43, 1].map(|millis| figures.answered_within(2, Duration::from_millis(millis)));
         assert_eq!(told, [None, None, Some(Duration::from_millis(41)), None]);
         figures.keep(|_| false);
-        assert_eq!(figures.answered_within(2, Duration::ZERO), None, "a member that comes back is measured again");
+        assert_eq!(figures.answered_within(2, Duration::ZERO), None, "a returning member is measured again");
     }
 
     #[test]
     fn before_the_first_leader_there_is_none() {
         let figures = figures();
         let gone = |millis| figures.measured_at(Instant::now() + Duration::from_millis(millis)).leaderless_now;
-        assert!(gone(0).is_none(), "one may just not have been heard yet");
+        assert!(gone(0).is_none(), "the first heartbeat may still be on its way");
         assert!(gone(301).is_some());
         assert_eq!(figures.measured().leaderless, Spans::default());
     }
@@ -306,9 +305,9 @@ mod tests {
             let measured = figures.measured();
             (measured.copies_in_sync, measured.resyncs.count)
         };
-        assert_eq!(look(0, false, 9), (Some(2), 0), "not heard of yet");
-        assert_eq!(look(20, true, 0), (Some(3), 0), "in sync from the beginning is no return");
-        assert_eq!(look(50, true, 5_000), (Some(2), 0), "a lag alone is none either");
+        assert_eq!(look(0, false, 9), (Some(2), 0), "no response yet");
+        assert_eq!(look(20, true, 0), (Some(3), 0), "being in sync from the start is not a catch-up");
+        assert_eq!(look(50, true, 5_000), (Some(2), 0), "lag alone is not a catch-up");
         assert_eq!(look(100, true, 0), (Some(3), 0));
         assert_eq!(look(1_000, false, 0), (Some(2), 0));
         assert_eq!(look(2_000, true, 5_000), (Some(2), 0));

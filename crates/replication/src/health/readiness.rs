@@ -1,4 +1,4 @@
-//! Whether this node can serve, and why not: what a probe of readiness asks.
+//! Readiness: whether this node can serve requests and, if not, why. Used by the readiness probe.
 
 use std::fmt;
 use std::sync::atomic::Ordering;
@@ -6,16 +6,16 @@ use std::sync::atomic::Ordering;
 use crate::health::status::Role;
 use crate::replica::Replica;
 
-/// Why a node cannot serve.
+/// The reason a node cannot serve requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Unready {
-    /// It ends.
+    /// The node is shutting down.
     Stopping,
-    /// Its files are being made good by the others.
+    /// The node is being repaired from the other nodes.
     UnderRepair,
-    /// It hears of no leader that hears from a majority.
+    /// The node has no contact with a leader that has a quorum.
     NoLeader,
-    /// It was added and has no vote yet: it may still lack most of the log.
+    /// The node was added as a learner, and may still be missing most of the log.
     Learner,
 }
 
@@ -23,27 +23,27 @@ impl fmt::Display for Unready {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Stopping => "this node is stopping",
-            Self::UnderRepair => "this node is under repair: the others bring it up",
-            Self::NoLeader => "this node knows no leader that hears from a majority",
-            Self::Learner => "this node is a learner: it follows without a vote",
+            Self::UnderRepair => "this node is under repair: it is catching up from the other nodes",
+            Self::NoLeader => "this node knows no leader that can reach a majority",
+            Self::Learner => "this node is a learner: it replicates the log but does not vote",
         })
     }
 }
 
-/// Why a node cannot serve, if it cannot; `is_led` is whether it leads, or follows somebody, who hears from a majority.
+/// Returns why a node cannot serve, if it cannot. `is_led` means that it is, or follows, a leader with a quorum.
 fn unready(role: Role, is_under_repair: bool, is_led: bool) -> Option<Unready> {
     match role {
         Role::Stopped => Some(Unready::Stopping),
         _ if is_under_repair => Some(Unready::UnderRepair),
         _ if !is_led => Some(Unready::NoLeader),
         Role::Learner => Some(Unready::Learner),
-        // An election that goes as it should is no reason.
+        // A normal election does not make a node unready.
         Role::Leader | Role::Follower | Role::Candidate => None,
     }
 }
 
 impl Replica {
-    /// Why this node should get no requests now; `None` when it can serve.
+    /// Returns why this node should not receive requests now, or `None` if it can serve them.
     #[must_use]
     pub fn unready(&self) -> Option<Unready> {
         if self.shared.stopping.load(Ordering::Relaxed) {

@@ -1,4 +1,4 @@
-//! What a node is, knows and has applied, for those who ask.
+//! A node's status: its role, its view of the cluster, and its log positions.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -14,55 +14,56 @@ use crate::repair::log_repair::RepairStatus;
 use crate::types::{LogId, Node, NodeId, TypeConfig};
 use counterfoil_core::types::{LogIndex, Sequence, Term};
 
-/// What a node is in its cluster.
+/// A node's Raft role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
-    /// It orders the log.
+    /// Orders the entries of the log.
     Leader,
-    /// It votes and follows.
+    /// Replicates the leader's log and votes.
     Follower,
-    /// It asks to lead.
+    /// Is campaigning for leadership.
     Candidate,
-    /// It follows without a vote; also before its first contact with a cluster.
+    /// Replicates the log without voting. Also the role before the first contact with a cluster.
     Learner,
-    /// It is stopping or has failed.
+    /// Is stopping or has failed.
     Stopped,
 }
 
-/// Who leads, as one node sees it.
+/// The current leadership, as seen by one node.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Leadership {
     /// The term.
     pub term: Term,
-    /// This node leads, and a majority confirmed it recently: it takes proposals.
+    /// Whether this node accepts proposals: it is the leader, and a quorum confirmed that recently.
     pub serving: bool,
-    /// The leader and where to reach it.
+    /// The leader and its addresses.
     pub leader: Option<(NodeId, Node)>,
 }
 
-/// One member, as a node sees it.
+/// The status of one member, as seen by a node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerStatus {
-    /// Where it is reached.
+    /// The member's addresses.
     pub node: Node,
-    /// It votes.
+    /// Whether the member is a voter.
     pub voter: bool,
-    /// How far its log is known to equal the leader's. `None` on nodes that do not lead.
+    /// The last index at which its log is known to match the leader's. Only set on the leader.
     pub matched: Option<LogIndex>,
-    /// It said that it is under repair, and has no vote meanwhile. Known to the leader, and to who asked for its vote.
+    /// Whether it reported being under repair, during which it does not vote. Known to the leader and to candidates
+    /// that requested its vote.
     pub under_repair: bool,
 }
 
-/// The state of the cluster, as one node sees it.
+/// The status of the cluster, as seen by one node.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Status {
     /// This node.
     pub node: NodeId,
-    /// What it is.
+    /// Its role.
     pub role: Role,
     /// Its term.
     pub term: Term,
-    /// Who leads. `None` as soon as the last one was not heard for longer than its lease.
+    /// The leader. `None` as soon as there has been no contact with it for longer than its lease.
     pub leader: Option<(NodeId, Node)>,
     /// The last entry in its log.
     pub last: Option<LogIndex>,
@@ -76,9 +77,9 @@ pub struct Status {
     pub purged: Option<LogIndex>,
     /// The last event it applied.
     pub sequence: Sequence,
-    /// All members, this one too.
+    /// All members, including this node.
     pub members: BTreeMap<NodeId, PeerStatus>,
-    /// What this node measured.
+    /// This node's metrics.
     pub measured: Measured,
     /// This node's own repairs.
     pub repair: RepairStatus,
@@ -88,12 +89,12 @@ pub struct Status {
 
 type Metrics = RaftMetrics<TypeConfig>;
 
-/// openraft's view of this node and its cluster, now.
+/// Returns openraft's current view of this node and its cluster.
 pub(crate) fn metrics(raft: &Raft) -> Metrics {
     raft.metrics().borrow_watched().clone()
 }
 
-/// Who leads, as far as this node knows.
+/// Returns the leader, if this node knows it.
 pub(crate) fn leader(raft: &Raft) -> Option<(NodeId, Node)> {
     let receiver = raft.server_metrics();
     let metrics = receiver.borrow_watched();
@@ -102,7 +103,8 @@ pub(crate) fn leader(raft: &Raft) -> Option<(NodeId, Node)> {
     Some((id, node.clone()))
 }
 
-/// Who leads, and whether this node may take proposals: it leads, and a majority said so within `quorum_loss`.
+/// Returns the leader, and whether this node may accept proposals: it must be the leader, and a quorum must have
+/// confirmed that within `quorum_loss`.
 pub(crate) fn leadership(raft: &Raft, quorum_loss: Duration) -> Leadership {
     let metrics = raft.metrics();
     let metrics = metrics.borrow_watched();
@@ -116,7 +118,7 @@ pub(crate) fn leadership(raft: &Raft, quorum_loss: Duration) -> Leadership {
     Leadership { term: Term(metrics.current_term), serving: leads && confirmed, leader }
 }
 
-/// The whole status.
+/// Builds the full status.
 pub(crate) fn status(
     raft: &Raft,
     sequence: Sequence,
@@ -160,7 +162,7 @@ pub(crate) fn status(
     }
 }
 
-/// How a leader sees its followers; `None` on a node that does not lead.
+/// Returns the leader's view of its followers, or `None` if this node is not the leader.
 pub(crate) fn followers(raft: &Raft, fresh: Duration) -> Option<BTreeMap<NodeId, Sample>> {
     let metrics = raft.metrics();
     let metrics = metrics.borrow_watched();

@@ -1,5 +1,5 @@
-//! What a node watches about itself: whether it may serve, whether Raft lives, whether the log has
-//! grown enough for a snapshot.
+//! The supervision loop: it tracks whether this node may serve, whether Raft is running, and whether the log has grown
+//! enough for a snapshot.
 
 use std::sync::atomic::Ordering;
 
@@ -11,11 +11,11 @@ use crate::health::status;
 use crate::replica::Replica;
 
 impl Replica {
-    /// Watches until the node is shut down. openraft's leader keeps its leadership when it loses its
-    /// majority; here it stops serving then, and whoever waits for it is told.
+    /// Supervises Raft until the node shuts down. An openraft leader stays leader when it loses its quorum; this loop
+    /// makes it stop serving and notifies pending proposals.
     ///
     /// # Errors
-    /// The fault for which the node has to end.
+    /// Returns the fault that requires the node to stop.
     pub async fn supervise(&self) -> Result<(), Fault> {
         let shared = &self.shared;
         let config = shared.peers.config();
@@ -34,13 +34,13 @@ impl Replica {
             }
             figures.keep(|id| shared.peers.roster().node(id).is_some());
             figures.sample(status::followers(&shared.raft, config.quorum_loss).as_ref(), members);
-            // A new leader is confirmed by the first answers to its heartbeats: watch for those.
+            // A new leader is confirmed by the first heartbeat responses, so wake up for those.
             let unconfirmed = !now.serving && now.leader.as_ref().is_some_and(|(id, _)| *id == shared.peers.me());
             shared.leadership.send_if_modified(|known| {
                 let changed = *known != now;
                 if changed {
                     let leader = now.leader.as_ref().map(|(id, _)| *id);
-                    tracing::info!(term = now.term.0, serving = now.serving, leader, "leadership");
+                    tracing::info!(term = now.term.0, serving = now.serving, leader, "leadership changed");
                     *known = now;
                 }
                 changed

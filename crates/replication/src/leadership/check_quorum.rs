@@ -1,23 +1,22 @@
-//! A leader that hears from no majority gives way.
+//! CheckQuorum: a leader that gets no responses from a quorum lets the other nodes elect a new one.
 //!
-//! openraft's leader keeps its leadership then, and its heartbeats go on; each linearizable read that it is
-//! asked for sends another. Where the network carries them but not the answers, the others would never
-//! miss it, and nobody could lead for as long as that lasts. So it falls silent for long enough that
-//! they can elect; if they do not, since the network is cut for all, it asks for their answers again.
+//! An openraft leader does not step down in that case. It keeps sending heartbeats, plus one for each linearizable
+//! read. If the network delivers the heartbeats but drops the responses, the followers never time out, and the cluster
+//! has no working leader for as long as that lasts. So the leader stops sending for long enough that the others can
+//! hold an election. If they do not, because they are partitioned too, it resumes its heartbeats.
 
 use crate::fault::Fault;
 use crate::health::status::Leadership;
 use crate::replica::Replica;
 
-/// How many of the longest waits for a leader the silence lasts: one for the election to begin, one
-/// for it to end.
+/// Length of the pause, in maximum election timeouts: one for the election to start and one for it to finish.
 const SILENCE_WAITS: u32 = 2;
 
 impl Replica {
-    /// Watches until the node is shut down.
+    /// Runs CheckQuorum until the node shuts down.
     ///
     /// # Errors
-    /// None; it is watched over like the other parts.
+    /// Never fails. It returns a `Result` so that it can be supervised like the other tasks.
     pub async fn give_way(&self) -> Result<(), Fault> {
         let me = self.shared.peers.me();
         let config = self.shared.peers.config();
@@ -27,8 +26,8 @@ impl Replica {
             let is_alone = |now: &Leadership| leads(now) && !now.serving;
             let alone = is_alone(&leadership.borrow_and_update());
             if alone {
-                // A new leader is not confirmed yet, and one that stood still for a moment soon is again:
-                // an election would cost more than it mends.
+                // Wait first: a new leader is not confirmed yet, and a leader that stalled briefly will soon be
+                // confirmed again. An election would cost more than it gains.
                 let regained = leadership.wait_for(|now| !is_alone(now));
                 if tokio::time::timeout(config.quorum_loss, regained).await.is_err() {
                     self.shared.peers.set_alone(true);
@@ -37,13 +36,13 @@ impl Replica {
             } else {
                 self.shared.peers.set_alone(false);
             }
-            // A node that stops changes nothing more; then this is ended from outside.
+            // A stopping node publishes no more changes. This task is then aborted by its supervisor.
             let _ = tokio::time::timeout(config.quorum_loss, leadership.changed()).await;
         }
     }
 
     async fn fall_silent(&self) {
-        tracing::warn!("no majority answers: giving way");
+        tracing::warn!("no response from a majority; pausing heartbeats so that the other nodes can elect a leader");
         self.shared.peers.set_silent(true);
         tokio::time::sleep(self.shared.peers.config().election_max * SILENCE_WAITS).await;
         self.shared.peers.set_silent(false);

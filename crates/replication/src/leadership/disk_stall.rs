@@ -1,5 +1,5 @@
-//! A leader whose disk stalls keeps its heartbeats, and so its leadership, while nothing is acknowledged.
-//! It hands its leadership over; and a node whose disk does not come back ends.
+//! Disk stall detection. A leader with a stalled disk keeps sending heartbeats, so it stays leader while nothing is
+//! acknowledged. Such a leader transfers its leadership, and any node whose disk does not recover stops.
 
 use std::time::Duration;
 
@@ -10,13 +10,14 @@ use crate::leadership::transfer::TransferError;
 use crate::replica::Replica;
 use counterfoil_store::StoreError;
 
-/// Looks at the disk within the time that counts as slow.
+/// Number of disk checks per `sync_slow` period.
 const LOOKS: u32 = 4;
 
-/// Between two hand-overs for a slow disk: where all disks are slow, leadership must not circle.
+/// Minimum time between two transfers caused by a slow disk, so that leadership does not rotate when all disks are
+/// slow.
 const HANDOVER_PAUSE: Duration = Duration::from_secs(30);
 
-/// What is to be done about the sync that runs now.
+/// The action to take for the fsync in progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
     Nothing,
@@ -35,10 +36,10 @@ fn step(running: Option<Duration>, slow: Duration, hung: Duration, leads: bool, 
 }
 
 impl Replica {
-    /// Watches the log's syncs until the node is shut down.
+    /// Monitors the log's fsyncs until the node shuts down.
     ///
     /// # Errors
-    /// When a sync does not come back; the node must stop.
+    /// Returns a fault if an fsync hangs. The node must stop.
     pub async fn watch_disk(&self) -> Result<(), Fault> {
         let config = self.shared.peers.config();
         let mut tick = interval((config.sync_slow / LOOKS).max(Duration::from_millis(1)));
@@ -52,12 +53,12 @@ impl Replica {
             match step(running, config.sync_slow, config.sync_hung, leads, ago) {
                 Step::Nothing => {}
                 Step::HandOver => {
-                    tracing::warn!(?running, "the disk is slow; leadership is handed over");
+                    tracing::warn!(?running, "the disk is slow; transferring leadership");
                     handed_over = Some(Instant::now());
                     match self.transfer_leadership(None).await {
-                        Ok(leader) => tracing::info!(leader, "leadership moved"),
+                        Ok(leader) => tracing::info!(leader, "leadership transferred"),
                         Err(TransferError::ShuttingDown) => return Ok(()),
-                        Err(error) => tracing::warn!(%error, "leadership did not move"),
+                        Err(error) => tracing::warn!(%error, "leadership transfer failed"),
                     }
                 }
                 Step::End => {
@@ -83,8 +84,8 @@ mod tests {
         assert_eq!(step(None, slow, hung, true, None), Step::Nothing);
         assert_eq!(at(999, true, None), Step::Nothing);
         assert_eq!(at(1_000, true, None), Step::HandOver);
-        assert_eq!(at(1_000, false, None), Step::Nothing, "a follower does not lead");
-        assert_eq!(at(2_000, true, Some(Duration::from_secs(29))), Step::Nothing, "not in circles");
+        assert_eq!(at(1_000, false, None), Step::Nothing, "a follower has no leadership to transfer");
+        assert_eq!(at(2_000, true, Some(Duration::from_secs(29))), Step::Nothing, "leadership must not rotate");
         assert_eq!(at(2_000, true, Some(HANDOVER_PAUSE)), Step::HandOver);
         for leads in [false, true] {
             assert_eq!(at(10_000, leads, None), Step::End);

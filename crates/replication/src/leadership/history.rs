@@ -1,25 +1,25 @@
-//! Who led in which term, as this node saw it: what an operator asks after a bad night.
+//! The leader of each term as observed by this node, for operators who investigate an incident.
 //!
-//! Log entries know their term, and not who led in it. So a node remembers whom it heard, as long as it runs.
+//! Log entries record their term but not its leader, so each node keeps this history in memory while it runs.
 
 use std::collections::VecDeque;
 
 use crate::types::NodeId;
 use counterfoil_core::types::Term;
 
-/// Terms that are remembered; the oldest goes first.
+/// Number of terms kept. The oldest is evicted first.
 const TERMS_MAX: usize = 256;
 
-/// Who led in a term, in milliseconds since the Unix epoch by this node's clock.
+/// The leader of a term. Times are milliseconds since the Unix epoch, by this node's clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TermLeader {
     /// The term.
     pub term: Term,
-    /// The node.
+    /// The leader.
     pub leader: NodeId,
-    /// When it was first known to lead.
+    /// When it was first observed as leader.
     pub from_ms: u64,
-    /// When it was last known to.
+    /// When it was last observed as leader.
     pub until_ms: u64,
 }
 
@@ -28,11 +28,11 @@ pub struct TermLeader {
 pub(crate) struct Terms(VecDeque<TermLeader>);
 
 impl Terms {
-    /// Somebody leads now.
+    /// Records that `leader` is currently the leader of `term`.
     pub fn led_by(&mut self, leader: NodeId, term: Term, now_ms: u64) {
         match self.0.back_mut() {
             Some(last) if last.term == term => last.until_ms = now_ms,
-            // Somebody who does not know yet that he is no leader any more.
+            // A stale leader that does not know yet that it was replaced.
             Some(last) if last.term > term => {}
             _ => {
                 if self.0.len() == TERMS_MAX {
@@ -43,7 +43,7 @@ impl Terms {
         }
     }
 
-    /// All of them.
+    /// Returns all recorded terms.
     pub fn list(&self) -> Vec<TermLeader> {
         self.0.iter().copied().collect()
     }

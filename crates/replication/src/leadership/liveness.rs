@@ -1,12 +1,13 @@
-//! A leader that died is noticed at once, not after a time-out.
+//! Detects the death of the leader's process immediately, without waiting for an election timeout.
 //!
-//! Every node keeps a call to the leader open that is never answered. A process that dies closes its
-//! connections: the call ends, and its port refuses. That is no proof by itself, and it need not be:
-//! it only lets this node go without the lease it had granted, and ask who else would elect. Of the
-//! others each has to have seen the same, or let its own lease run out, before there is a majority
-//! (pre-vote, Raft thesis section 9.6). No read and no acknowledgement relies on a lease here, so one
-//! that is dropped too early costs an election and never an answer. A leader that is paused or cut
-//! off keeps the call open; for it the election time-outs are there.
+//! Every node keeps a liveness stream open to the leader, on which nothing is ever sent. When a process dies, its
+//! connections close: the stream ends and its port refuses connections. That does not prove that the leader is dead,
+//! and safety does not require proof. It only makes this node drop the leader lease that it granted and start a PreVote
+//! (Raft thesis section 9.6). The PreVote reaches a quorum only if each of those voters has observed the same, or its
+//! own lease has expired. No read or acknowledgement relies on a lease, so dropping one too early can cause an election
+//! but never a wrong result.
+//!
+//! A leader that is paused or partitioned keeps the stream open. The election timeout covers those cases.
 
 use std::error::Error as _;
 use std::time::Duration;
@@ -22,36 +23,36 @@ use crate::transport::peers::Client;
 use crate::types::{Node, NodeId, Vote};
 use counterfoil_proto::raft::v1 as pb;
 
-/// Connections that must fail at once, one behind the other, before a leader is taken for dead that
-/// does not plainly refuse them.
+/// Number of consecutive connections that must fail immediately, without being refused outright, before the leader is
+/// presumed dead.
 const FAILURES: usize = 3;
 
-/// Between two attempts to reach a leader whose call ended.
+/// Pause between probes of a leader whose liveness stream ended.
 const PROBE_PAUSE: Duration = Duration::from_millis(10);
 
-/// Attempts to reach it.
+/// Maximum number of probes.
 const PROBES_MAX: usize = 10;
 
-/// How long a node waits for those that come before it to be elected.
+/// Extra election delay for each voter with a lower id.
 const STAGGER: Duration = Duration::from_millis(25);
 
-/// Between two rounds of asking.
+/// Pause between PreVote rounds.
 const ROUND: Duration = Duration::from_millis(60);
 
-/// How a leader whose call ended answers a new one.
+/// The result of probing a leader whose liveness stream ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Sign {
-    /// It lives.
+    /// The leader is alive.
     Alive,
-    /// Nobody listens where it was.
+    /// Nothing listens at its address.
     Refused,
-    /// The connection fails at once.
+    /// The connection failed immediately.
     Broken,
-    /// There is no answer: it may be slow, paused or cut off.
+    /// No response: the leader may be slow, paused or partitioned.
     Silent,
 }
 
-/// Reads an answer as a sign. A status that came from the node itself is one of life.
+/// Classifies the response to a probe. An error status sent by the node itself proves that it is alive.
 fn sign(answer: &Result<pb::GetStateResponse, Status>) -> Sign {
     let Err(status) = answer else { return Sign::Alive };
     let mut cause = status.source();
@@ -75,10 +76,10 @@ fn sign(answer: &Result<pb::GetStateResponse, Status>) -> Sign {
 }
 
 impl Replica {
-    /// Watches whoever leads, until the node is shut down.
+    /// Monitors the current leader until the node shuts down.
     ///
     /// # Errors
-    /// When Raft has stopped.
+    /// Returns [`Fault::Raft`] if Raft has stopped.
     pub async fn attend_leader(&self) -> Result<(), Fault> {
         let me = self.shared.peers.me();
         let mut leadership = self.leadership();
@@ -94,7 +95,7 @@ impl Replica {
                 },
                 ended = self.attend(id, &node) => ended,
             };
-            // A node under repair must not lead, nor let go of anybody.
+            // A node under repair must neither campaign nor drop a leader's lease.
             if ended && !self.shared.repair.stands() && self.is_dead(id, &node).await {
                 self.elect_another(id).await?;
             }
@@ -102,14 +103,14 @@ impl Replica {
         }
     }
 
-    /// Keeps a call to the leader open until it ends. Returns whether that may mean its death.
+    /// Holds a liveness stream to the leader until it ends. Returns whether the leader may have died.
     async fn attend(&self, id: NodeId, node: &Node) -> bool {
         let peers = &self.shared.peers;
         let request = pb::AttendRequest { header: Some(peers.route(id).header()) };
         let ask = |mut client: Client| async move { client.attend(request).await };
         match peers.ask(id, node, peers.config().call_timeout, ask).await {
             Ok(mut open) => {
-                // Nothing is ever sent: whatever comes is the end.
+                // The leader never sends a message, so any result means that the stream ended.
                 let _ = open.message().await;
                 true
             }
@@ -117,7 +118,7 @@ impl Replica {
         }
     }
 
-    /// Whether the process of a leader whose call ended is gone.
+    /// Probes a leader whose liveness stream ended, and returns whether its process is dead.
     async fn is_dead(&self, id: NodeId, node: &Node) -> bool {
         let peers = &self.shared.peers;
         let mut broken = 0;
@@ -137,8 +138,8 @@ impl Replica {
         false
     }
 
-    /// Asks again and again who would elect this node, until there is another leader or the election
-    /// time-outs have taken over. Those with lower ids go first, so that two do not split the vote.
+    /// Repeats PreVote rounds until there is a new leader or the election timeouts take over. Nodes with lower ids go
+    /// first, to avoid a split vote.
     async fn elect_another(&self, dead: NodeId) -> Result<(), Fault> {
         let stopped = |error: &dyn std::fmt::Display| Fault::Raft(error.to_string());
         let metrics = status::metrics(&self.shared.raft);
@@ -146,18 +147,18 @@ impl Replica {
         if !vote.committed || vote.leader_id.voted_for != dead {
             return Ok(());
         }
-        tracing::info!(leader = dead, "the leader's process is gone");
+        tracing::info!(leader = dead, "the leader's process has died; starting an election");
         let me = self.shared.peers.me();
         let voters = metrics.membership_config.voter_ids();
         let before = voters.filter(|id| *id != dead && *id < me).count() as u32;
-        // Told of a hand-over to nobody, openraft lets go of the lease and does nothing else.
+        // On a leadership transfer to node 0, which cannot exist, openraft drops the lease and does nothing else.
         let release = TransferLeaderRequest::new(vote, 0, None);
         let released = self.shared.raft.handle_transfer_leader(release).await;
         released.map_err(|fatal| stopped(&fatal))?.ok();
         let config = self.shared.peers.config();
         let until = Instant::now() + config.election_max * 2;
         let mut leadership = self.leadership();
-        // The first one gives the others the time to see what it saw.
+        // Even the first node pauses, to give the others time to notice the leader's death.
         let mut pause = PROBE_PAUSE + STAGGER * before;
         while Instant::now() < until {
             let other = |now: &Leadership| now.leader.as_ref().is_some_and(|(id, _)| *id != dead);

@@ -1,4 +1,5 @@
-//! Leadership: failure detection, CheckQuorum, leadership transfer and ReadIndex.
+//! Leadership: CheckQuorum, ReadIndex, leadership transfer, leader history, and detection of a dead leader or a stalled
+//! disk.
 
 pub(crate) mod check_quorum;
 pub(crate) mod disk_stall;

@@ -1,8 +1,10 @@
-//! The index a linearizable read has to wait for (Raft thesis section 6.4), confirmed by a
-//! majority: never by a lease, which after a fast restart may be one that nobody keeps.
+//! ReadIndex (Raft thesis section 6.4): the log index that a linearizable read must wait for.
 //!
-//! Callers that come while a confirmation is under way share the next one, which begins after they
-//! came: that is what makes sharing it right.
+//! A quorum always confirms the index. Leases are never used, because a node that restarts quickly may not honour a
+//! lease that it granted before.
+//!
+//! Callers that arrive while a round is in flight share the next round. Sharing is correct because that round starts
+//! after all of them arrived.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -22,7 +24,7 @@ use counterfoil_proto::raft::v1 as pb;
 
 type Confirmed = Result<LogIndex, ReadError>;
 
-/// Lets many callers share one question.
+/// Batches concurrent callers into one request per round.
 struct Rounds {
     ask: Box<dyn Fn() -> BoxFuture<'static, Confirmed> + Send + Sync>,
     state: Mutex<RoundState>,
@@ -30,9 +32,9 @@ struct Rounds {
 
 #[derive(Default)]
 struct RoundState {
-    /// A task is asking, and will ask again for those who wait.
+    /// Whether a task is running a round. That task also runs the next round for the waiting callers.
     busy: bool,
-    /// Those who wait for the next round.
+    /// The callers waiting for the next round.
     waiting: Option<watch::Sender<Option<Confirmed>>>,
 }
 
@@ -47,8 +49,8 @@ impl Rounds {
             let answer = waiting.subscribe();
             if !state.busy {
                 state.busy = true;
-                // Not in the caller's own future: that may be dropped while others rely on it. It
-                // lives as long as somebody asks.
+                // Use a separate task, because the caller's future may be dropped while other callers depend on the
+                // round. The task ends when no caller is waiting.
                 tokio::spawn(self.clone().serve());
             }
             answer
@@ -77,7 +79,7 @@ impl Rounds {
     }
 }
 
-/// Asks for read indexes. Clones share their rounds.
+/// Obtains read indexes. Clones share their rounds.
 #[derive(Clone)]
 pub(crate) struct ReadIndex {
     raft: Raft,
@@ -95,12 +97,12 @@ impl ReadIndex {
         Self { raft, here, anywhere }
     }
 
-    /// Confirms that this node leads, and gives the index to wait for.
+    /// Confirms that this node is the leader, and returns the index to wait for.
     pub async fn confirm_here(&self) -> Confirmed {
         self.here.join().await
     }
 
-    /// The same from whoever leads.
+    /// Obtains a confirmed read index from the current leader, which may be this node.
     pub async fn confirm(&self) -> Confirmed {
         if self.raft.is_leader() { self.here.join().await } else { self.anywhere.join().await }
     }
@@ -128,7 +130,7 @@ async fn confirm_anywhere(raft: Raft, here: Arc<Rounds>, peers: Peers) -> Confir
         Some((id, node)) => {
             let request = pb::GetReadIndexRequest { header: Some(peers.route(id).header()) };
             let ask = |mut client: Client| async move { client.get_read_index(request).await };
-            // The leader itself waits for its majority no longer than a lease.
+            // The leader itself waits at most one lease for its quorum.
             let limit = peers.config().call_timeout.max(peers.config().election_max);
             let answer = timeout(limit, peers.ask(id, &node, limit, ask)).await;
             match answer {

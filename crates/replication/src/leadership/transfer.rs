@@ -1,5 +1,4 @@
-//! Leadership handed from one node to another: asked for by an operator, by a node that is told to
-//! stop, or by one whose disk stalls.
+//! Leadership transfer, triggered by an operator, by a shutdown, or by a stalled disk.
 
 use openraft::{Instant as _, ServerState};
 use tokio::time::timeout;
@@ -9,23 +8,23 @@ use crate::health::status;
 use crate::replica::Replica;
 use crate::types::{Node, NodeId};
 
-/// Times that a leader which a majority answers tries to hand over before it gives up being a node at all.
+/// Number of failed transfer attempts after which a leader that still has a quorum stops its node.
 const TRIES: u32 = 3;
 
-/// Why leadership did not move.
+/// The reason a leadership transfer failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TransferError {
-    /// This node has no leadership to give.
-    #[error("this node does not lead")]
+    /// This node is not the leader.
+    #[error("this node is not the leader")]
     NotLeader {
-        /// Who does, as far as this node knows.
+        /// The leader, if this node knows it.
         leader: Option<(NodeId, Node)>,
     },
-    /// No such voter, or none that could take it.
-    #[error("no voter can take the leadership")]
+    /// The requested node is not an eligible voter, or no voter is eligible.
+    #[error("no eligible voter to transfer leadership to")]
     NoCandidate,
-    /// Nobody else led in time.
-    #[error("leadership did not move in time")]
+    /// No other node became leader in time.
+    #[error("leadership transfer timed out")]
     TimedOut,
     /// The node is stopping.
     #[error("the node is shutting down")]
@@ -33,15 +32,15 @@ pub enum TransferError {
 }
 
 impl Replica {
-    /// Moves leadership to this voter, or to the one whose log is most complete, and waits until
-    /// it leads. Returns the new leader.
+    /// Transfers leadership to the voter `to`, or else to the voter with the most complete log, and waits until it has
+    /// taken over. Returns the new leader.
     ///
-    /// A leader that has begun to hand over takes no proposals any more, and openraft knows no way
-    /// back. So this goes on when nobody waits for it; when the one that was meant does not take over,
-    /// the others are tried; when none does, this node ends, and they elect one of themselves.
+    /// A leader that has started a transfer accepts no more proposals, and openraft cannot abort a transfer. So the
+    /// transfer continues even if the caller stops waiting. If the target does not take over, the other voters are
+    /// tried. If none takes over, this node stops and the others elect a leader.
     ///
     /// # Errors
-    /// See [`TransferError`]. After [`TransferError::TimedOut`] it may still move.
+    /// See [`TransferError`]. After [`TransferError::TimedOut`] the transfer may still complete.
     pub async fn transfer_leadership(&self, to: Option<NodeId>) -> Result<NodeId, TransferError> {
         let target = self.successor(to)?;
         let moves = tokio::spawn(self.clone().hand_over(target));
@@ -65,7 +64,7 @@ impl Replica {
                 Ok(Err(_)) => return Err(TransferError::ShuttingDown),
                 Err(_) => {}
             }
-            // Cut off from the others, it cannot know whether they have elected one already.
+            // Only count attempts made with a quorum: a partitioned leader cannot know whether it was already replaced.
             tries += u32::from(leadership.borrow().serving);
             match self.successor(None) {
                 Ok(other) => target = other,
@@ -73,12 +72,12 @@ impl Replica {
                 Err(_) => {}
             }
         }
-        let reason = "leadership was given up, and no other node took it".to_owned();
+        let reason = "leadership transfer failed: no other node took over".to_owned();
         self.shared.apply.faults().report(Fault::Raft(reason));
         Err(TransferError::TimedOut)
     }
 
-    /// The voter that shall lead next: the one named, or the most complete one that answers.
+    /// Chooses the transfer target: `to` if given, otherwise the reachable voter with the most complete log.
     fn successor(&self, to: Option<NodeId>) -> Result<NodeId, TransferError> {
         let me = self.shared.peers.me();
         let metrics = status::metrics(&self.shared.raft);

@@ -1,22 +1,22 @@
-//! The nodes that are missing, and why.
+//! Tracks which nodes are missing from the cluster, and why.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use crate::types::{Node, NodeId};
 
-/// Why a node is missing.
+/// The reason a node is missing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Absence {
-    /// It is configured, and does not belong to the cluster, which formed without it.
+    /// The node is configured but is not a member, because the cluster formed without it.
     NotMember,
-    /// It is this node, which waits to be taken in by a cluster that has formed.
+    /// This node is waiting to be added to a cluster that has already formed.
     NotTakenIn,
-    /// It is configured, and does not answer, so that there is no cluster yet.
+    /// The node is configured but does not respond, and the cluster has not formed yet.
     Awaited,
-    /// It is a member, and was not heard of since this node started.
+    /// The node is a member, but there has been no contact with it since this node started.
     NeverHeard,
-    /// It is a member, and is not heard of any more.
+    /// The node is a member, but contact with it was lost.
     Lost,
 }
 
@@ -24,15 +24,16 @@ impl std::fmt::Display for Absence {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
             Self::NotMember => {
-                "it is configured here and is no member: the cluster formed without it. Add it by `ctl cluster add`, or \
-                 take it out of cluster.members"
+                "it is configured here but is not a member, because the cluster formed without it. Add it with \
+                 `ctl cluster add`, or remove it from cluster.members"
             }
             Self::NotTakenIn => {
-                "it waits to be taken in: the others belong to a cluster of which it is no member. Add it by `ctl cluster add`"
+                "it is waiting to be added: the other nodes formed a cluster without it. Add it with `ctl \
+                 cluster add`"
             }
-            Self::Awaited => "it does not answer; the cluster forms when enough of its members are there",
-            Self::NeverHeard => "it was not heard of since this node started",
-            Self::Lost => "it is not heard of any more",
+            Self::Awaited => "it does not respond; the cluster forms once enough of its members are running",
+            Self::NeverHeard => "it has not responded since this node started",
+            Self::Lost => "it has stopped responding",
         })
     }
 }
@@ -40,7 +41,7 @@ impl std::fmt::Display for Absence {
 /// A node that is missing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Absent {
-    /// Where it is to be.
+    /// Its expected addresses.
     pub node: Node,
     /// Why it is missing.
     pub why: Absence,
@@ -55,7 +56,7 @@ impl Presence {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Takes over what is missing now, and tells what has changed.
+    /// Replaces the set of missing nodes and logs the changes.
     pub fn set(&self, now: BTreeMap<NodeId, Absent>) {
         let before = std::mem::replace(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner), now.clone());
         for (id, Absent { node, why }) in &now {
@@ -64,7 +65,7 @@ impl Presence {
             }
         }
         for id in before.keys().filter(|id| !now.contains_key(id)) {
-            tracing::info!(node = id, "a node that was missing is there");
+            tracing::info!(node = id, "a missing node is back");
         }
     }
 }

@@ -1,9 +1,9 @@
-//! How a cluster forms by itself from its configured members.
+//! Automatic bootstrap of a cluster from its configured members.
 //!
-//! The configured member with the lowest id begins it, once, when it is pristine and as many
-//! *other* members as make a majority say that they are too. A cluster that exists was agreed upon
-//! by a majority, so one of those would know of it: a member that lost its disk cannot begin a
-//! second one. The others wait to be contacted.
+//! The configured member with the lowest id initializes the cluster, once. It must be pristine (never part of a
+//! cluster), and enough *other* members to form a majority must report that they are pristine too. An existing cluster
+//! was agreed on by a majority, so at least one of those members would know about it. A member that lost its disk
+//! therefore cannot bootstrap a second cluster. The other members wait to be contacted.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -22,20 +22,20 @@ use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::identity::DiskId;
 
-/// Between two looks at the peers.
+/// Pause between polls of the peers.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// How many other members must be pristine before the first one begins the cluster.
+/// Returns how many other members must be pristine before the first member initializes the cluster.
 fn pristine_needed(members: usize) -> usize {
     (members / 2 + 1).min(members - 1)
 }
 
 impl Replica {
-    /// Waits until this node is part of a cluster, beginning it if that is this node's part.
-    /// `members` are the configured ones, this node among them.
+    /// Waits until this node belongs to a cluster, and initializes the cluster if this node has the lowest id.
+    /// `members` are the configured members, including this node.
     ///
     /// # Errors
-    /// When Raft has stopped.
+    /// Returns [`Fault::Raft`] if Raft has stopped.
     pub async fn bootstrap(&self, members: &BTreeMap<NodeId, Node>) -> Result<(), Fault> {
         let me = self.shared.peers.me();
         let first = members.keys().next() == Some(&me);
@@ -48,12 +48,15 @@ impl Replica {
                 let count = members.len();
                 match self.initialize(members).await {
                     Ok(()) if count == 1 => tracing::warn!(
-                        "cluster formed, of this node alone: it bears no failure. A node that is to belong to it is added by \
-                         `ctl cluster add`; one that forms its own under the same name has another ledger"
+                        "cluster formed with this node alone: it tolerates no failure. Add nodes with `ctl \
+                         cluster add`; a node that forms its own cluster under the same name has a separate \
+                         ledger"
                     ),
                     Ok(()) => tracing::info!(members = count, "cluster formed"),
-                    // Somebody was faster: the next look finds this node initialized.
-                    Err(MembershipError::Refused(reason)) => tracing::info!(reason, "cluster not formed here"),
+                    // Lost a race: the next iteration finds this node initialized.
+                    Err(MembershipError::Refused(reason)) => {
+                        tracing::info!(reason, "this node did not initialize the cluster")
+                    }
                     Err(error) => return Err(Fault::Raft(error.to_string())),
                 }
             }
@@ -61,8 +64,8 @@ impl Replica {
         }
     }
 
-    /// The members to begin with, when enough peers are pristine, and none is not: each with its disk,
-    /// if it said which.
+    /// Returns the initial members if enough peers are pristine and none is initialized. Members that responded have
+    /// their disk id set.
     async fn may_begin(&self, members: &BTreeMap<NodeId, Node>) -> Option<BTreeMap<NodeId, Node>> {
         let me = self.shared.peers.me();
         let mut members = members.clone();
@@ -81,7 +84,7 @@ impl Replica {
         (pristine >= pristine_needed(members.len())).then_some(members)
     }
 
-    /// What a node says of itself.
+    /// Queries a node's state.
     pub(crate) async fn contact(&self, id: NodeId, node: &Node) -> Result<Contact, Status> {
         let peers = &self.shared.peers;
         let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
@@ -90,22 +93,22 @@ impl Replica {
             Ok(Contact {
                 initialized: response.initialized,
                 disk: wire::parse_disk(&response.disk)?,
-                // The first release does not say.
+                // The first release does not report its level.
                 level: response.feature_level.max(LEVEL_FIRST),
             })
         });
-        answer.inspect_err(|status| tracing::debug!(id, %node, %status, "a node does not answer"))
+        answer.inspect_err(|status| tracing::debug!(id, %node, %status, "node did not respond"))
     }
 }
 
-/// What a node says of itself.
+/// The state that a node reports about itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Contact {
-    /// It belongs to a cluster that has formed.
+    /// Whether it belongs to a cluster that has formed.
     pub initialized: bool,
-    /// The disk it keeps its data on.
+    /// The id of its data disk.
     pub disk: DiskId,
-    /// The newest feature level that it knows.
+    /// The highest feature level that it supports.
     pub level: u32,
 }
 

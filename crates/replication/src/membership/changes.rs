@@ -1,9 +1,9 @@
-//! Who belongs to the cluster: changes asked for by an operator, and what the leader adds to them.
+//! Membership changes: those that an operator requests, and the follow-up changes that the leader makes itself.
 //!
-//! A change is decided on what the leader has applied, and proposed only if the membership is still
-//! the one it was decided on. It is refused, with the reason in words, when it could not be carried
-//! out with the voters that can be reached, or would leave too few of them. Voters change by joint
-//! consensus; one that is left half-way by a leader that died is finished by the next.
+//! A change is validated against the leader's applied state, and is proposed only if the membership has not changed
+//! since. It is refused, with an explanation, if the reachable voters could not commit it or would not form a quorum
+//! afterwards. Voters change by joint consensus. If a leader dies halfway through a change, the next leader completes
+//! it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -21,10 +21,10 @@ use crate::replica::Replica;
 use crate::types::{LogId, Membership, Node, NodeId, TypeConfig};
 use counterfoil_core::Ledger;
 
-/// How far behind the leader's log a member may be that is to get a vote, in entries.
+/// Maximum lag behind the leader's log, in entries, at which a learner can become a voter.
 pub const PROMOTION_LAG_MAX: u64 = 1_000;
 
-/// Between two looks at what the membership lacks.
+/// Interval between checks for an incomplete membership.
 const TEND_INTERVAL: Duration = Duration::from_millis(250);
 
 type Change = ChangeMembers<NodeId, Node>;
@@ -35,7 +35,7 @@ pub(crate) fn refused<T>(reason: String) -> Result<T, MembershipError> {
     Err(MembershipError::Refused(reason))
 }
 
-/// What a change is decided on.
+/// The cluster state against which a change is validated.
 #[derive(Debug)]
 pub(crate) struct View {
     /// The entry that set the membership.
@@ -43,15 +43,15 @@ pub(crate) struct View {
     pub(crate) membership: Membership,
     /// Every id that ever belonged to the cluster.
     used: BTreeSet<NodeId>,
-    /// Members that answered lately, this node among them.
+    /// Members that responded recently, including this node.
     reachable: BTreeSet<NodeId>,
-    /// How far the log of each member is known to equal the leader's.
+    /// The last index at which each member's log is known to match the leader's.
     matched: BTreeMap<NodeId, u64>,
     last: u64,
 }
 
 impl View {
-    /// The voters that the cluster has, or moves towards.
+    /// Returns the current voters or, during joint consensus, the new voters.
     fn voters(&self) -> BTreeSet<NodeId> {
         self.membership.get_joint_config().last().cloned().unwrap_or_default()
     }
@@ -64,11 +64,11 @@ impl View {
         }
     }
 
-    /// Refuses addresses that another member has.
+    /// Refuses addresses that another member uses.
     fn check_addresses(&self, id: NodeId, node: &Node) -> Changed {
         let mut others = self.membership.nodes().filter(|(other, _)| **other != id);
         match others.find(|(_, other)| other.raft == node.raft || other.client == node.client) {
-            Some((other, at)) => refused(format!("node {other} is at {at} already")),
+            Some((other, at)) => refused(format!("node {other} already uses the address {at}")),
             None => Ok(()),
         }
     }
@@ -77,10 +77,10 @@ impl View {
         self.membership.nodes().any(|(_, other)| other.raft == node.raft && other.client == node.client)
     }
 
-    /// Refuses voters of which too few can be reached, now or after the change.
+    /// Refuses a change unless a majority of the voters is reachable, both now and after the change.
     fn check_majorities(&self, voters: &BTreeSet<NodeId>) -> Changed {
         if voters.is_empty() {
-            return refused("a cluster without voters could decide nothing any more".to_owned());
+            return refused("cannot remove the last voter of the cluster".to_owned());
         }
         let now = self.membership.get_joint_config().iter().map(|set| (set, "now has"));
         for (set, whose) in now.chain([(voters, "would have")]) {
@@ -88,8 +88,8 @@ impl View {
             let reached = set.len() - missing.len();
             if reached <= set.len() / 2 {
                 return refused(format!(
-                    "of the {} voters that the cluster {whose}, {reached} can be reached and node {} cannot: that is no \
-                     majority, and the cluster would stand still",
+                    "of the {} voters that the cluster {whose}, only {reached} can be reached (unreachable: \
+                     node {}): that is not a majority, so the cluster would be unavailable",
                     set.len(),
                     missing.join(", ")
                 ));
@@ -108,8 +108,7 @@ impl View {
 }
 
 impl Replica {
-    /// Adds a member that follows without a vote. It must run with an empty data folder, and answer
-    /// at its address.
+    /// Adds a learner. The node must be running with an empty data directory, and must respond at its address.
     ///
     /// # Errors
     /// See [`MembershipError`].
@@ -119,38 +118,42 @@ impl Replica {
             if (&known.raft, &known.client) == (&node.raft, &node.client) {
                 return Ok(());
             }
-            return refused(format!("node {id} is a member already, at {known}; `set-address` changes where it is"));
+            return refused(format!(
+                "node {id} is already a member, at {known}; use `set-address` to change its address"
+            ));
         }
         if id == 0 {
-            return refused("a node's id is never 0".to_owned());
+            return refused("a node id must not be 0".to_owned());
         }
         if view.used.contains(&id) {
-            return refused(format!("id {id} belonged to a node that was removed, and ids are never used twice"));
+            return refused(format!("id {id} belonged to a node that was removed, and ids are never reused"));
         }
         let contact = match view.check_addresses(id, &node) {
             Ok(()) => self.reach(id, &node).await?,
-            // Where the new node answers, the member that had both addresses is no more.
+            // If the new node responds at both addresses of an existing member, that member no longer exists.
             Err(taken) if view.has_member_at(&node) => self.reach(id, &node).await.map_err(|_| taken)?,
             Err(taken) => return Err(taken),
         };
         if contact.initialized {
-            return refused(format!("node {id} belongs to a cluster already; a new node starts with an empty folder"));
+            return refused(format!(
+                "node {id} already belongs to a cluster; a new node must start with an empty data directory"
+            ));
         }
         let level = self.state().read(Ledger::feature_level).await.map_err(|_| MembershipError::Unavailable)?;
         if contact.level < level {
             return refused(format!(
-                "node {id} knows up to feature level {}, the cluster is at {level}: start a later version there",
+                "node {id} supports feature levels up to {}, but the cluster is at {level}: upgrade that node",
                 contact.level
             ));
         }
         if let Some((other, _)) = view.membership.nodes().find(|(_, other)| other.disk == Some(contact.disk)) {
-            return refused(format!("node {id} has the disk of node {other}"));
+            return refused(format!("node {id} has the same disk id as node {other}"));
         }
         let node = Node { disk: Some(contact.disk), ..node };
         self.change(&view, ChangeMembers::AddNodes([(id, node)].into())).await
     }
 
-    /// Gives a member a vote, once it has nearly all of the log.
+    /// Promotes a learner to voter, provided that it has nearly caught up.
     ///
     /// # Errors
     /// See [`MembershipError`].
@@ -166,8 +169,7 @@ impl Replica {
         self.change(&view, ChangeMembers::AddVoterIds([id].into())).await
     }
 
-    /// Removes a member. Its id is never used again. A leader that is to be removed hands its leadership
-    /// over first.
+    /// Removes a member. Its id is never reused. If the member is the leader, it transfers its leadership first.
     ///
     /// # Errors
     /// See [`MembershipError`].
@@ -186,7 +188,7 @@ impl Replica {
         self.change(&view, ChangeMembers::RemoveVoters([id].into())).await
     }
 
-    /// Gives the vote of one member to another that has none yet, and removes the one, in one change.
+    /// Promotes the learner `new` and removes the voter `old`, in one membership change.
     ///
     /// # Errors
     /// See [`MembershipError`].
@@ -199,13 +201,13 @@ impl Replica {
         view.member(old)?;
         view.member(new)?;
         if old == new {
-            return refused(format!("node {old} cannot take its own place; the new node has an id of its own"));
+            return refused(format!("node {old} cannot replace itself; the new node needs its own id"));
         }
         if !voters.remove(&old) {
-            return refused(format!("node {old} has no vote to give; remove it, and promote node {new}"));
+            return refused(format!("node {old} is not a voter; remove it and promote node {new}"));
         }
         if !voters.insert(new) {
-            return refused(format!("node {new} has a vote already; remove node {old}"));
+            return refused(format!("node {new} is already a voter; remove node {old}"));
         }
         view.check_in_sync(new)?;
         view.check_majorities(&voters)?;
@@ -214,8 +216,7 @@ impl Replica {
         self.change(&view, ChangeMembers::Batch(both)).await
     }
 
-    /// Changes where a member is reached. It must answer at the new address, from the disk it is
-    /// known by.
+    /// Changes a member's addresses. The member must respond at the new address, with its known disk id.
     ///
     /// # Errors
     /// See [`MembershipError`].
@@ -225,7 +226,7 @@ impl Replica {
         view.check_addresses(id, &node)?;
         let disk = self.reach(id, &node).await?.disk;
         if known.disk.is_some_and(|known| known != disk) {
-            return refused(format!("what answers at {} has another disk than node {id}", node.raft));
+            return refused(format!("the node at {} has a different disk id than node {id}", node.raft));
         }
         let node = Node { disk: Some(disk), ..node };
         if *known == node {
@@ -234,11 +235,11 @@ impl Replica {
         self.change(&view, ChangeMembers::SetNodes([(id, node)].into())).await
     }
 
-    /// As the leader, keeps the membership complete, until the node is shut down: notes the disk of
-    /// each member, and finishes a change that was left half-way.
+    /// On the leader, keeps the membership complete until the node shuts down: records the disk id of each member, and
+    /// finishes interrupted joint consensus changes.
     ///
     /// # Errors
-    /// Never; it ends with the node.
+    /// Never fails. The task ends with the node.
     pub async fn tend_membership(&self) -> Result<(), Fault> {
         let mut tick = interval(TEND_INTERVAL);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -253,7 +254,7 @@ impl Replica {
             let set_by = *metrics.membership_config.log_id();
             let joint = membership.get_joint_config().len() > 1;
             let change = if joint && joint_since == Some(set_by) {
-                // The one who asked for it would have gone on by now.
+                // The task that started this change would have completed it by now.
                 let goal = membership.get_joint_config().last().cloned().unwrap_or_default();
                 Some(ChangeMembers::ReplaceAllVoters(goal))
             } else if joint {
@@ -264,13 +265,13 @@ impl Replica {
             joint_since = joint.then_some(set_by);
             let Some(change) = change else { continue };
             match self.propose_change(set_by, change).await {
-                Ok(()) => tracing::info!("membership completed"),
-                Err(error) => tracing::info!(%error, "membership not completed yet"),
+                Ok(()) => tracing::info!("completed the membership"),
+                Err(error) => tracing::info!(%error, "failed to complete the membership; will retry"),
             }
         }
     }
 
-    /// The change that names the disks of members which the membership does not name yet.
+    /// Returns a change that records the disk ids still missing from the membership.
     async fn unnamed_disks(&self, membership: &Membership) -> Option<Change> {
         let peers = &self.shared.peers;
         let unnamed = |(_, node): &(&NodeId, &Node)| node.disk.is_none();
@@ -289,14 +290,14 @@ impl Replica {
         (!named.is_empty()).then_some(ChangeMembers::SetNodes(named))
     }
 
-    /// What a node says of itself, which may have been started a moment ago.
+    /// Queries a node's state, with retries because the node may have only just started.
     async fn reach(&self, id: NodeId, node: &Node) -> Result<Contact, MembershipError> {
         let until = Instant::now() + self.shared.peers.config().barrier_timeout;
         loop {
             match self.contact(id, node).await {
                 Ok(contact) => return Ok(contact),
                 Err(status) if Instant::now() >= until => {
-                    return refused(format!("node {id} does not answer at {}: {}", node.raft, status.message()));
+                    return refused(format!("node {id} does not respond at {}: {}", node.raft, status.message()));
                 }
                 Err(_) => sleep(TEND_INTERVAL).await,
             }
@@ -309,7 +310,7 @@ impl Replica {
         if metrics.state != ServerState::Leader {
             return Err(not_leader());
         }
-        // Every change before this leader's time is applied then.
+        // After the barrier, every change from earlier terms is applied.
         self.barrier().await.map_err(|error| match error {
             ReadError::ShuttingDown => MembershipError::ShuttingDown,
             ReadError::NoLeader | ReadError::TimedOut | ReadError::Overloaded => MembershipError::Unavailable,
@@ -337,19 +338,19 @@ impl Replica {
         Ok(View { set_by: *metrics.membership_config.log_id(), membership, used, reachable, matched, last })
     }
 
-    /// Hands the leadership over if the node that is to go has it.
+    /// Transfers leadership if the node to be removed is the leader.
     async fn hand_over_if_leading(&self, id: NodeId) -> Changed {
         if id != self.shared.peers.me() {
             return Ok(());
         }
         match self.transfer_leadership(None).await {
             Ok(_) => Err(MembershipError::NotLeader { leader: status::leader(&self.shared.raft) }),
-            Err(error) => refused(format!("node {id} leads, and its leadership does not move: {error}")),
+            Err(error) => refused(format!("node {id} is the leader, and transferring its leadership failed: {error}")),
         }
     }
 
     async fn change(&self, view: &View, change: Change) -> Changed {
-        tracing::info!(%change, "membership changes");
+        tracing::info!(%change, "changing the membership");
         self.propose_change(view.set_by, change).await
     }
 
@@ -358,7 +359,7 @@ impl Replica {
         changed(self.shared.raft.change_membership_if(change, false, [guard]).await)
     }
 
-    /// Makes the members of the first cluster, on this pristine node.
+    /// Initializes a new cluster with `members`. This node must be pristine.
     pub(crate) async fn initialize(&self, members: BTreeMap<NodeId, Node>) -> Changed {
         match self.shared.raft.initialize(members).await {
             Ok(()) => Ok(()),
@@ -376,7 +377,7 @@ pub(crate) fn changed(written: Written) -> Changed {
             ClientWriteError::ForwardToLeader(forward) | ClientWriteError::LogEntryDiscarded(forward),
         )) => Err(MembershipError::NotLeader { leader: forward.leader_id.zip(forward.leader_node) }),
         Err(RaftError::APIError(ClientWriteError::PreconditionFailed(_))) => {
-            refused("another change of the membership came first; look, and try again".to_owned())
+            refused("the membership changed concurrently; check the cluster status and retry".to_owned())
         }
         Err(RaftError::APIError(error)) => refused(error.to_string()),
     }
@@ -407,15 +408,15 @@ mod tests {
         let refused = three.check_majorities(&[1, 3].into()).expect_err("1 of 2");
         assert_eq!(
             refused.to_string(),
-            "of the 2 voters that the cluster would have, 1 can be reached and node 3 cannot: that is no majority, and \
-             the cluster would stand still"
+            "of the 2 voters that the cluster would have, only 1 can be reached (unreachable: node 3): that is \
+             not a majority, so the cluster would be unavailable"
         );
         assert!(three.check_majorities(&[1, 2, 3, 4].into()).is_err(), "2 of 4");
-        assert!(three.check_majorities(&[].into()).is_err(), "nobody");
+        assert!(three.check_majorities(&[].into()).is_err(), "no voters");
         let cut_off = view(&[&[1, 2, 3]], &[1]);
-        assert!(cut_off.check_majorities(&[1].into()).is_err(), "the voters of now decide");
+        assert!(cut_off.check_majorities(&[1].into()).is_err(), "the current voters must commit the change");
         let half_way = view(&[&[1, 2, 3], &[3, 4, 5]], &[1, 2, 3]);
-        assert!(half_way.check_majorities(&[1, 2, 3].into()).is_err(), "both sets decide");
+        assert!(half_way.check_majorities(&[1, 2, 3].into()).is_err(), "both voter sets must commit the change");
     }
 
     #[test]
@@ -430,7 +431,7 @@ mod tests {
     fn who_is_no_member_is_told_why() {
         let view = view(&[&[1, 2, 3]], &[]);
         assert!(view.member(5).is_ok());
-        assert_eq!(view.member(6).expect_err("gone").to_string(), "node 6 was removed from the cluster");
-        assert_eq!(view.member(7).expect_err("never there").to_string(), "there is no node 7");
+        assert_eq!(view.member(6).expect_err("removed").to_string(), "node 6 was removed from the cluster");
+        assert_eq!(view.member(7).expect_err("never a member").to_string(), "there is no node 7");
     }
 }

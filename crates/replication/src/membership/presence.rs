@@ -1,8 +1,9 @@
-//! Which of the members are there, and which nodes are to be members and are not.
+//! Detects members that are unreachable, and configured nodes that are not members.
 //!
-//! A node that is missing is told once by each of the others, and once when it is back; what is missing now stands in the status.
-//! A cluster forms as soon as enough of its members are there. So a node whose configuration another one lacks waits for
-//! ever to be taken in, and it alone, and those who are configured with it, can say so.
+//! Every other node logs a missing node once, and again when it returns. The status lists the nodes that are currently
+//! missing. A cluster forms as soon as enough of its members are running, so a node that is absent from another node's
+//! configuration can wait indefinitely to be added. Only that node, and nodes whose configuration lists it, can report
+//! this.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -16,16 +17,17 @@ use crate::membership::absence::{Absence, Absent};
 use crate::replica::Replica;
 use crate::types::{Node, NodeId};
 
-/// Between two looks.
+/// Interval between checks.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// How many questions for digests a member may leave unanswered before it counts as missing. Every node asks every other one.
+/// Number of digest requests that a member may miss before it counts as missing. Every node polls every other node.
 const ANSWERS_MISSED: u32 = 5;
 
-/// How long nodes that are started together may take until they know of one another.
+/// Grace period for nodes that start together to find each other.
 const START: Duration = Duration::from_secs(5);
 
-/// What is missing of the members of a cluster that has formed, and of the nodes that are configured.
+/// Returns the missing nodes of a cluster that has formed: unreachable members, and configured nodes that are not
+/// members.
 fn missing(
     status: &Status,
     configured: &BTreeMap<NodeId, Node>,
@@ -48,10 +50,10 @@ fn missing(
 }
 
 impl Replica {
-    /// Watches who is missing until the node is shut down; `configured` are the nodes that are to form the cluster.
+    /// Tracks missing nodes until the node shuts down. `configured` are the initial members from the configuration.
     ///
     /// # Errors
-    /// None; it is watched over like the other parts.
+    /// Never fails. It returns a `Result` so that it can be supervised like the other tasks.
     pub async fn watch_presence(&self, configured: &BTreeMap<NodeId, Node>) -> Result<(), Fault> {
         let started = Instant::now();
         let silence_max = self.shared.peers.config().digest_interval * ANSWERS_MISSED;
@@ -70,12 +72,12 @@ impl Replica {
         }
     }
 
-    /// Whom this node waits for, which belongs to no cluster yet.
+    /// Returns the nodes that this node is waiting for while it belongs to no cluster.
     async fn awaited(&self, configured: &BTreeMap<NodeId, Node>) -> BTreeMap<NodeId, Absent> {
         let me = self.shared.peers.me();
         let others = configured.iter().filter(|(id, _)| **id != me);
         let answers = join_all(others.map(|(&id, node)| async move { (id, node, self.contact(id, node).await) })).await;
-        // It may have been taken in meanwhile.
+        // This node may have been added in the meantime.
         if status::metrics(&self.shared.raft).membership_config.nodes().next().is_some() {
             return BTreeMap::new();
         }
@@ -129,7 +131,11 @@ mod tests {
             missing(&status, &configured, |id| id == 5, limits)
         };
         let whys = |started| look(started).into_iter().map(|(id, absent)| (id, absent.why)).collect::<Vec<_>>();
-        assert_eq!(whys(6), [(3, Absence::Lost), (4, Absence::NotMember)], "node 5 was removed, node 6 may come yet");
+        assert_eq!(
+            whys(6),
+            [(3, Absence::Lost), (4, Absence::NotMember)],
+            "node 5 was removed; node 6 may still start"
+        );
         assert_eq!(whys(11), [(3, Absence::Lost), (4, Absence::NotMember), (6, Absence::NeverHeard)]);
     }
 }

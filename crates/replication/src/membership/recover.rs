@@ -1,9 +1,8 @@
-//! An operator's last resort, offline: when a majority is gone for ever, one folder that is left
-//! becomes the only voter of a new cluster.
+//! Offline recovery from quorum loss, an operator's last resort. When a majority is permanently lost, one surviving
+//! data directory becomes the only voter of a new cluster.
 //!
-//! It is a new cluster, with an identity of its own, so that an old node that turns up after all is
-//! refused instead of being believed. What was acknowledged and never reached this folder is lost;
-//! only the operator can say that this is better than nothing.
+//! The new cluster has its own id, so that an old node that reappears is refused rather than trusted. Acknowledged
+//! entries that never reached this directory are lost. Only the operator can decide that this is acceptable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -20,26 +19,26 @@ use counterfoil_store::identity::{ClusterId, DataFolder, Identity};
 use counterfoil_store::log::{Log, LogEntry, LogOptions};
 use counterfoil_store::{Disk, Position, StoreError, repair, snapshot, vote};
 
-/// The file that says which cluster is being founded, until that is done.
+/// A marker file that holds the new cluster's id until recovery completes.
 const FOUNDING: &str = "FOUNDING";
 
-/// Log entries read at once, in bytes.
+/// Bytes of log entries read at a time.
 const STEP_BYTES: usize = 1 << 20;
 
-/// A folder to be made the beginning of a new cluster.
+/// A surviving data directory from which a new cluster can be created.
 #[derive(Debug)]
 pub struct Survivor {
-    /// Whose it is, and of which cluster.
+    /// The node and cluster that the directory belongs to.
     pub identity: Identity,
-    /// The voters of the old cluster, as far as this folder says.
+    /// The voters of the old cluster, according to this directory.
     pub voters: BTreeSet<NodeId>,
-    /// The last log entry in the folder.
+    /// The last log entry in the directory.
     pub last: Position,
-    /// The last one that is known to have been committed; a later one may have been, too.
+    /// The last entry known to be committed. Later entries may have been committed too.
     pub committed: Position,
-    /// What was damaged, when the node was being repaired: its log lacks what it had acknowledged before.
+    /// The cause of the repair, if the node was under repair. Its log may then be missing acknowledged entries.
     pub under_repair: Option<String>,
-    /// The cluster that was being founded when that was broken off.
+    /// The id of the new cluster, if an earlier recovery was interrupted.
     pub broken_off: Option<ClusterId>,
     dir: PathBuf,
     folder: DataFolder,
@@ -50,36 +49,38 @@ pub struct Survivor {
 }
 
 impl Survivor {
-    /// Opens the folder of a node that does not run, and looks at what it has. Nothing is changed
-    /// but what every start does: a torn tail that was never acknowledged is cut.
+    /// Opens and inspects the data directory of a stopped node. The only modification is the one that every start
+    /// makes: a torn log tail, which was never acknowledged, is truncated.
     ///
     /// # Errors
-    /// When it is in use, is no node's folder, or its log is damaged.
+    /// Returns a fault if the directory is in use, is not a node's data directory, or has a corrupt log.
     pub fn open(dir: &Path, segment_bytes: u64) -> Result<Self, Fault> {
         let disk = Disk::real();
         let founding = dir.join(FOUNDING);
         if !disk.exists(dir)? {
-            return Err(StoreError::Missing { path: dir.to_owned(), reason: "it is to be recovered" }.into());
+            return Err(
+                StoreError::Missing { path: dir.to_owned(), reason: "there is no data directory to recover" }.into()
+            );
         }
         let folder = DataFolder::open(&disk, dir)?;
         let broken_off = match disk.read_file(&founding)? {
             None => None,
             Some(bytes) => {
-                Some(cluster_named(&bytes).ok_or_else(|| StoreError::corrupt(&founding, 0, "it names no cluster"))?)
+                Some(cluster_named(&bytes).ok_or_else(|| StoreError::corrupt(&founding, 0, "invalid cluster id"))?)
             }
         };
         let identity = folder
             .identity
-            .ok_or(StoreError::Missing { path: dir.join("IDENTITY"), reason: "without it this is no node's folder" })?;
+            .ok_or(StoreError::Missing { path: dir.join("IDENTITY"), reason: "this is not a node's data directory" })?;
         let options = LogOptions { segment_bytes, create: false, disk: disk.clone(), ..LogOptions::default() };
         let (log, writer) = Log::open(&dir.join("log"), options)?;
         let snapshots = dir.join("snapshots");
         let position = |bytes: bytes::Bytes| codec::decode_log_id(&bytes).ok().map(codec::position);
         let committed = log.committed().and_then(position).max(log.bounds().purged).unwrap_or_default();
-        let last = log.bounds().last.ok_or(StoreError::Missing {
-            path: dir.join("log"),
-            reason: "a log without an entry has nothing to begin with",
-        })?;
+        let last = log
+            .bounds()
+            .last
+            .ok_or(StoreError::Missing { path: dir.join("log"), reason: "cannot recover from an empty log" })?;
         let membership = last_membership(&disk, &snapshots, Some(&log))?;
         let voters = membership.map(|membership| membership.voter_ids().collect()).unwrap_or_default();
         let under_repair = repair::read(&disk, dir)?.mark.map(|mark| mark.case.cause());
@@ -100,17 +101,17 @@ impl Survivor {
         })
     }
 
-    /// Makes this folder the whole of a new cluster, which reaches its node by these addresses. Can
-    /// be done again when it was broken off.
+    /// Makes this directory the only member of a new cluster, with the addresses in `node`. Safe to repeat after an
+    /// interruption.
     ///
     /// # Errors
-    /// When the disk fails, or a snapshot is damaged.
+    /// Returns a fault if the disk fails or a snapshot is corrupt.
     pub fn found(self, cluster: ClusterId, node: Node) -> Result<(), Fault> {
         let Self { identity, last, dir, mut folder, snapshots, log, writer, disk, .. } = self;
         let founding = dir.join(FOUNDING);
         disk.replace_file(&founding, format!("{:032x}", cluster.0).as_bytes())?;
-        // From here on the old cluster's nodes are strangers, and this one cannot lead them: only
-        // then is it made the only voter.
+        // Change the cluster id first, so that this node and the old nodes refuse each other and it cannot become their
+        // leader. Only then is it safe to make it the only voter.
         snapshot::rename_cluster(&disk, &snapshots, cluster)?;
         folder.rename_cluster(cluster)?;
         let me = identity.node.0;
@@ -127,7 +128,7 @@ impl Survivor {
             wait(|done| log.save_vote(vote, done))?;
             wait(|done| log.append(vec![entry], done))
         })?;
-        // Nobody could end a repair here, and there is nobody else to vote.
+        // No other leader exists to complete a repair, and no other node can vote.
         repair::abandon(&disk, &dir)?;
         disk.remove_file(&founding)?;
         Ok(disk.sync_folder(&dir)?)
@@ -138,7 +139,7 @@ fn cluster_named(bytes: &[u8]) -> Option<ClusterId> {
     u128::from_str_radix(std::str::from_utf8(bytes).ok()?, 16).ok().map(ClusterId)
 }
 
-/// The newest membership in the folder: in the log, or in the newest snapshot.
+/// Returns the newest membership in the directory: from the log, or else from the newest snapshot.
 pub(crate) fn last_membership(disk: &Disk, snapshots: &Path, log: Option<&Log>) -> Result<Option<Membership>, Fault> {
     if let Some(found) = log.map(last_in_log).transpose()?.flatten() {
         return Ok(Some(found));

@@ -1,8 +1,8 @@
-//! What this node knows of each member besides Raft's own view: where it is reached now, on which
-//! disk it keeps its log and vote, and how far it has said that it has the log.
+//! Per-member state that Raft does not track: the current address, the id of the disk that holds the member's log and
+//! vote, and the last entry that it acknowledged.
 //!
-//! A node that comes back under its old id with another disk, or with its disk put back to an older
-//! state, has forgotten what it voted and acknowledged. It would be counted twice, so it is refused.
+//! A node that returns under its old id with a different disk, or with its disk rolled back to an older state, has
+//! forgotten its votes and acknowledgements. It could be counted twice, so it is refused.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -12,29 +12,29 @@ use crate::types::{LogId, Membership, Node, NodeId};
 use counterfoil_store::Position;
 use counterfoil_store::identity::DiskId;
 
-/// A peer that is not the one that its id stands for.
+/// The reason a peer is not accepted under its node id.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Stranger {
-    /// Its disk is not the one that is known.
+    /// The peer's disk id differs from the recorded one.
     #[error(
-        "node {node} is known with disk {:032x}, this is disk {:032x}: its data was lost, or is another node's. \
-         It may have voted, so it must not come back under its old id: give it a new id and an empty folder, and \
-         run `counterfoil ctl cluster replace {node} NEW-ID`", known.0, found.0
+        "node {node} is registered with disk {:032x} but has disk {:032x}: its data was lost or belongs to \
+         another node. The node may have voted, so it must not rejoin under its old id. Give it a new id and an \
+         empty data directory, and run `counterfoil ctl cluster replace {node} NEW-ID`", known.0, found.0
     )]
     OtherDisk {
-        /// Whose.
+        /// The peer's node id.
         node: NodeId,
-        /// The disk that the cluster knows.
+        /// The disk id that the cluster has recorded.
         known: DiskId,
-        /// The disk it has.
+        /// The peer's actual disk id.
         found: DiskId,
     },
-    /// It belonged to the cluster once.
-    #[error("node {0} was removed from the cluster, and ids are never used twice: add it under a new id")]
+    /// The peer was removed from the cluster.
+    #[error("node {0} was removed from the cluster, and ids are never reused: add it under a new id")]
     Removed(NodeId),
 }
 
-/// What is known of the members. It outlives connections and streams, so that what changes reaches them.
+/// The tracked state of all members. It outlives connections and streams, so that they see updates.
 #[derive(Debug, Default)]
 pub(crate) struct Roster {
     inner: Mutex<RosterState>,
@@ -43,22 +43,22 @@ pub(crate) struct Roster {
 #[derive(Debug, Default)]
 struct RosterState {
     members: BTreeMap<NodeId, Node>,
-    /// Disks seen that the membership does not name yet.
+    /// Observed disk ids that the membership does not record yet.
     met: BTreeMap<NodeId, DiskId>,
-    /// What each follower acknowledged last, to this node as the leader of a term.
+    /// The last entry that each follower acknowledged to this node as leader, with the term.
     acknowledged: BTreeMap<NodeId, Acknowledged>,
-    /// Members that said they are under repair.
+    /// Members that reported being under repair.
     under_repair: BTreeMap<NodeId, Patient>,
 }
 
-/// What is known of a member that is under repair.
+/// The tracked state of a member under repair.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct Patient {
-    /// The term in which it told this node as its leader; 0 when it told it as a candidate.
+    /// The term in which this node, as leader, learned of the repair; 0 if it learned of it as a candidate.
     term: u64,
-    /// The number of its repair.
+    /// The number of the repair attempt.
     repair: u64,
-    /// The last index of this leader's log when it was told.
+    /// The last index of this leader's log when it learned of the repair.
     goal: u64,
 }
 
@@ -66,7 +66,7 @@ struct Patient {
 struct Acknowledged {
     term: u64,
     last: LogId,
-    /// Whether it was told that the follower no longer has this.
+    /// Whether the follower's loss of this entry has been logged.
     told: bool,
 }
 
@@ -75,7 +75,7 @@ impl Roster {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Takes over a membership.
+    /// Replaces the membership, and drops the state of former members.
     pub fn set_members(&self, membership: &Membership) {
         let mut inner = self.lock();
         inner.members = membership.nodes().map(|(id, node)| (*id, node.clone())).collect();
@@ -85,34 +85,33 @@ impl Roster {
         under_repair.retain(|id, _| members.contains_key(id));
     }
 
-    /// How many members there are.
+    /// Returns the number of members.
     pub fn len(&self) -> usize {
         self.lock().members.len()
     }
 
-    /// A member as it is reached now.
+    /// Returns a member's current addresses.
     pub fn node(&self, id: NodeId) -> Option<Node> {
         self.lock().members.get(&id).cloned()
     }
 
-    /// The disk a member is known by.
+    /// Returns a member's recorded disk id.
     pub fn disk(&self, id: NodeId) -> Option<DiskId> {
         let inner = self.lock();
         inner.members.get(&id).and_then(|node| node.disk).or_else(|| inner.met.get(&id).copied())
     }
 
-    /// Judges a peer that speaks from a disk. The first one that a member without a known disk
-    /// speaks from is the one it is known by from then on.
+    /// Checks a peer's disk id. If the member has no recorded disk id yet, records this one.
     pub fn meet(&self, id: NodeId, disk: DiskId) -> Result<(), Stranger> {
         let mut inner = self.lock();
         let RosterState { members, met, .. } = &mut *inner;
-        // Who is no member, as far as this node knows, is judged when it is one.
+        // A peer that this node does not know as a member is checked once it becomes one.
         let Some(node) = members.get(&id) else { return Ok(()) };
         let known = node.disk.unwrap_or_else(|| *met.entry(id).or_insert(disk));
         if known == disk { Ok(()) } else { Err(Stranger::OtherDisk { node: id, known, found: disk }) }
     }
 
-    /// Notes what a follower acknowledged to this node as the leader of `term`.
+    /// Records the last entry that a follower acknowledged to this node as the leader of `term`.
     pub fn acknowledge(&self, id: NodeId, term: u64, last: Option<LogId>) {
         let Some(last) = last else { return };
         let mut inner = self.lock();
@@ -122,29 +121,31 @@ impl Roster {
         }
     }
 
-    /// What a follower acknowledged to this node as the leader of `term`.
+    /// Returns the last entry that a follower acknowledged to this node as the leader of `term`.
     pub fn acknowledged(&self, id: NodeId, term: u64) -> Option<LogId> {
         self.lock().acknowledged.get(&id).filter(|known| known.term == term).map(|known| known.last)
     }
 
-    /// A follower said that it is under repair: what it had acknowledged it may lack, and is sent again. `last` is
-    /// the last index of this leader's log. All that the follower ever acknowledged to this leader, or to another one
-    /// before, is there at most, so that this is what it must have before it votes again.
+    /// Records that a follower is under repair: it may have lost acknowledged entries, which are replicated again.
+    ///
+    /// `last` is the last index of this leader's log. Up to that index, the log holds every entry that the follower
+    /// acknowledged to this leader or an earlier one and that is or will be committed. So `last` becomes the goal that
+    /// the follower must reach before it votes again.
     pub fn under_repair(&self, id: NodeId, term: u64, repair: u64, last: u64) {
         let mut inner = self.lock();
         let known = inner.under_repair.get(&id).is_some_and(|known| (known.term, known.repair) == (term, repair));
         if !known {
-            tracing::warn!(node = id, goal = last, "a follower is under repair: it is sent what it lacks");
+            tracing::warn!(node = id, goal = last, "a follower is under repair; replicating its missing entries");
             inner.under_repair.insert(id, Patient { term, repair, goal: last });
         }
     }
 
-    /// A follower that is under repair lacks an entry. Whatever it had acknowledged does not count any more.
+    /// Discards the acknowledgements of a follower under repair that reported a missing entry.
     pub fn forgive(&self, id: NodeId) {
         self.lock().acknowledged.remove(&id);
     }
 
-    /// A voter said to this node as a candidate whether it is under repair.
+    /// Records whether a voter reported being under repair in its response to a vote request.
     pub fn note_repair(&self, id: NodeId, under_repair: bool) {
         let mut inner = self.lock();
         if under_repair {
@@ -154,26 +155,27 @@ impl Roster {
         }
     }
 
-    /// A follower said that it is not under repair.
+    /// Records that a follower is not under repair.
     pub fn is_well(&self, id: NodeId) {
         if self.lock().under_repair.remove(&id).is_some() {
-            tracing::info!(node = id, "a follower is repaired");
+            tracing::info!(node = id, "a follower completed its repair");
         }
     }
 
-    /// The repair of a follower and what it must have to end it, told to this node as the leader of `term`.
+    /// Returns a follower's repair number and goal index, if it reported the repair to this node as the leader of
+    /// `term`.
     pub fn repair_goal(&self, id: NodeId, term: u64) -> Option<(u64, u64)> {
         let inner = self.lock();
         inner.under_repair.get(&id).filter(|known| known.term == term).map(|known| (known.repair, known.goal))
     }
 
-    /// The members that are under repair, as far as this node was told.
+    /// Returns the members that this node knows to be under repair.
     pub fn all_under_repair(&self) -> BTreeSet<NodeId> {
         self.lock().under_repair.keys().copied().collect()
     }
 
-    /// Whether a follower that says it does not have the entry `conflict` had acknowledged it, which
-    /// openraft takes for impossible. Said in the log once.
+    /// Returns whether a follower that reports `conflict` as missing had already acknowledged it, which Raft assumes to
+    /// be impossible. Logs the first occurrence.
     pub fn reverted(&self, id: NodeId, term: u64, conflict: LogId) -> bool {
         let mut inner = self.lock();
         let Some(known) = inner.acknowledged.get_mut(&id) else { return false };
@@ -186,15 +188,15 @@ impl Roster {
                 node = id,
                 %acknowledged,
                 %missing,
-                "a follower lacks what it acknowledged: its data folder was put back to an older state. \
-                 Nothing is sent to it any more; replace it by a new node"
+                "a follower is missing entries that it acknowledged: its data directory was rolled back to an \
+                 older state. Replication to it has stopped; replace it with a new node"
             );
         }
         true
     }
 }
 
-/// Whether a node that acknowledged an entry still has it.
+/// Returns whether a node still has an entry that it acknowledged, in its log or its applied state.
 pub(crate) fn still_has(acknowledged: Position, log: Option<Position>, applied: Position) -> bool {
     log.unwrap_or_default().max(applied) >= acknowledged
 }
@@ -223,7 +225,7 @@ mod tests {
         assert_eq!(unnamed.meet(1, first), Ok(()));
         assert!(unnamed.meet(1, second).is_err());
         assert_eq!(unnamed.disk(1), Some(first));
-        assert_eq!(unnamed.meet(7, first), Ok(()), "no member yet");
+        assert_eq!(unnamed.meet(7, first), Ok(()), "not a member yet");
         assert_eq!(unnamed.disk(7), None);
     }
 
@@ -231,16 +233,16 @@ mod tests {
     fn a_follower_may_lack_only_what_it_never_acknowledged_in_the_term() {
         let id = LogId::new_term_index;
         let roster = roster(None);
-        assert!(!roster.reverted(1, 3, id(2, 5)), "nothing is known");
+        assert!(!roster.reverted(1, 3, id(2, 5)), "nothing was acknowledged");
         roster.acknowledge(1, 3, Some(id(2, 5)));
         roster.acknowledge(1, 3, Some(id(2, 4)));
-        assert_eq!(roster.acknowledged(1, 3), Some(id(2, 5)), "never backwards");
+        assert_eq!(roster.acknowledged(1, 3), Some(id(2, 5)), "acknowledgements never move backwards");
         assert!(!roster.reverted(1, 3, id(2, 6)));
         assert!(roster.reverted(1, 3, id(2, 5)));
         assert!(roster.reverted(1, 3, id(1, 2)));
-        assert!(!roster.reverted(1, 4, id(1, 2)), "another term's answers are not this one's");
+        assert!(!roster.reverted(1, 4, id(1, 2)), "acknowledgements from another term do not count");
         roster.acknowledge(1, 4, Some(id(2, 3)));
-        assert_eq!(roster.acknowledged(1, 4), Some(id(2, 3)), "a new term begins anew");
+        assert_eq!(roster.acknowledged(1, 4), Some(id(2, 3)), "a new term resets the acknowledgement");
     }
 
     #[test]

@@ -1,9 +1,10 @@
-//! A node that lost its disk comes back at its old address under a new id: the successor of the member that it was.
+//! Automatic replacement: a node that lost its disk returns at its old address under a new id, as the *successor* of
+//! its former member.
 //!
-//! Its id is the configured one plus a multiple of [`SUCCESSOR_STEP`]: node 3 becomes 103, then 203. So nodes that lose their
-//! disks at once never choose the same id, without having to agree on anything. Safety does not rest on the choice: the
-//! leader adds no id that was used, and the vote moves by an ordinary change of the membership, which takes a majority of the
-//! old voters.
+//! The new id is the configured id plus a multiple of [`SUCCESSOR_STEP`]: node 3 becomes 103, then 203. Nodes that lose
+//! their disks at the same time therefore choose different ids without coordination. Safety does not depend on this
+//! choice: the leader never adds an id that was used before, and the vote moves by an ordinary membership change, which
+//! requires a majority of the old voters.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -22,22 +23,22 @@ use crate::types::{Node, NodeId};
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::identity::DiskId;
 
-/// Between the id of a member and that of its successor. Configured ids stay below it.
+/// The difference between a member's id and its successor's. Configured ids must be below this value.
 pub const SUCCESSOR_STEP: u64 = 100;
 
-/// Between two rounds of asking who is there.
+/// Interval between discovery rounds.
 pub const DISCOVER_EVERY: Duration = Duration::from_millis(500);
 
-/// Whether `new` is an id that the node `old` takes after it lost its disk, once or more often.
+/// Returns whether `new` is an id that node `old` would adopt after losing its disk one or more times.
 #[must_use]
 pub fn succeeds(new: NodeId, old: NodeId) -> bool {
     new > old && (new - old).is_multiple_of(SUCCESSOR_STEP)
 }
 
-/// The id for a node with an empty log on `disk`, which goes by `id` so far.
+/// Chooses the id for a node that has an empty log on `disk` and currently uses `id`.
 fn choose(id: NodeId, disk: DiskId, known: &pb::DiscoverResponse) -> NodeId {
     let disk = wire::disk(disk);
-    // A cluster of five forms without its last member, whose disk nobody knows then.
+    // A cluster of five can form without its last member, whose disk id is then unknown.
     let is_mine = |member: &pb::KnownMember| member.disk.is_empty() || member.disk == disk;
     let is_free = |id: &NodeId| match known.members.iter().find(|member| member.node == *id) {
         Some(member) => is_mine(member),
@@ -47,25 +48,25 @@ fn choose(id: NodeId, disk: DiskId, known: &pb::DiscoverResponse) -> NodeId {
 }
 
 impl Peers {
-    /// The id that this node, whose log is empty, has to have by what the nodes at these addresses know. It is the present
-    /// one when none of them knows a cluster.
+    /// Returns the id that this node, whose log is empty, must use according to the nodes in `others`. Returns the
+    /// current id if none of them belongs to a cluster.
     pub async fn id_to_take(&self, others: &BTreeMap<NodeId, Node>) -> NodeId {
         let answers = join_all(others.iter().map(|(&id, node)| self.discover(id, node))).await;
         let newest = answers.into_iter().flatten().max_by_key(|known| known.membership_id.map(wire::parse_log_id));
         newest.map_or(self.me(), |known| choose(self.me(), self.disk(), &known))
     }
 
-    /// Asks whoever is at the address of the member `id`.
+    /// Queries whichever node runs at the address of member `id`.
     async fn discover(&self, id: NodeId, node: &Node) -> Option<pb::DiscoverResponse> {
         let request = pb::DiscoverRequest { header: Some(self.route(id).header()) };
         let ask = |mut client: Client| async move { client.discover(request).await };
         let answer = self.ask(id, node, self.config().call_timeout, ask).await;
-        answer.inspect_err(|status| tracing::debug!(%node, %status, "nobody is discovered")).ok()
+        answer.inspect_err(|status| tracing::debug!(%node, %status, "discovery request failed")).ok()
     }
 }
 
 impl Service {
-    /// Who this node is, and which members it knows.
+    /// Returns this node's id and the members that it knows.
     pub(crate) fn known_members(&self) -> pb::DiscoverResponse {
         let membership = status::metrics(&self.raft).membership_config;
         let known = |(&id, node): (&NodeId, &Node)| {
@@ -82,10 +83,10 @@ impl Service {
 }
 
 impl Replica {
-    /// As the leader, replaces each member at whose address its successor answers, until the node is shut down.
+    /// On the leader, replaces each member whose successor responds at its address, until the node shuts down.
     ///
     /// # Errors
-    /// Never; it ends with the node.
+    /// Never fails. The task ends with the node.
     pub async fn replace_by_successors(&self) -> Result<(), Fault> {
         loop {
             sleep(DISCOVER_EVERY).await;
@@ -95,18 +96,20 @@ impl Replica {
             let status = self.status();
             for (&old, member) in status.members.iter().filter(|(id, _)| **id != status.node) {
                 let found = self.shared.peers.discover(old, &member.node).await;
-                // For a while a name may lead to any other node, which got the address.
+                // A host name may briefly resolve to an unrelated node that took over the IP address.
                 let Some(new) = found.map(|found| found.node).filter(|new| succeeds(*new, old)) else { continue };
                 match self.replace_in_place(old, new, &member.node, member.voter).await {
                     Ok(()) => tracing::warn!(old, new, "a node that lost its disk was replaced by its successor"),
                     Err(MembershipError::NotInSync { .. }) => {}
-                    Err(error) => tracing::warn!(old, new, %error, "a node that lost its disk is not replaced yet"),
+                    Err(error) => {
+                        tracing::warn!(old, new, %error, "failed to replace a node that lost its disk; will retry")
+                    }
                 }
             }
         }
     }
 
-    /// Each step can be repeated, so that the next round, or the next leader, goes on where this one stopped.
+    /// Replaces `old` with `new`. Every step is idempotent, so the next round or the next leader can resume.
     async fn replace_in_place(&self, old: NodeId, new: NodeId, at: &Node, votes: bool) -> Result<(), MembershipError> {
         self.add_member(new, Node::at(&at.raft, &at.client)).await?;
         if votes { self.replace(old, new).await } else { self.remove(old).await }
@@ -129,12 +132,12 @@ mod tests {
             choose(id, mine, &pb::DiscoverResponse { members, used_ids, ..Default::default() })
         };
         assert_eq!(chosen(3, &[], &[]), 3, "there is no cluster yet");
-        assert_eq!(chosen(3, &[(3, Some(mine))], &[3]), 3, "it has just formed");
-        assert_eq!(chosen(3, &[(3, None)], &[3]), 3, "it formed before this node came");
-        assert_eq!(chosen(4, &[(3, Some(lost))], &[3]), 4, "a further node");
+        assert_eq!(chosen(3, &[(3, Some(mine))], &[3]), 3, "the cluster has just formed");
+        assert_eq!(chosen(3, &[(3, None)], &[3]), 3, "the cluster formed before this node started");
+        assert_eq!(chosen(4, &[(3, Some(lost))], &[3]), 4, "an additional node");
         assert_eq!(chosen(3, &[(3, Some(lost))], &[]), 103, "the membership is not applied yet");
-        assert_eq!(chosen(3, &[(103, Some(lost))], &[3, 103]), 203, "lost again");
-        assert_eq!(chosen(103, &[(3, Some(lost)), (103, Some(mine))], &[3, 103]), 103, "it has just been added");
+        assert_eq!(chosen(3, &[(103, Some(lost))], &[3, 103]), 203, "the disk was lost again");
+        assert_eq!(chosen(103, &[(3, Some(lost)), (103, Some(mine))], &[3, 103]), 103, "the node has just been added");
     }
 
     #[test]

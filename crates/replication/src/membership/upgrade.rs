@@ -1,7 +1,8 @@
-//! The feature level: what the members know, and when it is raised.
+//! Feature level upgrades.
 //!
-//! The level is part of the state and raised by an entry of the log, so that all replicas change their rules at the
-//! same place. A version that does not know the level cannot go on from there: so every member is asked first.
+//! The feature level is part of the state and is raised by a log entry, so that all replicas switch rules at the same
+//! log index. A version that does not support the level cannot apply the log past that entry, so every member is
+//! queried first.
 
 use std::sync::atomic::Ordering;
 
@@ -19,20 +20,21 @@ use counterfoil_core::command::{Command, Proposal};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::Sequence;
 
-/// A raised level.
+/// The result of raising the feature level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Upgraded {
-    /// The level until now.
+    /// The previous level.
     pub from: u32,
-    /// The level from now on.
+    /// The new level.
     pub to: u32,
 }
 
 impl Replica {
-    /// Raises the feature level to the newest that this version knows.
+    /// Raises the feature level to the highest that this version supports.
     ///
     /// # Errors
-    /// When a member does not know it or does not answer; see [`MembershipError`].
+    /// Returns a [`MembershipError`] if a member does not support that level or does not respond, or if this node is
+    /// not a leader with a quorum.
     pub async fn upgrade(&self) -> Result<Upgraded, MembershipError> {
         let view = self.view().await?;
         let known = self.shared.peers.config().level_known;
@@ -41,37 +43,38 @@ impl Replica {
             .await
             .into_iter()
             .filter_map(|(id, level)| match level {
-                None => Some(format!("node {id} does not answer")),
-                Some(level) if level < known => Some(format!("node {id} knows up to level {level}")),
+                None => Some(format!("node {id} does not respond")),
+                Some(level) if level < known => Some(format!("node {id} supports up to level {level}")),
                 Some(_) => None,
             })
             .collect();
         if !lacking.is_empty() && !injected_bugs::is_active(Bug::LevelUnasked) {
-            return refused(format!("level {known} has to be known to every member: {}", lacking.join(", ")));
+            return refused(format!("every member must support feature level {known}: {}", lacking.join(", ")));
         }
         self.raise(known, &[]).await
     }
 
-    /// Lets a new cluster begin with the newest level that its members know and with these commands, before it takes
-    /// others. One that has a history keeps its level until an operator raises it.
+    /// Starts a new cluster at the highest level that all members support, and applies the commands in `first` before
+    /// any others are accepted. A cluster that already has events keeps its level until an operator raises it.
     pub async fn settle(&self, first: &[Command]) {
         let pace = self.shared.peers.config().heartbeat;
         let mut published = self.published();
         loop {
             let metrics = status::metrics(&self.shared.raft);
-            // A leader has to apply what it took over before it knows whether that is a history.
+            // A leader must apply the entries that it inherited before it can tell whether there are events.
             if metrics.state == ServerState::Leader && self.barrier().await.is_ok() {
                 let sequence = self.state().read(|ledger| ledger.sequence()).await;
                 if sequence.is_ok_and(|sequence| sequence > Sequence(0)) {
                     break;
                 }
                 let own = self.shared.peers.config().level_known;
-                // Who does not answer was configured with the others, and runs what they run.
+                // A member that does not respond was configured with the others, so assume that it runs the same
+                // version.
                 let levels = self.levels(metrics.membership_config.membership()).await;
                 let level = levels.into_iter().filter_map(|(_, level)| level).fold(own, u32::min);
                 match self.raise(level, first).await {
                     Ok(_) => break,
-                    Err(error) => tracing::debug!(%error, "the feature level is not settled yet"),
+                    Err(error) => tracing::debug!(%error, "failed to set the initial feature level; will retry"),
                 }
             }
             match timeout(pace, published.wait_for(|now| now.sequence > Sequence(0))).await {
@@ -82,7 +85,7 @@ impl Replica {
         self.shared.level_settled.store(true, Ordering::Relaxed);
     }
 
-    /// The newest level that each other member knows; `None` when it does not answer.
+    /// Returns the highest level that each other member supports, or `None` for a member that does not respond.
     async fn levels(&self, membership: &Membership) -> Vec<(NodeId, Option<u32>)> {
         let others = membership.nodes().filter(|(id, _)| **id != self.shared.peers.me());
         let ask = |(&id, node)| async move { (id, self.contact(id, node).await.ok().map(|contact| contact.level)) };

@@ -1,7 +1,7 @@
-//! The bytes of log entries, votes, marks and memberships, in the log and between nodes.
+//! The binary encoding of log entries, votes, log ids and memberships, on disk and between nodes.
 //!
-//! A log entry is a tag and its payload; a proposal's payload is the proposal's own bytes, so
-//! that neither the log nor the wire copies or reads it.
+//! A log entry is a tag byte followed by its payload. A proposal's payload is the proposal's own encoding, so neither
+//! the log nor the transport has to copy or parse it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,23 +15,23 @@ use counterfoil_core::{Decode, DecodeError, Encode, Reader};
 use counterfoil_store::Position;
 use counterfoil_store::identity::DiskId;
 
-/// Stands for a disk that is not known.
+/// Encodes an unknown disk id.
 const NO_DISK: DiskId = DiskId(0);
 
 const TAG_BLANK: u8 = 0;
 const TAG_MEMBERSHIP: u8 = 2;
 
-/// The log position of a Raft log id: a term has one leader at most, so it says the same.
+/// Converts a Raft log id to a log position. They are equivalent, because a term has at most one leader.
 pub(crate) fn position(id: LogId) -> Position {
     Position { term: Term(*id.committed_leader_id().to_owned()), index: LogIndex(id.index) }
 }
 
-/// The Raft log id of a log position.
+/// Converts a log position to a Raft log id.
 pub(crate) fn log_id(position: Position) -> LogId {
     LogId::new_term_index(position.term.0, position.index.0)
 }
 
-/// An entry's payload, with its tag.
+/// Encodes an entry's payload with its tag.
 pub(crate) fn encode_payload(payload: &EntryPayload<ProposalBytes, u64, Node>) -> Bytes {
     match payload {
         EntryPayload::Blank => Bytes::from_static(&[TAG_BLANK]),
@@ -44,7 +44,7 @@ pub(crate) fn encode_payload(payload: &EntryPayload<ProposalBytes, u64, Node>) -
     }
 }
 
-/// An entry from its place and its tagged payload.
+/// Decodes an entry from its position and its tagged payload.
 pub(crate) fn decode_entry(position: Position, bytes: Bytes) -> Result<Entry, DecodeError> {
     let payload = match bytes.first() {
         Some(&TAG_BLANK) if bytes.len() == 1 => EntryPayload::Blank,
@@ -57,7 +57,7 @@ pub(crate) fn decode_entry(position: Position, bytes: Bytes) -> Result<Entry, De
     Ok(Entry { log_id: log_id(position), payload })
 }
 
-/// Appends a membership: the voter sets (two while a change is under way), then every member.
+/// Appends a membership: the voter sets (two during joint consensus), then every member.
 pub(crate) fn encode_membership(membership: &Membership, out: &mut Vec<u8>) {
     let sets: Vec<Vec<u64>> = membership.get_joint_config().iter().map(|set| set.iter().copied().collect()).collect();
     (sets.len() as u32).encode(out);
@@ -76,7 +76,7 @@ pub(crate) fn encode_membership(membership: &Membership, out: &mut Vec<u8>) {
     }
 }
 
-/// Reads a membership that fills `bytes`.
+/// Decodes a membership, consuming all of `bytes`.
 pub(crate) fn decode_membership(bytes: &[u8]) -> Result<Membership, DecodeError> {
     let mut input = Reader::new(bytes);
     let mut sets = Vec::new();
@@ -95,13 +95,13 @@ pub(crate) fn decode_membership(bytes: &[u8]) -> Result<Membership, DecodeError>
     Membership::new(sets, nodes).map_err(|_| DecodeError::UnknownTag("membership", 0))
 }
 
-/// Appends what the state keeps of the membership: the membership, and every id that was ever used.
+/// Appends the membership as the state stores it, together with every node id that was ever used.
 pub(crate) fn encode_roll(membership: &Membership, used: &BTreeSet<NodeId>, out: &mut Vec<u8>) {
     used.iter().copied().collect::<Vec<u64>>().encode(out);
     encode_membership(membership, out);
 }
 
-/// Reads what the state keeps of the membership, which fills `bytes`.
+/// Decodes the output of `encode_roll`, consuming all of `bytes`.
 pub(crate) fn decode_roll(bytes: &[u8]) -> Result<(Membership, BTreeSet<NodeId>), DecodeError> {
     let mut input = Reader::new(bytes);
     let used = Vec::<u64>::decode(&mut input)?.into_iter().collect();
@@ -114,7 +114,7 @@ fn decode_text(input: &mut Reader<'_>) -> Result<String, DecodeError> {
     String::from_utf8(bytes.to_vec()).map_err(|_| DecodeError::UnknownTag("address", bytes[0]))
 }
 
-/// A vote's bytes.
+/// Encodes a vote.
 pub(crate) fn encode_vote(vote: &Vote) -> Bytes {
     let mut out = Vec::with_capacity(17);
     vote.leader_id.term.encode(&mut out);
@@ -123,7 +123,7 @@ pub(crate) fn encode_vote(vote: &Vote) -> Bytes {
     out.into()
 }
 
-/// Reads a vote that fills `bytes`.
+/// Decodes a vote, consuming all of `bytes`.
 pub(crate) fn decode_vote(bytes: &[u8]) -> Result<Vote, DecodeError> {
     let mut input = Reader::new(bytes);
     let term = u64::decode(&mut input)?;
@@ -133,7 +133,7 @@ pub(crate) fn decode_vote(bytes: &[u8]) -> Result<Vote, DecodeError> {
     Ok(Vote { leader_id: RaftLeaderId::new(term, node), committed })
 }
 
-/// A log id's bytes.
+/// Encodes a log id.
 pub(crate) fn encode_log_id(id: LogId) -> Bytes {
     let mut out = Vec::with_capacity(16);
     let place = position(id);
@@ -142,7 +142,7 @@ pub(crate) fn encode_log_id(id: LogId) -> Bytes {
     out.into()
 }
 
-/// Reads a log id that fills `bytes`.
+/// Decodes a log id, consuming all of `bytes`.
 pub(crate) fn decode_log_id(bytes: &[u8]) -> Result<LogId, DecodeError> {
     let mut input = Reader::new(bytes);
     let term = u64::decode(&mut input)?;
@@ -186,14 +186,14 @@ mod tests {
         encode_membership(&membership(), &mut bytes);
         assert_eq!(decode_membership(&bytes).unwrap(), membership());
         for len in 0..bytes.len() {
-            assert!(decode_membership(&bytes[..len]).is_err(), "cut at {len}");
+            assert!(decode_membership(&bytes[..len]).is_err(), "truncated at {len}");
         }
         let used = BTreeSet::from([1, 2, 3, 4, 5, 9]);
         let mut bytes = Vec::new();
         encode_roll(&membership(), &used, &mut bytes);
         assert_eq!(decode_roll(&bytes).unwrap(), (membership(), used));
         for len in 0..bytes.len() {
-            assert!(decode_roll(&bytes[..len]).is_err(), "cut at {len}");
+            assert!(decode_roll(&bytes[..len]).is_err(), "truncated at {len}");
         }
     }
 

@@ -1,4 +1,4 @@
-//! openraft's log storage over [`counterfoil_store::log`].
+//! Implements openraft's log storage on [`counterfoil_store::log`].
 
 use std::fmt::Debug;
 use std::io;
@@ -18,7 +18,7 @@ use counterfoil_core::types::LogIndex;
 use counterfoil_store::StoreError;
 use counterfoil_store::log::{Done, Log, LogEntry};
 
-/// The log, as openraft wants it. Clones share it.
+/// Adapts the write-ahead log to openraft. Clones share the log.
 #[derive(Debug, Clone)]
 pub struct LogStore {
     log: Log,
@@ -26,13 +26,13 @@ pub struct LogStore {
 }
 
 impl LogStore {
-    /// Puts openraft's interface over an open log. Every error is reported as a fault.
+    /// Wraps an open log. Every storage error is reported as a fault.
     #[must_use]
     pub fn new(log: Log, faults: FaultCell) -> Self {
         Self { log, faults }
     }
 
-    /// Reports the fault, and says it in openraft's words.
+    /// Reports the error as a fault and converts it for openraft.
     fn fail(&self, error: StoreError) -> io::Error {
         fail(&self.faults, error)
     }
@@ -40,7 +40,7 @@ impl LogStore {
     /// Waits for an operation of the log thread.
     async fn wait(&self, start: impl FnOnce(&Log, Done)) -> io::Result<()> {
         let (sender, receiver) = oneshot::channel();
-        // The receiver is gone only when openraft is; nobody needs the answer then.
+        // The receiver is only dropped when openraft has stopped, and then the result is not needed.
         start(&self.log, Box::new(move |result| drop(sender.send(result))));
         match receiver.await {
             Ok(result) => result.map_err(|error| self.fail(error)),
@@ -48,7 +48,7 @@ impl LogStore {
         }
     }
 
-    /// The entries from `from` on, as many as one step may hold but at least one if there is one.
+    /// Reads entries starting at `from`, up to `ENTRIES_BYTES_MAX` bytes, but at least one entry if any exists.
     fn read_some(&self, from: u64, to: u64) -> io::Result<Vec<Entry>> {
         if from >= to {
             return Ok(Vec::new());
@@ -65,7 +65,7 @@ impl LogStore {
         })
     }
 
-    /// The first and the one past the last index of a range, within what the log holds.
+    /// Clamps a range to the entries in the log. Returns the start and the exclusive end.
     fn clip(&self, range: &impl RangeBounds<u64>) -> (u64, u64) {
         let bounds = self.log.bounds();
         let first = bounds.purged.map_or(0, |purged| purged.index.0 + 1);
@@ -84,7 +84,7 @@ impl LogStore {
     }
 }
 
-/// Reports the fault, and says it in openraft's words.
+/// Reports the error as a fault and converts it for openraft.
 pub(crate) fn fail(faults: &FaultCell, error: StoreError) -> io::Error {
     faults.report(Fault::Store(error.clone()));
     io::Error::other(error)
@@ -108,7 +108,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
         let (from, to) = self.clip(&(start..end));
-        // Others than those asked for would be taken for them.
+        // If `start` was purged, return nothing: openraft would mistake later entries for the requested ones.
         if from == start { self.read_some(from, to) } else { Ok(Vec::new()) }
     }
 
@@ -127,7 +127,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
     }
 }
 
-/// Reads a range step by step, so that a long one is never in memory whole.
+/// Reads a range in chunks, so that a long range is never fully in memory.
 struct StepReader {
     store: LogStore,
     next: u64,
@@ -190,7 +190,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
         let read = |bytes: bytes::Bytes| codec::decode_log_id(&bytes).map_err(io::Error::other);
         let committed = self.log.committed().map(read).transpose()?;
-        // openraft applies up to there at a start, and ends when an entry is missing.
+        // At startup openraft applies up to this entry, and fails if an entry is missing.
         Ok(committed.min(self.log.bounds().last.map(codec::log_id)))
     }
 

@@ -1,4 +1,4 @@
-//! The storage, network and runtime traits that openraft requires.
+//! The storage, network and runtime traits that openraft requires, and the encoding of its types.
 
 pub(crate) mod codec;
 pub(crate) mod log_store;

@@ -1,4 +1,4 @@
-//! openraft's network over the connections to the [`peers`](crate::transport::peers).
+//! Implements openraft's network on the connections in [`peers`](crate::transport::peers).
 
 use std::future::Future;
 use std::time::Duration;
@@ -29,13 +29,13 @@ use crate::types::{Node, NodeId, TypeConfig, Vote};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_proto::raft::v1 as pb;
 
-/// openraft's way to one peer.
+/// openraft's client for one peer.
 #[derive(Debug, Clone)]
 pub struct Peer {
     peers: Peers,
     target: NodeId,
     node: Node,
-    /// Heartbeats go as single calls on the control connection.
+    /// Whether this client sends heartbeats, which are unary calls on the control connection.
     heartbeats: bool,
 }
 
@@ -44,7 +44,7 @@ impl Peer {
         self.peers.route(self.target)
     }
 
-    /// Where it is reached now: openraft keeps a stream's target as it was when the stream began.
+    /// Returns the peer's current address. openraft keeps the address from when the stream was created.
     fn node(&self) -> Node {
         self.peers.roster().node(self.target).unwrap_or_else(|| self.node.clone())
     }
@@ -63,7 +63,7 @@ impl Peer {
         answer.map_err(|status| self.error(action, limit, &status))
     }
 
-    /// A failed call in openraft's words. Everything but a time-out says to wait before the next try.
+    /// Converts a failed call for openraft. Every error except a timeout makes it back off before retrying.
     fn error(&self, action: RPCTypes, timeout: Duration, status: &Status) -> RPCError<TypeConfig> {
         if status.code() == tonic::Code::DeadlineExceeded {
             return RPCError::Timeout(Timeout { action, id: self.peers.me(), target: self.target, timeout });
@@ -120,14 +120,14 @@ impl NetStreamAppend<TypeConfig> for Peer {
 }
 
 impl Peer {
-    /// A voter's answer; whether it is under repair is kept, to be shown.
+    /// Parses a vote response, and records for the status whether the voter is under repair.
     fn read_ballot(&self, answer: Option<pb::BallotAnswer>) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let under_repair = answer.as_ref().is_some_and(|answer| answer.under_repair);
         self.peers.roster().note_repair(self.target, under_repair);
         wire::parse_ballot_answer(answer).map_err(|error| unreachable(&error))
     }
 
-    /// Each request as a call of its own, in order.
+    /// Sends each request as a unary call, in order.
     fn heartbeats<'s, S>(
         &'s self,
         input: S,

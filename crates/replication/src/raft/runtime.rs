@@ -1,4 +1,4 @@
-//! The runtime as openraft uses it: tokio, with the machine's randomness, which can be simulated.
+//! openraft's async runtime: tokio, with randomness from [`counterfoil_machine`] so that it can be simulated.
 
 use std::future::Future;
 use std::io;
@@ -12,7 +12,7 @@ use rand::rngs::SmallRng;
 
 use counterfoil_machine as machine;
 
-/// tokio with the machine's randomness.
+/// The tokio runtime with a replaceable source of randomness.
 #[derive(Debug)]
 pub struct Runtime(TokioRuntime);
 

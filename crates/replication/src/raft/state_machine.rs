@@ -1,4 +1,4 @@
-//! openraft's state machine over the apply thread, and its snapshots.
+//! Implements openraft's state machine and snapshots on the apply thread.
 
 use std::io;
 
@@ -20,25 +20,25 @@ use counterfoil_store::journal::JournalReader;
 use counterfoil_store::snapshot::{self as files, Incoming, ReceivedSnapshot, SnapshotJob, Snapshots};
 use counterfoil_store::{Position, StoreError};
 
-/// Entries handed to the apply thread at once.
+/// Maximum number of entries passed to the apply thread in one job.
 const ENTRIES_PER_JOB: usize = 64;
 
 /// A snapshot's content.
 #[derive(Debug)]
 pub enum SnapshotData {
-    /// The state before the first entry: nothing.
+    /// The empty state before the first entry.
     Empty,
-    /// One of this node's files, to be sent.
+    /// A local snapshot file, to be sent.
     Local(LocalSnapshot),
-    /// One that came over the network, verified, to be installed.
+    /// A received and verified snapshot, to be installed.
     Received(Box<Received>),
 }
 
-/// A snapshot that came over the network, and the turn of its transfer: the next one removes the files of this one when
-/// it begins, so that it waits until they are installed.
+/// A received snapshot and its transfer lock. A new transfer deletes the files of the previous one, so the lock makes
+/// it wait until they are installed.
 #[derive(Debug)]
 pub struct Received {
-    /// What came.
+    /// The snapshot.
     pub snapshot: ReceivedSnapshot,
     pub(crate) turn: OwnedMutexGuard<()>,
 }
@@ -48,22 +48,22 @@ pub struct Received {
 pub struct LocalSnapshot {
     /// The file.
     pub meta: files::SnapshotMeta,
-    /// What opens it.
+    /// The snapshot store that opens the file.
     pub snapshots: Snapshots,
-    /// What reads the journal.
+    /// The journal reader.
     pub journal: JournalReader,
 }
 
 impl LocalSnapshot {
-    /// What a sender announces.
+    /// Returns the description that a sender announces.
     #[must_use]
     pub fn incoming(&self) -> Incoming {
         Incoming { position: self.meta.position, sequence: self.meta.checkpoint.sequence, bytes: self.meta.bytes }
     }
 }
 
-/// One step through a journal that is sent: encoded records from `from` on, each behind its length
-/// as [`JournalReader::read_encoded`] gives them, and the sequence that follows them. Blocks.
+/// Reads the next batch of journal records to send, starting at `from`. Returns the length-prefixed records, as from
+/// [`JournalReader::read_encoded`], and the sequence that follows them. Blocks.
 pub(crate) fn read_journal(
     journal: &JournalReader,
     from: Sequence,
@@ -88,11 +88,11 @@ pub struct StateMachine {
     apply: ApplyHandle,
 }
 
-/// openraft's handle, with this state machine.
+/// The openraft handle for this state machine.
 pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;
 
 impl StateMachine {
-    /// Puts openraft's interface over an apply thread, which must be running.
+    /// Wraps an apply thread, which must be running.
     #[must_use]
     pub fn new(apply: ApplyHandle) -> Self {
         Self { apply }
@@ -129,10 +129,10 @@ impl StateMachine {
     }
 }
 
-/// A snapshot in openraft's words.
+/// openraft's snapshot type.
 pub(crate) type RaftSnapshot = openraft::alias::SnapshotOf<TypeConfig, SnapshotData>;
 
-/// The description of the state at a checkpoint.
+/// Returns the snapshot metadata of a checkpoint.
 pub(crate) fn snapshot_meta(checkpoint: &Checkpoint) -> io::Result<SnapshotMeta> {
     Ok(SnapshotMeta {
         last_log_id: checkpoint.position.map(codec::log_id),
@@ -150,7 +150,7 @@ fn stored_membership(stored: Option<&(Position, bytes::Bytes)>) -> io::Result<St
     }
 }
 
-/// Writes a snapshot of the state as it was when the builder was made, or a little later.
+/// Writes a snapshot of the state as of the builder's creation, or slightly later.
 #[derive(Debug)]
 pub struct SnapshotBuilder {
     machine: StateMachine,
@@ -166,7 +166,7 @@ impl RaftSnapshotBuilder<TypeConfig> for SnapshotBuilder {
         };
         let faults = self.machine.apply.faults().clone();
         let meta = blocking(|| job.run()).await?.map_err(|error| match error {
-            // The node stops: that is no fault, nor is it to hide one.
+            // The node is stopping. That is not a fault, and reporting it could mask a real one.
             StoreError::Closed => io::Error::other(error),
             error => fail(&faults, error),
         })?;
@@ -227,8 +227,8 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<RaftSnapshot>> {
         let applied = self.apply.applied().await?;
-        // After a crash the stored state can be older than the newest snapshot. The log brings it
-        // up again; to install the snapshot over it would cost more and lose the journal between.
+        // After a crash the stored state can be older than the newest snapshot. Replaying the log catches it up.
+        // Installing the snapshot instead would cost more and lose the journal records in between.
         let latest = self.apply.snapshots().latest().filter(|meta| Some(meta.position) <= applied.position);
         latest.map(|meta| self.snapshot(meta)).transpose()
     }

@@ -1,7 +1,7 @@
-//! Records of the journal from one node to another that has damaged blocks (see [`counterfoil_store::journal`]).
+//! Repairs corrupt journal blocks with records fetched from other nodes (see [`counterfoil_store::journal`]).
 //!
-//! It is asked for before the node takes part in anything: its log and its vote are whole, and nothing is
-//! acknowledged or voted meanwhile. Whoever answers is believed because of the digests alone.
+//! This runs before the node joins Raft. Its log and vote are intact, and it neither acknowledges entries nor votes in
+//! the meantime. Fetched records are trusted only because they match the journal's digests.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -22,17 +22,16 @@ use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::Disk;
 use counterfoil_store::journal::{DamagedBlock, JournalReader, mend};
 
-/// How long the others may take to give what is missing, before the node is repaired in another way.
+/// How long to try fetching the records before falling back to a full repair.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Between two rounds of asking.
+/// Pause between rounds of requests.
 const ROUND: Duration = Duration::from_millis(250);
 
-/// Makes damaged blocks good from the records of other nodes. Returns how many bytes came; why it was not possible
-/// otherwise.
+/// Repairs corrupt blocks with records from other nodes. Returns the number of bytes received.
 ///
 /// # Errors
-/// When nobody gave the right records in time, or the disk failed.
+/// Returns the reason if no node supplied the correct records in time, or if the disk failed.
 pub async fn mend_from(
     peers: &Peers,
     others: &BTreeMap<NodeId, Node>,
@@ -45,7 +44,7 @@ pub async fn mend_from(
         let damage = block.to_string();
         let (from, bytes) = mend_one(peers, others, disk, block, until).await?;
         came += bytes;
-        tracing::info!(damage, node = from, bytes, "a block of the journal was made good from another node");
+        tracing::info!(damage, node = from, bytes, "repaired a journal block from another node");
     }
     Ok(came)
 }
@@ -85,18 +84,18 @@ async fn fetch(peers: &Peers, id: NodeId, node: &Node, (first, last): (Sequence,
     let mut parts = peers.ask(id, node, limit, ask).await?;
     let mut records = Vec::new();
     loop {
-        let late = |_| Status::deadline_exceeded("it sends no more");
+        let late = |_| Status::deadline_exceeded("the journal transfer stalled");
         let Some(part) = timeout(peers.config().snapshot_timeout, parts.message()).await.map_err(late)?? else {
             return Ok(records);
         };
         if records.len() + part.records.len() > JOURNAL_BATCH_BYTES_MAX {
-            return Err(Status::out_of_range("more than a block has"));
+            return Err(Status::out_of_range("received more data than a journal block can hold"));
         }
         records.extend_from_slice(&part.records);
     }
 }
 
-/// The records of these events, as they are read, in parts.
+/// Streams the records of the events `first..=last` in parts, reading them on demand.
 pub(crate) fn records(
     journal: JournalReader,
     first: Sequence,

@@ -1,26 +1,30 @@
-//! A node whose log was damaged, while the others bring it up again.
+//! Repair of a node whose Raft log was corrupt, while it catches up from the other nodes.
 //!
-//! Its log does not hold all that it acknowledged (see [`counterfoil_store::repair`]). Raft's proof needs
-//! that of a voter at the moment it votes (section 5.4.1), and of nothing else: so until the log holds it
-//! again the node neither votes nor asks to lead, and takes what a leader sends it, truthfully acknowledging
-//! what it has. That no vote is given twice, and no leader followed that is older than one it obeyed, is what the
-//! vote, which was kept, is for. Alagappan et al., "Protocol-Aware Recovery for Consensus-Based
-//! Storage" (FAST '18) have the same rule.
+//! The node's log no longer holds every entry that it acknowledged (see [`counterfoil_store::repair`]). Raft's safety
+//! proof requires that only of a voter at the moment it votes (section 5.4.1). So until its log holds those entries
+//! again, the node neither votes nor campaigns. It accepts entries from a leader and acknowledges only what it really
+//! has. Its vote was preserved, so it never votes twice in a term, and never follows a leader older than one it has
+//! already followed. Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST '18), use the same
+//! rule.
 //!
-//! **When it is over.** Every answer to a leader carries the number of this start of the repair. A leader that hears a
-//! number for the first time notes the last index of its log, *then*, and sends both back with its heartbeats. All that
-//! the node ever acknowledged that counts is in that log up to there: what it acknowledged to this very leader was
-//! in it before; what it acknowledged to an older one is in it if it was, or will be, committed, since this leader
-//! was elected by a majority in each of whose members but this node the proof holds, and this node gave no vote since.
-//! So when a heartbeat with its own number, of a leader that it obeys, says that its log matches the leader's up
-//! to that index, its log holds everything again. A goal of an earlier start would not do: the entry could
-//! have been acknowledged in between.
+//! **When repair completes.** Each repair attempt (each start of the process) has a number, which the node includes in
+//! every response to a leader. When a leader first sees a number, it records its last log index at that moment as the
+//! *goal*, and returns both in its heartbeats. Up to the goal, the leader's log holds every entry that this node
+//! acknowledged and that is or will be committed:
 //!
-//! **An exception.** When the log itself was whole and only the state was lost, its last entry is known. Then the
-//! node votes for candidates whose log is at least that far, as a voter with that log would.
+//! 1. Entries acknowledged to this leader were already in its log.
+//! 2. Entries acknowledged to earlier leaders are there by Raft's election restriction: it holds for every other member
+//!    of the quorum that elected this leader, and this node has not voted since its log became corrupt.
 //!
-//! Two of three voters under repair elect nobody: of the third one's log nobody could say whether it has all that was
-//! acknowledged. Only when the third leads already do they come up again.
+//! Repair therefore completes when the node accepts a heartbeat that carries its own attempt number and shows that its
+//! log matches the leader's up to the goal. The goal of an earlier attempt is not sufficient, because the node may have
+//! acknowledged more entries since that goal was set.
+//!
+//! **An exception.** If the log itself was intact and only the state was lost, the log's last entry is known. The node
+//! then votes for candidates whose log is at least as up to date, as a voter with that log would.
+//!
+//! If two of three voters are under repair, no leader can be elected, because it is impossible to tell whether the
+//! third log holds every acknowledged entry. The two recover only if the third node is already the leader.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -40,52 +44,52 @@ use counterfoil_store::log::Log;
 use counterfoil_store::repair::{self as store, Came, RepairHistory};
 use counterfoil_store::{Disk, Position, StoreError};
 
-/// How a node is repaired, for those who ask.
+/// A node's repair status.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct RepairStatus {
-    /// Repairs that were done on this data folder.
+    /// Number of completed repairs of this data directory.
     pub count: u64,
-    /// The one under way.
+    /// The repair in progress.
     pub now: Option<UnderRepair>,
-    /// The last one that was done.
+    /// The last completed repair.
     pub last: Option<LastRepair>,
 }
 
-/// A repair under way.
+/// A repair in progress.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct UnderRepair {
-    /// What was damaged, and where.
+    /// A description of the corruption and its location.
     pub cause: String,
-    /// The folder below the data folder with the damaged files.
+    /// The subdirectory of the data directory to which the corrupt files were moved.
     pub aside: String,
-    /// When it was begun, in milliseconds since the Unix epoch.
+    /// The start time, in milliseconds since the Unix epoch.
     pub begun_ms: u64,
-    /// The last log index that the node must have; `None` until a leader has said so.
+    /// The log index that the node must reach. `None` until a leader has set it.
     pub goal: Option<u64>,
-    /// The last one that it is known to have.
+    /// The log index that the node is known to have reached.
     pub matched: u64,
 }
 
-/// A repair that is done.
+/// A completed repair.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LastRepair {
-    /// What was damaged, and where.
+    /// A description of the corruption and its location.
     pub cause: String,
-    /// The folder below the data folder with the damaged files.
+    /// The subdirectory of the data directory to which the corrupt files were moved.
     pub aside: String,
-    /// When it was begun and ended, in milliseconds since the Unix epoch.
+    /// The start time, in milliseconds since the Unix epoch.
     pub begun_ms: u64,
-    /// See there.
+    /// The end time, in milliseconds since the Unix epoch.
     pub ended_ms: u64,
-    /// The leader that sent the last of what was missing.
+    /// The leader that sent the last of the missing data.
     pub from: NodeId,
-    /// Log entries that came.
+    /// Number of log entries received.
     pub entries: u64,
-    /// Bytes that came, of entries, snapshots and journal.
+    /// Bytes received: log entries, snapshots and journal records.
     pub bytes: u64,
 }
 
-/// The repair of this node, or that there is none. Clones share it.
+/// This node's repair state, whether or not a repair is in progress. Clones share it.
 #[derive(Debug, Clone)]
 pub struct Repair {
     shared: Arc<RepairInner>,
@@ -95,7 +99,7 @@ pub struct Repair {
 struct RepairInner {
     disk: Disk,
     dir: PathBuf,
-    /// Tells this start from those before; never 0.
+    /// The attempt number, which distinguishes this process start from earlier ones. Never 0.
     number: u64,
     inner: Mutex<RepairState>,
 }
@@ -106,25 +110,25 @@ struct RepairState {
     came: Came,
     goal: Option<u64>,
     matched: u64,
-    /// The end is being written.
+    /// Whether the completion is being written to disk.
     ending: bool,
-    /// openraft was told not to ask to lead.
+    /// Whether elections are disabled in openraft.
     restrained: bool,
 }
 
-/// What a leader's heartbeat says to a node under repair.
+/// The parts of a leader's heartbeat that matter to a node under repair.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Heartbeat {
-    /// Who leads.
+    /// The leader.
     pub leader: NodeId,
-    /// The entry up to which the node's log was found to be the leader's, by the heartbeat's own check.
+    /// The index up to which the heartbeat's consistency check showed that the node's log matches the leader's.
     pub matched: u64,
-    /// What it must have, if the leader knows of the repair.
+    /// The repair goal, if the leader knows about the repair.
     pub goal: Option<pb::RepairGoal>,
 }
 
 impl Repair {
-    /// What stands in the book of the data folder `dir`.
+    /// Creates the repair state from `book`, the repair history of the data directory `dir`.
     #[must_use]
     pub fn new(disk: Disk, dir: &Path, book: RepairHistory) -> Self {
         let restrained = book.mark.is_some();
@@ -137,18 +141,18 @@ impl Repair {
         self.shared.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether this node is under repair: it may not lead.
+    /// Returns whether this node is under repair, in which case it must not become leader.
     #[must_use]
     pub fn stands(&self) -> bool {
         self.lock().book.mark.is_some()
     }
 
-    /// The number of this repair that every answer carries; 0 when there is none.
+    /// Returns the attempt number to include in every response, or 0 if no repair is in progress.
     pub(crate) fn number(&self) -> u64 {
         if self.stands() { self.shared.number } else { 0 }
     }
 
-    /// Whether this node may vote for a candidate whose log ends there.
+    /// Returns whether this node may vote for a candidate whose log ends at `candidate`.
     pub(crate) fn may_vote(&self, candidate: Option<Position>) -> bool {
         let inner = self.lock();
         match &inner.book.mark {
@@ -157,12 +161,12 @@ impl Repair {
         }
     }
 
-    /// A leader sent entries.
+    /// Counts entries received from a leader.
     pub(crate) fn took_entries(&self, from: NodeId, entries: usize, bytes: usize) {
         self.took(Came { from, entries: entries as u64, bytes: bytes as u64 });
     }
 
-    /// A leader sent a snapshot and the journal that belongs to it.
+    /// Counts a snapshot and its journal records received from a leader.
     pub(crate) fn took_snapshot(&self, from: NodeId, bytes: u64) {
         self.took(Came { from, entries: 0, bytes });
     }
@@ -175,8 +179,8 @@ impl Repair {
         }
     }
 
-    /// What follows from a heartbeat that this node accepted. Returns whether the repair is over with it, which is to
-    /// be written down by [`Self::finish`].
+    /// Processes a heartbeat that this node accepted. Returns whether the goal is reached, in which case the caller
+    /// must persist the completion with [`Self::finish`].
     pub(crate) fn heard(&self, heartbeat: Heartbeat) -> bool {
         let mut inner = self.lock();
         if inner.book.mark.is_none() {
@@ -189,20 +193,20 @@ impl Repair {
         heartbeat.matched >= goal.index
     }
 
-    /// Ends the repair: on disk first, then in what this node does. Once it was begun it goes on, whether or not it is
-    /// waited for.
+    /// Completes the repair: first on disk, then in memory. Once started, it runs to completion even if the future is
+    /// dropped.
     ///
     /// # Errors
-    /// I/O; the node must stop.
+    /// Returns a fault on an I/O error. The node must stop.
     pub(crate) async fn finish(&self) -> Result<(), Fault> {
         let Some((book, came)) = self.begin_end() else { return Ok(()) };
         let ending = self.clone();
         let ended = machine::blocking(move || ending.write_end(book, came)).await;
-        let failed = |error| Fault::Store(StoreError::io("end the repair in", &self.shared.dir, error));
+        let failed = |error| Fault::Store(StoreError::io("complete the repair in", &self.shared.dir, error));
         Ok(ended.map_err(failed)??)
     }
 
-    /// What is to be written, if nobody is at it.
+    /// Returns the data to persist, unless there is no repair or another task is already completing it.
     fn begin_end(&self) -> Option<(RepairHistory, Came)> {
         let mut inner = self.lock();
         if inner.book.mark.is_none() || std::mem::replace(&mut inner.ending, true) {
@@ -211,7 +215,7 @@ impl Repair {
         Some((inner.book.clone(), inner.came))
     }
 
-    /// Writes the end down. Blocks; the lock is not held meanwhile.
+    /// Persists the completion. Blocks, without holding the lock.
     fn write_end(&self, book: RepairHistory, came: Came) -> Result<(), StoreError> {
         let book = store::finish(&self.shared.disk, &self.shared.dir, book, came, machine::unix_ms())?;
         if let Some(done) = &book.last {
@@ -222,14 +226,14 @@ impl Repair {
                 bytes = done.bytes,
                 milliseconds = done.ended_ms.saturating_sub(done.case.begun_ms),
                 aside = done.case.aside(),
-                "repaired by the others: this node votes again"
+                "repair completed: this node votes again"
             );
         }
         self.lock().book = book;
         Ok(())
     }
 
-    /// Lets the node ask to lead again once its repair is over. To be called now and then.
+    /// Re-enables elections once the repair is complete. Must be called periodically.
     pub(crate) fn release(&self, raft: &Raft) {
         let mut inner = self.lock();
         if inner.restrained && inner.book.mark.is_none() {
@@ -238,12 +242,12 @@ impl Repair {
         }
     }
 
-    /// The answer to a request for a vote that this node may not give.
+    /// Returns the response that denies a vote which this node must not grant.
     pub(crate) fn refusal(raft: &Raft) -> VoteResponse<TypeConfig> {
         VoteResponse { vote: raft.metrics().borrow_watched().vote, vote_granted: false, last_log_id: None }
     }
 
-    /// How it stands.
+    /// Returns the repair status.
     #[must_use]
     pub fn status(&self) -> RepairStatus {
         let inner = self.lock();
@@ -269,32 +273,32 @@ impl Repair {
     }
 }
 
-/// A ballot's last entry.
+/// Returns the position of the candidate's last log entry.
 pub(crate) fn last_of(ballot: &VoteRequest<TypeConfig>) -> Option<Position> {
     ballot.last_log_id.map(codec::position)
 }
 
-/// Whether a vote is newer than another one of the same node, in the bytes that the log holds.
+/// Returns whether `vote` is newer than `other`. Both are votes of the same node, encoded as in the log.
 #[must_use]
 pub fn is_newer_vote(vote: &[u8], other: &[u8]) -> bool {
     let read = |bytes: &[u8]| codec::decode_vote(bytes).ok().map(|vote| (vote.leader_id.term, vote.committed));
     read(vote) > read(other)
 }
 
-/// Whether these bytes are a vote.
+/// Returns whether `bytes` decode as a vote.
 #[must_use]
 pub fn is_vote(bytes: &[u8]) -> bool {
     codec::decode_vote(bytes).is_ok()
 }
 
-/// The other members, each with whether it votes.
+/// The other members, each with a flag that is set for voters.
 pub type Others = BTreeMap<NodeId, (Node, bool)>;
 
-/// The members besides `me` that the folder knows of, each with whether it votes, by the newest membership that can be
-/// read: of the log if that is whole, or of a snapshot. `None` when none can be.
+/// Returns the members other than `me`, from the newest readable membership in the data directory: from the log if it
+/// is intact, otherwise from a snapshot. Returns `None` if no membership is readable.
 ///
 /// # Errors
-/// A fault of the disk.
+/// Returns a fault if the disk fails.
 pub fn others(disk: &Disk, snapshots: &Path, log: Option<&Log>, me: NodeId) -> Result<Option<Others>, Fault> {
     let Some(membership) = recover::last_membership(disk, snapshots, log)? else { return Ok(None) };
     let voters: BTreeSet<NodeId> = membership.voter_ids().collect();
@@ -349,16 +353,16 @@ mod tests {
         let repair = repair(None);
         let number = repair.number();
         assert_ne!(number, 0);
-        assert!(!repair.heard(heartbeat(100, None)), "the leader has not heard of it");
-        assert!(!repair.heard(heartbeat(100, Some((number ^ 1, 10)))), "a goal of an earlier start");
+        assert!(!repair.heard(heartbeat(100, None)), "the leader does not know about the repair yet");
+        assert!(!repair.heard(heartbeat(100, Some((number ^ 1, 10)))), "the goal of an earlier attempt");
         assert!(!repair.heard(heartbeat(9, Some((number, 10)))));
         assert_eq!(repair.status().now.and_then(|now| now.goal), Some(10));
         assert!(!repair.heard(heartbeat(10, Some((number, 11)))), "another leader, with a longer log");
         repair.took_entries(2, 4, 300);
         assert!(repair.heard(heartbeat(11, Some((number, 11)))));
-        assert!(repair.stands(), "until it is written down");
-        let (book, came) = repair.begin_end().expect("it is to be written");
-        assert!(repair.begin_end().is_none(), "once");
+        assert!(repair.stands(), "under repair until the completion is persisted");
+        let (book, came) = repair.begin_end().expect("the completion is pending");
+        assert!(repair.begin_end().is_none(), "the completion is written only once");
         repair.write_end(book, came).expect("written");
         assert!(!repair.stands() && repair.may_vote(None) && repair.number() == 0);
         let LastRepair { from, entries, bytes, .. } = repair.status().last.expect("done");

@@ -1,4 +1,4 @@
-//! Snapshot transfer between nodes.
+//! Snapshot transfer between nodes, and the snapshot taken at startup when the state is ahead of the log.
 
 pub(crate) mod on_start;
 pub(crate) mod receive;

@@ -1,9 +1,9 @@
-//! A state that is ahead of the node's own log.
+//! Takes a snapshot at startup if the state is ahead of the node's own log.
 //!
-//! An entry is committed, applied and stored when a majority has it on disk; the node itself need not be
-//! of it, when its disk is slow. One that is killed then comes back with a state that its log does not
-//! reach. openraft takes such a log for purged up to there, as after a snapshot; so there has to be a snapshot
-//! from there, or followers that lag would be sent an older one, behind which the log has a gap.
+//! An entry is committed, applied and stored once a majority has it on disk. A node with a slow disk need not be part
+//! of that majority. If it is killed at that point, it restarts with a state beyond the end of its log. openraft then
+//! treats the log as purged up to the state, as after a snapshot. So a snapshot must exist at that position. Otherwise
+//! a lagging follower would be sent an older snapshot, after which the log has a gap.
 
 use crate::apply::ApplyHandle;
 use crate::fault::Fault;
@@ -11,17 +11,17 @@ use counterfoil_machine::blocking;
 use counterfoil_store::StoreError;
 use counterfoil_store::log::Log;
 
-/// Makes sure that there is a snapshot of a state that the log does not reach.
+/// Takes a snapshot unless the newest snapshot and the log together reach the applied state without a gap.
 ///
 /// # Errors
-/// When the snapshot cannot be written.
+/// Returns a fault if the snapshot cannot be written.
 pub(crate) async fn cover(log: &Log, apply: &ApplyHandle) -> Result<(), Fault> {
     let closed = |_| apply.faults().get().unwrap_or(Fault::Store(StoreError::Closed));
     let applied = apply.applied().await.map_err(closed)?.position.map(|position| position.index);
     let newest = apply.snapshots().latest().map(|meta| meta.position.index);
     let bounds = log.bounds();
     let [purged, last] = [bounds.purged, bounds.last].map(|position| position.map(|position| position.index));
-    // A newer snapshot may have been found damaged: the one before it does not reach the log.
+    // If a newer snapshot was found corrupt, the remaining one may end before the log starts.
     if purged <= newest && (applied <= last || applied <= newest) {
         return Ok(());
     }
@@ -29,7 +29,7 @@ pub(crate) async fn cover(log: &Log, apply: &ApplyHandle) -> Result<(), Fault> {
         ?applied,
         ?last,
         ?newest,
-        "no snapshot reaches the log, or the log the state: writing one of the state"
+        "gap between the newest snapshot and the log, or between the log and the state; taking a snapshot"
     );
     if let Some(job) = apply.begin_snapshot().await.map_err(closed)? {
         blocking(|| job.run()).await.map_err(closed)?.map_err(Fault::Store)?;
@@ -55,13 +55,13 @@ mod tests {
         let entries = (1..=entries).map(|index| LogEntry { position: position(index), bytes: bytes.clone() });
         let (sender, done) = tokio::sync::oneshot::channel();
         log.append(entries.collect(), Box::new(|result| drop(sender.send(result))));
-        done.await.expect("told").expect("written");
+        done.await.expect("a response").expect("written");
         log
     }
 
-    /// A node that has applied three entries, with so many in its log; its newest snapshot afterwards.
+    /// Returns the snapshot index after startup of a node with three applied entries and `entries` in its log.
     async fn covered(entries: u64) -> Option<LogIndex> {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let log = log_of(dir.path(), entries).await;
         let apply = node(dir.path(), 3);
         cover(&log, &apply).await.expect("covered");

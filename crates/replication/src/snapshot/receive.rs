@@ -1,5 +1,5 @@
-//! The receiving side of a snapshot. One transfer at a time; a new one takes the place of one that
-//! broke without our noticing, and waits for one that came to its end until that is installed.
+//! The receiving side of a snapshot transfer. Only one transfer runs at a time. A new transfer aborts an incomplete
+//! one, whose connection may have broken unnoticed, but waits for a complete one to be installed.
 
 use std::sync::Arc;
 
@@ -22,11 +22,11 @@ use counterfoil_proto::raft::v1::{self as pb, InstallSnapshotRequest};
 use counterfoil_store::StoreError;
 use counterfoil_store::snapshot::{Inbox, Incoming};
 
-/// A transfer of which every part is here.
+/// A fully received transfer.
 pub(crate) struct Arrived {
     vote: Vote,
     meta: SnapshotMeta,
-    /// Nothing when the state was as new by then.
+    /// `None` if the state was already at least as new as the snapshot.
     inbox: Option<Inbox>,
     turn: OwnedMutexGuard<()>,
 }
@@ -36,9 +36,9 @@ pub(crate) struct Arrived {
 pub(crate) struct Receiver {
     apply: ApplyHandle,
     config: Arc<ReplicationConfig>,
-    /// Held while a transfer is received, and until it is installed.
+    /// Held from the start of a transfer until its snapshot is installed.
     turn: Arc<Mutex<()>>,
-    /// The number of the newest transfer; older ones give up when it changes.
+    /// The number of the newest transfer. Older transfers abort when it changes.
     newest: watch::Sender<u64>,
 }
 
@@ -51,25 +51,25 @@ impl Receiver {
         &self.apply
     }
 
-    /// The last event in this node's journal: what a snapshot's sender need not send.
+    /// Returns the last event in this node's journal. A snapshot sender only needs to send later events.
     pub fn journal_end(&self) -> Sequence {
         self.apply.readers().journal.last().unwrap_or_default()
     }
 
-    /// Receives a whole transfer. `check` judges the header it begins with.
+    /// Receives a complete transfer. `check` validates the header of its first part.
     pub async fn receive(
         &self,
         mut parts: Streaming<InstallSnapshotRequest>,
         check: impl FnOnce(Option<&pb::Header>) -> Result<(), Status>,
     ) -> Result<Arrived, Status> {
         let Some(Part::Begin(offer)) = self.next(&mut parts).await? else {
-            return Err(WireError("a transfer begins with its offer").into());
+            return Err(WireError("a snapshot transfer must start with its offer").into());
         };
         check(offer.header.as_ref())?;
         let vote = wire::parse_vote(offer.vote)?;
-        let described = offer.meta.ok_or(WireError("no description"))?;
+        let described = offer.meta.ok_or(WireError("missing snapshot metadata"))?;
         let meta = wire::parse_snapshot_meta(&described)?;
-        let last = meta.last_log_id.ok_or(WireError("a snapshot of nothing"))?;
+        let last = meta.last_log_id.ok_or(WireError("the snapshot has no last log id"))?;
         let incoming = Incoming {
             position: codec::position(last),
             sequence: Sequence(described.sequence),
@@ -83,20 +83,20 @@ impl Receiver {
         });
         let mut newer = self.newest.subscribe();
         let turn = Arc::clone(&self.turn).lock_owned().await;
-        // The one before may have brought it, when its sender did not wait for the end.
+        // The previous transfer may have installed this snapshot after its sender stopped waiting.
         if self.apply.position() >= incoming.position {
             return Ok(Arrived { vote, meta, inbox: None, turn });
         }
         tokio::select! {
             biased;
             _ = newer.wait_for(|newest| *newest != number) => {
-                Err(Status::aborted("another transfer has begun"))
+                Err(Status::aborted("superseded by a newer snapshot transfer"))
             }
             inbox = self.receive_parts(parts, incoming) => Ok(Arrived { vote, meta, inbox: Some(inbox?), turn }),
         }
     }
 
-    /// Verifies what arrived.
+    /// Verifies a received transfer.
     pub async fn verify(&self, arrived: Arrived) -> Result<(Vote, RaftSnapshot), Status> {
         let Arrived { vote, meta, inbox, turn } = arrived;
         let snapshot = match inbox {
@@ -119,10 +119,10 @@ impl Receiver {
         let mut batch = Vec::new();
         loop {
             let Some(part) = self.next(&mut parts).await? else {
-                return Err(Status::cancelled("the transfer ended before its end"));
+                return Err(Status::cancelled("the snapshot transfer ended prematurely"));
             };
             inbox = match part {
-                Part::Begin(_) => return Err(WireError("a transfer begins once").into()),
+                Part::Begin(_) => return Err(WireError("duplicate offer in a snapshot transfer").into()),
                 Part::File(file) => self.keep(inbox, move |inbox| inbox.write_chunk(file.offset, &file.data)).await?,
                 Part::Journal(journal) => {
                     if batch.len() + journal.records.len() > JOURNAL_BATCH_BYTES_MAX {
@@ -140,14 +140,14 @@ impl Receiver {
         }
     }
 
-    /// The next part, which may not keep us waiting for long.
+    /// Receives the next part, with a timeout.
     async fn next(&self, parts: &mut Streaming<InstallSnapshotRequest>) -> Result<Option<Part>, Status> {
         match timeout(self.config.snapshot_timeout, parts.message()).await {
             Ok(message) => match message? {
-                Some(message) => Ok(Some(message.part.ok_or(WireError("an empty part"))?)),
+                Some(message) => Ok(Some(message.part.ok_or(WireError("empty snapshot part"))?)),
                 None => Ok(None),
             },
-            Err(_) => Err(Status::deadline_exceeded("the transfer stands still")),
+            Err(_) => Err(Status::deadline_exceeded("the snapshot transfer stalled")),
         }
     }
 
@@ -159,8 +159,7 @@ impl Receiver {
         self.blocking(move || write(&mut inbox).map(|()| inbox)).await
     }
 
-    /// Does what blocks. What is wrong with the sender's bytes is told to the sender; what is wrong
-    /// with this node's disk ends this node.
+    /// Runs blocking work. Invalid data is reported to the sender. A failure of this node's disk stops this node.
     async fn blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
@@ -192,11 +191,11 @@ mod tests {
     use crate::raft::state_machine::StateMachine;
     use counterfoil_store::snapshot::Outbox;
 
-    /// A whole transfer of the newest snapshot, as it comes over the network.
+    /// Returns a complete transfer of the newest snapshot, as it would arrive over the network.
     async fn transfer(from: &mut StateMachine) -> Streaming<InstallSnapshotRequest> {
         let newest = from.get_current_snapshot().await.expect("readable").expect("one was written");
-        let SnapshotData::Local(local) = newest.snapshot else { panic!("it is a file") };
-        let outbox: Outbox = local.snapshots.send(&local.meta).expect("there");
+        let SnapshotData::Local(local) = newest.snapshot else { panic!("expected a local snapshot") };
+        let outbox: Outbox = local.snapshots.send(&local.meta).expect("the snapshot exists");
         let data = outbox.read_chunk(0, local.meta.bytes as usize).expect("readable");
         let offer = pb::OfferSnapshotRequest {
             header: None,
@@ -212,24 +211,24 @@ mod tests {
 
     #[tokio::test]
     async fn a_transfer_that_is_tried_again_leaves_the_one_that_is_installed_alone() {
-        let dirs = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+        let dirs = [(); 2].map(|()| tempfile::tempdir().expect("a directory"));
         let mut from = StateMachine::new(node(dirs[0].path(), 3));
         from.get_snapshot_builder().await.build_snapshot().await.expect("written");
         let apply = node(dirs[1].path(), 0);
         let mut to = StateMachine::new(apply.clone());
         let receiver = Receiver::new(apply.clone(), Arc::default());
         let first = receiver.receive(transfer(&mut from).await, |_| Ok(())).await.expect("received");
-        let (_, first) = receiver.verify(first).await.expect("whole");
+        let (_, first) = receiver.verify(first).await.expect("verified");
         let parts = transfer(&mut from).await;
         let again = receiver.receive(parts, |_| Ok(()));
         let install = async {
-            // Time enough for the second one to do harm.
+            // Give the second transfer time to interfere.
             tokio::time::sleep(Duration::from_millis(100)).await;
             to.install_snapshot(&first.meta, first.snapshot).await
         };
         let (installed, again) = tokio::join!(install, again);
-        installed.expect("its files are there");
-        again.expect("it had its turn");
+        installed.expect("the first transfer's files still exist");
+        again.expect("the second transfer completes");
         assert_eq!(apply.position().index.0, 3);
         apply.close();
     }

@@ -1,7 +1,6 @@
-//! The sending side of a snapshot: the offer, the file, the journal the receiver lacks.
+//! The sending side of a snapshot transfer: the offer, the file, then the journal records that the receiver is missing.
 //!
-//! A transfer that breaks is begun again from the offer; what the receiver has of its journal by
-//! then is not sent again.
+//! An interrupted transfer restarts from the offer. Records already in the receiver's journal are not resent.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -31,7 +30,7 @@ use counterfoil_store::snapshot::Outbox;
 
 type Sent = Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>>;
 
-/// Sends a snapshot and waits until it is installed, or refused for a newer vote.
+/// Sends a snapshot and waits until it is installed, or refused because the receiver has a newer vote.
 pub(crate) async fn send(mut client: Client, route: Route, peers: &Peers, vote: Vote, snapshot: RaftSnapshot) -> Sent {
     let SnapshotData::Local(local) = snapshot.snapshot else {
         return Err(StreamingError::Network(NetworkError::from_string("there is no snapshot file to send")));
@@ -46,7 +45,7 @@ pub(crate) async fn send(mut client: Client, route: Route, peers: &Peers, vote: 
     let limit = config.connect_timeout + config.call_timeout;
     let answer = match timeout(limit, client.offer_snapshot(offer.clone())).await {
         Ok(answer) => answer.inspect_err(|status| peers.refused(route.target, status)),
-        Err(_) => return Err(unreachable(&"the offer of a snapshot was not answered in time")),
+        Err(_) => return Err(unreachable(&"the snapshot offer timed out")),
     };
     let answer = answer.map_err(|status| unreachable(&status))?.into_inner();
     if let Some(higher) = answer.higher_vote {
@@ -58,7 +57,7 @@ pub(crate) async fn send(mut client: Client, route: Route, peers: &Peers, vote: 
     stream(client, config, faults, offer, local, journal_next).await
 }
 
-/// Sends all parts, and watches that they move on.
+/// Sends all parts, and fails if the transfer stalls.
 async fn stream(
     mut client: Client,
     config: &ReplicationConfig,
@@ -91,7 +90,7 @@ async fn stream(
                 let (silence, all_sent) = pulse.silence();
                 let limit = if all_sent { config.install_timeout } else { config.snapshot_timeout };
                 if silence > limit {
-                    return Err(unreachable(&"the transfer of a snapshot stands still"));
+                    return Err(unreachable(&"the snapshot transfer stalled"));
                 }
             }
         }
@@ -102,7 +101,7 @@ fn unreachable(error: &dyn std::fmt::Display) -> StreamingError<TypeConfig> {
     StreamingError::Unreachable(Unreachable::from_string(error.to_string()))
 }
 
-/// When the last part was taken, and what went wrong while reading.
+/// Transfer progress: when the last part was consumed, whether it was the final part, and any read error.
 #[derive(Debug, Clone)]
 struct Pulse(Arc<Mutex<(Instant, bool, Option<StoreError>)>>);
 
@@ -132,16 +131,16 @@ impl Pulse {
     }
 }
 
-/// How far the parts have come.
+/// The stage of a transfer.
 enum Stage {
     Begin(pb::OfferSnapshotRequest),
     File(Arc<Outbox>, u64),
-    /// The next event, and what is left of a batch that was cut.
+    /// The next event, and the remainder of a batch that was split.
     Journal(Sequence, Bytes),
     Done,
 }
 
-/// All parts of a transfer, read as they are sent.
+/// Returns the parts of a transfer, reading each on demand.
 fn parts(
     offer: pb::OfferSnapshotRequest,
     local: LocalSnapshot,
@@ -201,7 +200,7 @@ async fn next_part(
     }
 }
 
-/// As much of a batch as fits a message; a single record can be larger than that.
+/// Splits off as much of a batch as fits in one message. A single record can be larger than a message.
 fn journal_part(mut batch: Bytes, next: Sequence) -> (Part, Stage) {
     let records = batch.split_to(batch.len().min(SNAPSHOT_PART_BYTES_MAX));
     let part = pb::JournalPart { records, cut: !batch.is_empty() };

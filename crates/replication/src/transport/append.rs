@@ -1,4 +1,4 @@
-//! One stream of entries to a follower, pipelined, and watched for stalls.
+//! A pipelined AppendEntries stream to one follower, with stall detection.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -17,15 +17,15 @@ use crate::transport::wire;
 use crate::types::{NodeId, TypeConfig};
 use counterfoil_proto::raft::v1 as pb;
 
-/// The requests that have no answer yet.
+/// The requests in flight.
 #[derive(Debug, Default)]
 struct Unanswered {
     count: u64,
-    /// Since when the follower owes the next answer; meaningless when it owes none.
+    /// Since when the next response has been outstanding. Meaningless if no request is in flight.
     since: Option<Instant>,
 }
 
-/// The same, shared by the two directions of a stream.
+/// The requests in flight, shared by both directions of a stream.
 #[derive(Debug, Clone, Default)]
 struct Progress(Arc<Mutex<Unanswered>>);
 
@@ -42,7 +42,7 @@ impl Progress {
         unanswered.since = (unanswered.count > 0).then_some(now);
     }
 
-    /// How long the follower may still take, `limit` being the whole; `None` when it is too late.
+    /// Returns how much of `limit` remains for the next response, or `None` if the response is overdue.
     fn left(&self, limit: Duration, now: Instant) -> Option<Duration> {
         let since = self.0.lock().unwrap_or_else(PoisonError::into_inner).since;
         match since {
@@ -52,12 +52,11 @@ impl Progress {
     }
 }
 
-/// Opens a stream that sends `input` as it comes, without waiting for answers. Its answers come in
-/// order; it ends with an error when the follower leaves a request unanswered for too long, so that
-/// a paused follower does not pin the leader's log.
+/// Opens a stream that sends `input` without waiting for responses, which arrive in order. The stream fails if the
+/// follower takes too long to respond, so that a paused follower does not pin the leader's log.
 ///
-/// The first request is awaited before the follower is called: openraft waits out its backoff there,
-/// and a refused connection would otherwise be tried again without a pause.
+/// The first request is awaited before the follower is called, because that is where openraft applies its backoff.
+/// Otherwise a refused connection would be retried without a pause.
 pub(crate) async fn open<'s, S>(
     mut client: Client,
     peers: Peers,
@@ -72,7 +71,8 @@ where
     let (route, term) = (peers.route(target), first.vote.leader_id.term);
     let progress = Progress::default();
     let sent = progress.clone();
-    // What the follower has acknowledged is said once: within the stream it is the stream's own answers.
+    // Only the first request carries the follower's last acknowledgement. After that, the stream's own responses are
+    // the acknowledgements.
     let mut acknowledged = peers.roster().acknowledged(target, term);
     let input = commit_piggyback::with_next_entries(input, peers.commits_wanted().clone());
     let requests = futures::stream::iter([first]).chain(input).map(move |request| {
@@ -86,13 +86,13 @@ where
             peers.refused(target, &status);
             return Err(unreachable(&status));
         }
-        Err(_) => return Err(unreachable(&"the stream of entries was not opened in time")),
+        Err(_) => return Err(unreachable(&"timed out opening the append stream")),
     };
     let state = Some(Answers { answers, progress, peers, target, term });
     Ok(unfold(state, next_answer).boxed())
 }
 
-/// The answers of one stream, all of one term.
+/// The responses of one stream, all from one term.
 struct Answers {
     answers: Streaming<pb::AppendResponse>,
     progress: Progress,
@@ -103,9 +103,10 @@ struct Answers {
 
 type Answer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
-/// A follower's answer to one append, unless openraft must not see it. That a follower lacks what it had
-/// acknowledged is right only of one that is under repair: openraft, which would take it from any, is not told by
-/// others. `last` is the last index of this leader's log.
+/// Parses a follower's response to an append, and hides it from openraft if it is unsafe.
+///
+/// Only a follower under repair may be missing entries that it acknowledged. openraft would accept that from any
+/// follower, so for all others such a response becomes an error. `last` is the last index of this leader's log.
 pub(crate) fn read_answer(response: pb::AppendResponse, roster: &Roster, from: (NodeId, u64), last: u64) -> Answer {
     let (from, term) = from;
     let repair = response.repair;
@@ -119,7 +120,7 @@ pub(crate) fn read_answer(response: pb::AppendResponse, roster: &Roster, from: (
         Ok(matched) => roster.acknowledge(from, term, *matched),
         Err(StreamAppendError::Conflict(_)) if repair != 0 => roster.forgive(from),
         Err(StreamAppendError::Conflict(conflict)) if roster.reverted(from, term, *conflict) => {
-            return Err(unreachable(&"the follower lacks what it acknowledged"));
+            return Err(unreachable(&"the follower is missing entries that it acknowledged"));
         }
         Err(_) => {}
     }
@@ -131,10 +132,10 @@ async fn next_answer(state: Option<Answers>) -> Option<(Answer, Option<Answers>)
     let limit = state.peers.config().append_timeout;
     loop {
         let Some(left) = state.progress.left(limit, Instant::now()) else {
-            return Some((Err(unreachable(&"the follower does not answer")), None));
+            return Some((Err(unreachable(&"the follower does not respond")), None));
         };
         match timeout(left, state.answers.message()).await {
-            // Perhaps nothing was asked meanwhile: look again.
+            // There may be no request in flight, so check the deadline again.
             Err(_) => {}
             Ok(Ok(None)) => return None,
             Ok(Ok(Some(response))) => {
@@ -162,12 +163,12 @@ mod tests {
         let progress = Progress::default();
         let start = Instant::now();
         let at = |millis| start + Duration::from_millis(millis);
-        assert!(progress.left(limit, at(9_000)).is_some(), "nothing was asked");
+        assert!(progress.left(limit, at(9_000)).is_some(), "no request is in flight");
         progress.sent(at(9_000));
         progress.sent(at(9_000));
         progress.answered(at(9_900));
-        assert!(progress.left(limit, at(10_800)).is_some(), "an answer came meanwhile");
-        assert!(progress.left(limit, at(10_901)).is_none(), "the second request is unanswered");
+        assert!(progress.left(limit, at(10_800)).is_some(), "a response arrived in the meantime");
+        assert!(progress.left(limit, at(10_901)).is_none(), "the second request is overdue");
         progress.answered(at(10_901));
         assert!(progress.left(limit, at(10_901)).is_some());
     }

@@ -1,9 +1,10 @@
-//! Word of a commit, held back until the next entries can take it along.
+//! Commit piggybacking: delays a commit notification so that the next entries can carry it.
 //!
-//! openraft tells a follower how far the log is committed as soon as it knows, by a request of its own where there are
-//! no entries to send. While commands come one at a time, that is every second message between nodes, and every second
-//! answer. Such a request waits for a moment; entries that come meanwhile say the same and more. The follower applies
-//! later by so much, which those who read there or watch would see. A linearizable read lets go of what is held.
+//! openraft sends the commit index to a follower as soon as it advances, in an empty AppendEntries if there are no
+//! entries to send. When commands arrive one at a time, that is half of all requests and responses between nodes. So an
+//! empty request is delayed briefly, and dropped if a later request supersedes it. The follower applies entries later
+//! by that delay, which its readers and watchers could notice. A linearizable read flushes the delayed request
+//! immediately.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,10 +19,11 @@ use crate::types::TypeConfig;
 
 type Request = AppendEntriesRequest<TypeConfig>;
 
-/// How long it is held.
+/// Maximum delay of an empty request.
 const HELD_MAX: Duration = Duration::from_millis(1);
 
-/// The requests of one stream, without those that the next one makes needless. What is held goes when it is `wanted`.
+/// Filters a stream's requests, dropping empty ones that the next request supersedes. `wanted` flushes a delayed
+/// request.
 pub(crate) fn with_next_entries<S>(requests: S, wanted: Arc<Notify>) -> impl Stream<Item = Request> + Send + 'static
 where
     S: Stream<Item = Request> + Send + Unpin + 'static,
@@ -57,7 +59,7 @@ mod tests {
     use super::*;
     use crate::types::{Entry, LogId, Vote};
 
-    /// A request that follows this entry, says that so much is committed, and brings so many entries.
+    /// Builds a request with `entries` entries after index `prev`, and the commit index `committed`.
     fn request(prev: u64, committed: u64, entries: u64) -> Request {
         let id = |index| LogId::new_term_index(1, index);
         let entries = (1..=entries).map(|more| Entry { log_id: id(prev + more), payload: EntryPayload::Blank });
@@ -78,7 +80,7 @@ mod tests {
         let requests = [request(1, 0, 1), request(2, 1, 0), request(2, 2, 0), request(2, 2, 1), request(3, 3, 0)];
         let requests = with_next_entries(iter(requests), Arc::new(Notify::new()));
         let sent: Vec<_> = requests.map(|request| told(Some(request))).collect().await;
-        assert_eq!(sent, [Some((0, 1)), Some((2, 1)), Some((3, 0))], "and the last one goes without");
+        assert_eq!(sent, [Some((0, 1)), Some((2, 1)), Some((3, 0))], "the last notification is sent on its own");
     }
 
     #[tokio::test]

@@ -1,4 +1,4 @@
-//! The gRPC transport between nodes.
+//! The gRPC transport between nodes: connections, the Raft service, message conversion and append streams.
 
 pub(crate) mod append;
 pub(crate) mod commit_piggyback;

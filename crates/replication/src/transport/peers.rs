@@ -1,7 +1,7 @@
-//! How this node speaks to its peers.
+//! Outgoing connections to peers.
 //!
-//! Each peer has three connections, so that heartbeats and votes never queue behind entries, nor
-//! entries behind a snapshot. They are made when first used and remade by themselves.
+//! There are three connections to each peer, so that heartbeats and votes never queue behind entries, nor entries
+//! behind a snapshot. Connections are opened on first use and reconnect automatically.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -25,24 +25,25 @@ use counterfoil_proto::raft::v1::raft_service_client::RaftServiceClient;
 use counterfoil_store::identity::{ClusterId, DiskId};
 use counterfoil_store::log::Log;
 
-/// A client of one peer.
+/// A gRPC client for one peer.
 pub(crate) type Client = RaftServiceClient<Channel>;
 
-/// The metadata of a status that refuses a node as such, see [`Stranger`](crate::membership::roster::Stranger).
+/// The metadata key of a status that refuses the caller's identity. See
+/// [`Stranger`](crate::membership::roster::Stranger).
 pub(crate) const STRANGER_METADATA: &str = "counterfoil-stranger";
 
-/// Which of a peer's connections.
+/// One of the three connections to a peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Lane {
-    /// Heartbeats, votes, questions: small and urgent.
+    /// Small, urgent messages: heartbeats, votes and queries.
     Control,
-    /// Streams of entries.
+    /// Append streams.
     Entries,
     /// Snapshots.
     Snapshots,
 }
 
-/// Who we are, and the connections to all others. Cheap to clone.
+/// This node's identity and its connections to all peers. Cheap to clone.
 #[derive(Clone)]
 pub struct Peers {
     shared: Arc<PeersInner>,
@@ -60,11 +61,11 @@ struct PeersInner {
     /// The log that entries are sent from.
     log: OnceLock<Log>,
     clients: Mutex<BTreeMap<(NodeId, Lane), (String, Client)>>,
-    /// Nothing is sent that would keep the others from electing; see `give_way`.
+    /// Whether heartbeats are paused so that the other nodes can elect a leader. See `leadership::check_quorum`.
     silent: AtomicBool,
-    /// This node leads in name only: no majority has answered for long.
+    /// Whether this node is nominally the leader but has lost its quorum.
     alone: AtomicBool,
-    /// Lets go of the word of commits that is held back; see `commits`.
+    /// Flushes delayed commit notifications. See `transport::commit_piggyback`.
     commits_wanted: Arc<Notify>,
 }
 
@@ -75,10 +76,10 @@ impl std::fmt::Debug for Peers {
 }
 
 impl Peers {
-    /// The node `me` of `cluster` with its data on `disk`, which reaches its peers by `dial`.
+    /// Creates the peer connections of node `me` in `cluster`, whose data is on `disk`. `dial` opens the connections.
     ///
     /// # Errors
-    /// A setting that cannot work.
+    /// Returns a [`ConfigError`] if a setting is invalid.
     pub fn new(
         cluster: ClusterId,
         me: NodeId,
@@ -108,71 +109,71 @@ impl Peers {
         Ok(Self { shared: Arc::new(shared) })
     }
 
-    /// Says which log entries are sent from.
+    /// Sets the log from which entries are sent.
     pub(crate) fn send_from(&self, log: &Log) {
-        // The first one counts: a node has one log.
+        // Only the first call has an effect: a node has one log.
         let _ = self.shared.log.set(log.clone());
     }
 
-    /// The log that entries are sent from.
+    /// Returns the log from which entries are sent.
     pub(crate) fn log(&self) -> Option<&Log> {
         self.shared.log.get()
     }
 
-    /// The last index of this node's log, counting what is not on disk yet; 0 in an empty one.
+    /// Returns the last index of this node's log, including entries not yet on disk, or 0 if the log is empty.
     pub(crate) fn last_index(&self) -> u64 {
         self.log().and_then(|log| log.bounds().last).map_or(0, |last| last.index.0)
     }
 
-    /// The cluster.
+    /// Returns the cluster id.
     #[must_use]
     pub fn cluster(&self) -> ClusterId {
         self.shared.cluster
     }
 
-    /// This node.
+    /// Returns this node's id.
     #[must_use]
     pub fn me(&self) -> NodeId {
         self.shared.me
     }
 
-    /// How connections to other nodes are made.
+    /// Returns the connector for connections to other nodes.
     #[must_use]
     pub fn dial(&self) -> &Dial {
         &self.shared.dial
     }
 
-    /// The settings.
+    /// Returns the replication settings.
     #[must_use]
     pub fn config(&self) -> &ReplicationConfig {
         &self.shared.config
     }
 
-    /// The disk this node keeps its data on.
+    /// Returns the id of this node's data disk.
     #[must_use]
     pub fn disk(&self) -> DiskId {
         self.shared.disk
     }
 
-    /// Sends no entries and no heartbeats from now on, or sends them again.
+    /// Pauses or resumes heartbeats and the opening of append streams.
     pub(crate) fn set_silent(&self, silent: bool) {
         self.shared.silent.store(silent, Ordering::Relaxed);
     }
 
-    /// Tells the followers with each heartbeat whether this leader hears from a majority.
+    /// Sets whether this leader has lost its quorum, which every heartbeat reports to the followers.
     pub(crate) fn set_alone(&self, alone: bool) {
         self.shared.alone.store(alone, Ordering::Relaxed);
     }
 
-    /// Whether this leader hears from no majority.
+    /// Returns whether this leader has lost its quorum.
     pub(crate) fn is_alone(&self) -> bool {
         self.shared.alone.load(Ordering::Relaxed)
     }
 
-    /// What is not to be sent while this leader gives way.
+    /// Fails while CheckQuorum has paused this leader.
     pub(crate) fn check_may_speak(&self) -> Result<(), RPCError<TypeConfig>> {
         match self.shared.silent.load(Ordering::Relaxed) {
-            true => Err(unreachable(&"this leader gives way")),
+            true => Err(unreachable(&"this leader lost its quorum and has paused replication")),
             false => Ok(()),
         }
     }
@@ -198,14 +199,14 @@ impl Peers {
         Route { cluster: *cluster, source: *me, target, source_disk: *disk, target_disk: roster.disk(target) }
     }
 
-    /// A call that a peer refused. When it refuses this node as such, this node ends.
+    /// Handles an error status from a peer. If the peer refuses this node's identity, this node stops.
     pub(crate) fn refused(&self, by: NodeId, status: &Status) {
         if status.metadata().contains_key(STRANGER_METADATA) {
             self.faults().report(Fault::Expelled { by, reason: status.message().to_owned() });
         }
     }
 
-    /// The client of a peer; made anew when its address has changed.
+    /// Returns the client for a peer, recreating it if the peer's address has changed.
     pub(crate) fn client(&self, target: NodeId, node: &Node, lane: Lane) -> Result<Client, Status> {
         let mut clients = self.shared.clients.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((address, client)) = clients.get(&(target, lane))
@@ -214,9 +215,11 @@ impl Peers {
             return Ok(client.clone());
         }
         let endpoint = Endpoint::from_shared(format!("http://{}", node.raft))
-            .map_err(|error| Status::invalid_argument(format!("address of node {target}, {}: {error}", node.raft)))?
+            .map_err(|error| {
+                Status::invalid_argument(format!("invalid address of node {target}, {}: {error}", node.raft))
+            })?
             .connect_timeout(self.shared.config.connect_timeout)
-            // Counted over a connection's whole life, which any limit would end some day.
+            // Resets are counted over the connection's lifetime, so any limit would eventually close it.
             .http2_max_local_error_reset_streams(None)
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
@@ -230,7 +233,7 @@ impl Peers {
         Ok(client)
     }
 
-    /// Asks one thing of a peer, for at most `limit`.
+    /// Makes a call to a peer on the control connection, with the timeout `limit`.
     pub(crate) async fn ask<T, F>(
         &self,
         target: NodeId,
@@ -244,12 +247,12 @@ impl Peers {
         let client = self.client(target, node, Lane::Control)?;
         match tokio::time::timeout(limit, call(client)).await {
             Ok(answer) => answer.map(Response::into_inner).inspect_err(|status| self.refused(target, status)),
-            Err(_) => Err(Status::deadline_exceeded(format!("node {target} did not answer within {limit:?}"))),
+            Err(_) => Err(Status::deadline_exceeded(format!("node {target} did not respond within {limit:?}"))),
         }
     }
 }
 
-/// A failed call, after which to wait before the next try.
+/// Returns an error that makes openraft back off before retrying.
 pub(crate) fn unreachable(error: &dyn std::fmt::Display) -> RPCError<TypeConfig> {
     RPCError::Unreachable(Unreachable::from_string(error.to_string()))
 }

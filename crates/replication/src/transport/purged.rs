@@ -1,9 +1,9 @@
-//! Streams of entries that the leader's log can no longer serve.
+//! Ends append streams whose next entry has been purged from the leader's log.
 //!
-//! openraft can go on with a stream to a follower that lags, from an entry that has been purged
-//! meanwhile, although it means to send a snapshot by then. The log has no entries to give
-//! there: the request carries none, and would be repeated for ever. Such a stream ends with an error here,
-//! after which openraft asks anew where the follower is, and sends it the snapshot.
+//! openraft can continue a stream to a lagging follower from an entry that has since been purged, although it intends
+//! to send a snapshot by then. The log has no entries to return, so the request is empty and would repeat indefinitely.
+//! This module ends such a stream with an error. openraft then probes the follower's position again and sends the
+//! snapshot.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -23,14 +23,14 @@ use counterfoil_store::log::Log;
 type Request = AppendEntriesRequest<TypeConfig>;
 type Answer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
-/// Whether the log still has what comes behind the entry that the request follows.
+/// Returns whether the log still has the entries after the request's previous entry.
 fn is_served(request: &Request, log: &Log) -> bool {
     let next = request.prev_log_id.map_or(0, |id| id.index + 1);
     let purged = log.bounds().purged;
     !request.entries.is_empty() || purged.is_none_or(|purged| next > purged.index.0)
 }
 
-/// Opens a stream of entries as [`append::open`], that ends with an error where the log cannot serve it.
+/// Like [`append::open`], but the stream ends with an error if its next entry has been purged.
 pub(crate) async fn open<S>(
     client: Client,
     peers: Peers,
@@ -47,11 +47,11 @@ where
     Ok(CutAnswers { answers, cut }.boxed())
 }
 
-/// Whether the requests were cut since the follower lags too far.
+/// Whether the request stream was cut off because the follower lags too far.
 #[derive(Debug, Clone, Default)]
 struct Cut(Arc<AtomicBool>);
 
-/// The requests, up to the first one that the log cannot serve.
+/// The requests up to, and excluding, the first one whose entries were purged.
 struct Served<S> {
     requests: S,
     log: Log,
@@ -74,7 +74,7 @@ impl<S: Stream<Item = Request> + Unpin> Stream for Served<S> {
     }
 }
 
-/// The answers, and an error behind them if the requests were cut.
+/// The responses, followed by an error if the request stream was cut off.
 struct CutAnswers {
     answers: BoxStream<'static, Answer>,
     cut: Cut,
@@ -85,9 +85,9 @@ impl Stream for CutAnswers {
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Answer>> {
         let answer = ready!(self.answers.poll_next_unpin(context));
-        // Told once: the stream has ended then.
+        // Yield the error once; the stream then ends.
         let lags = answer.is_none() && self.cut.0.swap(false, Ordering::Relaxed);
-        let error = || Err(unreachable(&"the log no longer holds what the follower lacks"));
+        let error = || Err(unreachable(&"the entries that the follower needs have been purged"));
         Poll::Ready(if lags { Some(error()) } else { answer })
     }
 }
@@ -111,7 +111,7 @@ mod tests {
         AppendEntriesRequest { vote, prev_log_id, entries: Vec::new(), leader_commit: None }
     }
 
-    /// A log of the entries 1 to 9, of which the first 5 are purged.
+    /// Returns a log with the entries 1 to 9, of which the first 5 are purged.
     async fn purged_log() -> Log {
         let options = LogOptions { disk: SimDisk::default().disk(), ..LogOptions::default() };
         let (log, writer) = Log::open(std::path::Path::new("/log"), options).expect("opens");
@@ -122,7 +122,7 @@ mod tests {
         let (sender, done) = tokio::sync::oneshot::channel();
         log.append(entries, Box::new(|_| ()));
         log.purge_to(position(5), Box::new(|result| drop(sender.send(result))));
-        done.await.expect("told").expect("purged");
+        done.await.expect("a response").expect("purged");
         log
     }
 
@@ -134,9 +134,9 @@ mod tests {
             let requests = iter([request(9), request(prev), request(9)]);
             let requests = Served { requests, log: log.clone(), cut: cut.clone() };
             let sent: Vec<_> = requests.collect().await;
-            assert_eq!(sent.len(), if served { 3 } else { 1 }, "behind {prev}");
+            assert_eq!(sent.len(), if served { 3 } else { 1 }, "after {prev}");
             let told: Vec<Answer> = CutAnswers { answers: iter([]).boxed(), cut }.collect().await;
-            assert_eq!(told.iter().filter(|answer| answer.is_err()).count(), usize::from(!served), "behind {prev}");
+            assert_eq!(told.iter().filter(|answer| answer.is_err()).count(), usize::from(!served), "after {prev}");
         }
     }
 

@@ -1,4 +1,4 @@
-//! What this node answers its peers: the gRPC service of the Raft port.
+//! The gRPC service on the Raft port, which handles requests from peers.
 
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -41,7 +41,7 @@ use counterfoil_proto::raft::v1::raft_service_server::{RaftService, RaftServiceS
 use counterfoil_store::Position;
 use counterfoil_store::log::Log;
 
-/// The service. Clones share it.
+/// The Raft gRPC service. Clones share it.
 #[derive(Clone)]
 pub struct Service {
     pub(crate) peers: Peers,
@@ -61,11 +61,11 @@ impl std::fmt::Debug for Service {
     }
 }
 
-/// Streams that peers may have given up before they were looked at.
+/// Maximum number of streams that a peer may reset before they are accepted.
 const RESET_STREAMS_MAX: usize = 1_024;
 
 impl Service {
-    /// A server with this service and its limits, for the node to run.
+    /// Returns a server with this service and its limits, for the node to run.
     #[must_use]
     pub fn router(&self) -> Router {
         let alive = self.config.append_timeout;
@@ -74,7 +74,7 @@ impl Service {
             .http2_keepalive_interval(Some(alive))
             .http2_keepalive_timeout(Some(alive))
             .max_concurrent_streams(Some(STREAMS_PER_CONNECTION_MAX))
-            // Heartbeats are cut short by their time-outs, many at once after a pause: that is no attack.
+            // Timeouts cancel heartbeats, many at once after a pause. That must not count as a rapid-reset attack.
             .http2_max_pending_accept_reset_streams(Some(RESET_STREAMS_MAX))
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
@@ -85,8 +85,8 @@ impl Service {
             )
     }
 
-    /// Refuses what is meant for another, and a speaker that is not the node its id stands for. When
-    /// it is this node that is another one than is meant, this node ends.
+    /// Refuses a request that is addressed to another node, or whose sender fails the identity check. Stops this node
+    /// if the sender knows it by a different disk id.
     fn check(&self, header: Option<&pb::Header>) -> Result<NodeId, Status> {
         if !*self.answers_peers.borrow() {
             return Err(Status::unavailable("the node is stopping"));
@@ -105,7 +105,7 @@ impl Service {
         match removed.map_or_else(|| self.peers.roster().meet(source, source_disk), Err) {
             Ok(()) => Ok(source),
             Err(stranger) => {
-                tracing::warn!(%stranger, "refused");
+                tracing::warn!(%stranger, "refused a request from a peer");
                 let mut status = Status::failed_precondition(stranger.to_string());
                 status.metadata_mut().insert(STRANGER_METADATA, MetadataValue::from_static("1"));
                 Err(status)
@@ -120,21 +120,21 @@ impl Service {
         let bytes = request.entries.iter().map(|entry| entry.payload.len()).sum();
         let append = wire::parse_append(request)?;
         self.repair.took_entries(source, append.entries.len(), bytes);
-        // Of a node under repair it is known what it lacks.
+        // A node under repair is already known to be missing entries.
         if let Some(acknowledged) = acknowledged.filter(|_| !self.repair.stands()) {
             self.check_acknowledged(append.vote.leader_id.term, codec::position(acknowledged))?;
         }
         Ok(append)
     }
 
-    /// Ends this node when it lacks what it acknowledged to the leader of this term.
+    /// Stops this node if it is missing an entry that it acknowledged to the leader of `term`.
     fn check_acknowledged(&self, term: u64, acknowledged: Position) -> Result<(), Status> {
         let last = self.log.bounds().last;
         let applied = self.receiver.apply().position();
         if still_has(acknowledged, last, applied) {
             return Ok(());
         }
-        // A leader of an older term may be cut short by a newer one, and not know it yet.
+        // A newer leader may have truncated the entry without this older leader knowing.
         let vote = self.log.vote().and_then(|bytes| codec::decode_vote(&bytes).ok());
         if vote.is_some_and(|vote| vote.leader_id.term > term) {
             return Ok(());
@@ -146,22 +146,22 @@ impl Service {
         Err(status)
     }
 
-    /// Runs an answer that must come soon.
+    /// Runs a handler with a short timeout.
     async fn soon<T>(&self, answer: impl Future<Output = Result<T, Status>>) -> Result<Response<T>, Status> {
         let limit = self.config.call_timeout.max(self.config.election_max);
         match timeout(limit, answer).await {
             Ok(answer) => answer.map(Response::new),
-            Err(_) => Err(Status::deadline_exceeded("the node is too busy to answer")),
+            Err(_) => Err(Status::deadline_exceeded("the node is too busy to respond")),
         }
     }
 }
 
-/// A node whose Raft has stopped is of no use to its peers, and is about to end.
+/// Returns the status for a node whose Raft has stopped. Such a node cannot serve its peers and is about to exit.
 pub(crate) fn stopped(error: impl std::fmt::Display) -> Status {
     Status::unavailable(format!("raft has stopped: {error}"))
 }
 
-/// The first fault of a stream's requests, told to the peer when the answers have been sent.
+/// The first error in a stream's requests. It is returned to the peer after all responses have been sent.
 #[derive(Debug, Clone, Default)]
 struct Refusal(Arc<Mutex<Option<Status>>>);
 
@@ -175,10 +175,10 @@ impl Refusal {
     }
 }
 
-/// Between two looks at whether a full log has room again.
+/// Interval between checks for room in the log's write queue.
 const ROOM_PAUSE: Duration = Duration::from_millis(5);
 
-/// The requests of a stream until it ends, is silent for too long, or carries what must be refused.
+/// Yields a stream's requests until it ends, is idle for too long, or carries a request that must be refused.
 fn requests(
     service: Service,
     messages: Streaming<pb::AppendRequest>,
@@ -188,7 +188,7 @@ fn requests(
     unfold((service, messages, refusal), move |(service, mut messages, refusal)| async move {
         let message = match timeout(idle, messages.message()).await {
             Ok(Ok(Some(message))) => message,
-            // Ended by the leader, or idle: the leader opens another when it has something to say.
+            // Closed by the leader, or idle. The leader opens a new stream when it has more to send.
             Ok(Ok(None)) | Err(_) => return None,
             Ok(Err(status)) => {
                 refusal.set(status);
@@ -197,7 +197,7 @@ fn requests(
         };
         match service.parse_append(message) {
             Ok(request) => {
-                // Not in openraft, which would answer no heartbeat meanwhile.
+                // Apply backpressure here: if openraft waited, it could not respond to heartbeats.
                 while !request.entries.is_empty() && service.log.is_full() {
                     sleep(ROOM_PAUSE).await;
                 }
@@ -211,7 +211,7 @@ fn requests(
     })
 }
 
-/// Who waits for the end of this node's process.
+/// The liveness stream, which stays open until this process exits.
 type Attending = Pin<Box<dyn Stream<Item = Result<pb::AttendResponse, Status>> + Send>>;
 
 type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
@@ -233,7 +233,7 @@ impl RaftService for Service {
         let (repair, begun) = (self.repair.clone(), self.repair.number());
         let answers = self.raft.stream_append(requests).map(move |answer| match answer {
             Ok(answer) => {
-                // A conflict may have been found before the repair ended.
+                // A conflict may have been detected before the repair completed.
                 let number = if answer.is_ok() { repair.number() } else { begun };
                 Ok(wire::append_answer(answer, number))
             }
@@ -247,14 +247,14 @@ impl RaftService for Service {
         &self,
         request: Request<pb::HeartbeatRequest>,
     ) -> Result<Response<pb::HeartbeatResponse>, Status> {
-        let append = request.into_inner().append.ok_or(wire::WireError("no append"))?;
+        let append = request.into_inner().append.ok_or(wire::WireError("missing append"))?;
         let source = append.header.as_ref().map_or(0, |header| header.source);
         let (goal, leads) = (append.repair_goal, !append.without_majority);
-        // A conflict is found before the repair may end, and told after.
+        // Read the number first: a conflict may be detected before the repair completes and reported after it.
         let repair = self.repair.number();
         let append = self.parse_append(append)?;
         if !append.entries.is_empty() {
-            return Err(wire::WireError("a heartbeat carries no entries").into());
+            return Err(wire::WireError("a heartbeat must not carry entries").into());
         }
         let (previous, term) = (append.prev_log_id, Term(append.vote.leader_id.term));
         self.soon(async {
@@ -268,7 +268,7 @@ impl RaftService for Service {
                 let heartbeat = Heartbeat { leader: source, matched: matched.index, goal };
                 if self.repair.heard(heartbeat) {
                     let (repair, faults) = (self.repair.clone(), self.peers.faults().clone());
-                    // A task of its own: a leader that gives up this heartbeat must not take an error along.
+                    // Use a separate task, so that an error is not lost if the leader cancels this heartbeat.
                     let finish = async move { repair.finish().await.inspect_err(|fault| faults.report(fault.clone())) };
                     let finished =
                         tokio::spawn(finish).await.map_err(|_| Status::unavailable("the node is stopping"))?;
@@ -318,7 +318,7 @@ impl RaftService for Service {
         self.check(request.header.as_ref())?;
         let transfer = wire::parse_transfer(request)?;
         if self.repair.stands() {
-            return Err(Status::failed_precondition("this node is under repair and cannot lead"));
+            return Err(Status::failed_precondition("this node is under repair and cannot become leader"));
         }
         self.soon(async {
             let answer = self.raft.handle_transfer_leader(transfer).await.map_err(stopped)?;
@@ -349,7 +349,8 @@ impl RaftService for Service {
         let check = |header: Option<&pb::Header>| self.check(header).map(|from| source = from);
         let arrived = self.receiver.receive(request.into_inner(), check).await?;
         let Self { receiver, repair, raft, .. } = self.clone();
-        // A task of its own, since the leader may not wait so long: what it sends next would take as long again.
+        // Use a separate task, so that installation continues if the leader stops waiting. A retry would take just as
+        // long.
         let installing = tokio::spawn(async move {
             let (vote, snapshot) = receiver.verify(arrived).await?;
             if let SnapshotData::Received(received) = &snapshot.snapshot {
@@ -370,7 +371,7 @@ impl RaftService for Service {
             ReadError::Overloaded => Status::resource_exhausted(error.to_string()),
             _ => Status::unavailable(error.to_string()),
         })?;
-        // Who asks waits until it has applied as much.
+        // The caller will wait until it has applied this index, so flush delayed commit notifications.
         self.peers.commits_wanted().notify_waiters();
         Ok(Response::new(pb::GetReadIndexResponse { index: index.0 }))
     }
@@ -426,7 +427,7 @@ impl RaftService for Service {
             return Ok(Response::new(pb::AssignBackupWorkResponse { reason, ..Default::default() }));
         }
         let answer = match self.backup_jobs.put(work, machine::unix_ms()) {
-            // It is what was asked for that is being done.
+            // If the same job is already running or queued, the request counts as accepted.
             Ok(backup_id) | Err(Declined::AtIt { backup: backup_id }) => {
                 pb::AssignBackupWorkResponse { accepted: true, backup_id, ..Default::default() }
             }

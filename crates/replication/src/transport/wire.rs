@@ -1,4 +1,4 @@
-//! Raft's messages to protobuf and back.
+//! Conversion between Raft messages and protobuf.
 
 use bytes::Bytes;
 use openraft::raft::{
@@ -17,7 +17,7 @@ use counterfoil_store::backup::Kind;
 use counterfoil_store::backup::check::Depth;
 use counterfoil_store::identity::{ClusterId, DiskId};
 
-/// A message that is not what it should be. The peer is of another version or at fault; this node is not.
+/// A malformed message. The peer runs a different version or is faulty; this node is not at fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("malformed message: {0}")]
 pub(crate) struct WireError(pub(crate) &'static str);
@@ -28,23 +28,23 @@ impl From<WireError> for Status {
     }
 }
 
-/// What opens every request: whose cluster, to whom, from whom.
+/// The header of every request: the cluster, the sender and the recipient.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Route {
-    /// The cluster of both.
+    /// The cluster of both nodes.
     pub cluster: ClusterId,
-    /// The node that speaks.
+    /// The sender.
     pub source: NodeId,
-    /// The node that is meant.
+    /// The recipient.
     pub target: NodeId,
-    /// The disk of the node that speaks.
+    /// The sender's disk id.
     pub source_disk: DiskId,
-    /// The disk of the node that is meant, as far as it is known.
+    /// The recipient's disk id, if the sender knows it.
     pub target_disk: Option<DiskId>,
 }
 
 impl Route {
-    /// The header that says so.
+    /// Encodes the route as a request header.
     pub fn header(&self) -> pb::Header {
         let cluster_id = Bytes::copy_from_slice(&self.cluster.0.to_be_bytes());
         pb::Header {
@@ -57,31 +57,34 @@ impl Route {
     }
 }
 
-/// A disk's bytes.
+/// Encodes a disk id.
 pub(crate) fn disk(disk: DiskId) -> Bytes {
     Bytes::copy_from_slice(&disk.0.to_be_bytes())
 }
 
-/// Reads a disk.
+/// Decodes a disk id.
 pub(crate) fn parse_disk(bytes: &[u8]) -> Result<DiskId, WireError> {
     let bytes = <[u8; 16]>::try_from(bytes).map_err(|_| WireError("disk id is not 16 bytes"))?;
     Ok(DiskId(u128::from_be_bytes(bytes)))
 }
 
-/// Refuses a request for another cluster or another node. Returns whose way it came.
+/// Refuses a request for another cluster or another node. Returns the request's route.
 pub(crate) fn check_header(header: Option<&pb::Header>, cluster: ClusterId, me: NodeId) -> Result<Route, Status> {
-    let header = header.ok_or(WireError("no header"))?;
+    let header = header.ok_or(WireError("missing header"))?;
     let theirs =
         <[u8; 16]>::try_from(header.cluster_id.as_ref()).map_err(|_| WireError("cluster id is not 16 bytes"))?;
     let theirs = ClusterId(u128::from_be_bytes(theirs));
     if theirs != cluster {
         return Err(Status::failed_precondition(format!(
-            "message of cluster {:032x}; this node is of cluster {:032x}",
+            "message is for cluster {:032x}, but this node is in cluster {:032x}",
             theirs.0, cluster.0
         )));
     }
     if header.target != me {
-        return Err(Status::failed_precondition(format!("message for node {}; this is node {me}", header.target)));
+        return Err(Status::failed_precondition(format!(
+            "message is for node {}, but this is node {me}",
+            header.target
+        )));
     }
     let target_disk = Some(&header.target_disk).filter(|bytes| !bytes.is_empty());
     Ok(Route {
@@ -106,7 +109,7 @@ pub(crate) fn vote(vote: &Vote) -> pb::Vote {
 }
 
 pub(crate) fn parse_vote(vote: Option<pb::Vote>) -> Result<Vote, WireError> {
-    let vote = vote.ok_or(WireError("no vote"))?;
+    let vote = vote.ok_or(WireError("missing vote"))?;
     Ok(Vote { leader_id: RaftLeaderId::new(vote.term, vote.node), committed: vote.committed })
 }
 
@@ -126,19 +129,19 @@ pub(crate) fn append(
         committed: request.leader_commit.map(log_id),
         acknowledged: acknowledged.map(log_id),
         repair_goal,
-        // Heartbeats say so.
+        // Only heartbeats set this flag.
         without_majority: false,
     }
 }
 
-/// Reads an append; entries that are not consecutive behind the previous one are refused here,
-/// since openraft takes that for granted.
+/// Parses an append request. Refuses entries that do not follow the previous entry consecutively, because openraft
+/// assumes that they do.
 pub(crate) fn parse_append(request: pb::AppendRequest) -> Result<AppendEntriesRequest<TypeConfig>, WireError> {
     let prev_log_id = request.previous.map(parse_log_id);
     let mut previous = prev_log_id;
     let mut entries = Vec::with_capacity(request.entries.len());
     for entry in request.entries {
-        let id = parse_log_id(entry.id.ok_or(WireError("no entry id"))?);
+        let id = parse_log_id(entry.id.ok_or(WireError("missing entry id"))?);
         let follows = match previous {
             None => id.index == 0,
             Some(previous) => {
@@ -151,17 +154,17 @@ pub(crate) fn parse_append(request: pb::AppendRequest) -> Result<AppendEntriesRe
         }
         previous = Some(id);
         entries.push(
-            codec::decode_entry(codec::position(id), entry.payload).map_err(|_| WireError("entry does not decode"))?,
+            codec::decode_entry(codec::position(id), entry.payload).map_err(|_| WireError("invalid entry payload"))?,
         );
     }
     let leader_commit = request.committed.map(parse_log_id);
     Ok(AppendEntriesRequest { vote: parse_vote(request.vote)?, prev_log_id, entries, leader_commit })
 }
 
-/// A follower's answer to one append of a stream.
+/// A follower's response to one append request of a stream.
 pub(crate) type AppendAnswer = Result<Option<LogId>, StreamAppendError<TypeConfig>>;
 
-/// `repair` is the number of the repair that the answering node is under, or 0.
+/// Encodes an append response. `repair` is the responding node's repair attempt number, or 0.
 pub(crate) fn append_answer(answer: AppendAnswer, repair: u64) -> pb::AppendResponse {
     use pb::append_response::Result as Answer;
     let result = match answer {
@@ -174,21 +177,21 @@ pub(crate) fn append_answer(answer: AppendAnswer, repair: u64) -> pb::AppendResp
 
 pub(crate) fn parse_append_answer(response: pb::AppendResponse) -> Result<AppendAnswer, WireError> {
     use pb::append_response::Result as Answer;
-    Ok(match response.result.ok_or(WireError("no result"))? {
+    Ok(match response.result.ok_or(WireError("missing result"))? {
         Answer::Matched(matched) => Ok(matched.id.map(parse_log_id)),
         Answer::Conflict(id) => Err(StreamAppendError::Conflict(parse_log_id(id))),
         Answer::HigherVote(higher) => Err(StreamAppendError::HigherVote(parse_vote(Some(higher))?)),
     })
 }
 
-/// The answer to a heartbeat, as if it stood in a stream: `previous` is what the heartbeat carried.
+/// Converts a heartbeat response to the form used in streams. `previous` is the heartbeat's previous log id.
 pub(crate) fn heartbeat_answer(answer: AppendEntriesResponse<TypeConfig>, previous: Option<LogId>) -> AppendAnswer {
     match (answer, previous) {
         (AppendEntriesResponse::Success, previous) => Ok(previous),
         (AppendEntriesResponse::PartialSuccess(upto), _) => Ok(upto),
         (AppendEntriesResponse::HigherVote(higher), _) => Err(StreamAppendError::HigherVote(higher)),
         (AppendEntriesResponse::Conflict, Some(previous)) => Err(StreamAppendError::Conflict(previous)),
-        // Nothing cannot conflict.
+        // Without a previous entry there can be no conflict.
         (AppendEntriesResponse::Conflict, None) => Ok(None),
     }
 }
@@ -202,7 +205,7 @@ pub(crate) fn ballot(request: &VoteRequest<TypeConfig>) -> pb::Ballot {
 }
 
 pub(crate) fn parse_ballot(ballot: Option<pb::Ballot>) -> Result<VoteRequest<TypeConfig>, WireError> {
-    let ballot = ballot.ok_or(WireError("no ballot"))?;
+    let ballot = ballot.ok_or(WireError("missing ballot"))?;
     let mut request = VoteRequest::new(parse_vote(ballot.vote)?, ballot.last.map(parse_log_id));
     request.leadership_transfer = ballot.leadership_transfer;
     Ok(request)
@@ -218,7 +221,7 @@ pub(crate) fn ballot_answer(response: &VoteResponse<TypeConfig>, under_repair: b
 }
 
 pub(crate) fn parse_ballot_answer(answer: Option<pb::BallotAnswer>) -> Result<VoteResponse<TypeConfig>, WireError> {
-    let answer = answer.ok_or(WireError("no answer"))?;
+    let answer = answer.ok_or(WireError("missing vote response"))?;
     let vote = parse_vote(answer.vote)?;
     Ok(VoteResponse { vote, vote_granted: answer.granted, last_log_id: answer.last.map(parse_log_id) })
 }
@@ -268,7 +271,7 @@ pub(crate) fn parse_transfer_answer(
     })
 }
 
-/// A snapshot's description: what openraft needs, and what the transfer needs.
+/// Encodes snapshot metadata: the fields that openraft needs and those that the transfer needs.
 pub(crate) fn snapshot_meta(meta: &SnapshotMeta, file_bytes: u64, sequence: Sequence) -> pb::SnapshotMeta {
     let mut membership = Vec::new();
     codec::encode_membership(meta.last_membership.membership(), &mut membership);
@@ -282,16 +285,16 @@ pub(crate) fn snapshot_meta(meta: &SnapshotMeta, file_bytes: u64, sequence: Sequ
 }
 
 pub(crate) fn parse_snapshot_meta(meta: &pb::SnapshotMeta) -> Result<SnapshotMeta, WireError> {
-    let membership = codec::decode_membership(&meta.membership).map_err(|_| WireError("membership does not decode"))?;
+    let membership = codec::decode_membership(&meta.membership).map_err(|_| WireError("invalid membership"))?;
     let last_log_id = meta.last.map(parse_log_id);
     if last_log_id.is_none() {
-        return Err(WireError("a snapshot of nothing"));
+        return Err(WireError("the snapshot has no last log id"));
     }
     let last_membership = StoredMembership::new(meta.membership_id.map(parse_log_id), membership);
     Ok(SnapshotMeta { last_log_id, last_membership })
 }
 
-/// Work with backups as the leader gives it out.
+/// Parses a backup job assigned by the leader.
 pub(crate) fn parse_backup_work(work: Option<pb::assign_backup_work_request::Work>) -> Result<Work, WireError> {
     use pb::assign_backup_work_request::Work as Message;
     match work {
@@ -299,16 +302,16 @@ pub(crate) fn parse_backup_work(work: Option<pb::assign_backup_work_request::Wor
             Ok(pb::BackupKind::Full) => Ok(Work::BackUp(Kind::Full)),
             Ok(pb::BackupKind::Differential) => Ok(Work::BackUp(Kind::Differential)),
             Ok(pb::BackupKind::Incremental) => Ok(Work::BackUp(Kind::Incremental)),
-            Ok(pb::BackupKind::Unspecified) | Err(_) => Err(WireError("an unknown kind of backup")),
+            Ok(pb::BackupKind::Unspecified) | Err(_) => Err(WireError("unknown backup kind")),
         },
         Some(Message::Check(check)) => {
             Ok(Work::Check(check.backup_id, if check.trial { Depth::Trial } else { Depth::Parts }))
         }
-        None => Err(WireError("no work with backups")),
+        None => Err(WireError("missing backup job")),
     }
 }
 
-/// The same to be given out.
+/// Encodes a backup job for assignment.
 pub(crate) fn backup_work(work: &Work) -> pb::assign_backup_work_request::Work {
     use pb::assign_backup_work_request::Work as Message;
     match work {
@@ -370,10 +373,10 @@ mod tests {
         assert!(parse_append(request(Some((1, 4)), &[(1, 5)])).is_ok());
         assert!(parse_append(request(Some((1, 4)), &[(1, 6)])).is_err(), "a gap");
         assert!(parse_append(request(Some((2, 4)), &[(1, 5)])).is_err(), "an older term");
-        assert!(parse_append(request(None, &[(1, 1)])).is_err(), "not the first");
+        assert!(parse_append(request(None, &[(1, 1)])).is_err(), "not the first entry");
     }
 
-    /// A message of the first release, understood and written again.
+    /// Parses a message of the first release and encodes it again.
     fn written_again(message: &str, bytes: &[u8]) -> Vec<u8> {
         const CLUSTER: ClusterId = ClusterId(0x6883_a5a2_9f91_8234_8806_ceb9_1212_9d01);
         fn read<T: Message + Default>(bytes: &[u8]) -> T {
@@ -419,7 +422,7 @@ mod tests {
         }
     }
 
-    /// Taken between the nodes of a cluster of that release while leaders changed and a node was brought up by a snapshot.
+    /// The messages were captured in a cluster of that release, during leader changes and a catch-up by snapshot.
     #[test]
     fn messages_of_the_first_release_are_understood_and_written_alike() {
         for line in include_str!("../../../../tests/released/messages.txt").lines() {
