@@ -1,4 +1,4 @@
-# Prometheus of the cluster in docker-compose.yml. Each cluster is a job of its own: the alert rules go by that.
+# Prometheus for the cluster in docker-compose.yml. Use one job per cluster: the alert rules group by job.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s

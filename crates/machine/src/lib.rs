@@ -1,9 +1,11 @@
-//! What a node asks of its machine beside disk and network: threads, time, randomness.
+//! Threads, time and randomness, replaceable for deterministic simulation.
 //!
-//! They are the operating system's, unless a simulation (tests/sim) has put its own [`Machine`] in
-//! their place before the first node starts. Then threads take turns: one runs at a time, and gives
-//! its turn away only where it would wait. So the same bodies run in the same order each time.
-//! Where a thread waits for another one, it does so by what is here, and by nothing else.
+//! These come from the operating system, unless a simulation (tests/sim) installs its own [`Machine`] before the first
+//! node starts. Threads are then scheduled cooperatively: one runs at a time, and yields only where it would block. The
+//! same code therefore runs in the same order every time. For this to work, a thread must wait for another thread only
+//! through the primitives in this crate.
+//!
+//! Depends on no other Counterfoil crate.
 
 use std::cell::RefCell;
 use std::io;
@@ -17,36 +19,36 @@ use std::time::{Duration, SystemTime};
 use nix::sys::resource::{Resource, UsageWho, getrlimit, getrusage, setrlimit};
 use nix::sys::time::{TimeVal, TimeValLike as _};
 
-/// A moment of the monotonic clock: the runtime's, so that it can be simulated.
+/// An instant of the monotonic clock. This is tokio's type, so that it can be simulated.
 pub use tokio::time::Instant;
 
-/// What a thread does from its beginning to its end.
+/// The function that a thread runs.
 pub type Body = Box<dyn FnOnce() + Send>;
 
-/// A machine that is not the real one.
+/// A simulated machine.
 pub trait Machine: Send + Sync {
-    /// Begins a thread, which calls [`take_turns`] before anything else.
+    /// Spawns a thread, which must call [`take_turns`] before anything else.
     ///
     /// # Errors
-    /// When there can be no more threads.
+    /// Returns an error if the thread cannot be created.
     fn spawn(&self, name: &'static str, body: Body) -> io::Result<()>;
-    /// The clock on the wall.
+    /// Returns the wall-clock time.
     fn time_of_day(&self) -> SystemTime;
-    /// A number that nobody expects.
+    /// Returns a random number.
     fn random(&self) -> u64;
 }
 
 static SIMULATED: OnceLock<Box<dyn Machine>> = OnceLock::new();
 
-/// Puts a machine in the place of the real one, for the whole process. Returns whether it was the first.
+/// Installs a simulated machine for the whole process. Returns `false` if one was already installed.
 pub fn simulate(machine: Box<dyn Machine>) -> bool {
     SIMULATED.set(machine).is_ok()
 }
 
-/// Begins a thread of this name.
+/// Spawns a named thread.
 ///
 /// # Errors
-/// When the system has no more threads.
+/// Returns an error if the thread cannot be created.
 pub fn spawn(name: &'static str, body: impl FnOnce() + Send + 'static) -> io::Result<()> {
     match SIMULATED.get() {
         None => std::thread::Builder::new().name(name.to_owned()).spawn(body).map(drop),
@@ -54,15 +56,15 @@ pub fn spawn(name: &'static str, body: impl FnOnce() + Send + 'static) -> io::Re
     }
 }
 
-/// The environment variables that are text. Others are nothing of ours, and no reason to end.
+/// Returns the environment variables that are valid Unicode. Others are not Counterfoil's, so they are ignored.
 pub fn environment() -> impl Iterator<Item = (String, String)> {
     std::env::vars_os().filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
 }
 
-/// Runs what blocks outside of the runtime's threads.
+/// Runs blocking work outside the runtime's worker threads.
 ///
 /// # Errors
-/// When it panicked, or the runtime is ending.
+/// Returns an error if the work panicked or the runtime is shutting down.
 pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
     let Some(machine) = SIMULATED.get() else {
         return tokio::task::spawn_blocking(work).await.map_err(io::Error::other);
@@ -72,7 +74,7 @@ pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'stat
     receiver.await.map_err(io::Error::other)
 }
 
-/// Raises the limit of files and connections that this process may have open as far as the system allows, and returns it.
+/// Raises this process's limit on open file descriptors to the hard limit, and returns the resulting limit.
 pub fn raise_open_files_limit() -> usize {
     let (soft, hard) = match getrlimit(Resource::RLIMIT_NOFILE) {
         Ok(limits) if SIMULATED.get().is_none() => limits,
@@ -82,16 +84,16 @@ pub fn raise_open_files_limit() -> usize {
     usize::try_from(limit).unwrap_or(usize::MAX)
 }
 
-/// What this process took of its machine.
+/// The resource usage of this process.
 #[derive(Debug, Clone, Copy)]
 pub struct Usage {
-    /// Time of processors.
+    /// CPU time, user plus system.
     pub cpu: Duration,
-    /// The most memory that it had at once, in bytes.
+    /// Peak resident memory, in bytes.
     pub memory_max: u64,
 }
 
-/// What this process took of its machine until now; `None` when the system does not say.
+/// Returns the resource usage of this process so far, or `None` if the system does not report it.
 #[must_use]
 pub fn usage() -> Option<Usage> {
     let usage = getrusage(UsageWho::RUSAGE_SELF).ok()?;
@@ -104,34 +106,34 @@ pub fn usage() -> Option<Usage> {
     Some(Usage { cpu: time(usage.user_time()) + time(usage.system_time()), memory_max })
 }
 
-/// The clock on the wall.
+/// Returns the wall-clock time.
 #[must_use]
 pub fn time_of_day() -> SystemTime {
     SIMULATED.get().map_or_else(SystemTime::now, |machine| machine.time_of_day())
 }
 
-/// The time of day, in milliseconds since the Unix epoch.
+/// Returns the wall-clock time in milliseconds since the Unix epoch.
 #[must_use]
 pub fn unix_ms() -> u64 {
     let since = time_of_day().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// A number from the machine's randomness.
+/// Returns a random number.
 ///
-/// The standard library's hash keys come from the system's random source, one pair per process;
-/// hashing the time and a counter with them makes further numbers unique within it.
+/// The standard library seeds its hash keys from the system's random source. Hashing the time with those keys, which
+/// include a counter, gives a different number on each call.
 #[must_use]
 pub fn random() -> u64 {
     use std::hash::{BuildHasher, RandomState};
     SIMULATED.get().map_or_else(|| RandomState::new().hash_one(SystemTime::now()), |machine| machine.random())
 }
 
-/// The turns of one thread of a simulation.
+/// A simulated thread's handle to the cooperative scheduler.
 pub trait Turns {
-    /// What is woken when that may have come for which the thread waits.
+    /// Returns the waker to call when the condition that the thread waits for may have changed.
     fn waker(&self) -> Waker;
-    /// Gives the turn away until the waker is woken; no longer than `limit`. Returns whether it was woken.
+    /// Yields until the waker is called or `limit` elapses. Returns whether the thread was woken.
     fn wait(&self, limit: Option<Duration>) -> bool;
 }
 
@@ -139,18 +141,18 @@ thread_local! {
     static TURNS: RefCell<Option<Rc<dyn Turns>>> = const { RefCell::new(None) };
 }
 
-/// From now on this thread runs only in its turns.
+/// Puts the current thread under the cooperative scheduler.
 pub fn take_turns(turns: Rc<dyn Turns>) {
     TURNS.with(|cell| *cell.borrow_mut() = Some(turns));
 }
 
-/// The turns of this thread, if it takes turns.
+/// Returns the current thread's scheduler handle, if it is a simulated thread.
 #[must_use]
 pub fn turns() -> Option<Rc<dyn Turns>> {
     TURNS.with(|cell| cell.borrow().clone())
 }
 
-/// Lets this thread rest for so long.
+/// Sleeps the current thread for `time`.
 pub fn rest(time: Duration) {
     match turns() {
         None => std::thread::sleep(time),
@@ -158,13 +160,13 @@ pub fn rest(time: Duration) {
     }
 }
 
-/// How often a thread that takes turns looks for what nobody tells it of.
+/// Poll interval of a simulated thread that waits for a condition without a waker.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
-/// The next message, as [`Receiver::recv`].
+/// Receives the next message, like [`Receiver::recv`].
 ///
 /// # Errors
-/// When there is none and no sender is left.
+/// Returns [`RecvError`] if the channel is empty and all senders are dropped.
 pub fn receive<T>(receiver: &Receiver<T>) -> Result<T, RecvError> {
     let Some(turns) = turns() else { return receiver.recv() };
     loop {
@@ -176,7 +178,7 @@ pub fn receive<T>(receiver: &Receiver<T>) -> Result<T, RecvError> {
     }
 }
 
-/// Takes a lock whose holder may wait for the disk.
+/// Locks a mutex whose holder may block on the disk.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     let Some(turns) = turns() else { return mutex.lock().unwrap_or_else(PoisonError::into_inner) };
     loop {
@@ -188,17 +190,17 @@ pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     }
 }
 
-/// By this threads wait for a change of what a mutex guards. Wakes without a reason are possible.
+/// A condition variable that also works in simulation. Spurious wakeups are possible.
 #[derive(Debug, Default)]
 pub struct Signal {
     condvar: Condvar,
-    /// Whether a thread that takes turns waits.
+    /// Whether a simulated thread is waiting.
     awaited: AtomicBool,
     waiting: Mutex<Vec<Waker>>,
 }
 
 impl Signal {
-    /// Tells all that wait.
+    /// Wakes all waiting threads.
     pub fn notify(&self) {
         self.condvar.notify_all();
         if self.awaited.load(Ordering::Relaxed) {
@@ -208,7 +210,7 @@ impl Signal {
         }
     }
 
-    /// Lets go of the mutex until told.
+    /// Releases the mutex and blocks until notified.
     pub fn wait<'a, T>(&self, mutex: &'a Mutex<T>, guard: MutexGuard<'a, T>) -> MutexGuard<'a, T> {
         match turns() {
             None => self.condvar.wait(guard).unwrap_or_else(PoisonError::into_inner),
@@ -216,7 +218,7 @@ impl Signal {
         }
     }
 
-    /// Lets go of the mutex until told, no longer than `limit`. Returns whether it was told.
+    /// Releases the mutex and blocks until notified or until `limit` elapses. Returns whether it was notified.
     pub fn wait_for<'a, T>(
         &self,
         mutex: &'a Mutex<T>,
@@ -258,7 +260,7 @@ mod tests {
     fn a_signal_wakes_who_waits_and_a_limit_ends_the_wait() {
         let shared = Arc::new((Mutex::new(false), Signal::default()));
         let theirs = Arc::clone(&shared);
-        spawn("teller", move || {
+        spawn("notifier", move || {
             *theirs.0.lock().expect("not poisoned") = true;
             theirs.1.notify();
         })
@@ -273,7 +275,7 @@ mod tests {
 
     #[test]
     fn a_process_takes_memory() {
-        assert!(usage().expect("the system says it").memory_max > 1 << 20);
+        assert!(usage().expect("the system reports usage").memory_max > 1 << 20);
     }
 
     #[tokio::test]

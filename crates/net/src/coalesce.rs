@@ -1,8 +1,8 @@
-//! One small write for all that is ready.
+//! Write coalescing.
 //!
-//! HTTP/2 writes as soon as there is something: the head of a request, then its body, then the next answer, each a call of
-//! the system, a packet, and a reader that is woken. What other tasks have ready by then follows a moment
-//! later. So the first small write of a turn lets them go first, and takes along what they add.
+//! HTTP/2 writes as soon as it has data: a request's headers, then its body, then the next response. Each write costs a
+//! system call, a packet and a wakeup of the reader, and data from other ready tasks follows a moment later. So the
+//! first small write of each read-write cycle yields to those tasks, and is then sent together with their data.
 
 use std::io::{self, IoSlice};
 use std::pin::Pin;
@@ -11,36 +11,36 @@ use std::task::{Context, Poll, ready};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tonic::transport::server::Connected;
 
-/// A write of so many bytes goes at once: there is enough of it.
+/// Writes of at least this many bytes are sent immediately.
 const ENOUGH_BYTES: usize = 1_024;
 
-/// A connection whose small writes wait for the tasks that are ready, once in each turn of its own task.
+/// A connection that yields to other ready tasks before a small write, once per read-write cycle of its task.
 #[derive(Debug)]
 pub struct Coalescing<S> {
     stream: S,
     turn: Turn,
 }
 
-/// How far the task that reads and writes has come. It reads first.
+/// The position of the connection's task in its cycle, which starts with a read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Turn {
-    /// Nothing waits here.
+    /// Coalescing is disabled.
     Passing,
-    /// Nothing was written yet.
+    /// Nothing has been written in this cycle.
     Begun,
-    /// It let the others go first; what it writes now goes out.
+    /// The task has yielded; its next write is sent.
     Waited,
-    /// So does the rest.
+    /// A write was sent; further writes in this cycle are sent immediately.
     Written,
 }
 
 impl<S> Coalescing<S> {
-    /// Gathers what is written to this connection.
+    /// Wraps a connection and coalesces its writes.
     pub fn new(stream: S) -> Self {
         Self { stream, turn: Turn::Begun }
     }
 
-    /// From now on passes on at once what is written.
+    /// Disables coalescing, so that all writes are sent immediately.
     pub fn passing(self) -> Self {
         Self { turn: Turn::Passing, ..self }
     }
@@ -55,7 +55,7 @@ impl<S: AsyncWrite + Unpin> Coalescing<S> {
     ) -> Poll<io::Result<usize>> {
         if self.turn == Turn::Begun && bytes < ENOUGH_BYTES {
             self.turn = Turn::Waited;
-            // A task that wakes itself comes after those that are ready.
+            // A task that wakes itself is scheduled after the tasks that are already ready.
             context.waker().wake_by_ref();
             return Poll::Pending;
         }
@@ -132,14 +132,14 @@ mod tests {
             let order = Arc::new(Mutex::new(Vec::new()));
             let note = |what| {
                 let order = order.clone();
-                move || order.lock().expect("whole").push(what)
+                move || order.lock().expect("not poisoned").push(what)
             };
             let (other, mine) = (note("the other task"), note("written"));
             let task = tokio::spawn(async move { other() });
             near.write_all(&vec![1; bytes]).await.expect("there is room");
             mine();
             task.await.expect("it ran");
-            assert_eq!(*order.lock().expect("whole"), expected, "{bytes} bytes");
+            assert_eq!(*order.lock().expect("not poisoned"), expected, "{bytes} bytes");
         }
     }
 
@@ -150,7 +150,7 @@ mod tests {
         let mut waits = 0;
         for _ in 0..2 {
             let mut written = 0;
-            // As HTTP/2 does it: reads what there is, then writes what there is.
+            // Like HTTP/2: read what is available, then write what is available.
             poll_fn(|context| {
                 let mut bytes = [0; 8];
                 assert!(Pin::new(&mut near).poll_read(context, &mut ReadBuf::new(&mut bytes)).is_pending());

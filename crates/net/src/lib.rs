@@ -1,5 +1,7 @@
-//! The network as a node and its clients use it: how a connection is made, and how one comes in.
-//! TCP in production, plain or under [`tls`]; a simulation (tests/sim) brings its own.
+//! Outgoing and incoming connections for nodes and clients, with write coalescing.
+//!
+//! Production uses TCP, either plain or with mutual [`tls`]. A simulation (tests/sim) supplies its own network through
+//! [`Dial`] and [`Bind`]. Depends on no other Counterfoil crate.
 
 mod coalesce;
 mod peer;
@@ -24,10 +26,10 @@ pub use coalesce::Coalescing;
 pub use peer::{Identity, Peer};
 use tls::Dialled;
 
-/// Makes the connection of a prepared endpoint, without waiting for it.
+/// A connector: creates a channel for a configured endpoint, without waiting for the connection.
 pub type Dial = Arc<dyn Fn(Endpoint) -> Channel + Send + Sync>;
 
-/// Connects over plain TCP.
+/// Returns a connector for plain TCP.
 #[must_use]
 pub fn dial_tcp() -> Dial {
     Arc::new(|endpoint| {
@@ -37,7 +39,7 @@ pub fn dial_tcp() -> Dial {
     })
 }
 
-/// What connects over TCP, for this endpoint.
+/// Returns a TCP connector with the endpoint's connect timeout.
 fn tcp(endpoint: &Endpoint) -> HttpConnector {
     let mut tcp = HttpConnector::new();
     tcp.set_nodelay(true);
@@ -45,22 +47,22 @@ fn tcp(endpoint: &Endpoint) -> HttpConnector {
     tcp
 }
 
-/// Asks whether a node could listen here now.
+/// Checks whether a node could listen on `address` now.
 ///
-/// The socket is bound and does not listen: a process that is started at this moment by another thread has a
-/// copy of it until it runs its own program, and a copy that listened would keep the port from the node.
+/// The socket is bound but does not listen. A child process that another thread forks at this moment holds a copy of
+/// the socket until it calls exec, and a listening copy would keep the node from binding the port.
 ///
 /// # Errors
-/// When something listens here, or the address is not of this machine.
+/// Returns an error if the address is in use or is not local.
 pub fn probe(address: SocketAddr) -> io::Result<()> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
     socket.set_reuseaddr(true)?;
     socket.bind(address)
 }
 
-/// Where connections come in.
+/// A source of incoming connections.
 pub trait Listener: Send + Sync + Sized + 'static {
-    /// A connection. What it says of itself is for log lines.
+    /// An accepted connection. Its connect info is used in log lines.
     type Stream: AsyncRead
         + AsyncWrite
         + Connected<ConnectInfo: Clone + Debug + Send + Sync + Unpin + 'static>
@@ -68,29 +70,29 @@ pub trait Listener: Send + Sync + Sized + 'static {
         + Unpin
         + 'static;
 
-    /// Where it listens.
+    /// Returns the listen address.
     ///
     /// # Errors
-    /// When the system does not say.
+    /// Returns an error if the system cannot report it.
     fn local_addr(&self) -> io::Result<SocketAddr>;
 
-    /// The next connection. The system does not hold back what is written.
+    /// Accepts the next connection, with Nagle's algorithm disabled.
     fn accept(&self) -> impl Future<Output = io::Result<Self::Stream>> + Send;
 
-    /// Who is at the other end of a connection.
+    /// Returns the remote peer of a connection.
     fn peer(_: &Self::Stream) -> Peer {
         Peer::default()
     }
 
-    /// Has a connection pass on at once what is written to it: what is above it gathers.
+    /// Disables write coalescing on a connection, because the layer above it coalesces.
     fn ungathered(stream: Self::Stream) -> Self::Stream {
         stream
     }
 }
 
-/// A network that can be listened to.
+/// A listener that can be bound to an address.
 pub trait Bind: Listener {
-    /// Begins to listen.
+    /// Starts listening on `address`.
     fn bind(address: SocketAddr) -> impl Future<Output = io::Result<Self>> + Send;
 }
 
@@ -118,7 +120,7 @@ impl Listener for TcpListener {
     }
 }
 
-/// Every connection that comes in.
+/// Returns the stream of incoming connections.
 pub fn incoming<L: Listener>(listener: L) -> impl Stream<Item = io::Result<L::Stream>> + Send {
     futures::stream::unfold(listener, async |listener| Some((listener.accept().await, listener)))
 }
@@ -129,13 +131,13 @@ mod tests {
 
     #[test]
     fn a_probe_sees_who_listens_and_keeps_nobody_from_it() {
-        // As a process that is just being started has it: a copy of the socket that is still open.
+        // Simulates the copy of the socket that a newly forked process holds.
         let copy = TcpSocket::new_v4().expect("a socket");
         copy.set_reuseaddr(true).expect("an option");
         copy.bind(SocketAddr::from(([127, 0, 0, 1], 0))).expect("a port");
         let address = copy.local_addr().expect("bound");
-        probe(address).expect("nobody listens");
-        let _taken = std::net::TcpListener::bind(address).expect("a copy that does not listen is in nobody's way");
+        probe(address).expect("nothing is listening");
+        let _taken = std::net::TcpListener::bind(address).expect("a copy that does not listen does not block the port");
         assert_eq!(probe(address).map_err(|error| error.kind()), Err(io::ErrorKind::AddrInUse));
     }
 }

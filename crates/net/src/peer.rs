@@ -1,35 +1,35 @@
-//! Who is at the other end of a connection.
+//! The identity of the remote side of a connection.
 
 use std::sync::{Arc, OnceLock};
 
-/// Who is at the other end of a connection that came in, once the handshake is over. Nobody is known who came without one.
-/// Clones share it.
+/// The remote side of an incoming connection. Its identity is set when the TLS handshake completes, and stays unknown
+/// without TLS. Clones share it.
 #[derive(Debug, Clone, Default)]
 pub struct Peer(Arc<OnceLock<Identity>>);
 
-/// What somebody has shown.
+/// The identity that a peer presented.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Identity {
-    /// The certificate's name: the first one of a host, of a mailbox or of a URI; without any its common name.
+    /// The certificate's first DNS, email or URI subject alternative name, or else its common name.
     pub name: Option<String>,
-    /// Whether there was a certificate at all.
+    /// Whether the peer presented a certificate.
     pub is_certified: bool,
-    /// Until when the certificate is valid, in seconds since the Unix epoch.
+    /// The certificate's expiry time, in seconds since the Unix epoch.
     pub valid_until: u64,
-    /// Whether it is a node of the cluster.
+    /// Whether the peer is a node of the cluster.
     pub is_member: bool,
-    /// From where it came, without the port.
+    /// The remote address, without the port.
     pub address: String,
 }
 
 impl Peer {
-    /// Somebody who is known already.
+    /// Creates a peer whose identity is already known.
     #[must_use]
     pub fn known(identity: Identity) -> Self {
         Self(Arc::new(identity.into()))
     }
 
-    /// What was shown; `None` on a connection without certificates.
+    /// Returns the peer's identity, or `None` on a connection without TLS.
     #[must_use]
     pub fn identity(&self) -> Option<&Identity> {
         self.0.get()

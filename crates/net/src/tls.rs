@@ -1,7 +1,8 @@
-//! Mutual TLS: each side of a connection shows a certificate, and accepts one of the authorities that it trusts.
+//! Mutual TLS: each side presents a certificate and verifies the other's against its trusted certificate authorities
+//! (CAs).
 //!
-//! TLS 1.3 (RFC 8446), and nothing older: both sides are ours or gRPC libraries. Certificates are read again when their files
-//! have changed. What is connected stays connected; what connects from then on uses the new ones.
+//! Only TLS 1.3 (RFC 8446) is supported, because both sides are Counterfoil or gRPC libraries. Certificates are
+//! reloaded when their files change. Existing connections stay open, and new connections use the new certificates.
 
 mod certificate;
 mod credentials;
@@ -35,19 +36,19 @@ pub use self::refusals::Dialled;
 use self::refusals::{Refusals, tell};
 use crate::{Coalescing, Dial, Listener, Peer, tcp};
 
-/// How long a handshake may take.
+/// Timeout of a TLS handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
 
-/// Connects by TLS over TCP. The other side's certificate has to be for the host that is dialled.
+/// Returns a connector for mutual TLS over TCP. The server's certificate must be valid for the dialled host.
 #[must_use]
 pub fn dial_tls(credentials: Credentials) -> Dial {
     dial_by(move || credentials.client())
 }
 
-/// The same without a certificate of one's own, to hosts whose certificates come from this authority.
+/// Like [`dial_tls`], but without a client certificate. Trusts the CA in the file `authority`.
 ///
 /// # Errors
-/// When its file cannot be used.
+/// Returns a [`TlsError`] if the file is unreadable or invalid.
 pub fn dial_uncertified(authority: &Path) -> Result<Dial, TlsError> {
     let client = credentials::trusting(authority)?;
     Ok(dial_by(move || Arc::clone(&client)))
@@ -73,7 +74,7 @@ fn dial_by(client: impl Fn() -> Arc<ClientConfig> + Clone + Send + Sync + 'stati
     })
 }
 
-/// Where connections come in that show a certificate, or plain ones when there are no credentials.
+/// A listener that requires TLS if it has credentials, and accepts plain connections otherwise.
 #[derive(Debug)]
 pub struct Guarded<L> {
     listener: L,
@@ -84,18 +85,18 @@ pub struct Guarded<L> {
 }
 
 impl<L> Guarded<L> {
-    /// Guards what comes in here.
+    /// Wraps a listener.
     pub fn new(listener: L, credentials: Option<Credentials>) -> Self {
         Self { listener, credentials, members: None, is_web: false, refusals: Refusals::default() }
     }
 
-    /// Tells who of them is let in by the nodes, too.
+    /// Marks a peer as a cluster member if the node credentials in `members` would accept it too.
     #[must_use]
     pub fn telling_members(self, members: Option<Credentials>) -> Self {
         Self { members, ..self }
     }
 
-    /// For browsers, and whoever speaks HTTP/1.1.
+    /// Also offers HTTP/1.1, for browsers and other HTTP clients.
     #[must_use]
     pub fn for_web(self) -> Self {
         Self { is_web: true, ..self }
@@ -129,7 +130,8 @@ impl<L: Listener> Listener for Guarded<L> {
     }
 }
 
-/// A connection that came in. A handshake is part of its first read or write, on its own task: nobody waits for a slow one.
+/// An incoming connection. The handshake runs in its first read or write, on its own task, so that a slow handshake
+/// does not block other connections.
 pub struct Accepted<S: Connected> {
     state: State<S>,
     info: S::ConnectInfo,
@@ -138,7 +140,7 @@ pub struct Accepted<S: Connected> {
     refusals: Refusals,
 }
 
-/// Who came, without the port, which is another one with each connection.
+/// Returns the remote address without the port, which differs for each connection.
 fn from(info: &(impl std::fmt::Debug + 'static)) -> String {
     let address = (info as &dyn Any).downcast_ref::<TcpConnectInfo>().and_then(TcpConnectInfo::remote_addr);
     address.map_or_else(|| format!("{info:?}"), |address| address.ip().to_string())
@@ -155,7 +157,7 @@ impl<S> Accepted<S>
 where
     S: AsyncRead + AsyncWrite + Connected<ConnectInfo: std::fmt::Debug + 'static> + Unpin,
 {
-    /// The handshake, until it is over.
+    /// Drives the handshake to completion.
     fn poll_open(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let State::Handshake(handshake) = &mut self.state else { return Poll::Ready(Ok(())) };
         let outcome = ready!(handshake.as_mut().poll(context)).unwrap_or_else(|late| Err(late.into()));
@@ -168,7 +170,7 @@ where
             Err(error) => {
                 let from = from(&self.info);
                 if let Some(more) = self.refusals.note(&from, &error.to_string()) {
-                    tracing::warn!(%error, from, more, "a connection was refused");
+                    tracing::warn!(%error, from, more, "refused a connection: TLS handshake failed");
                 }
                 self.state = State::Failed;
                 return Poll::Ready(Err(error));
@@ -186,7 +188,7 @@ impl<S: Connected> Connected for Accepted<S> {
     }
 }
 
-/// Does with the open stream, plain or not, what a trait asks for.
+/// Completes the handshake, then forwards a trait method to the plain or TLS stream.
 macro_rules! on_open {
     ($self:ident, $context:ident, $call:ident($($argument:expr),*)) => {{
         ready!($self.poll_open($context))?;
@@ -242,7 +244,7 @@ where
         match &mut self.state {
             State::Plain(stream) => Pin::new(stream).poll_shutdown(context),
             State::Open(stream) => Pin::new(stream).poll_shutdown(context),
-            // Nothing was said yet.
+            // No application data was sent, so there is nothing to shut down.
             State::Handshake(_) | State::Failed => Poll::Ready(Ok(())),
         }
     }

@@ -1,4 +1,4 @@
-//! What a node would refuse at its start, found without one: the files and the target that its configuration names.
+//! Checks a configuration, and the files and backup target that it names, without starting a node.
 
 use crate::config::Config;
 use crate::error::NodeError;
@@ -7,11 +7,11 @@ use counterfoil_machine as machine;
 use counterfoil_net::tls::{Credentials, TlsError};
 use counterfoil_store::backup::objects::check_target;
 
-/// Whether a new node could start with this configuration. Returns what is wrong with its certificate: a node starts with
-/// that and is refused by the others.
+/// Checks whether a new node could start with this configuration. Returns any problem with its certificate that would
+/// let the node start but make the other nodes refuse it.
 ///
 /// # Errors
-/// What it would end with.
+/// Returns the error with which startup would fail.
 pub fn check(config: &Config) -> Result<Option<TlsError>, NodeError> {
     config.check_new()?;
     let links = Links::configured(config)?;

@@ -3,13 +3,13 @@
 use crate::config::Config;
 use counterfoil_store::identity::ClusterId;
 
-/// A cluster's identity is its name's digest: whoever is configured with the name is meant.
+/// Returns the configured cluster's id. It is a hash of the name, so all nodes with that name share it.
 #[must_use]
 pub fn cluster_id(config: &Config) -> ClusterId {
     cluster_id_of(&config.cluster.name)
 }
 
-/// The identity of the cluster of this name.
+/// Returns the id of the cluster with this name.
 #[must_use]
 pub fn cluster_id_of(name: &str) -> ClusterId {
     let digest = blake3::hash(name.as_bytes());

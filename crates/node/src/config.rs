@@ -1,8 +1,8 @@
-//! The configuration of one node: a TOML file, each key of which is also an environment variable and
-//! a flag. What overrides what: defaults < file < environment < flags.
+//! The configuration of one node: a TOML file, in which every key can also be set by an environment variable or a flag.
+//! Precedence: defaults < file < environment < flags.
 //!
-//! The key `raft.heartbeat_ms` is the variable `COUNTERFOIL_RAFT_HEARTBEAT_MS` and the flag
-//! `--set raft.heartbeat_ms=50`. An unknown key or a bad value is an error that names it.
+//! The key `raft.heartbeat_ms` corresponds to the variable `COUNTERFOIL_RAFT_HEARTBEAT_MS` and the flag `--set
+//! raft.heartbeat_ms=50`. An unknown key or an invalid value causes an error that names the key.
 
 mod addresses;
 mod backup;
@@ -31,7 +31,7 @@ pub use server::ServerConfig;
 pub use telemetry::TelemetryConfig;
 pub use tls::TlsConfig;
 
-/// Everything a node is told.
+/// The complete configuration of a node.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, Default)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
@@ -39,57 +39,55 @@ pub struct Config {
     pub node: NodeConfig,
     /// The cluster it belongs to.
     pub cluster: ClusterConfig,
-    /// Certificates.
+    /// TLS certificates.
     pub tls: TlsConfig,
-    /// Agreement.
+    /// Raft timing and log retention.
     pub raft: RaftConfig,
-    /// The data folder.
+    /// Storage.
     pub store: StoreConfig,
-    /// The service for clients.
+    /// The client API.
     pub server: ServerConfig,
-    /// The same as HTTP.
+    /// The web console and the HTTP API.
     pub console: ConsoleConfig,
     /// Backups.
     pub backup: BackupConfig,
-    /// What it says about itself.
+    /// Logs, metrics and traces.
     pub telemetry: TelemetryConfig,
 }
 
-/// This node: who it is and where it listens.
+/// The `[node]` section: this node's identity and listen addresses.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct NodeConfig {
-    /// Unique in the cluster, never zero, never used twice.
+    /// The node id: unique in the cluster, non-zero and never reused.
     pub id: u64,
-    /// Instead of `id`: the host of its `raft_endpoint` among the members, with or without the domain. Such a node takes a
-    /// new id when it has lost its disk.
+    /// Alternative to `id`: the host of this node's `raft_endpoint` in the member list, with or without the domain.
+    /// Such a node picks a new id after losing its disk.
     pub host: String,
-    /// Where its data is kept. Created when it is not there.
+    /// The data directory. It is created if it does not exist.
     pub data_dir: PathBuf,
-    /// Where it serves clients.
+    /// The listen address for clients.
     pub client_listen: SocketAddr,
-    /// Where it serves the other nodes.
+    /// The listen address for the other nodes.
     pub raft_listen: SocketAddr,
-    /// Threads of the async runtime.
+    /// Number of async runtime threads.
     pub runtime_threads: usize,
 }
 
-/// The cluster: its identity and its first members.
+/// The `[cluster]` section: the cluster's identity and initial members.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ClusterConfig {
-    /// The cluster's name; folders and peers of another cluster are refused. A new cluster needs a
-    /// new name.
+    /// The cluster's name. Data directories and peers of another cluster are refused. A new cluster needs a new name.
     pub name: String,
-    /// This node waits until it is added to a cluster that is there (`ctl cluster add`): it never
-    /// forms one, and `members` does not matter.
+    /// Whether this node waits to be added to an existing cluster (`ctl cluster add`). It then never forms a cluster,
+    /// and ignores `members`.
     pub join: bool,
-    /// As the leader, this node gives the vote of a member that lost its disk to the successor at the same address.
+    /// Whether this node, as leader, replaces a member that lost its disk with its successor at the same address.
     pub auto_replace: bool,
-    /// The members that form the cluster when it is new, this node among them.
+    /// The initial members of a new cluster, including this node.
     pub members: Vec<MemberConfig>,
-    /// Whose certificate administers a new cluster, which asks for rights from the beginning then; empty for one that
-    /// does not.
+    /// The name in the certificate of a new cluster's administrator. If set, access control is enabled from the start.
     pub administrator: String,
 }
 
@@ -105,48 +103,48 @@ pub struct MemberConfig {
     pub raft_endpoint: String,
 }
 
-/// Agreement: how fast a dead leader is replaced, how much log is kept.
+/// The `[raft]` section: failover timing and log retention.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct RaftConfig {
-    /// How often the leader is heard of, in milliseconds.
+    /// Interval between the leader's heartbeats, in milliseconds.
     pub heartbeat_ms: u64,
-    /// The shortest wait for a leader before an election, in milliseconds; at least three heartbeats.
+    /// Minimum election timeout, in milliseconds. Must be at least three heartbeat intervals.
     pub election_min_ms: u64,
-    /// The longest wait for a leader before an election, in milliseconds.
+    /// Maximum election timeout, in milliseconds.
     pub election_max_ms: u64,
     /// A snapshot is written after this many log entries.
     pub snapshot_entries: u64,
-    /// Log entries kept below the snapshot, for followers that were away for a moment.
+    /// Number of log entries kept before the snapshot, for briefly absent followers.
     pub kept_entries: u64,
-    /// The newest feature level that the node says it knows. No key: lower in trials of upgrades alone.
+    /// The highest feature level that the node advertises. Not a configuration key: only upgrade tests lower it.
     #[serde(skip)]
     pub level_known: u32,
 }
 
-/// The data folder.
+/// The `[store]` section: the write-ahead log and checkpoints.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct StoreConfig {
     /// Size of a log segment, in MiB.
     pub log_segment_mib: u64,
-    /// Recent log entries kept in memory, in MiB.
+    /// Size of the in-memory cache of recent log entries, in MiB.
     pub log_cache_mib: u64,
-    /// Time between two batches of the state, in milliseconds; more where writing one takes long.
+    /// Checkpoint interval of the state, in milliseconds. It is extended when checkpoints are slow.
     pub state_sync_ms: u64,
-    /// A leader one sync of whose log takes longer hands its leadership over, in milliseconds.
+    /// A leader transfers its leadership if one fsync of the log takes longer than this, in milliseconds.
     pub sync_slow_ms: u64,
-    /// A node one sync of whose log takes longer stops, in milliseconds.
+    /// A node stops if one fsync of the log takes longer than this, in milliseconds.
     pub sync_hung_ms: u64,
 }
 
-/// How log lines are written.
+/// The format of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {
-    /// For people.
+    /// Human-readable text.
     Text,
-    /// One JSON object a line.
+    /// One JSON object per line.
     Json,
 }
 
@@ -193,7 +191,7 @@ impl Default for RaftConfig {
 }
 
 impl RaftConfig {
-    /// What replication makes of it.
+    /// Derives the replication settings.
     #[must_use]
     pub fn replication(&self) -> ReplicationConfig {
         let election_max = Duration::from_millis(self.election_max_ms);
@@ -201,7 +199,7 @@ impl RaftConfig {
         let heartbeat = Duration::from_millis(self.heartbeat_ms);
         ReplicationConfig {
             heartbeat,
-            // Heartbeats that are far apart are for nodes that are.
+            // A long heartbeat interval implies distant nodes, so scale the timeouts with it.
             connect_timeout: defaults.connect_timeout.max(heartbeat * 2),
             call_timeout: defaults.call_timeout.max(heartbeat * 2),
             transfer_timeout: defaults.transfer_timeout.max(election_max),
@@ -217,14 +215,14 @@ impl RaftConfig {
         }
     }
 
-    /// The key behind one of replication's own settings.
+    /// Returns the configuration key from which a replication setting is derived.
     fn key_of(setting: &str) -> &'static str {
         match setting {
             "heartbeat" => "raft.heartbeat_ms",
             "election_min" => "raft.election_min_ms",
             "snapshot_entries" => "raft.snapshot_entries",
             "keep_entries" => "raft.kept_entries",
-            // What else it checks follows from the longest wait, or is no key.
+            // The other validated settings derive from the maximum election timeout, or have no key.
             _ => "raft.election_max_ms",
         }
     }
@@ -242,7 +240,7 @@ impl Default for StoreConfig {
     }
 }
 
-/// Why a configuration is refused.
+/// The reason a configuration is invalid.
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
     /// The file cannot be read.
@@ -250,31 +248,31 @@ pub enum ConfigError {
     Unreadable {
         /// The file.
         path: PathBuf,
-        /// Why.
+        /// The I/O error.
         source: std::io::Error,
     },
-    /// The file is not TOML.
-    #[error("{path} is not TOML: {source}")]
+    /// The file is not valid TOML.
+    #[error("{path} is not valid TOML: {source}")]
     NotToml {
         /// The file.
         path: PathBuf,
-        /// Where and why.
+        /// The parse error, with its location.
         source: toml::de::Error,
     },
     /// A key that does not exist.
-    #[error("{origin}: there is no key `{key}`")]
+    #[error("{origin}: unknown key `{key}`")]
     UnknownKey {
-        /// Where it stands: the file, the environment or a flag.
+        /// The source of the key: the file, the environment or a flag.
         origin: String,
         /// The key.
         key: String,
     },
-    /// A value that cannot be.
+    /// An invalid value.
     #[error("`{key}`: {reason}")]
     BadValue {
         /// The key.
         key: String,
-        /// What is wrong with it.
+        /// Why the value is invalid.
         reason: String,
     },
 }
@@ -282,11 +280,11 @@ pub enum ConfigError {
 const ENV_PREFIX: &str = "COUNTERFOIL_";
 
 impl Config {
-    /// Reads a configuration: defaults, then `file`, then `environment`, then `flags`
-    /// (`section.key=value`), and checks it.
+    /// Loads and validates a configuration. Applies the defaults, then `file`, then `environment`, then `flags`
+    /// (`section.key=value`).
     ///
     /// # Errors
-    /// When something is unreadable, unknown, or out of range.
+    /// Returns a [`ConfigError`] if the file is unreadable, a key is unknown, or a value is invalid.
     pub fn load(
         file: Option<&Path>,
         environment: impl IntoIterator<Item = (String, String)>,
@@ -298,7 +296,7 @@ impl Config {
         Self::layered(Some((path, &text)), environment, flags)
     }
 
-    /// As [`Self::load`], with the text of the file.
+    /// Like [`Self::load`], but takes the file's contents.
     pub fn layered(
         file: Option<(&Path, &str)>,
         environment: impl IntoIterator<Item = (String, String)>,
@@ -318,7 +316,7 @@ impl Config {
         for flag in flags {
             let (key, value) = flag.split_once('=').ok_or_else(|| ConfigError::BadValue {
                 key: flag.clone(),
-                reason: "a flag is written --set section.key=value".to_owned(),
+                reason: "expected --set section.key=value".to_owned(),
             })?;
             set(&mut table, key.trim(), value.trim(), "--set")?;
         }
@@ -328,13 +326,13 @@ impl Config {
         Ok(config)
     }
 
-    /// The configuration as a TOML document.
+    /// Returns the configuration as a TOML document.
     #[must_use]
     pub fn to_toml(&self) -> String {
         toml::to_string(&self.to_table()).unwrap_or_default()
     }
 
-    /// Only what differs from the defaults, as TOML: what it does not use, an older build need not know.
+    /// Returns only the non-default values as TOML, so that an older build can read it unless it uses newer keys.
     #[must_use]
     pub fn changes_to_toml(&self) -> String {
         let (mut table, defaults) = (self.to_table(), Self::default().to_table());
@@ -351,7 +349,7 @@ impl Config {
         toml::Table::try_from(self).unwrap_or_default()
     }
 
-    /// Section by section, so that an error names the key.
+    /// Deserializes one section at a time, so that an error names the full key.
     fn from_table(mut table: toml::Table) -> Result<Self, ConfigError> {
         fn section<T: serde::de::DeserializeOwned>(table: &mut toml::Table, name: &str) -> Result<T, ConfigError> {
             let value = table.remove(name).unwrap_or_else(|| toml::Value::Table(toml::Table::new()));
@@ -375,35 +373,35 @@ impl Config {
         })
     }
 
-    /// Checks every value by itself and against the others: what passes starts.
+    /// Validates every value, individually and against the others, so that none is refused later at startup.
     ///
     /// # Errors
-    /// The first value that cannot be, by its key.
+    /// Returns the first invalid value, with its key.
     pub fn check(&self) -> Result<(), ConfigError> {
         for (key, value, range) in self.ranges() {
             require(range.contains(&value), key, || {
                 let (least, most) = (range.start(), range.end());
                 if value < *least {
-                    format!("{value} is below the least, {least}")
+                    format!("{value} is below the minimum of {least}")
                 } else {
-                    format!("{value} is above the most, {most}")
+                    format!("{value} is above the maximum of {most}")
                 }
             })?;
         }
-        require(!self.cluster.name.is_empty(), "cluster.name", || "a cluster needs a name".to_owned())?;
+        require(!self.cluster.name.is_empty(), "cluster.name", || "must not be empty".to_owned())?;
         self.check_members()?;
         self.tls.check()?;
         if !self.cluster.administrator.is_empty() {
             require(self.administrator().is_some(), "cluster.administrator", || {
-                format!("{:?} is no name that a certificate can show", self.cluster.administrator)
+                format!("{:?} is not a valid principal name", self.cluster.administrator)
             })?;
             require(self.tls.is_on(), "cluster.administrator", || {
-                "nobody can show who they are without certificates: set the keys of [tls]".to_owned()
+                "requires TLS for authentication: set the keys in [tls]".to_owned()
             })?;
         }
         self.backup.check()?;
         self.telemetry.check()?;
-        // Replication knows best what it can work with.
+        // The replication crate validates its own settings.
         self.raft.replication().validate().map_err(|error| ConfigError::BadValue {
             key: RaftConfig::key_of(error.key).to_owned(),
             reason: error.reason,
@@ -411,28 +409,31 @@ impl Config {
         self.check_addresses()
     }
 
-    /// Who administers a new cluster.
+    /// Returns the administrator of a new cluster.
     pub(crate) fn administrator(&self) -> Option<PrincipalName> {
         PrincipalName::new(&self.cluster.administrator)
     }
 
-    /// Checks what counts for a cluster that is to form, and does not matter to one that has.
+    /// Runs the checks that apply only to a cluster that has not formed yet.
     ///
     /// # Errors
-    /// A member that nobody could reach.
+    /// Returns an error if a member's endpoint is a wildcard address, which no peer could reach.
     pub fn check_new(&self) -> Result<(), ConfigError> {
         let founders = if self.cluster.join { &[][..] } else { &self.cluster.members };
         for endpoint in founders.iter().flat_map(|member| [&member.client_endpoint, &member.raft_endpoint]) {
             let is_everywhere = endpoint.parse::<SocketAddr>().is_ok_and(|address| address.ip().is_unspecified());
             require(!is_everywhere, "cluster.members", || {
-                format!("{endpoint} is where a node listens, and not where it is reached: name its host or its address")
+                format!(
+                    "{endpoint} is a wildcard listen address: use the host name or address at which the node is \
+                 reached"
+                )
             })?;
         }
         Ok(())
     }
 
-    /// Every number, with its key and what it may be. The most is far beyond what is of use: it keeps a slip
-    /// of the pen from overflowing something.
+    /// Returns every numeric key with its value and allowed range. The maximums are far above any useful value; they
+    /// only keep a typo from causing an overflow.
     fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 31] {
         let Self { node, raft, store, server, backup, telemetry, .. } = self;
         [
@@ -475,14 +476,14 @@ impl Config {
         let mut ids: Vec<u64> = members.iter().map(|member| member.id).collect();
         ids.sort_unstable();
         ids.dedup();
-        require(ids.len() == members.len(), "cluster.members", || "two members have one id".to_owned())?;
-        require(!ids.contains(&0), "cluster.members", || "a member's id is never 0".to_owned())?;
+        require(ids.len() == members.len(), "cluster.members", || "duplicate member id".to_owned())?;
+        require(!ids.contains(&0), "cluster.members", || "a member id must not be 0".to_owned())?;
         require(self.cluster.join || ids.contains(&self.node.id), "cluster.members", || {
-            format!("this node, {}, is not among them, and cluster.join is not set", self.node.id)
+            format!("this node (id {}) is not listed, and cluster.join is not set", self.node.id)
         })?;
         let endpoints = members.iter().flat_map(|member| [&member.client_endpoint, &member.raft_endpoint]);
         let different: BTreeSet<&String> = endpoints.collect();
-        require(different.len() == 2 * members.len(), "cluster.members", || "one endpoint is named twice".to_owned())?;
+        require(different.len() == 2 * members.len(), "cluster.members", || "duplicate endpoint".to_owned())?;
         for member in members {
             for endpoint in [&member.client_endpoint, &member.raft_endpoint] {
                 let good = endpoint.rsplit_once(':').is_some_and(|(host, port)| {
@@ -499,7 +500,7 @@ fn require(holds: bool, key: &str, reason: impl FnOnce() -> String) -> Result<()
     if holds { Ok(()) } else { Err(ConfigError::BadValue { key: key.to_owned(), reason: reason() }) }
 }
 
-/// Replaces the keys of `table` by those of `given`; a key that `table` does not have is unknown.
+/// Overwrites values in `table` with those in `given`. A key that is not in `table` is an error.
 fn overlay(table: &mut toml::Table, given: toml::Table, origin: &str) -> Result<(), ConfigError> {
     for (section, value) in given {
         let unknown = |key: String| ConfigError::UnknownKey { origin: origin.to_owned(), key };
@@ -514,7 +515,7 @@ fn overlay(table: &mut toml::Table, given: toml::Table, origin: &str) -> Result<
     Ok(())
 }
 
-/// The key that an environment variable names; `None` when it is no business of ours.
+/// Returns the key that an environment variable sets, or `None` for an unrelated variable.
 fn env_key(table: &toml::Table, name: &str) -> Result<Option<String>, ConfigError> {
     let Some(rest) = name.strip_prefix(ENV_PREFIX) else { return Ok(None) };
     let rest = rest.to_ascii_lowercase();
@@ -528,7 +529,7 @@ fn env_key(table: &toml::Table, name: &str) -> Result<Option<String>, ConfigErro
     Ok(None)
 }
 
-/// Sets one key from text: as TOML where it is of that type, as a string where a string is wanted.
+/// Sets one key from text. The text is used verbatim for a string key, and parsed as TOML otherwise.
 fn set(table: &mut toml::Table, key: &str, text: &str, origin: &str) -> Result<(), ConfigError> {
     let (section, name) = key.split_once('.').unwrap_or((key, ""));
     let slot = table.get_mut(section).and_then(|section| section.get_mut(name));
@@ -541,7 +542,10 @@ fn set(table: &mut toml::Table, key: &str, text: &str, origin: &str) -> Result<(
             .parse::<toml::Table>()
             .ok()
             .and_then(|mut parsed| parsed.remove("value"))
-            .ok_or_else(|| ConfigError::BadValue { key: key.to_owned(), reason: format!("{text:?} is no value") })?,
+            .ok_or_else(|| ConfigError::BadValue {
+                key: key.to_owned(),
+                reason: format!("{text:?} is not a valid TOML value"),
+            })?,
     };
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! Why a node did not start, or ended.
+//! Errors that prevent a node from starting, or stop it.
 
 use std::net::SocketAddr;
 
@@ -9,50 +9,50 @@ use counterfoil_server::ServeError;
 use counterfoil_store::StoreError;
 use counterfoil_store::backup::BackupError;
 
-/// Why a node did not start, or ended.
+/// The reason a node failed to start or stopped.
 #[derive(Debug, thiserror::Error)]
 pub enum NodeError {
-    /// A fault of the machine.
+    /// A fatal storage or replication error.
     #[error(transparent)]
     Fault(#[from] Fault),
-    /// An address cannot be listened on.
+    /// A listen address cannot be bound.
     #[error("cannot listen on {address}: {source}")]
     Listen {
-        /// Which.
+        /// The address.
         address: SocketAddr,
-        /// Why.
+        /// The I/O error.
         source: std::io::Error,
     },
     /// A thread cannot be started.
     #[error("cannot start the {name} thread: {source}")]
     Thread {
-        /// Which.
+        /// The thread's name.
         name: &'static str,
-        /// Why.
+        /// The I/O error.
         source: std::io::Error,
     },
-    /// The replication's settings do not fit each other.
+    /// The replication settings are inconsistent.
     #[error(transparent)]
     Replication(#[from] replication::config::ConfigError),
-    /// The service for clients cannot be served.
+    /// The client API server failed.
     #[error(transparent)]
     Serve(#[from] ServeError),
-    /// The service for the other nodes cannot be served.
-    #[error("the service for the other nodes failed: {0}")]
+    /// The Raft server failed.
+    #[error("the Raft server failed: {0}")]
     Raft(#[from] tonic::transport::Error),
     /// A certificate cannot be used.
     #[error("certificates: {0}")]
     Tls(#[from] TlsError),
-    /// The backup target cannot be one.
+    /// The backup target is invalid.
     #[error("backup.target: {0}")]
     Backup(#[from] BackupError),
-    /// The schedule of backups makes no sense.
+    /// The configuration, such as the backup schedule, is invalid.
     #[error(transparent)]
     Config(#[from] ConfigError),
-    /// A node that goes by its host began under an id that the others know with another disk.
-    #[error("id {0} was that of a disk that is lost; this node takes a new one at its next start")]
+    /// A node configured by `node.host` started under an id that the cluster associates with a different disk.
+    #[error("id {0} belongs to a disk that was lost; this node will pick a new id at its next start")]
     IdUsed(u64),
-    /// A part ended that never should, most likely because it panicked.
+    /// A thread or task ended unexpectedly, most likely because it panicked.
     #[error("the {0} ended unexpectedly")]
     Ended(&'static str),
 }

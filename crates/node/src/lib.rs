@@ -1,8 +1,21 @@
-//! One node, put together: the place that starts everything which runs as long as the node does.
+//! Assembles one node, and starts every thread and task that runs for its lifetime.
 //!
-//! OS threads do what blocks or must not be disturbed (the log, apply, what is written behind them); everything
-//! else runs on the async runtime. Whatever ends before it was told to ends the node: [`Node::stopped`]
-//! tells which part and why.
+//! Dedicated OS threads do the work that blocks or must not be delayed: writing the log, applying entries, and writing
+//! the journal and state in the background. Everything else runs on the async runtime. If a thread or task ends
+//! unexpectedly, the node stops, and [`Node::stopped`] returns the cause.
+//!
+//! | module | contents |
+//! | --- | --- |
+//! | [`config`], `check` | the configuration and its validation |
+//! | `cluster_id`, `own_id` | the ids of the cluster and of this node |
+//! | `opening` | opening the data directory, and starting its repair if it is corrupt |
+//! | `restore` | creating a new cluster offline, from a backup or a surviving node |
+//! | `links` | TLS credentials and their reloading |
+//! | `startup`, `tasks` | starting and supervising the subsystems |
+//! | `web`, `survey` | the HTTP API, the console, and the console's view of the cluster |
+//! | [`telemetry`], `otlp` | logging and trace export |
+//!
+//! Depends on the `console`, `core`, `http`, `machine`, `net`, `proto`, `replication`, `server` and `store` crates.
 
 mod check;
 mod cluster_id;
@@ -49,17 +62,17 @@ use counterfoil_server::{self as server, Parts, Service};
 use counterfoil_store::Disk;
 use counterfoil_store::identity::{self, DataFolder, Identity};
 
-/// How long clients and peers may take to get their last answers.
+/// How long shutdown waits for the last responses to reach clients and peers.
 const FINISH_MAX: Duration = Duration::from_secs(1);
 
-/// The task that serves clients.
-const CLIENTS: &str = "service for clients";
+/// The name of the task that serves the gRPC client API.
+const CLIENTS: &str = "client API server";
 
-/// The task that serves them by HTTP.
-const WEB: &str = "service by HTTP";
+/// The name of the task that serves the HTTP API and the console.
+const WEB: &str = "HTTP server";
 
-/// The task that serves the other nodes.
-const PEERS: &str = "service for the other nodes";
+/// The name of the task that serves the other nodes.
+const PEERS: &str = "Raft server";
 
 /// A running node. Dropping it without [`Node::shutdown`] leaves its threads running.
 #[derive(Debug)]
@@ -70,28 +83,28 @@ pub struct Node {
     parts: Tasks,
     keeper: Option<BackupManager>,
     ended: tokio::sync::Mutex<mpsc::Receiver<NodeError>>,
-    /// Whom the certificates are asked for.
+    /// Keeps alive the weak references through which certificate checks look up the members.
     _members: Arc<Replica>,
-    // Held until the end: the folder is ours.
+    // Holds the lock on the data directory until the node is dropped.
     _folder: DataFolder,
 }
 
 impl Node {
-    /// Opens the data folder, recovers what is on disk, and takes part in the cluster. Returns when
-    /// clients are served; forming or joining the cluster goes on behind it.
+    /// Opens the data directory, recovers its contents, and starts replication. Returns once clients are being served;
+    /// forming or joining the cluster continues in the background.
     ///
     /// # Errors
-    /// When an address is taken, the folder belongs to someone else, or what is on disk is damaged
-    /// beyond what this node can rebuild by itself.
+    /// Returns an error if an address is in use, the directory belongs to another node, or its contents are corrupt and
+    /// cannot be repaired.
     pub async fn start(config: Config) -> Result<Self, NodeError> {
         let links = Links::configured(&config)?;
         Self::start_on::<TcpListener>(config, Disk::real(), links).await
     }
 
-    /// As [`Self::start`], on a disk and a network of the caller's choice.
+    /// Like [`Self::start`], with a disk and a network supplied by the caller.
     ///
     /// # Errors
-    /// As [`Self::start`].
+    /// Returns the errors of [`Self::start`].
     pub async fn start_on<L: Bind>(mut config: Config, disk: Disk, links: Links) -> Result<Self, NodeError> {
         if identity::read(&disk, &config.node.data_dir)?.is_none() {
             config.check_new()?;
@@ -140,14 +153,14 @@ impl Node {
         let others = peers_of(identity)?;
         let replica = Replica::open(others.clone(), log, apply, repair).await?;
         if config.node.goes_by_host() {
-            parts.task("watch over the own id", own_id::watch(others, replica.clone(), own_id::others(&config)));
+            parts.task("node id monitor", own_id::watch(others, replica.clone(), own_id::others(&config)));
         }
         let keeper = open_keeper(&config, cluster, &replica, &readers).await?;
         let tracer = match config.telemetry.collector() {
             Some(collector) => {
                 let (tracer, spans) = Tracer::new(config.telemetry.traces_one_in);
                 let exporting = otlp::export(collector, config.node.id, spans);
-                parts.infallible_task("export of traces", exporting);
+                parts.infallible_task("trace exporter", exporting);
                 tracer
             }
             None => Tracer::default(),
@@ -163,7 +176,7 @@ impl Node {
             log_filter: telemetry::change_filter,
             tracer,
         })?;
-        // By way of the connections the replica would hold itself.
+        // Hand out weak references only: otherwise the replica would keep itself alive through its connections.
         let members = Arc::new(replica.clone());
         if let Some(nodes) = &links.nodes {
             nodes.admit_only(links::member_hosts(&config, Arc::downgrade(&members)));
@@ -178,12 +191,12 @@ impl Node {
             parts.infallible_task(WEB, async move { surveyor.beside(serving).await });
         }
         if !credentials.is_empty() {
-            parts.infallible_task("renewal of certificates", links::renew(credentials));
+            parts.infallible_task("certificate reloader", links::renew(credentials));
         }
         if let Some(listener) = metrics {
             let (load, keeper) = (service.load.clone(), keeper.clone());
             let sources = Sources { replica: replica.clone(), load, keeper, certificates };
-            parts.infallible_task("metrics", server::metrics::serve(listener, sources));
+            parts.infallible_task("metrics server", server::metrics::serve(listener, sources));
         }
         spawn_service(&parts, service, Guarded::new(clients, links.clients).telling_members(links.nodes.clone()));
         spawn_replication(&parts, &replica, &config, Guarded::new(peers, links.nodes));
@@ -203,22 +216,22 @@ impl Node {
         })
     }
 
-    /// Where clients are served.
+    /// Returns the address on which clients are served.
     #[must_use]
     pub fn client_endpoint(&self) -> SocketAddr {
         self.client_endpoint
     }
 
-    /// Its part in the cluster.
+    /// Returns the node's replica.
     #[must_use]
     pub fn replica(&self) -> &Replica {
         &self.replica
     }
 
-    /// Waits until the node can no longer go on, and says why. It never completes while all is well.
+    /// Waits until the node fails. Never completes while the node is healthy.
     ///
     /// # Errors
-    /// Always: the fault for which the process has to end.
+    /// Always returns the error that requires the process to exit.
     pub async fn stopped(&self) -> Result<(), NodeError> {
         let mut ended = self.ended.lock().await;
         tokio::select! {
@@ -228,7 +241,7 @@ impl Node {
         }
     }
 
-    /// Moves leadership away, answers what is in flight, writes what is in memory, and ends.
+    /// Shuts down gracefully: transfers leadership, finishes in-flight requests, and flushes to disk.
     pub async fn shutdown(self) {
         self.parts.stopping.cancel();
         if let Some(keeper) = &self.keeper {

@@ -1,4 +1,4 @@
-//! How a node reaches the others, and whom it lets in.
+//! The node's connector and TLS credentials, including certificate reloading and expiry warnings.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -13,33 +13,33 @@ use counterfoil_net::{Dial, dial_tcp};
 use counterfoil_replication::Replica;
 use counterfoil_store::backup::time_text;
 
-/// Between two looks at the files of certificates.
+/// Interval between checks for changed certificate files.
 const RENEW_EVERY: Duration = Duration::from_secs(5);
 
-/// How long before a certificate expires that is told, and how often.
+/// Daily warnings start this long before a certificate expires.
 const EXPIRY_NEAR_SECS: u64 = 14 * DAY_SECS;
 const DAY_SECS: u64 = 24 * 60 * 60;
 
-/// The ways into and out of a node.
+/// The settings for a node's outgoing and incoming connections.
 pub struct Links {
     pub(crate) dial: Dial,
-    /// What it shows to other nodes; those that come need a certificate then.
+    /// The credentials for connections between nodes. If set, peers must present a certificate.
     pub(crate) nodes: Option<Credentials>,
-    /// The same for clients.
+    /// The credentials for client connections.
     pub(crate) clients: Option<Credentials>,
 }
 
 impl Links {
-    /// Ways that are open to everybody.
+    /// Creates links without TLS, which accept every connection.
     #[must_use]
     pub fn open(dial: Dial) -> Self {
         Self { dial, nodes: None, clients: None }
     }
 
-    /// As it is configured: by certificate, or open where none are named.
+    /// Creates links from the configuration, with TLS if certificates are configured.
     ///
     /// # Errors
-    /// When a certificate cannot be used.
+    /// Returns a [`TlsError`] if a certificate, key or CA file cannot be used.
     pub fn configured(config: &Config) -> Result<Self, TlsError> {
         let tls = &config.tls;
         if !tls.is_on() {
@@ -52,7 +52,7 @@ impl Links {
     }
 }
 
-/// The host of an endpoint such as `10.0.0.1:7500`.
+/// Returns the host of an endpoint such as `10.0.0.1:7500`.
 fn host(endpoint: &str) -> String {
     endpoint.rsplit_once(':').map_or(endpoint, |(host, _)| host).trim_matches(['[', ']']).to_owned()
 }
@@ -61,8 +61,8 @@ fn hosts_of(member: &MemberConfig) -> [String; 2] {
     [host(&member.raft_endpoint), host(&member.client_endpoint)]
 }
 
-/// The hosts by which members are reached: those of the cluster, and those that are to form it. A node that waits to be
-/// added knows none, and lets in whoever has a node's certificate.
+/// Returns a lookup of the hosts of the current and the configured members. A node that is waiting to be added knows no
+/// hosts, and accepts any certificate from the node CA.
 pub(crate) fn member_hosts(config: &Config, replica: Weak<Replica>) -> Box<Hosts> {
     let founders = if config.cluster.join { &[][..] } else { &config.cluster.members };
     let founders: Vec<String> = founders.iter().flat_map(hosts_of).collect();
@@ -74,36 +74,40 @@ pub(crate) fn member_hosts(config: &Config, replica: Weak<Replica>) -> Box<Hosts
     })
 }
 
-/// Uses the new certificates when the files have changed, and tells of those that expire, for ever.
+/// Reloads the certificates when their files change, and logs upcoming expiries. Runs until the node stops.
 pub(crate) async fn renew(credentials: Vec<Credentials>) {
     let (mut last, mut told) = (None, BTreeMap::new());
     for fault in credentials.iter().take(1).filter_map(Credentials::fault) {
-        tracing::error!(%fault, "other nodes and clients will refuse this one; a new certificate is used as soon as it is there");
+        tracing::error!(
+            %fault,
+            "other nodes and clients will refuse this node's certificate; replace the file, which is reloaded \
+             automatically"
+        );
     }
     loop {
         credentials.iter().for_each(|credentials| tell_expiry(&credentials.expiries(), &mut told));
         tokio::time::sleep(RENEW_EVERY).await;
         let renewing = credentials.clone();
         let renewed = machine::blocking(move || {
-            // Each by itself: what is wrong for one side must not keep the other from its new authorities.
+            // Reload each set independently, so that an error in one does not keep the other from loading new CAs.
             let renewed: Vec<_> = renewing.iter().map(Credentials::renew).collect();
             renewed.into_iter().try_fold(false, |any, renewed| Ok::<_, TlsError>(renewed? || any))
         });
-        // Otherwise the runtime is ending.
+        // An error means that the runtime is shutting down.
         let Ok(renewed) = renewed.await else { return };
         if renewed == Ok(true) {
-            tracing::info!("certificates were renewed");
+            tracing::info!("reloaded the certificates");
         }
         let problem = renewed.err();
         if let Some(error) = problem.as_ref().filter(|_| problem != last) {
-            tracing::error!(%error, "certificates cannot be renewed; the old ones are used further");
+            tracing::error!(%error, "failed to reload the certificates; the old ones stay in use");
         }
         last = problem;
     }
 }
 
-/// Tells until when certificates are valid: when they are new, and every day when that is near. `told` has for each file what
-/// was told, and when, in days.
+/// Logs each certificate's expiry time: once when it is loaded, and daily when expiry is near. `told` holds, for each
+/// file, the expiry time last logged and the day on which it was logged.
 fn tell_expiry(expiries: &[(PathBuf, u64)], told: &mut BTreeMap<PathBuf, (u64, u64)>) {
     let now = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     for (path, until) in expiries {
@@ -116,7 +120,7 @@ fn tell_expiry(expiries: &[(PathBuf, u64)], told: &mut BTreeMap<PathBuf, (u64, u
         match is_near {
             _ if *until <= now => tracing::error!(%file, expires, "a certificate has expired"),
             true => tracing::warn!(%file, expires, "a certificate expires soon"),
-            false => tracing::info!(%file, expires, "certificate"),
+            false => tracing::info!(%file, expires, "loaded a certificate"),
         }
     }
 }

@@ -1,9 +1,10 @@
-//! What lies in the data folder, opened; and what is done when it is damaged.
+//! Opens the data directory, and starts a repair if it is corrupt.
 //!
-//! The store makes good what its own folder can. Beyond that a node that has others to be brought up by begins its
-//! repair here, in the same start: see [`counterfoil_store::repair`] for what that is, and [`counterfoil_replication::repair::log_repair`] for
-//! why it is safe. It is done only where its two conditions are certain: that the vote is known, and that there
-//! are other voters. Anything else ends the start, with the name of the file and the place.
+//! The store repairs what it can from local data. For anything else, a node that can catch up from other nodes starts a
+//! repair here, during the same startup. See [`counterfoil_store::repair`] for the procedure, and
+//! [`counterfoil_replication::repair::log_repair`] for the safety argument. A repair starts only if two conditions
+//! certainly hold: the node's vote is known, and there are other voters. Otherwise startup fails with an error that
+//! names the file and the offset.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -24,10 +25,11 @@ use counterfoil_store::repair::{self, Damage, RepairHistory, Scope, Stage};
 use counterfoil_store::vote::{self, VoteCopy};
 use counterfoil_store::{self as store, Disk, Position, StoreError, backup};
 
-/// Rounds of setting aside in one start: the log, then everything, then what else the disk has in store.
+/// Maximum rounds of moving corrupt files aside in one startup: the log, then everything, then one for further
+/// failures.
 const ROUNDS_MAX: usize = 3;
 
-/// What lies in the data folder, open and recovered.
+/// The opened and recovered contents of the data directory.
 pub(crate) struct Store {
     pub folder: DataFolder,
     pub log: Log,
@@ -35,57 +37,57 @@ pub(crate) struct Store {
     pub engine: Engine,
     pub persister: Persister,
     pub repair: Repair,
-    /// Blocks of the journal are damaged, and nobody can make them good.
+    /// Whether the journal has corrupt blocks and there is no node to repair them from.
     pub damaged_history: bool,
 }
 
-/// The folder that is opened, and by whom.
+/// The parameters for opening the data directory.
 struct Opening<'a> {
     config: &'a Config,
     disk: Disk,
     cluster: ClusterId,
-    /// A block of the journal that was found damaged by the run before keeps the folder from being opened.
+    /// Whether a journal block that the previous run found corrupt makes opening fail.
     stops_at_damage: bool,
 }
 
-/// What of the folder could not be opened.
+/// The part of the data directory that failed to open.
 struct Broken {
     scope: Scope,
-    /// The log, when that is whole; it can be read as long as its writer is there.
+    /// The log, if it is intact. It stays readable as long as its writer exists.
     log: Option<(Log, LogWriter)>,
-    /// Only a block of the journal that nothing needs for now.
+    /// Whether the only problem is a journal block that startup does not need.
     suspected: bool,
     error: StoreError,
 }
 
-/// What can be done.
+/// A way to repair the directory.
 enum Remedy {
     Mend(Vec<DamagedBlock>, BTreeMap<u64, Node>),
     Repair(Damage),
 }
 
-/// How far the mending of damaged blocks has come.
+/// The progress of block-level journal repair.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Mending {
-    /// Nobody was asked yet.
+    /// Not attempted yet.
     Possible,
     Done,
     Failed,
 }
 
-/// What came of a start.
+/// The result of an attempt to open the directory.
 pub(crate) enum Opened {
     /// The node can run.
     Whole(Box<Store>),
-    /// Nothing but blocks of the journal is damaged, and these nodes have them, too.
+    /// Only journal blocks are corrupt, and these nodes have copies of them.
     Mendable(Vec<DamagedBlock>, BTreeMap<u64, Node>),
 }
 
-/// Opens the data folder of this node. Blocks of the journal that are damaged are made good from the other nodes first,
-/// which `peers` reaches once this folder's identity is known.
+/// Opens this node's data directory. Corrupt journal blocks are first repaired from the other nodes, which `peers`
+/// connects to once the directory's identity is known.
 ///
 /// # Errors
-/// When it is somebody else's, in use, or damaged beyond what this node and the others can make good.
+/// Returns an error if the directory belongs to another node, is in use, or is corrupt beyond repair.
 pub(crate) async fn open(
     config: &Config,
     disk: &Disk,
@@ -104,13 +106,17 @@ pub(crate) async fn open(
     let mut mending = Mending::Failed;
     if let Some(identity) = identity::read(disk, &config.node.data_dir)? {
         let count = blocks.len();
-        tracing::warn!(blocks = count, damage = %blocks[0], "the journal is damaged: asking the other nodes for its records");
+        tracing::warn!(
+            blocks = count,
+            damage = %blocks[0],
+            "the journal is corrupt; fetching the affected records from other nodes"
+        );
         match mend_from(&peers(identity)?, &others, disk, blocks).await {
             Ok(bytes) => {
-                tracing::info!(blocks = count, bytes, "the journal is whole again");
+                tracing::info!(blocks = count, bytes, "repaired the journal");
                 mending = Mending::Done;
             }
-            Err(reason) => tracing::warn!(reason, "the damaged blocks are not made good one by one"),
+            Err(reason) => tracing::warn!(reason, "failed to repair the corrupt journal blocks individually"),
         }
     }
     match open(mending).await.map_err(failed)?? {
@@ -125,9 +131,9 @@ fn open_store(config: &Config, disk: Disk, cluster: ClusterId, mending: Mending)
     let node = NodeId(config.node.id);
     let mut folder = DataFolder::open(&disk, dir)?;
     folder.check(cluster, node)?;
-    // First of all: on a full disk even the log could not be opened.
+    // Do this first: on a full disk, even opening the log would fail.
     store::remove_unfinished(&disk, dir)?;
-    // Old blocks that nobody could give now are no reason to give up a log and a state that are whole: the next start asks again.
+    // Do not discard an intact log and state because no peer could supply old blocks. The next startup retries.
     let stops_at_damage = mending != Mending::Failed;
     let mut opening = Opening { config, disk: disk.clone(), cluster, stops_at_damage };
     let mut book = repair::carry_on(&disk, dir, repair::read(&disk, dir)?, opening.segment_bytes())?;
@@ -136,7 +142,8 @@ fn open_store(config: &Config, disk: Disk, cluster: ClusterId, mending: Mending)
         let broken = match opening.open(&mut folder, &book) {
             Ok((log, log_writer, engine, persister)) => {
                 let repair = Repair::new(disk, dir, book);
-                // What others have is asked for again when somebody reads it and the node ends.
+                // If peers have the blocks, the corruption is not tolerated: a read of them stops the node, and the
+                // next startup retries the repair.
                 let damaged_history = !opening.stops_at_damage && mending != Mending::Failed;
                 let store = Store { folder, log, log_writer, engine, persister, repair, damaged_history };
                 return Ok(Opened::Whole(Box::new(store)));
@@ -156,18 +163,18 @@ fn open_store(config: &Config, disk: Disk, cluster: ClusterId, mending: Mending)
                 tracing::warn!(
                     damage = damage.cause,
                     aside = book.mark.as_ref().map(|mark| mark.case.aside()),
-                    "under repair: the damaged files are set aside, and this node neither votes nor leads until the \
-                     others have brought it up"
+                    "under repair: the corrupt files were moved aside, and this node will not vote or become \
+                     leader until it has caught up from the other nodes"
                 );
             }
-            // Only who reads that part of the history cannot be answered.
+            // Only reads of that part of the history will fail.
             None if suspected => opening.stops_at_damage = false,
             None => return Err(error.into()),
         }
     }
 }
 
-/// Whether what is stored is lost.
+/// Returns whether the error means that stored data is lost.
 fn is_lost(error: &StoreError) -> bool {
     matches!(error, StoreError::JournalShort { .. } | StoreError::Unrecoverable { .. }) || error.is_damage()
 }
@@ -190,7 +197,7 @@ impl Opening<'_> {
         let options = LogOptions {
             segment_bytes: self.segment_bytes(),
             cache_bytes: (self.config.store.log_cache_mib << 20) as usize,
-            // A folder that was used has a log: one that is missing is a lost vote, not a fresh start.
+            // A directory that was used before must have a log. A missing log means a lost vote, not a fresh start.
             create: folder.identity.is_none(),
             vote_copy: Some(VoteCopy { path: self.dir().join(vote::FILE_NAME), newer: is_newer_vote }),
             disk: self.disk.clone(),
@@ -199,7 +206,7 @@ impl Opening<'_> {
         let (log, log_writer) = Log::open(&self.dir().join("log"), options).map_err(in_log)?;
         folder.claim(self.cluster, NodeId(self.config.node.id), DiskId::random()).map_err(in_log)?;
         let bounds = log.bounds();
-        // An empty log after a repair began does not say that all began with it: the state goes on before it.
+        // During a log repair, an empty log does not mean that history starts here: the state covers earlier entries.
         let empty = bounds.last.is_none() && keeps_state(book);
         let options = EngineOptions {
             disk: self.disk.clone(),
@@ -224,7 +231,7 @@ impl Opening<'_> {
         }
     }
 
-    /// What can be done about what is broken. Why nothing can be is told.
+    /// Chooses a way to repair the directory. If there is none, logs the reason and returns `None`.
     fn remedy(&self, book: &RepairHistory, broken: Box<Broken>, may_mend: bool) -> Result<Option<Remedy>, NodeError> {
         let Broken { scope, log, error, .. } = *broken;
         let stop = |reason: &str| {
@@ -233,11 +240,11 @@ impl Opening<'_> {
         };
         let whole = log.as_ref().map(|(log, _)| log);
         let known = others(&self.disk, &self.dir().join("snapshots"), whole, self.config.node.id)?;
-        // Who waits to be added knows nobody yet; who has become the only voter since knows that.
+        // A node that is waiting to be added knows no members yet. A node that became the only voter knows that it did.
         let waits = known.is_none() && self.config.cluster.join;
         let others = known.unwrap_or_else(|| self.configured_others());
         if !others.values().any(|(_, votes)| *votes) && !waits {
-            return stop("the folder is damaged, and there is no other voter to repair it from");
+            return stop("the data directory is corrupt, and there is no other voter to repair it from");
         }
         if may_mend && log.is_some() && book.mark.is_none() {
             let blocks = journal::damaged_blocks(&self.disk, &self.dir().join("journal"))?;
@@ -255,22 +262,22 @@ impl Opening<'_> {
         };
         let Some(vote) = vote.filter(|vote| is_vote(vote)) else {
             return stop(
-                "the log is damaged, and this node's vote is not known for sure: it might vote twice, so only a new node \
-                 can take its place",
+                "the log is corrupt, and this node's vote is not known for certain: it might vote twice, so it \
+                 must be replaced with a new node",
             );
         };
-        // A log that was begun anew in this repair says nothing of what was acknowledged before.
+        // A log that was recreated during this repair does not show what was acknowledged before.
         let last = whole.and_then(|log| log.bounds().last).filter(|_| book.mark.is_none());
         Ok(Some(Remedy::Repair(Damage { scope, cause: error.to_string(), vote, last })))
     }
 
-    /// The other members, as the configuration has them.
+    /// Returns the other members according to the configuration.
     fn configured_others(&self) -> Others {
         crate::own_id::others(self.config).into_iter().map(|(id, node)| (id, (node, true))).collect()
     }
 }
 
-/// Whether a repair is under way that gave up the log alone.
+/// Returns whether a repair is in progress that discarded only the log.
 fn keeps_state(book: &RepairHistory) -> bool {
     book.mark.as_ref().is_some_and(|mark| mark.stage == Stage::Following && mark.scope == Scope::Log)
 }

@@ -1,4 +1,4 @@
-//! Sends traces to a collector, by OTLP over HTTP with JSON: every collector takes that, and it needs no code but this.
+//! Exports traces to a collector with OTLP over HTTP and JSON, which every collector accepts and which needs no SDK.
 
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -15,22 +15,22 @@ use tonic::Code;
 
 use counterfoil_server::trace::{Span, Spans};
 
-/// For so long spans are gathered.
+/// How long spans are batched before they are sent.
 const GATHERED_FOR: Duration = Duration::from_secs(1);
 
-/// Spans of one request.
+/// Maximum number of spans per request.
 const SPANS_MAX: usize = 1_024;
 
-/// How long the collector may take.
+/// Timeout of a request to the collector.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The numbers of the protocol for what serves a call, and for what is inside of one.
+/// OTLP span kinds: a span that serves a call, and a span inside a call.
 const KIND_SERVER: u8 = 2;
 const KIND_INTERNAL: u8 = 1;
-/// That a span failed.
+/// The OTLP status code of a failed span.
 const STATUS_ERROR: u8 = 2;
 
-/// Sends the spans of a node to a collector, as long as there may be any. What it does not take is lost.
+/// Sends a node's spans to a collector until the channel closes. Spans that the collector does not accept are dropped.
 pub async fn export(collector: Uri, node: u64, mut spans: Spans) {
     let client: Client<HttpConnector, Full<Bytes>> = Client::builder(TokioExecutor::new()).build_http();
     let mut was_taken = true;
@@ -43,12 +43,12 @@ pub async fn export(collector: Uri, node: u64, mut spans: Spans) {
             batch.push(span);
         }
         let told = send(&client, &collector, &message(node, &batch)).await;
-        // Once, and not for each batch.
+        // Log only changes, not every batch.
         match &told {
             Err(error) if was_taken => {
-                tracing::warn!(%collector, error, "the collector takes no traces; they are lost")
+                tracing::warn!(%collector, error, "failed to export traces; dropping them until the collector recovers")
             }
-            Ok(()) if !was_taken => tracing::info!(%collector, "the collector takes traces again"),
+            Ok(()) if !was_taken => tracing::info!(%collector, "trace export resumed"),
             _ => {}
         }
         was_taken = told.is_ok();
@@ -62,11 +62,11 @@ async fn send(client: &Client<HttpConnector, Full<Bytes>>, collector: &Uri, mess
     let answer = async {
         let answer = client.request(request).await.map_err(|error| error.to_string())?;
         let status = answer.status();
-        // Read to its end, the connection can be used again.
+        // Drain the body so that the connection can be reused.
         let _ = answer.into_body().collect().await;
-        if status.is_success() { Ok(()) } else { Err(format!("it answers {status}")) }
+        if status.is_success() { Ok(()) } else { Err(format!("the collector returned {status}")) }
     };
-    timeout(TIMEOUT, answer).await.unwrap_or_else(|_| Err(format!("no answer within {TIMEOUT:?}")))
+    timeout(TIMEOUT, answer).await.unwrap_or_else(|_| Err(format!("no response within {TIMEOUT:?}")))
 }
 
 fn attribute(key: &str, value: &str) -> Value {

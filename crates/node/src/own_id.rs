@@ -1,5 +1,5 @@
-//! The id of a node that is configured by `node.host`: its folder's, or, with an empty one, what the other nodes leave to it.
-//! See [`counterfoil_replication::membership::succession`].
+//! Determines the id of a node configured by `node.host`: the id stored in its data directory or, if that is empty, an
+//! id that the other nodes report as free. See [`counterfoil_replication::membership::succession`].
 
 use std::collections::BTreeMap;
 
@@ -11,11 +11,11 @@ use counterfoil_replication::{Node, Peers, Replica};
 use counterfoil_store::identity::{self, Identity, NodeId};
 use counterfoil_store::{Disk, StoreError};
 
-/// Sets `node.id` to the id that the node took when it had lost a disk. The folder of another member changes nothing, and is
-/// refused where it is opened.
+/// Sets `node.id` to the stored id, if the node adopted that id after losing a disk. The directory of a different
+/// member changes nothing here, and is refused when it is opened.
 ///
 /// # Errors
-/// When the folder's identity cannot be read.
+/// Returns an error if the directory's identity cannot be read.
 pub fn adopt_stored_id(config: &mut Config, disk: &Disk) -> Result<(), StoreError> {
     if config.node.goes_by_host()
         && let Some(stored) = identity::read(disk, &config.node.data_dir)?
@@ -26,7 +26,7 @@ pub fn adopt_stored_id(config: &mut Config, disk: &Disk) -> Result<(), StoreErro
     Ok(())
 }
 
-/// Gives a folder that has neither voted nor acknowledged anything a new id, where its own was that of another disk.
+/// Assigns a new id to a directory that has never voted or acknowledged anything, if its id belonged to another disk.
 pub(crate) async fn renew(
     config: &mut Config,
     store: &mut Store,
@@ -42,14 +42,14 @@ pub(crate) async fn renew(
     }
     if config.is_successor() {
         tracing::warn!(
-            "the data of this host was lost: it is node {new} now, and waits for `counterfoil ctl cluster replace OLD-ID \
-             {new}`, or for a leader with cluster.auto_replace"
+            "this host's data was lost: it is now node {new}, and is waiting for `counterfoil ctl cluster \
+             replace OLD-ID {new}` or for a leader with cluster.auto_replace"
         );
     }
     Ok(())
 }
 
-/// Ends the node when its id turns out to be used: those who know may have been away at its start.
+/// Stops the node if its id turns out to be taken. The nodes that know this may have been down when it started.
 pub(crate) async fn watch(peers: Peers, replica: Replica, others: BTreeMap<u64, Node>) -> Result<(), NodeError> {
     while replica.status().members.is_empty() {
         if peers.id_to_take(&others).await != peers.me() {
@@ -60,7 +60,7 @@ pub(crate) async fn watch(peers: Peers, replica: Replica, others: BTreeMap<u64, 
     std::future::pending().await
 }
 
-/// Where the other nodes are, by the ids that they began with.
+/// Returns the addresses of the other nodes, by their configured ids.
 pub(crate) fn others(config: &Config) -> BTreeMap<u64, Node> {
     let others = config.cluster.members.iter().filter(|member| Some(*member) != config.this_member());
     others.map(|member| (member.id, Node::at(&member.raft_endpoint, &member.client_endpoint))).collect()

@@ -1,7 +1,8 @@
-//! What the console shows of the whole cluster: asks the other members for their status, and keeps who led in a file.
+//! The console's view of the whole cluster: polls the other members' status, and persists the leadership history.
 //!
-//! A node's own status has who led since it started. The node that was killed is the one that is asked about afterwards, and an
-//! upgrade starts them all anew. Nothing but a page depends on the file: what cannot be read or written is done without.
+//! A node's own status only lists the leaders since it started. But the node that was killed is the one that operators
+//! investigate, and an upgrade restarts every node, so the history is kept in a file. Only a console page depends on
+//! that file, so read and write errors are not fatal.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -23,19 +24,19 @@ use counterfoil_server::mark_forwarded;
 use counterfoil_store::Disk;
 use counterfoil_store::identity::ClusterId;
 
-/// The file in the data folder: a line for each term, with its leader and from when until when that was seen.
+/// The history file in the data directory. Each line has a term, its leader, and the first and last time it was seen.
 pub(crate) const LEADERS_FILE: &str = "LEADERS";
 
-/// How long a member may take to answer.
+/// Timeout of a status request to a member.
 const TIMEOUT: Duration = Duration::from_millis(900);
-/// Between two surveys, and between two looks at who leads.
+/// Interval between surveys, and between checks of the current leader.
 const PAUSE: Duration = Duration::from_secs(1);
-/// Connections to the others are closed when no survey was wanted for so long.
+/// Connections to other members are closed after this long without a survey request.
 const IDLE_MAX: Duration = Duration::from_secs(5);
-/// How often the file is written while the leader stays: so much of a term's end is lost when all nodes die at once.
+/// Write interval while the leader is unchanged. If all nodes crash at once, up to this much of a term's end is lost.
 const WRITE_EVERY: Duration = Duration::from_secs(15);
 
-/// Makes the surveys of one node.
+/// Runs the surveys of one node.
 pub(crate) struct Surveyor {
     cluster: ClusterId,
     replica: Replica,
@@ -48,7 +49,7 @@ pub(crate) struct Surveyor {
 impl Surveyor {
     pub fn new(cluster: ClusterId, replica: Replica, disk: Disk, file: PathBuf) -> Self {
         let kept = disk.read_file(&file).unwrap_or_else(|error| {
-            tracing::warn!(%error, "who led before cannot be read");
+            tracing::warn!(%error, "failed to read the leadership history");
             None
         });
         let terms = read(&String::from_utf8_lossy(&kept.unwrap_or_default()));
@@ -56,12 +57,12 @@ impl Surveyor {
         Self { cluster, replica, disk, file, wanted: Arc::default(), last }
     }
 
-    /// What pages ask.
+    /// Returns the handle through which console pages request surveys.
     pub fn surveys(&self) -> Surveys {
         Surveys { wanted: self.wanted.clone(), last: self.last.subscribe() }
     }
 
-    /// Works for as long as the pages are served.
+    /// Runs the surveyor until `serving` completes.
     pub async fn beside(self, serving: impl Future<Output = ()>) {
         tokio::select! {
             biased;
@@ -69,11 +70,11 @@ impl Surveyor {
             () = self.survey() => {}
             () = self.keep() => {}
         }
-        // The node ends whatever comes of it.
+        // The node is stopping whether or not this write succeeds.
         let _ = self.write(&self.terms()).await;
     }
 
-    /// Asks the others whenever that is wanted, for ever.
+    /// Polls the other members whenever a survey is requested. Never returns.
     async fn survey(&self) {
         let mut channels = BTreeMap::new();
         loop {
@@ -97,7 +98,7 @@ impl Surveyor {
         }
     }
 
-    /// The status of a member, if it is the one that answers there.
+    /// Returns a member's status, or `None` if the request fails or a different node responds.
     async fn ask(&self, id: NodeId, channel: Channel) -> Option<pb::GetStatusResponse> {
         let mut request = tonic::Request::new(pb::GetStatusRequest {});
         mark_forwarded(&mut request);
@@ -107,7 +108,7 @@ impl Surveyor {
         (status.node_id == id && status.cluster_id == format!("{:032x}", self.cluster.0)).then_some(status)
     }
 
-    /// Keeps the file up to date, for ever.
+    /// Keeps the history file up to date. Never returns.
     async fn keep(&self) {
         let (mut newest, mut past, mut written_at, mut was_written) = (None, Vec::new(), Instant::now(), true);
         loop {
@@ -115,23 +116,23 @@ impl Surveyor {
             let own = self.replica.status().measured.terms.last().map(|it| it.term);
             let is_new = std::mem::replace(&mut newest, own) != own;
             if is_new {
-                // This node may have been away: the others know who led meanwhile.
+                // This node may have been down. The other nodes know the leaders of that period.
                 self.wanted.notify_one();
             }
             let terms = self.terms();
-            // The last term grows all the time.
+            // Ignore the last term, whose end time keeps advancing.
             let ended = &terms[..terms.len().saturating_sub(1)];
             if is_new || past != ended || written_at.elapsed() >= WRITE_EVERY {
                 let written = self.write(&terms).await;
                 if let Some(error) = written.as_ref().err().filter(|_| was_written) {
-                    tracing::warn!(%error, "who led cannot be written down");
+                    tracing::warn!(%error, "failed to write the leadership history");
                 }
                 (past, written_at, was_written) = (ended.to_vec(), Instant::now(), written.is_ok());
             }
         }
     }
 
-    /// All that is known of who led.
+    /// Returns the leadership history from all sources.
     fn terms(&self) -> Vec<pb::TermLeader> {
         let own = self.replica.status().measured.terms.into_iter().map(|it| pb::TermLeader {
             term: it.term.0,
@@ -154,7 +155,7 @@ fn text(terms: &[pb::TermLeader]) -> String {
     terms.iter().map(line).collect()
 }
 
-/// The lines that make sense.
+/// Parses the history file, skipping invalid lines.
 fn read(text: &str) -> Vec<pb::TermLeader> {
     merge_terms(text.lines().filter_map(|line| {
         let numbers: Vec<u64> = line.split(' ').map(str::parse).collect::<Result<_, _>>().ok()?;

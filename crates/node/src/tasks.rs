@@ -10,13 +10,13 @@ use tokio_util::sync::CancellationToken;
 use crate::NodeError;
 use counterfoil_machine as machine;
 
-/// Parts that end at once at most: each tells of its end once.
+/// Capacity of the channel on which threads and tasks report their exit. Each reports at most once.
 const PARTS_MAX: usize = 16;
 
-/// How long threads may take to write what they have when the node is told to stop.
+/// How long each thread may take to flush its data at shutdown.
 const WRITE_OUT_MAX: Duration = Duration::from_secs(30);
 
-/// A task, and what tells of its end.
+/// A task, and the watcher that reports its exit.
 #[derive(Debug)]
 struct Task {
     name: &'static str,
@@ -24,7 +24,7 @@ struct Task {
     watch: JoinHandle<()>,
 }
 
-/// What runs, and how it is stopped.
+/// A node's running threads and tasks, and the tokens that stop them.
 #[derive(Debug)]
 pub struct Tasks {
     ended: mpsc::Sender<NodeError>,
@@ -49,7 +49,7 @@ impl Tasks {
         (parts, receiver)
     }
 
-    /// Runs `body` on a thread of its own. Its end is an error unless the node is stopping.
+    /// Runs `body` on a new thread. Its exit is an error unless the node is stopping.
     pub fn thread<E: Into<NodeError>>(
         &self,
         name: &'static str,
@@ -59,18 +59,18 @@ impl Tasks {
         let end = EndOfThread { name, told: false, ended: self.ended.clone(), stopping: self.stopping.clone(), done };
         machine::spawn(name, move || end.tell(body().map_err(Into::into)))
             .map_err(|source| NodeError::Thread { name, source })?;
-        self.threads.lock().expect("no part panics with the lock").push((name, waits));
+        self.threads.lock().expect("the lock is not poisoned").push((name, waits));
         Ok(())
     }
 
-    /// Runs `body` as a task. Its end is an error unless the node is stopping.
+    /// Runs `body` as a task. Its exit is an error unless the node is stopping.
     pub fn task<E: Into<NodeError>>(
         &self,
         name: &'static str,
         body: impl Future<Output = Result<(), E>> + Send + 'static,
     ) {
         let (ended, stopping) = (self.ended.clone(), self.stopping.clone());
-        // A task of its own for the body, so that its panic is seen here.
+        // Run the body in its own task, so that a panic can be observed here.
         let body = tokio::spawn(async move { body.await.map_err(Into::into) });
         let abort = body.abort_handle();
         let watch = tokio::spawn(async move {
@@ -82,7 +82,7 @@ impl Tasks {
                 let _ = ended.send(error).await;
             }
         });
-        self.tasks.lock().expect("no part panics with the lock").push(Task { name, abort, watch });
+        self.tasks.lock().expect("the lock is not poisoned").push(Task { name, abort, watch });
     }
 
     /// Runs a task that cannot fail and is not expected to return before the node stops.
@@ -108,12 +108,12 @@ impl Tasks {
             }
         });
         let task = Task { name, abort: watch.abort_handle(), watch };
-        self.tasks.lock().expect("no part panics with the lock").push(task);
+        self.tasks.lock().expect("the lock is not poisoned").push(task);
     }
 
-    /// Waits for tasks that were told to end, then ends all of them.
+    /// Waits up to `at_most` for the tasks named in `told` to finish, then aborts all remaining tasks.
     pub async fn wait_tasks(&self, told: &[&str], at_most: Duration) {
-        let mut tasks = std::mem::take(&mut *self.tasks.lock().expect("no part panics with the lock"));
+        let mut tasks = std::mem::take(&mut *self.tasks.lock().expect("the lock is not poisoned"));
         let (ending, others): (Vec<_>, Vec<_>) = tasks.drain(..).partition(|task| told.contains(&task.name));
         let deadline = tokio::time::Instant::now() + at_most;
         for mut task in ending {
@@ -129,16 +129,19 @@ impl Tasks {
     }
 
     pub async fn wait_threads(&self) {
-        let threads = std::mem::take(&mut *self.threads.lock().expect("no part panics with the lock"));
+        let threads = std::mem::take(&mut *self.threads.lock().expect("the lock is not poisoned"));
         for (name, done) in threads {
             if tokio::time::timeout(WRITE_OUT_MAX, done).await.is_err() {
-                tracing::error!(thread = name, "did not end in time; what it had not written is in the log");
+                tracing::error!(
+                    thread = name,
+                    "thread did not stop in time; its unwritten data will be recovered from the Raft log"
+                );
             }
         }
     }
 }
 
-/// Tells that a thread has ended, also when it panicked.
+/// Reports a thread's exit, even if the thread panicked.
 struct EndOfThread {
     name: &'static str,
     told: bool,
@@ -163,7 +166,7 @@ impl Drop for EndOfThread {
         if !self.told {
             let _ = self.ended.try_send(NodeError::Ended(self.name));
         }
-        // `done` is dropped with us, which is what its receiver waits for.
+        // `done` is dropped with `self`, which wakes its receiver.
         let _ = &self.done;
     }
 }

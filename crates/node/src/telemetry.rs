@@ -1,4 +1,4 @@
-//! What a process says about itself on standard error: structured log lines. Which ones can be changed while it runs.
+//! Structured logging to standard error. The log filter can be changed at run time.
 
 use std::sync::{Mutex, OnceLock, PoisonError};
 
@@ -7,23 +7,24 @@ use tracing_subscriber::filter::LevelFilter;
 
 use crate::config::{ConfigError, LogFormat, TelemetryConfig};
 
-/// Layers that are crates of their own. Filters written when they were modules of one crate name them so.
+/// Crates that used to be modules of one crate. Older filters still name them as modules.
 const LAYERS: [&str; 11] =
     ["checker", "client", "core", "http", "machine", "net", "node", "proto", "replication", "server", "store"];
 
-/// How the names of those begin who write log lines: this program and what it is made of.
+/// Prefixes of the known log targets: this program and its dependencies.
 const WRITERS: [&str; 11] =
     ["counterfoil", "h2", "hyper", "object_store", "openraft", "reqwest", "rustls", "sled", "tokio", "tonic", "tower"];
 
-/// Reads which log lines are written.
+/// Parses a log filter.
 ///
 /// # Errors
-/// When that makes no sense. A level that is misspelt would be taken for the name of a writer, and nothing be written.
+/// Returns an error if the filter is invalid. That includes a misspelt level, which would otherwise be treated as a
+/// target name and silence all logging.
 pub(crate) fn filter(text: &str) -> Result<EnvFilter, ConfigError> {
     read(text).map_err(|reason| ConfigError::BadValue { key: "telemetry.log_filter".to_owned(), reason })
 }
 
-/// The filter, or what is wrong with it.
+/// Parses a log filter, or returns why it is invalid.
 fn read(text: &str) -> Result<EnvFilter, String> {
     let is_known = |word: &str| {
         let is_writer = WRITERS.iter().any(|writer| word.starts_with(writer));
@@ -31,55 +32,55 @@ fn read(text: &str) -> Result<EnvFilter, String> {
     };
     if let Some(unknown) = text.split(',').map(str::trim).find(|word| !is_known(word)) {
         let levels = "off, error, warn, info, debug or trace";
-        return Err(format!("{unknown:?} is neither a level ({levels}) nor of the form WRITER=LEVEL"));
+        return Err(format!("{unknown:?} is neither a level ({levels}) nor of the form TARGET=LEVEL"));
     }
     EnvFilter::try_new(by_crate(text)).map_err(|error| error.to_string())
 }
 
-/// What decides which lines are written.
+/// The configured and the active log filter.
 struct Filters {
     configured: String,
     now: String,
-    /// Puts another one in its place.
+    /// Installs a new filter.
     replace: Box<dyn Fn(EnvFilter) + Send>,
 }
 
-/// Those of this process, once it writes log lines.
+/// The filters of this process, set when logging starts.
 static FILTERS: OnceLock<Mutex<Filters>> = OnceLock::new();
 
-/// Changes which lines are written from now on, until the process ends; an empty text is what was configured. Returns the
-/// filter that holds now, and the one before.
+/// Changes the log filter until the process exits. An empty `text` restores the configured filter. Returns the new
+/// filter and the previous one.
 ///
 /// # Errors
-/// What is wrong with the filter.
+/// Returns the reason if the filter is invalid.
 pub fn change_filter(text: &str) -> Result<(String, String), String> {
-    let filters = FILTERS.get().ok_or("this process writes no log lines of its own")?;
+    let filters = FILTERS.get().ok_or("cannot change the log filter: logging is not initialized in this process")?;
     let mut filters = filters.lock().unwrap_or_else(PoisonError::into_inner);
     let text = if text.trim().is_empty() { filters.configured.clone() } else { text.trim().to_owned() };
     (filters.replace)(read(&text)?);
     let before = std::mem::replace(&mut filters.now, text.clone());
-    // Whatever the filter is, who reads the lines has to know why they changed.
-    tracing::warn!(filter = text, before, "other log lines are written from now on");
+    // Log at warn level, so that readers of the log can see why its contents changed.
+    tracing::warn!(filter = text, before, "log filter changed");
     Ok((text, before))
 }
 
 /// Starts logging, once per process.
 ///
 /// # Errors
-/// When the filter cannot be read.
+/// Returns an error if the filter is invalid.
 pub fn start(config: &TelemetryConfig) -> Result<(), ConfigError> {
     let filter = filter(&config.log_filter)?;
     let is_terminal = std::io::IsTerminal::is_terminal(&std::io::stderr());
     let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(is_terminal);
-    // Where a line cannot be written nothing can be said of that either: to try would end the process.
+    // A failure to write a log line cannot be logged either: the attempt would abort the process.
     let lines = lines.log_internal_errors(false);
     macro_rules! start {
         ($lines:expr) => {{
             let lines = $lines.with_filter_reloading();
             let handle = lines.reload_handle();
-            // A second start (tests run many nodes in one process) keeps the first one's settings.
+            // A second call (tests run many nodes in one process) keeps the settings of the first.
             if lines.try_init().is_ok() {
-                // It fails when nobody writes lines any more.
+                // Reloading only fails if the subscriber has been dropped.
                 let replace = Box::new(move |filter| drop(handle.reload(filter)));
                 let (configured, now) = (config.log_filter.clone(), config.log_filter.clone());
                 let _ = FILTERS.set(Mutex::new(Filters { configured, now, replace }));
@@ -93,7 +94,7 @@ pub fn start(config: &TelemetryConfig) -> Result<(), ConfigError> {
     Ok(())
 }
 
-/// The filter with the layers named as log lines name them: `counterfoil::store` is `counterfoil_store`.
+/// Rewrites old module paths in a filter to crate names: `counterfoil::store` becomes `counterfoil_store`.
 fn by_crate(filter: &str) -> String {
     LAYERS.iter().fold(filter.to_owned(), |filter, layer| {
         filter.replace(&format!("counterfoil::{layer}"), &format!("counterfoil_{layer}"))

@@ -1,4 +1,4 @@
-//! The API as HTTP, and the console's pages beside it: what they are served with, and by which names.
+//! Sets up the HTTP API and the web console, including the host names that they accept.
 
 use std::sync::Weak;
 
@@ -13,10 +13,10 @@ use tower::util::BoxCloneSyncService;
 use crate::config::Config;
 use crate::links::{Links, member_hosts};
 
-/// Connections open at the same time; more wait. Each of a browser's pages takes a few.
+/// Maximum number of concurrent connections; further ones wait. Each browser tab uses several.
 const CONNECTIONS_MAX: usize = 512;
 
-/// What serves the calls of this server until it is told to stop. Who asks shows the same as at the port for gRPC.
+/// Returns a future that serves HTTP until `stopping` completes. Authentication is the same as on the gRPC port.
 pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
     config: &Config,
     open_files: usize,

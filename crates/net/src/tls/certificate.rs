@@ -1,8 +1,8 @@
-//! What is read of certificates here, and not by rustls, which does not tell: when they are valid, and whose they are.
+//! Parses the X.509 certificate fields that rustls does not expose: the validity period and the subject's name.
 
 use rustls::pki_types::CertificateDer;
 
-/// Tags of ASN.1 (X.690) as certificates have them (RFC 5280, 4.1).
+/// ASN.1 tags (X.690) used in certificates (RFC 5280, 4.1).
 const SEQUENCE: u8 = 0x30;
 const UTC_TIME: u8 = 0x17;
 const GENERALIZED_TIME: u8 = 0x18;
@@ -12,28 +12,27 @@ const OBJECT_ID: u8 = 0x06;
 const OCTETS: u8 = 0x04;
 const EXTENSIONS: u8 = 0xa3;
 
-/// The attribute of a common name, 2.5.4.3.
+/// The OID of the common name attribute, 2.5.4.3.
 const COMMON_NAME: &[u8] = &[0x55, 0x04, 0x03];
-/// The extension with the names of whom a certificate is for, 2.5.29.17.
+/// The OID of the subject alternative name extension, 2.5.29.17.
 const SUBJECT_NAMES: &[u8] = &[0x55, 0x1d, 0x11];
-/// Of these names, a mailbox, a host and a URI (RFC 5280, 4.2.1.6).
+/// The tags of email, DNS and URI alternative names (RFC 5280, 4.2.1.6).
 const TEXTS: [u8; 3] = [0x81, 0x82, 0x86];
 
-/// From when until when, in seconds since the Unix epoch.
+/// A validity period, in seconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Validity {
     pub from: u64,
     pub until: u64,
 }
 
-/// When a certificate is valid; `None` when it is none.
+/// Returns a certificate's validity period, or `None` if the certificate is malformed.
 pub fn validity(certificate: &CertificateDer<'_>) -> Option<Validity> {
     let mut validity = next(&mut from_validity(certificate)?, SEQUENCE)?;
     Some(Validity { from: time(&mut validity)?, until: time(&mut validity)? })
 }
 
-/// Whose a certificate is: the first name of a host, of a mailbox or of a URI that it is for; without any, the common
-/// name.
+/// Returns a certificate's first DNS, email or URI subject alternative name, or else its common name.
 pub fn name(certificate: &CertificateDer<'_>) -> Option<String> {
     let mut fields = from_validity(certificate)?;
     next(&mut fields, SEQUENCE)?;
@@ -47,7 +46,7 @@ fn subject_name(mut extensions: &[u8]) -> Option<&[u8]> {
     let mut extensions = next(&mut extensions, SEQUENCE)?;
     let names = std::iter::from_fn(|| next(&mut extensions, SEQUENCE)).find_map(|mut extension| {
         let is_it = next(&mut extension, OBJECT_ID)? == SUBJECT_NAMES;
-        // Whether it is critical may stand between.
+        // The optional `critical` flag may precede the value.
         let value = || std::iter::from_fn(|| element(&mut extension)).find(|(tag, _)| *tag == OCTETS);
         is_it.then(value)?.map(|(_, value)| value)
     });
@@ -64,7 +63,7 @@ fn common_name(mut subject: &[u8]) -> Option<&[u8]> {
     })
 }
 
-/// The fields of a certificate from its validity on.
+/// Returns a certificate's fields, starting at the validity.
 fn from_validity<'a>(certificate: &'a CertificateDer<'_>) -> Option<&'a [u8]> {
     let mut outer = certificate.as_ref();
     let mut certificate = next(&mut outer, SEQUENCE)?;
@@ -72,14 +71,14 @@ fn from_validity<'a>(certificate: &'a CertificateDer<'_>) -> Option<&'a [u8]> {
     if fields.first() == Some(&VERSION) {
         next(&mut fields, VERSION)?;
     }
-    // The serial number, the algorithm and the issuer.
+    // Skip the serial number, the signature algorithm and the issuer.
     for _ in 0..3 {
         element(&mut fields)?;
     }
     Some(fields)
 }
 
-/// The next element: its tag and its content.
+/// Reads the next DER element, and returns its tag and content.
 fn element<'a>(input: &mut &'a [u8]) -> Option<(u8, &'a [u8])> {
     let (&tag, rest) = input.split_first()?;
     let (&first, mut rest) = rest.split_first()?;
@@ -98,7 +97,7 @@ fn next<'a>(input: &mut &'a [u8], tag: u8) -> Option<&'a [u8]> {
     element(input).filter(|(found, _)| *found == tag).map(|(_, content)| content)
 }
 
-/// `YYMMDDHHMMSSZ`, or the same with the whole year.
+/// Parses `YYMMDDHHMMSSZ` or `YYYYMMDDHHMMSSZ`.
 fn time(input: &mut &[u8]) -> Option<u64> {
     let (tag, text) = element(input)?;
     let text = std::str::from_utf8(text).ok()?.strip_suffix('Z')?;
@@ -112,11 +111,11 @@ fn time(input: &mut &[u8]) -> Option<u64> {
     };
     let part = |at: usize| rest.get(at..at + 2)?.parse::<i64>().ok();
     let seconds = part(4)? * 3_600 + part(6)? * 60 + part(8)?;
-    // What was before 1970 is valid from the beginning.
+    // Times before 1970 are clamped to 0.
     Some(u64::try_from(days(year, part(0)?, part(2)?) * 86_400 + seconds).unwrap_or(0))
 }
 
-/// Days from 1970-01-01 to a date of the Gregorian calendar, whose years begin in March here, so that a leap day is the last.
+/// Returns the days from 1970-01-01 to a Gregorian date. Years start in March here, so that the leap day comes last.
 fn days(year: i64, month: i64, day: i64) -> i64 {
     let (year, month) = if month > 2 { (year, month - 3) } else { (year - 1, month + 9) };
     let leap_days = year.div_euclid(4) - year.div_euclid(100) + year.div_euclid(400);
@@ -140,10 +139,10 @@ mod tests {
             params.not_before = date_time_ymd(from.0, from.1, from.2);
             params.not_after = date_time_ymd(until.0, until.1, until.2);
             let certificate = params.self_signed(&KeyPair::generate().expect("a key")).expect("signed");
-            let found = validity(certificate.der()).expect("it has one");
+            let found = validity(certificate.der()).expect("a validity period");
             assert_eq!((found.from, found.until), expected);
             for cut in 0..certificate.der().len() {
-                // Whatever it is, nothing panics.
+                // Truncated input must not panic.
                 let cut = CertificateDer::from(certificate.der()[..cut].to_vec());
                 let _ = (validity(&cut), name(&cut));
             }
@@ -165,9 +164,9 @@ mod tests {
         let text = |text: &str| text.try_into().expect("ASCII");
         let address = SanType::IpAddress([10, 0, 0, 1].into());
         assert_eq!(signed(Vec::new(), Some("Ana María")).as_deref(), Some("Ana María"));
-        assert_eq!(signed(vec![address.clone()], Some("ann")).as_deref(), Some("ann"), "an address is no name");
+        assert_eq!(signed(vec![address.clone()], Some("ann")).as_deref(), Some("ann"), "an IP address is not a name");
         let names = vec![address, SanType::Rfc822Name(text("ann@bank")), SanType::DnsName(text("bank"))];
-        assert_eq!(signed(names, Some("ann")).as_deref(), Some("ann@bank"), "the first of them");
+        assert_eq!(signed(names, Some("ann")).as_deref(), Some("ann@bank"), "the first name is used");
         assert_eq!(signed(vec![SanType::URI(text("spiffe://bank/ann"))], None).as_deref(), Some("spiffe://bank/ann"));
         assert_eq!(signed(Vec::new(), None), None);
     }

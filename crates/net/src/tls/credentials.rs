@@ -1,7 +1,7 @@
-//! What one side of a connection shows, and whom it accepts: certificates from files, read again when those have changed.
+//! The certificate, key and trusted CAs of one side of a connection, reloaded when their files change.
 //!
-//! New authorities are always taken over. A new certificate is not, if the others would refuse it and the old one they would
-//! not: it has expired, is not valid yet, comes from another authority, or is for another host.
+//! New CAs are always adopted. A new certificate is not adopted if peers would refuse it but accept the old one: that
+//! is, if it has expired, is not valid yet, comes from an untrusted CA, or is for another host.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -20,13 +20,13 @@ use super::certificate::{name, validity};
 use super::named::{Admitted, Hosts, Named, is_for};
 use crate::Identity;
 
-/// Why certificates cannot be used.
+/// The reason a certificate, key or CA file cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{path}: {reason}")]
 pub struct TlsError {
     /// The file.
     pub path: PathBuf,
-    /// What is wrong with it.
+    /// The problem with the file.
     pub reason: String,
 }
 
@@ -36,18 +36,18 @@ impl TlsError {
     }
 }
 
-/// What one side shows and whom it accepts, by files in PEM.
+/// The PEM files and TLS settings of one side of a connection.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct TlsFiles {
-    /// Its certificate, and behind that those between it and its authority.
+    /// The certificate, followed by any intermediate certificates.
     pub certificate: PathBuf,
     /// The certificate's private key.
     pub key: PathBuf,
-    /// The authorities whose certificates it accepts.
+    /// The trusted CAs.
     pub authorities: Vec<PathBuf>,
-    /// The hosts by which this side is reached, as far as it knows.
+    /// The known hosts at which this side is reached.
     pub hosts: Vec<String>,
-    /// Lets those in, too, who show no certificate. Somebody else has to ask who they are.
+    /// Whether to also accept peers without a certificate. A higher layer must authenticate them.
     pub admits_uncertified: bool,
 }
 
@@ -59,7 +59,7 @@ impl TlsFiles {
 
     fn load(&self, contents: &[Vec<u8>], admitted: &Admitted) -> Result<Loaded, TlsError> {
         let [certificate, key, authorities @ ..] = contents else {
-            return Err(TlsError::new(&self.certificate, "a certificate and a key are needed"));
+            return Err(TlsError::new(&self.certificate, "a certificate and a key are required"));
         };
         let chain = certificates(&self.certificate, certificate)?;
         let key = PrivateKeyDer::from_pem_slice(key).map_err(|error| TlsError::new(&self.key, error))?;
@@ -68,13 +68,13 @@ impl TlsFiles {
         for (path, authority) in self.authorities.iter().zip(authorities) {
             let found = certificates(path, authority)?;
             if found.iter().any(|certificate| known.contains(certificate)) {
-                let reason = "it has an authority of another file: who is to be told apart has authorities apart";
+                let reason = "contains a CA that is also in another CA file: nodes and clients need separate CAs";
                 return Err(TlsError::new(path, reason));
             }
             for certificate in &found {
                 roots.add(certificate.clone()).map_err(|error| TlsError::new(path, error))?;
             }
-            // One that is left over from before may have expired.
+            // Use the latest expiry: a CA left over from a rotation may have expired.
             expiries.push((path.clone(), found.iter().filter_map(until).max()));
             known.extend(found);
         }
@@ -91,7 +91,7 @@ impl TlsFiles {
         let server = server.map_err(unfit)?.with_client_cert_verifier(verifier);
         let mut server = server.with_single_cert(chain.clone(), key.clone_key()).map_err(unfit)?;
         server.alpn_protocols = vec![PROTOCOL.to_vec()];
-        // Who comes back shows a certificate again, which may have expired.
+        // Disable session resumption, so that a returning peer presents its certificate again. It may have expired.
         server.send_tls13_tickets = 0;
         let client = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_protocol_versions(&[&TLS13]);
         let client = client.map_err(unfit)?.with_root_certificates(Arc::clone(&roots));
@@ -103,7 +103,7 @@ impl TlsFiles {
     }
 }
 
-/// What a client trusts that shows nothing.
+/// Builds the configuration of a client that trusts `authority` and presents no certificate.
 pub(super) fn trusting(authority: &Path) -> Result<Arc<ClientConfig>, TlsError> {
     let pem = std::fs::read(authority).map_err(|error| TlsError::new(authority, error))?;
     let mut roots = RootCertStore::empty();
@@ -118,7 +118,7 @@ pub(super) fn trusting(authority: &Path) -> Result<Arc<ClientConfig>, TlsError> 
     Ok(Arc::new(client))
 }
 
-/// Tells whether the files have changed, without keeping the key.
+/// Hashes the file contents, to detect changes without keeping the key.
 fn digest(contents: &[Vec<u8>]) -> blake3::Hash {
     let each: Vec<u8> = contents.iter().flat_map(|file| *blake3::hash(file).as_bytes()).collect();
     blake3::hash(&each)
@@ -127,7 +127,7 @@ fn digest(contents: &[Vec<u8>]) -> blake3::Hash {
 fn certificates(path: &Path, pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, TlsError> {
     let found: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
     match found {
-        Ok(found) if found.is_empty() => Err(TlsError::new(path, "there is no certificate in it")),
+        Ok(found) if found.is_empty() => Err(TlsError::new(path, "the file contains no certificate")),
         found => found.map_err(|error| TlsError::new(path, error)),
     }
 }
@@ -136,7 +136,7 @@ fn until(certificate: &CertificateDer<'_>) -> Option<u64> {
     validity(certificate).map(|validity| validity.until)
 }
 
-/// What somebody says who shows these certificates; `members` are those whom the nodes let in.
+/// Returns the identity of a peer that presented the chain `shown`. `members` decides whether the peer is a node.
 pub(super) fn identity(shown: &[CertificateDer<'static>], members: Option<&Credentials>, address: String) -> Identity {
     Identity {
         name: shown.first().and_then(name),
@@ -147,7 +147,7 @@ pub(super) fn identity(shown: &[CertificateDer<'static>], members: Option<&Crede
     }
 }
 
-/// What a certificate is judged by, as the other side would.
+/// Verifies this side's own certificate as a peer would.
 #[derive(Debug)]
 struct Judge {
     roots: Arc<RootCertStore>,
@@ -156,7 +156,7 @@ struct Judge {
 }
 
 impl Judge {
-    /// What keeps a certificate from being accepted, the first of it.
+    /// Returns the first reason why a peer would refuse the certificate.
     fn fault(&self, chain: &[CertificateDer<'static>], hosts: &[String], now: UnixTime) -> Option<String> {
         let (first, between) = chain.split_first()?;
         for validity in chain.iter().filter_map(validity) {
@@ -176,14 +176,14 @@ impl Judge {
             return Some(format!("the other nodes would not accept the certificate: {error}"));
         }
         let missing = hosts.iter().find(|host| !is_for(first, host));
-        missing.map(|host| format!("the certificate is not for {host}, by which this node is reached"))
+        missing.map(|host| format!("the certificate is not valid for {host}, the host at which this node is reached"))
     }
 }
 
-/// What is spoken behind the handshake: HTTP/2, as gRPC libraries demand.
+/// The ALPN protocol: HTTP/2, which gRPC libraries require.
 pub(super) const PROTOCOL: &[u8] = b"h2";
 
-/// Certificates as they are used now. Cheap to clone; clones are renewed together.
+/// The TLS credentials currently in use. Cheap to clone; a reload affects all clones.
 #[derive(Debug, Clone)]
 pub struct Credentials(Arc<CredentialsInner>);
 
@@ -205,7 +205,7 @@ struct Loaded {
 }
 
 impl Loaded {
-    /// Goes on with the certificate of before.
+    /// Keeps using the previous certificate.
     fn keep_certificate(&mut self, before: &Self) {
         self.read = before.read;
         self.chain.clone_from(&before.chain);
@@ -218,26 +218,26 @@ impl Loaded {
 }
 
 impl Credentials {
-    /// Reads the files.
+    /// Loads the files.
     ///
     /// # Errors
-    /// When one cannot be read, or they do not fit each other.
+    /// Returns a [`TlsError`] if a file is unreadable or the files do not match each other.
     pub fn load(files: TlsFiles) -> Result<Self, TlsError> {
         let admitted = Admitted::default();
         let loaded = files.load(&files.read()?, &admitted)?;
         Ok(Self(Arc::new(CredentialsInner { files, admitted, loaded: RwLock::new(loaded) })))
     }
 
-    /// Lets in only who has a certificate for one of these hosts, of those whose authority is accepted.
+    /// Additionally requires a peer's certificate to be valid for one of `hosts`.
     pub fn admit_only(&self, hosts: Box<Hosts>) {
         self.0.admitted.set(hosts);
     }
 
-    /// Reads the files again. Returns whether they had changed.
+    /// Reloads the files. Returns whether they had changed.
     ///
     /// # Errors
-    /// As [`Self::load`], and when the new certificate would be refused where the old one is not; what was used before is used
-    /// further.
+    /// Returns the errors of [`Self::load`], or an error if peers would refuse the new certificate but accept the old
+    /// one. The old certificate then stays in use.
     pub fn renew(&self) -> Result<bool, TlsError> {
         let CredentialsInner { files, admitted, loaded } = self.0.as_ref();
         let contents = files.read()?;
@@ -255,8 +255,8 @@ impl Credentials {
         worse.map_or(Ok(true), |reason| Err(TlsError::new(&files.certificate, reason)))
     }
 
-    /// What is wrong with the certificate now, so that others refuse it; for a node, whose own authority is among those it
-    /// accepts.
+    /// Returns the reason why peers would currently refuse this certificate, if any. Only meaningful for a node, which
+    /// trusts its own CA.
     #[must_use]
     pub fn fault(&self) -> Option<TlsError> {
         let files = &self.0.files;
@@ -264,14 +264,14 @@ impl Credentials {
         fault.map(|reason| TlsError::new(&files.certificate, reason))
     }
 
-    /// Until when each file's certificates are valid, in seconds since the Unix epoch.
+    /// Returns the expiry time of each file's certificates, in seconds since the Unix epoch.
     #[must_use]
     pub fn expiries(&self) -> Vec<(PathBuf, u64)> {
         let known = |(path, until): &(PathBuf, Option<u64>)| until.map(|until| (path.clone(), until));
         self.with(|loaded| loaded.expiries.iter().filter_map(known).collect())
     }
 
-    /// Whether this side lets somebody in who shows these certificates.
+    /// Returns whether this side accepts a peer that presents the chain `shown`.
     fn lets_in(&self, shown: &[CertificateDer<'static>]) -> bool {
         let Some((first, between)) = shown.split_first() else { return false };
         let chain = self.with(|loaded| Arc::clone(&loaded.judge.accepts));
@@ -283,7 +283,7 @@ impl Credentials {
         self.with(|loaded| Arc::clone(&loaded.server))
     }
 
-    /// The same for who speaks HTTP/1.1, too, as not every program does HTTP/2.
+    /// Returns the server configuration with HTTP/1.1 added, because not every client supports HTTP/2.
     pub(super) fn web_server(&self) -> Arc<ServerConfig> {
         let mut server = ServerConfig::clone(&self.server());
         server.alpn_protocols.push(b"http/1.1".to_vec());
@@ -313,7 +313,7 @@ mod tests {
         CertifiedIssuer::self_signed(params, KeyPair::generate().expect("a key")).expect("signed")
     }
 
-    /// A folder with a node's certificate and its authority.
+    /// A directory with a node's certificate and its CA.
     struct Node(tempfile::TempDir);
 
     impl Node {
@@ -321,7 +321,7 @@ mod tests {
             std::fs::write(self.0.path().join(name), content).expect("written");
         }
 
-        /// Puts a certificate in place that is valid until a year.
+        /// Writes a certificate that is valid until the year `until`.
         fn certify(&self, by: &Authority, host: &str, until: i32) -> Vec<u8> {
             let key = KeyPair::generate().expect("a key");
             let mut params = CertificateParams::new(vec![host.to_owned()]).expect("a name");
@@ -352,36 +352,36 @@ mod tests {
     #[test]
     fn a_certificate_that_others_refuse_does_not_replace_a_good_one() {
         let (ours, theirs) = (authority(), authority());
-        let node = Node(tempfile::tempdir().expect("a folder"));
+        let node = Node(tempfile::tempdir().expect("a directory"));
         node.write("ca", &ours.pem());
         let good = node.certify(&ours, "10.0.0.1", 3_000);
-        let credentials = Credentials::load(node.files()).expect("they fit");
+        let credentials = Credentials::load(node.files()).expect("valid files");
         assert_eq!((credentials.fault(), credentials.renew()), (None, Ok(false)));
         for (by, host, until, word) in [
             (&ours, "10.0.0.1", 2_001, "expired"),
             (&theirs, "10.0.0.1", 3_000, "not accept"),
-            (&ours, "10.0.0.2", 3_000, "not for 10.0.0.1"),
+            (&ours, "10.0.0.2", 3_000, "not valid for 10.0.0.1"),
         ] {
             node.certify(by, host, until);
             let refused = credentials.renew().expect_err(word);
             assert!(refused.reason.contains(word), "{refused}");
-            assert_eq!(credentials.renew(), Err(refused), "it is told for as long as it is there");
+            assert_eq!(credentials.renew(), Err(refused), "the error repeats until the file is replaced");
             assert_eq!((shown(&credentials), credentials.fault()), (good.clone(), None));
         }
         let better = node.certify(&ours, "10.0.0.1", 3_001);
         assert_eq!((credentials.renew(), shown(&credentials)), (Ok(true), better));
-        assert_eq!(credentials.expiries()[0].1, 32_535_216_000, "the first of January 3001");
+        assert_eq!(credentials.expiries()[0].1, 32_535_216_000, "3001-01-01");
     }
 
     #[test]
     fn a_new_authority_is_taken_over_and_then_what_it_issues() {
         let (old, new) = (authority(), authority());
-        let node = Node(tempfile::tempdir().expect("a folder"));
+        let node = Node(tempfile::tempdir().expect("a directory"));
         node.write("ca", &old.pem());
         node.certify(&old, "10.0.0.1", 3_000);
-        let credentials = Credentials::load(node.files()).expect("they fit");
+        let credentials = Credentials::load(node.files()).expect("valid files");
         node.write("ca", &new.pem());
-        assert_eq!(credentials.renew(), Ok(true), "who is not to be trusted any more is not");
+        assert_eq!(credentials.renew(), Ok(true), "a removed CA is no longer trusted");
         assert!(credentials.fault().is_some_and(|fault| fault.reason.contains("not accept")));
         let issued = node.certify(&new, "10.0.0.1", 3_000);
         assert_eq!((credentials.renew(), shown(&credentials), credentials.fault()), (Ok(true), issued, None));

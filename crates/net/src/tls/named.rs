@@ -1,8 +1,8 @@
-//! Who is let in by certificate, and by name besides.
+//! Client certificate verification that also checks the host name.
 //!
-//! That a certificate's authority is the right one does not say what the certificate is for. A company's root issues those
-//! of its nodes, and by way of others those of clients, or of whatever else. So where nodes speak to one another a certificate
-//! has to be for a host by which one of them is reached, too: each node has such a one, or nobody could dial it.
+//! A trusted CA does not establish what a certificate is for: a company's root CA may issue node certificates and,
+//! through intermediates, certificates for clients or anything else. So between nodes, a certificate must also be valid
+//! for the host of a member. Every node has such a certificate, or no peer could connect to it.
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
@@ -14,10 +14,10 @@ use rustls::server::ParsedCertificate;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, OtherError, SignatureScheme};
 
-/// Says for which hosts a certificate may be, one of them; for any while that is not known.
+/// Returns the allowed hosts; a certificate must be valid for one of them. `None` (not known yet) allows any host.
 pub type Hosts = dyn Fn() -> Option<Vec<String>> + Send + Sync;
 
-/// The hosts for which those who come in have certificates; everybody's will do until it is set.
+/// The hosts allowed in the certificates of incoming connections. Any host is allowed until this is set.
 #[derive(Clone, Default)]
 pub(super) struct Admitted(Arc<OnceLock<Box<Hosts>>>);
 
@@ -29,24 +29,24 @@ impl fmt::Debug for Admitted {
 
 impl Admitted {
     pub fn set(&self, hosts: Box<Hosts>) {
-        // The first one counts: a port has one kind of guests.
+        // Only the first call has an effect: a port serves one kind of peer.
         let _ = self.0.set(hosts);
     }
 }
 
-/// Why a certificate is refused whose authority is the right one.
+/// The error for a certificate that has a trusted CA but no allowed host.
 #[derive(Debug, thiserror::Error)]
-#[error("the certificate is for no host of a member")]
+#[error("the certificate is not valid for the host of any cluster member")]
 struct Stranger;
 
-/// Whether a certificate is for this host.
+/// Returns whether a certificate is valid for `host`.
 pub(super) fn is_for(certificate: &CertificateDer<'_>, host: &str) -> bool {
     let name = ServerName::try_from(host);
     let certificate = ParsedCertificate::try_from(certificate);
     name.is_ok_and(|name| certificate.is_ok_and(|certificate| verify_server_name(&certificate, &name).is_ok()))
 }
 
-/// Asks for the chain first, and then for the name.
+/// Verifies the certificate chain, then the host name.
 #[derive(Debug)]
 pub(super) struct Named {
     pub chain: Arc<dyn ClientCertVerifier>,

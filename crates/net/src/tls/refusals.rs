@@ -1,5 +1,5 @@
-//! Connections that one side refuses: told with the reason on both, once in a while. Who is refused tries again at once, for as
-//! long as it lives.
+//! Rate-limited logging of failed TLS handshakes, with the reason, on both sides. The limit is needed because a refused
+//! peer retries immediately and indefinitely.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -11,29 +11,29 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::Instant;
 
-/// Between two log lines of the same.
+/// Minimum interval between log lines for the same peer and reason.
 const TELL_EVERY: Duration = Duration::from_secs(60);
 
-/// Different ones that are told apart. The rest are told as one.
+/// Maximum number of peer and reason pairs tracked separately. Further pairs share one entry.
 const KINDS_MAX: usize = 64;
 
-/// How a record of TLS begins that is no data: an alert, as who speaks TLS answers to who does not.
+/// The first bytes of a TLS alert record, which a TLS server sends in response to plain text.
 const ALERT: [u8; 2] = [0x15, 0x03];
 
 #[derive(Debug)]
 struct LastReport {
     at: Instant,
-    /// Those since that were not.
+    /// Number of failures suppressed since that log line.
     since: u64,
 }
 
-/// What was told of whom. Clones share it.
+/// The last log line for each peer and reason. Clones share it.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Refusals(Arc<Mutex<BTreeMap<(String, String), LastReport>>>);
 
 impl Refusals {
-    /// Notes that a connection with `peer` was refused. Returns how many more there were since it was told last, if it is
-    /// to be told now.
+    /// Records a failed handshake with `peer`. If it should be logged now, returns the number of failures suppressed
+    /// since the last log line.
     pub fn note(&self, peer: &str, reason: &str) -> Option<u64> {
         let now = Instant::now();
         let mut told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
@@ -61,14 +61,14 @@ impl Refusals {
     }
 }
 
-/// A connection that this side opened. The other one judges this side's certificate after the handshake, as far as this side
-/// sees, so that the first read says what came of it.
+/// An outgoing connection. In TLS 1.3 the server verifies the client's certificate after the client has finished its
+/// handshake, so its alert only arrives on the first read.
 #[derive(Debug)]
 pub struct Dialled<S> {
     stream: S,
     host: String,
     refusals: Refusals,
-    /// Nothing was read yet.
+    /// Whether nothing has been read yet.
     fresh: bool,
 }
 
@@ -77,16 +77,16 @@ impl<S> Dialled<S> {
         Self { stream, host, refusals, fresh: true }
     }
 
-    /// A plain one.
+    /// Wraps a connection without TLS.
     pub fn plain(stream: S) -> Self {
         Self::new(stream, String::new(), Refusals::default())
     }
 }
 
-/// Tells of a connection that the other side refused.
+/// Logs a failed outgoing TLS connection, subject to the rate limit.
 pub(super) fn tell(refusals: &Refusals, host: &str, error: &io::Error) {
     if let Some(more) = refusals.note(host, &error.to_string()) {
-        tracing::warn!(%error, to = host, more, "a connection by certificate was not made");
+        tracing::warn!(%error, to = host, more, "failed to establish a TLS connection");
     }
 }
 
@@ -103,11 +103,11 @@ impl<S: AsyncRead + Unpin> AsyncRead for Dialled<S> {
         let read = ready!(Pin::new(&mut self.stream).poll_read(context, buffer));
         self.fresh = false;
         match &read {
-            // An alert of TLS is the only error of this kind.
+            // Only a TLS alert produces this kind of error.
             Err(error) if error.kind() == io::ErrorKind::InvalidData => tell(&self.refusals, &self.host, error),
             Ok(()) if buffer.filled()[before..].starts_with(&ALERT) => {
                 return Poll::Ready(Err(io::Error::other(
-                    "the other side speaks TLS, and this one does not: it needs certificates, too",
+                    "the server requires TLS, but this connection does not use it: configure certificates",
                 )));
             }
             _ => {}
@@ -153,7 +153,7 @@ mod tests {
         assert_eq!((refusals.note("a", "expired"), refusals.note("a", "expired")), (None, None));
         assert_eq!(refusals.note("a", "another authority"), Some(0), "another reason");
         tokio::time::advance(TELL_EVERY).await;
-        assert_eq!(refusals.note("a", "expired"), Some(2), "with those that were not told");
+        assert_eq!(refusals.note("a", "expired"), Some(2), "reports the number of suppressed failures");
         let told = (0..10 * KINDS_MAX).filter(|peer| refusals.note(&peer.to_string(), "expired").is_some()).count();
         assert!(told <= KINDS_MAX, "{told} lines");
     }

@@ -1,15 +1,15 @@
-//! Where a node listens: each of its services has an address of its own.
+//! Validates a node's listen addresses. Each service needs its own.
 
 use std::net::SocketAddr;
 
 use super::{Config, ConfigError, require};
 
 impl Config {
-    /// No two of a node's services can listen on one address, and none is opened to browsers elsewhere by a slip.
+    /// Checks that no two services share an address, and that the console is not exposed without TLS by accident.
     pub(super) fn check_addresses(&self) -> Result<(), ConfigError> {
         let (clients, nodes) = (self.node.client_listen, self.node.raft_listen);
         let is_free = |address: SocketAddr, others: &[SocketAddr]| address.port() == 0 || !others.contains(&address);
-        require(is_free(nodes, &[clients]), "node.raft_listen", || format!("{nodes} is where clients are served"))?;
+        require(is_free(nodes, &[clients]), "node.raft_listen", || format!("{nodes} is already used for clients"))?;
         let mut taken = vec![clients, nodes];
         for (key, text, example) in [
             ("telemetry.metrics_listen", &self.telemetry.metrics_listen, "127.0.0.1:7600"),
@@ -20,16 +20,15 @@ impl Config {
             }
             let address = text.parse().map_err(|_| ConfigError::BadValue {
                 key: key.to_owned(),
-                reason: format!("{text:?} is not an address such as {example}"),
+                reason: format!("{text:?} is not a valid address; expected a value such as {example}"),
             })?;
-            let of_whom = if taken.len() == 2 { "clients or nodes" } else { "clients, nodes or figures" };
-            require(is_free(address, &taken), key, || format!("{of_whom} are served there"))?;
+            let of_whom = if taken.len() == 2 { "clients or nodes" } else { "clients, nodes or metrics" };
+            require(is_free(address, &taken), key, || format!("the address is already used for {of_whom}"))?;
             taken.push(address);
         }
         let is_local = self.console.address().is_none_or(|address| address.ip().is_loopback());
         require(is_local || self.tls.is_on() || self.console.unprotected, "console.listen", || {
-            "without certificates whoever reaches it may do everything: take 127.0.0.1, or set console.unprotected"
-                .to_owned()
+            "without TLS anyone who can connect has full access: use 127.0.0.1, or set console.unprotected".to_owned()
         })
     }
 }

@@ -1,4 +1,4 @@
-//! The section `[backup]`: where backups go, when, and how long they are kept.
+//! The `[backup]` section: the target, schedule and retention of backups.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -9,35 +9,35 @@ use super::{ConfigError, require};
 use counterfoil_replication::backup::{Schedule, Words};
 use counterfoil_store::backup::objects::Options;
 
-/// Backups.
+/// Backup settings.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct BackupConfig {
-    /// Where they go: a folder, or a URL such as `s3://bucket/folder`; none are made when empty.
+    /// The backup target: a directory, or a URL such as `s3://bucket/prefix`. Empty disables backups.
     pub target: String,
-    /// Options of the target, each `NAME=VALUE`, by their names in the `object_store` crate.
+    /// Options for the target as `NAME=VALUE`. The names are those of the `object_store` crate.
     pub options: Vec<String>,
-    /// A file with the key that seals them; they are not sealed when empty.
+    /// The file with the encryption key. Empty disables encryption.
     pub key_file: PathBuf,
-    /// When full ones are made, in cron words, UTC; never when empty.
+    /// The schedule of full backups, as a cron expression in UTC. Empty disables them.
     pub full: String,
-    /// When differential ones are made.
+    /// The schedule of differential backups.
     pub differential: String,
-    /// When incremental ones are made.
+    /// The schedule of incremental backups.
     pub incremental: String,
-    /// When the newest is restored on trial.
+    /// The schedule of test restores of the newest backup.
     pub trial: String,
-    /// A state of about so many MiB is not built in the node's memory on trial.
+    /// A test restore does not build a state larger than about this many MiB in the node's memory.
     pub trial_state_mib: u64,
-    /// How long one may be due before that is an alarm, in minutes.
+    /// How long a backup may be overdue before an alarm is raised, in minutes.
     pub alarm_minutes: u64,
-    /// Full ones that are kept, with all that goes on from them.
+    /// Number of full backups to keep, with all backups that depend on them.
     pub keep_full: u64,
-    /// Nothing younger is removed, in days.
+    /// Backups younger than this many days are never removed.
     pub keep_days: u64,
-    /// Data moved a second at most, in MiB, unless the log presses; as fast as it goes when 0.
+    /// Rate limit in MiB per second, lifted while the retained log nears its limit. 0 means unlimited.
     pub mib_per_second: u64,
-    /// How much log may wait for the next one, in MiB.
+    /// Maximum size of the log retained for the next backup, in MiB.
     pub log_mib: u64,
 }
 
@@ -62,19 +62,19 @@ impl Default for BackupConfig {
 }
 
 impl BackupConfig {
-    /// Whether backups are made.
+    /// Returns whether backups are enabled.
     #[must_use]
     pub fn is_on(&self) -> bool {
         !self.target.is_empty()
     }
 
-    /// The key's file, if there is one.
+    /// Returns the path of the encryption key, if one is set.
     #[must_use]
     pub fn key_file(&self) -> Option<&Path> {
         (!self.key_file.as_os_str().is_empty()).then_some(&self.key_file)
     }
 
-    /// The target's options.
+    /// Returns the target's options.
     #[must_use]
     pub fn options(&self) -> Options {
         self.options
@@ -84,10 +84,10 @@ impl BackupConfig {
             .collect()
     }
 
-    /// When backups are made.
+    /// Parses the backup schedule.
     ///
     /// # Errors
-    /// The key whose words are none.
+    /// Returns an error that names the key with an invalid cron expression.
     pub fn schedule(&self) -> Result<Schedule, ConfigError> {
         let words = |key: &str, text: &str| match text.is_empty() {
             true => Ok(None),
@@ -104,7 +104,7 @@ impl BackupConfig {
         })
     }
 
-    /// Checks what is no number.
+    /// Validates the non-numeric values.
     pub(super) fn check(&self) -> Result<(), ConfigError> {
         self.schedule()?;
         let bad = self.options.iter().find(|option| !option.contains('='));

@@ -1,21 +1,21 @@
-//! The section `[console]`: the web console, and HTTP for whoever has no gRPC.
+//! The `[console]` section: the web console, and the HTTP API for clients without gRPC.
 
 use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 
-/// The web console, and the API as HTTP and JSON.
+/// Settings of the web console and the HTTP/JSON API.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ConsoleConfig {
-    /// Where it is served, such as `127.0.0.1:7700`; nowhere when empty.
+    /// The listen address, such as `127.0.0.1:7700`. Empty disables both.
     pub listen: String,
-    /// Whether it may be served beyond this machine without certificates.
+    /// Whether a non-loopback address is allowed without TLS.
     pub unprotected: bool,
 }
 
 impl ConsoleConfig {
-    /// Where it is served, if it is.
+    /// Returns the listen address, if the console is enabled.
     #[must_use]
     pub fn address(&self) -> Option<SocketAddr> {
         self.listen.parse().ok()

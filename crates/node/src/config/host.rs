@@ -1,11 +1,11 @@
-//! `node.host`: one configuration for all nodes, each of which finds itself among the members by its host's name.
+//! `node.host`: lets all nodes share one configuration. Each node finds itself in the member list by its host name.
 
 use counterfoil_replication::membership::succession::SUCCESSOR_STEP;
 
 use super::{Config, ConfigError, MemberConfig, NodeConfig, require};
 
 impl NodeConfig {
-    /// Whether `host` says who this node is.
+    /// Returns whether this node is identified by `host` rather than `id`.
     #[must_use]
     pub fn goes_by_host(&self) -> bool {
         !self.host.is_empty()
@@ -13,14 +13,14 @@ impl NodeConfig {
 }
 
 impl MemberConfig {
-    /// Whether the other nodes reach it at this host, with or without a domain.
+    /// Returns whether the member's Raft endpoint is on `host`, with or without a domain.
     fn is_at(&self, host: &str) -> bool {
         self.raft_endpoint.strip_prefix(host).is_some_and(|rest| rest.starts_with(['.', ':']))
     }
 }
 
 impl Config {
-    /// This node's own entry among the members.
+    /// Returns this node's entry in the member list.
     #[must_use]
     pub fn this_member(&self) -> Option<&MemberConfig> {
         self.cluster.members.iter().find(|member| match self.node.goes_by_host() {
@@ -29,12 +29,12 @@ impl Config {
         })
     }
 
-    /// Whether this node lost the disk that its entry among the members stood for, and has another id since.
+    /// Returns whether this node lost the disk of its configured member and now runs under a new id.
     pub(crate) fn is_successor(&self) -> bool {
         self.this_member().is_some_and(|member| member.id != self.node.id)
     }
 
-    /// Sets `node.id` by `node.host`, where that is given.
+    /// Derives `node.id` from `node.host`, if that is set.
     pub(super) fn resolve_host(&mut self) -> Result<(), ConfigError> {
         if !self.node.goes_by_host() {
             return Ok(());
@@ -42,11 +42,12 @@ impl Config {
         let (host, members) = (&self.node.host, &self.cluster.members);
         let ids: Vec<u64> = members.iter().filter(|member| member.is_at(host)).map(|member| member.id).collect();
         require(ids.len() == 1, "node.host", || {
-            format!("{} of cluster.members have their raft_endpoint at {host:?}, and one must", ids.len())
+            format!("{} of cluster.members have their raft_endpoint at {host:?}; expected exactly one", ids.len())
         })?;
         require(members.iter().all(|member| member.id < SUCCESSOR_STEP), "cluster.members", || {
             format!(
-                "with node.host their ids are below {SUCCESSOR_STEP}: the others are for nodes that lost their disks"
+                "with node.host, ids must be below {SUCCESSOR_STEP}: higher ids are reserved for nodes that \
+                 lost their disks"
             )
         })?;
         self.node.id = ids[0];

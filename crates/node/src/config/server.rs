@@ -1,35 +1,35 @@
-//! The section `[server]`: the service for clients, and every limit it keeps.
+//! The `[server]` section: the limits of the client API.
 
 use serde::{Deserialize, Serialize};
 
-/// The service for clients: every limit it keeps.
+/// The limits of the client API.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ServerConfig {
-    /// The largest message taken from a client, in MiB.
+    /// Maximum size of a message from a client, in MiB.
     pub message_mib: usize,
-    /// How long a unary call may take, in milliseconds.
+    /// Timeout of a unary call, in milliseconds.
     pub request_timeout_ms: u64,
-    /// Streams open at once on one connection.
+    /// Maximum number of concurrent streams on one connection.
     pub streams_per_connection: u32,
-    /// Calls under way at once; health checks do not count.
+    /// Maximum number of calls in flight, not counting health checks.
     pub calls: usize,
-    /// Sessions, watches and market data streams open at once, on all connections.
+    /// Maximum number of open sessions, watches and market data streams, across all connections.
     pub streams: usize,
-    /// How long a reader may leave an answer of a stream lying before it is ended, in milliseconds; after
-    /// twice that its connection is.
+    /// A stream is ended if its client leaves a response unread for this long, in milliseconds. After twice this time
+    /// the connection is closed.
     pub slow_reader_ms: u64,
-    /// Commands without an answer, waiting or in a proposal; one more is answered `RESOURCE_EXHAUSTED`.
+    /// Maximum number of commands that are queued or in a proposal. Further commands fail with `RESOURCE_EXHAUSTED`.
     pub queued_commands: usize,
-    /// Proposals under way at once.
+    /// Maximum number of proposals in flight.
     pub proposals: usize,
-    /// Calls that one principal may have under way; 0 is as many as all.
+    /// Maximum number of calls in flight per principal. With 0, only `calls` applies.
     pub principal_calls: usize,
-    /// Streams that one principal may have open; 0 is as many as all.
+    /// Maximum number of open streams per principal. With 0, only `streams` applies.
     pub principal_streams: usize,
-    /// Commands that one principal may give a second; 0 is any number.
+    /// Rate limit per principal, in commands per second. 0 means unlimited.
     pub principal_commands_per_second: u64,
-    /// Other requests that one principal may make a second; 0 is any number.
+    /// Rate limit per principal for other requests, per second. 0 means unlimited.
     pub principal_reads_per_second: u64,
 }
 

@@ -1,4 +1,4 @@
-//! The section `[telemetry]`: what a node says about itself, and to whom.
+//! The `[telemetry]` section: logs, metrics and traces.
 
 use std::net::SocketAddr;
 
@@ -7,19 +7,19 @@ use serde::{Deserialize, Serialize};
 
 use super::{ConfigError, LogFormat, require};
 
-/// What a node says about itself.
+/// Settings for logs, metrics and traces.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct TelemetryConfig {
-    /// Which log lines are written, as in `info` or `counterfoil=debug,warn`.
+    /// The log filter, such as `info` or `counterfoil=debug,warn`.
     pub log_filter: String,
-    /// How they are written.
+    /// The log format.
     pub log_format: LogFormat,
-    /// Where `/metrics`, `/livez` and `/readyz` are served, such as `127.0.0.1:7600`; nowhere when empty.
+    /// The listen address for `/metrics`, `/livez` and `/readyz`, such as `127.0.0.1:7600`. Empty disables them.
     pub metrics_listen: String,
-    /// The collector that gets traces, such as `http://127.0.0.1:4318`; none when empty.
+    /// The OTLP collector for traces, such as `http://127.0.0.1:4318`. Empty disables tracing.
     pub traces_endpoint: String,
-    /// One call of so many is traced, besides those whose clients ask for it.
+    /// One in this many calls is traced, in addition to calls whose client requests tracing.
     pub traces_one_in: u64,
 }
 
@@ -36,18 +36,18 @@ impl Default for TelemetryConfig {
 }
 
 impl TelemetryConfig {
-    /// Where `/metrics` is served, if it is.
+    /// Returns the listen address for `/metrics`, if it is enabled.
     #[must_use]
     pub fn metrics_address(&self) -> Option<SocketAddr> {
         self.metrics_listen.parse().ok()
     }
 
-    /// Where traces go, if they go anywhere.
+    /// Returns the URL to which traces are sent, if tracing is enabled.
     #[must_use]
     pub fn collector(&self) -> Option<Uri> {
         let endpoint = self.traces_endpoint.trim_end_matches('/');
         let uri: Uri = format!("{endpoint}/v1/traces").parse().ok()?;
-        // A collector stands beside the node, or on its network, and is spoken to without TLS.
+        // The collector runs on the node's host or network, so it is reached without TLS.
         (uri.scheme_str() == Some("http") && uri.port().is_some()).then_some(uri)
     }
 

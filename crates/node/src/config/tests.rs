@@ -1,4 +1,4 @@
-//! What a configuration is read from, and what of it is refused.
+//! Tests of configuration loading and validation.
 
 use super::*;
 
@@ -28,10 +28,10 @@ fn flags_override_the_environment_which_overrides_the_file_which_overrides_defau
 fn what_is_wrong_is_named() {
     type Case = (&'static str, &'static [(&'static str, &'static str)], &'static [&'static str], &'static str);
     let cases: &[Case] = &[
-        ("[raft]\nheart = 1\n", &[], &[], "FILE: there is no key `raft.heart`"),
-        ("[rafts]\n", &[], &[], "FILE: there is no key `rafts`"),
-        ("", &[("COUNTERFOIL_RAFT_HEART", "1")], &[], "environment: there is no key `COUNTERFOIL_RAFT_HEART`"),
-        ("", &[], &["raft.heart=1"], "--set: there is no key `raft.heart`"),
+        ("[raft]\nheart = 1\n", &[], &[], "FILE: unknown key `raft.heart`"),
+        ("[rafts]\n", &[], &[], "FILE: unknown key `rafts`"),
+        ("", &[("COUNTERFOIL_RAFT_HEART", "1")], &[], "environment: unknown key `COUNTERFOIL_RAFT_HEART`"),
+        ("", &[], &["raft.heart=1"], "--set: unknown key `raft.heart`"),
         (
             "[raft]\nheartbeat_ms = \"soon\"\n",
             &[],
@@ -45,21 +45,26 @@ fn what_is_wrong_is_named() {
             &["raft.heartbeat_ms=60"],
             "`raft.election_min_ms`: must be at least three heartbeats, or one late heartbeat starts an election",
         ),
-        ("", &[], &["raft.heartbeat_ms=1"], "`raft.heartbeat_ms`: below 5 ms the heartbeats alone keep the nodes busy"),
-        ("", &[], &["server.calls=0"], "`server.calls`: 0 is below the least, 1"),
-        ("", &[], &["server.proposals=1025"], "`server.proposals`: 1025 is above the most, 1024"),
-        ("", &[], &["node.id=4"], "`cluster.members`: this node, 4, is not among them, and cluster.join is not set"),
+        (
+            "",
+            &[],
+            &["raft.heartbeat_ms=1"],
+            "`raft.heartbeat_ms`: must be at least 5 ms, or heartbeats alone keep the nodes busy",
+        ),
+        ("", &[], &["server.calls=0"], "`server.calls`: 0 is below the minimum of 1"),
+        ("", &[], &["server.proposals=1025"], "`server.proposals`: 1025 is above the maximum of 1024"),
+        ("", &[], &["node.id=4"], "`cluster.members`: this node (id 4) is not listed, and cluster.join is not set"),
         (
             "",
             &[],
             &["telemetry.metrics_listen=here"],
-            "`telemetry.metrics_listen`: \"here\" is not an address such as 127.0.0.1:7600",
+            "`telemetry.metrics_listen`: \"here\" is not a valid address; expected a value such as 127.0.0.1:7600",
         ),
         (
             "",
             &[],
             &["node.raft_listen=127.0.0.1:7400"],
-            "`node.raft_listen`: 127.0.0.1:7400 is where clients are served",
+            "`node.raft_listen`: 127.0.0.1:7400 is already used for clients",
         ),
         (
             "",
@@ -71,29 +76,34 @@ fn what_is_wrong_is_named() {
             "",
             &[],
             &["telemetry.metrics_listen=127.0.0.1:7500"],
-            "`telemetry.metrics_listen`: clients or nodes are served there",
+            "`telemetry.metrics_listen`: the address is already used for clients or nodes",
         ),
-        ("", &[], &["console.listen=7700"], "`console.listen`: \"7700\" is not an address such as 127.0.0.1:7700"),
+        (
+            "",
+            &[],
+            &["console.listen=7700"],
+            "`console.listen`: \"7700\" is not a valid address; expected a value such as 127.0.0.1:7700",
+        ),
         (
             "",
             &[],
             &["telemetry.metrics_listen=127.0.0.1:7600", "console.listen=127.0.0.1:7600"],
-            "`console.listen`: clients, nodes or figures are served there",
+            "`console.listen`: the address is already used for clients, nodes or metrics",
         ),
         (
             "[[cluster.members]]\nid = 1\nclient_endpoint = \"a:1\"\nraft_endpoint = \"a:1\"\n",
             &[],
             &[],
-            "`cluster.members`: one endpoint is named twice",
+            "`cluster.members`: duplicate endpoint",
         ),
         (
             "",
             &[],
             &["console.listen=0.0.0.0:7700"],
-            "`console.listen`: without certificates whoever reaches it may do everything: take 127.0.0.1, or set \
+            "`console.listen`: without TLS anyone who can connect has full access: use 127.0.0.1, or set \
              console.unprotected",
         ),
-        ("", &[], &["node.id"], "`node.id`: a flag is written --set section.key=value"),
+        ("", &[], &["node.id"], "`node.id`: expected --set section.key=value"),
     ];
     for (text, env, flags, expected) in cases {
         assert_eq!(load(text, env, flags).unwrap_err(), *expected);
@@ -105,7 +115,7 @@ fn the_console_is_opened_to_a_private_network_by_saying_so() {
     assert!(load("", &[], &["console.listen=10.0.0.1:7700", "console.unprotected=true"]).is_ok());
 }
 
-/// A slip of the pen is told, and neither panics nor is cut to something else when the node starts.
+/// A mistyped number must be reported, rather than cause a panic or be truncated at startup.
 #[test]
 fn no_number_is_without_a_most() {
     let table = Config::default().to_table();
@@ -120,7 +130,7 @@ fn no_number_is_without_a_most() {
             }
         }
     }
-    assert_eq!(numbers + 1, Config::default().ranges().len(), "a number without a range is not checked");
+    assert_eq!(numbers + 1, Config::default().ranges().len(), "every numeric key must have a range");
 }
 
 #[test]
@@ -128,12 +138,12 @@ fn the_timings_that_are_shipped_are_good() {
     let heartbeats = ["fast", "regions"].map(|name| {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../config/{name}.toml"));
         let config = load(&std::fs::read_to_string(file).expect("a file of this repository"), &[], &[]);
-        config.expect("a good configuration").raft.replication().round_trip_max().as_millis()
+        config.expect("a valid configuration").raft.replication().round_trip_max().as_millis()
     });
     assert_eq!(heartbeats, [15, 300]);
 }
 
-/// What the check lets through, replication takes.
+/// Replication accepts exactly the timings that pass the configuration check.
 #[test]
 fn what_is_checked_here_is_not_checked_otherwise_later() {
     for heartbeat in [1, 4, 5, 50, 60_000] {
@@ -155,7 +165,7 @@ fn members_are_read_and_checked() {
     let config = load(&(member(1, "a:1") + &member(2, "c:1")), &[], &[]).unwrap();
     assert_eq!(config.cluster.members.len(), 2);
     let error = load(&(member(1, "a:1") + &member(1, "c:1")), &[], &[]).unwrap_err();
-    assert_eq!(error, "`cluster.members`: two members have one id");
+    assert_eq!(error, "`cluster.members`: duplicate member id");
     let error = load(&member(1, "http://a:1/"), &[], &[]).unwrap_err();
     assert_eq!(error, "`cluster.members`: \"http://a:1/\" is not of the form HOST:PORT");
 }
@@ -182,13 +192,13 @@ fn certificates_are_all_named_or_none() {
     for missing in 0..keys.len() {
         let named: Vec<&str> = keys.iter().map(String::as_str).filter(|key| *key != keys[missing]).collect();
         let error = load("", &[], &named).unwrap_err();
-        assert!(error.contains("it is not set"), "{error}");
+        assert!(error.contains("must be set"), "{error}");
     }
     let one = [&keys[0], &keys[1], "tls.node_ca_file=ca", "tls.client_ca_file=ca"];
     assert!(load("", &[], &one).unwrap_err().starts_with("`tls.client_ca_file`"));
 }
 
-/// The documented file is the list of keys: it names every one of them, with its default.
+/// The sample configuration is the reference: it must list every key with its default.
 #[test]
 fn the_documented_configuration_is_the_default_one() {
     let path = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../config/counterfoil.toml"));

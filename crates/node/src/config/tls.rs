@@ -1,4 +1,4 @@
-//! The section `[tls]`: the certificate that a node shows, and whose it accepts.
+//! The `[tls]` section: the node's certificate and the certificate authorities (CAs) that it trusts.
 
 use std::path::{Path, PathBuf};
 
@@ -7,19 +7,19 @@ use serde::{Deserialize, Serialize};
 use super::{ConfigError, require};
 use counterfoil_net::tls::TlsFiles;
 
-/// Certificates, as files in PEM: all of them, or none.
+/// TLS settings. The files are in PEM format; set all of them or none.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct TlsConfig {
-    /// This node's certificate, for the hosts by which it is reached, and those between it and its authority.
+    /// This node's certificate, valid for the hosts at which it is reached, followed by any intermediate certificates.
     pub certificate_file: PathBuf,
     /// Its private key.
     pub key_file: PathBuf,
-    /// The authority of the nodes' certificates.
+    /// The CA of the nodes' certificates.
     pub node_ca_file: PathBuf,
-    /// The authority of the clients' certificates.
+    /// The CA of the clients' certificates.
     pub client_ca_file: PathBuf,
-    /// Lets clients in without a certificate, who have to show a token then.
+    /// Whether to also accept clients without a certificate. They must authenticate with a token.
     pub admit_tokens: bool,
 }
 
@@ -33,32 +33,34 @@ impl TlsConfig {
         ]
     }
 
-    /// Whether connections are secured.
+    /// Returns whether TLS is enabled.
     #[must_use]
     pub fn is_on(&self) -> bool {
         self.keys().iter().any(|(_, path)| !path.as_os_str().is_empty())
     }
 
-    /// A node without one of them would let somebody in whom it does not know.
+    /// Checks that all files are set and that the CAs differ. Otherwise the node would accept unknown peers.
     pub(super) fn check(&self) -> Result<(), ConfigError> {
         if !self.is_on() {
             return Ok(());
         }
         for (key, path) in self.keys() {
-            require(!path.as_os_str().is_empty(), key, || "it is not set, and another key of [tls] is".to_owned())?;
+            require(!path.as_os_str().is_empty(), key, || {
+                "must be set, because another file in [tls] is set".to_owned()
+            })?;
         }
         require(self.node_ca_file != self.client_ca_file, "tls.client_ca_file", || {
-            "it is the authority of the nodes, too: a client would be let in as a node".to_owned()
+            "must differ from tls.node_ca_file, or a client would be accepted as a node".to_owned()
         })
     }
 
-    /// What a node that is reached by these hosts shows to the others, and whom it takes for one.
+    /// Returns the TLS files for connections between nodes. `hosts` are the hosts at which this node is reached.
     #[must_use]
     pub fn among_nodes(&self, hosts: Vec<String>) -> TlsFiles {
         self.files([&self.node_ca_file].into_iter(), hosts, false)
     }
 
-    /// What it shows to clients, and whom it serves. Nodes are clients, too: they pass on what the leader has to do.
+    /// Returns the TLS files for the client API. It also accepts nodes, because they forward requests to the leader.
     #[must_use]
     pub fn for_clients(&self, hosts: Vec<String>) -> TlsFiles {
         self.files([&self.node_ca_file, &self.client_ca_file].into_iter(), hosts, self.admit_tokens)

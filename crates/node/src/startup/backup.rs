@@ -12,10 +12,10 @@ use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::ClusterId;
 use counterfoil_store::{Disk, TRIAL};
 
-/// Milliseconds of a day.
+/// Milliseconds per day.
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// Who cares for the backups, if there is a target.
+/// Creates the backup manager, if a backup target is configured.
 pub async fn open_keeper(
     config: &Config,
     cluster: ClusterId,
@@ -30,7 +30,7 @@ pub async fn open_keeper(
     let opened = machine::blocking(move || {
         open_vault(&opening.target, &opening.options(), opening.key_file(), machine::environment())
     });
-    let vault = opened.await.map_err(|_| NodeError::Ended("opening of the backup target"))??;
+    let vault = opened.await.map_err(|_| NodeError::Ended("task that opens the backup target"))??;
     let options = BackupManagerOptions {
         vault,
         target: backup.target.clone(),
@@ -47,9 +47,9 @@ pub async fn open_keeper(
 
 pub fn spawn_keeper(parts: &Tasks, keeper: &BackupManager) {
     let looking = keeper.clone();
-    parts.infallible_task("look at the backups", async move { looking.look().await });
+    parts.infallible_task("backup scheduler", async move { looking.look().await });
     let working = keeper.clone();
-    parts.infallible_task("work with backups", async move { working.work().await });
+    parts.infallible_task("backup worker", async move { working.work().await });
     let holding = keeper.clone();
-    parts.task("care of the log", async move { holding.tend_log().await });
+    parts.task("log purger", async move { holding.tend_log().await });
 }

@@ -1,4 +1,4 @@
-//! Configures each subsystem and starts its tasks.
+//! Configures each subsystem (backups, replication, the client API) and starts its tasks.
 
 pub mod backup;
 pub mod replication;
