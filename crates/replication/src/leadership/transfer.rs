@@ -36,8 +36,9 @@ impl Replica {
     /// taken over. Returns the new leader.
     ///
     /// A leader that has started a transfer accepts no more proposals, and openraft cannot abort a transfer. So the
-    /// transfer continues even if the caller stops waiting. If the target does not take over, the other voters are
-    /// tried. If none takes over, this node stops and the others elect a leader.
+    /// transfer continues even if the caller stops waiting. If the target does not take over, the transfer is retried
+    /// with the reachable voter that has the most complete log. If all attempts fail, this node stops and the others
+    /// elect a leader.
     ///
     /// # Errors
     /// See [`TransferError`]. After [`TransferError::TimedOut`] the transfer may still complete.
