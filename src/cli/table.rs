@@ -2,9 +2,9 @@
 
 use comfy_table::{Cell, CellAlignment, ColumnConstraint, LineStyle, Table, TableStyle, Width, presets};
 
-use super::dates;
-use crate::core::decimal;
-use crate::core::production::records::Item;
+pub use crate::client::amounts::{FINE_PLACES, format as amount, format_fine as fine_amount};
+use crate::client::dates;
+pub use crate::client::format::enum_name as word;
 
 /// One line below the headings, and nothing else to look past.
 const STYLE: TableStyle = TableStyle::new().header_separator(LineStyle::none().fill('─').junction('─'));
@@ -104,41 +104,10 @@ pub fn list(rows: impl IntoIterator<Item = (&'static str, String)>) -> String {
     table.trim_fmt()
 }
 
-/// An amount in the smallest unit as a decimal of its asset's scale.
-#[must_use]
-pub fn amount(number: impl Into<i128>, scale: u32) -> String {
-    decimal::format(number.into(), u8::try_from(scale).unwrap_or(0))
-}
-
-/// Decimal places that a standard cost can have beyond its currency's.
-pub const FINE_PLACES: u32 = Item::FINE_COST_UNIT.ilog10();
-
-/// An amount in millionths of the smallest unit, with the places that it needs beyond its asset's.
-#[must_use]
-pub fn fine_amount(millionths: impl Into<i128>, scale: u32) -> String {
-    let text = amount(millionths, scale + FINE_PLACES);
-    let (usual, finer) = text.split_at(text.len() - FINE_PLACES as usize);
-    format!("{usual}{}", finer.trim_end_matches('0')).trim_end_matches('.').to_owned()
-}
-
-/// An enum's name in the words of the command line: `SIDE_BUY` is `buy`.
-#[must_use]
-pub fn word(name: &str, prefix: &str) -> String {
-    name.strip_prefix(prefix).unwrap_or(name).trim_start_matches('_').to_ascii_lowercase().replace('_', "-")
-}
-
 /// Nanoseconds since the Unix epoch as a date and time that says it is UTC; empty for 0.
 #[must_use]
 pub fn time(nanoseconds: u64) -> String {
-    if nanoseconds == 0 {
-        return String::new();
-    }
-    let (seconds, milliseconds) = (nanoseconds / 1_000_000_000, nanoseconds / 1_000_000 % 1_000);
-    let (days, second) = (seconds / 86_400, seconds % 86_400);
-    // 2^64 nanoseconds are 213,503 days.
-    let date = dates::format(i32::try_from(days).unwrap_or(i32::MAX));
-    let (hour, minute) = (second / 3_600, second / 60 % 60);
-    format!("{date} {hour:02}:{minute:02}:{:02}.{milliseconds:03} UTC", second % 60)
+    if nanoseconds == 0 { String::new() } else { format!("{} UTC", dates::format_time_ms(nanoseconds / 1_000_000)) }
 }
 
 #[cfg(test)]
@@ -167,7 +136,6 @@ mod tests {
     fn numbers_stand_to_the_right() {
         let text = table(&[Column::Text("asset"), Column::Number("posted")], [vec!["USD".into(), "1.50".into()]]);
         assert!(text.contains("asset") && text.lines().any(|line| line.trim_end().ends_with("1.50")), "{text}");
-        assert_eq!(word("ORDER_STATUS_PARTIALLY_FILLED", "ORDER_STATUS"), "partially-filled");
     }
 
     #[test]

@@ -1,10 +1,48 @@
-//! Numbers as people type them: with spaces around, and with commas between the thousands.
+//! Converts between decimal text and integer amounts in an asset's smallest unit: 18723 at scale 2 is `187.23`.
 
-/// The number without what only people need.
+use counterfoil_core::decimal::{self, DecimalError};
+use counterfoil_core::production::records::Item;
+
+/// The number of decimal places that a standard cost can have beyond its currency's scale.
+pub const FINE_PLACES: u32 = Item::FINE_COST_UNIT.ilog10();
+
+/// The reason why text is not a valid amount.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum AmountError {
+    /// The commas are ambiguous or misplaced. The message suggests a correction where possible.
+    #[error("{0}")]
+    Separators(String),
+    /// The text is not an unsigned decimal number, has too many decimal places, or is too large.
+    #[error(transparent)]
+    Decimal(#[from] DecimalError),
+}
+
+/// Formats an amount with exactly `scale` decimal places.
+#[must_use]
+pub fn format(number: impl Into<i128>, scale: u32) -> String {
+    decimal::format(number.into(), u8::try_from(scale).unwrap_or(0))
+}
+
+/// Formats an amount given in millionths of the smallest unit. Places beyond `scale` appear only where needed.
+#[must_use]
+pub fn format_fine(millionths: impl Into<i128>, scale: u32) -> String {
+    let text = format(millionths, scale + FINE_PLACES);
+    let (usual, finer) = text.split_at(text.len() - FINE_PLACES as usize);
+    format!("{usual}{}", finer.trim_end_matches('0')).trim_end_matches('.').to_owned()
+}
+
+/// Parses an unsigned decimal number into the smallest unit of `scale`, without rounding. Surrounding whitespace and
+/// unambiguous thousands separators are accepted.
 ///
 /// # Errors
-/// When its commas can mean two things, or mean a decimal point: what is wrong, and what was probably meant.
-pub fn plain(text: &str) -> Result<String, String> {
+/// Returns an [`AmountError`] if the text is ambiguous, is not a number, or cannot be represented exactly.
+pub fn parse(text: &str, scale: u32) -> Result<u64, AmountError> {
+    Ok(decimal::parse(&normalize(text)?, u8::try_from(scale).unwrap_or(u8::MAX))?)
+}
+
+/// Removes surrounding whitespace and thousands separators. Fails if a comma could be a decimal separator.
+pub(crate) fn normalize(text: &str) -> Result<String, AmountError> {
     let text = text.trim();
     if !text.contains(',') {
         return Ok(text.to_owned());
@@ -21,17 +59,15 @@ pub fn plain(text: &str) -> Result<String, String> {
         return Ok(joined);
     }
     let with_point = text.replace('.', "").replace(',', ".");
-    if is_grouped {
-        return Err(format!("{text:?} can mean {joined} or {with_point}: write it without the comma"));
-    }
-    match with_point.split_once('.') {
+    Err(AmountError::Separators(match with_point.split_once('.') {
+        _ if is_grouped => format!("{text:?} can mean {joined} or {with_point}: write it without the comma"),
         Some((whole, places))
             if text.rfind(',') > text.rfind('.') && is_number(whole) && is_number(places) && !places.is_empty() =>
         {
-            Err(format!("{text:?} has a comma where decimal places begin with a point: write {with_point}"))
+            format!("{text:?} uses a decimal comma: write {with_point}")
         }
-        _ => Err(format!("{text:?} has commas that are not between thousands")),
-    }
+        _ => format!("{text:?} has misplaced thousands separators"),
+    }))
 }
 
 #[cfg(test)]
@@ -39,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn commas_are_read_where_they_can_mean_one_thing() {
+    fn unambiguous_commas_are_accepted() {
         for (text, number) in [
             ("187.30 ", "187.30"),
             ("\t5", "5"),
@@ -48,24 +84,24 @@ mod tests {
             ("1,000.", "1000."),
             ("-1", "-1"),
         ] {
-            assert_eq!(plain(text).as_deref(), Ok(number), "{text}");
+            assert_eq!(normalize(text).as_deref(), Ok(number), "{text}");
         }
     }
 
     #[test]
-    fn what_can_mean_two_things_is_told_with_what_it_can_mean() {
+    fn ambiguous_commas_are_reported_with_a_suggestion() {
         for (text, meaning) in [
             ("1,000", "can mean 1000 or 1.000"),
             ("1,5", "write 1.5"),
             ("0,500", "write 0.500"),
             ("1.000,50", "write 1000.50"),
-            ("1,00.5", "not between thousands"),
-            ("1,00,000.5", "not between thousands"),
-            ("1,000.5,0", "not between thousands"),
-            (",", "not between thousands"),
+            ("1,00.5", "misplaced thousands separators"),
+            ("1,00,000.5", "misplaced thousands separators"),
+            ("1,000.5,0", "misplaced thousands separators"),
+            (",", "misplaced thousands separators"),
         ] {
-            let told = plain(text).expect_err(text);
-            assert!(told.contains(meaning), "{told}");
+            let error = normalize(text).expect_err(text).to_string();
+            assert!(error.contains(meaning), "{error}");
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tonic::Request;
+use tonic::{Code, Request};
 
 use crate::api;
 use crate::api::access_service_client::AccessServiceClient;
@@ -17,8 +17,10 @@ use crate::connect::{ClientOptions, MESSAGE_BYTES_MAX, Nodes, retry};
 use crate::error::ClientError;
 use crate::feed::{Feed, Subscription};
 use crate::head::Head;
+use crate::id::id_to_bytes;
 use crate::session::{Session, SessionOptions};
 use crate::watch::Watch;
+use counterfoil_core::types::CommandId;
 use counterfoil_net::{Dial, dial_tcp};
 
 /// A client of one cluster. Cheap to clone; clones share their connections and what they know of
@@ -119,6 +121,39 @@ impl Client {
         });
         let result = answer.await?.result;
         result.ok_or_else(|| ClientError::Protocol("an answer without a result".to_owned()))
+    }
+
+    /// Returns the stored result of the command with this id, or `None` if the id is unused in `scope`. `account_id`
+    /// selects the account in the trading scope and is 0 otherwise.
+    ///
+    /// # Errors
+    /// Returns an error if the request fails or the deadline expires.
+    pub async fn find_command_result(
+        &self,
+        scope: api::CommandScope,
+        account_id: u64,
+        id: CommandId,
+    ) -> Result<Option<api::CommandResult>, ClientError> {
+        let request =
+            api::GetCommandResultRequest { scope: scope.into(), account_id, id: id_to_bytes(id), consistency: None };
+        match self.get_command_result(request).await {
+            Ok(response) => Ok(response.result),
+            Err(ClientError::Refused(refusal)) if refusal.code == Code::NotFound => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Returns the events of the record that contains `sequence`. Waits if that event has not happened yet.
+    ///
+    /// # Errors
+    /// Returns the same errors as [`Watch::next`].
+    pub async fn record_events(&self, sequence: u64) -> Result<Vec<api::Event>, ClientError> {
+        let mut watch = self.watch(sequence, None);
+        loop {
+            if let Some(record) = watch.next().await?.records.into_iter().next() {
+                return Ok(record.events);
+            }
+        }
     }
 
     fn options_of(&self, call: &str) -> ClientOptions {

@@ -286,7 +286,7 @@ where
             Ok(answer) => return Ok((endpoint, answer)),
             Err(status) => status.into(),
         };
-        if !refusal.is_passing() {
+        if !refusal.is_retryable() {
             return Err(ClientError::Refused(refusal));
         }
         last.note(&endpoint, &refusal);

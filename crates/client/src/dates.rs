@@ -1,53 +1,74 @@
-//! Days and times as people write them: 2026-11-28, 2026-11-28T17:00:00Z.
+//! Formats and parses dates (`2026-11-28`) and timestamps (`2026-11-28T17:00:00Z`).
+//!
+//! The API represents a date as days since 1970-01-01, and a timestamp as nanoseconds since the Unix epoch.
 
-use chrono::{Datelike as _, NaiveDate};
+use chrono::{DateTime, Datelike as _, NaiveDate};
 
-use crate::store::backup;
-
-/// 1970-01-01, counted in days from 0001-01-01 on, which is the first.
+/// The day number of 1970-01-01, where 0001-01-01 is day 1.
 const EPOCH: i32 = 719_163;
+/// The length of `YYYY-MM-DD`.
+const DATE_LENGTH: usize = 10;
 
-/// The date of a day since 1970-01-01; the number of one that no calendar reaches.
+/// The reason why text is not a valid date or timestamp.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum DateError {
+    /// The text is not a valid `YYYY-MM-DD` date.
+    #[error("expected a date such as 2026-11-28")]
+    InvalidDate,
+    /// The text is not a valid timestamp.
+    #[error("expected a timestamp such as 2026-11-28T17:00:00Z")]
+    InvalidTime,
+    /// A timestamp was expected, but the text is only this date.
+    #[error("{0} has no time of day: write a timestamp such as {0}T17:00:00Z")]
+    MissingTime(String),
+}
+
+/// Formats days since 1970-01-01 as a date. A day outside the calendar's range is formatted as a number.
 #[must_use]
 pub fn format(day: i32) -> String {
     let date = day.checked_add(EPOCH).and_then(NaiveDate::from_num_days_from_ce_opt);
     date.map_or_else(|| day.to_string(), |date| date.to_string())
 }
 
-/// The day since 1970-01-01 that a date is.
-///
-/// # Errors
-/// When it is none.
-pub fn parse(text: &str) -> Result<i32, String> {
-    let text = text.trim();
-    let date = NaiveDate::parse_from_str(text, "%Y-%m-%d").ok();
-    // Other ways to write the same are more often mistakes.
-    let date = date.filter(|date| date.to_string() == text);
-    date.map(|date| date.num_days_from_ce() - EPOCH).ok_or_else(|| "a date is written as 2026-11-28".to_owned())
+/// Formats milliseconds since the Unix epoch as a UTC date and time without a zone: `2026-11-28 17:00:00.000`. A value
+/// outside the calendar's range is formatted as a number.
+#[must_use]
+pub fn format_time_ms(milliseconds: u64) -> String {
+    let time = i64::try_from(milliseconds).ok().and_then(DateTime::from_timestamp_millis);
+    time.map_or_else(|| milliseconds.to_string(), |time| time.format("%Y-%m-%d %H:%M:%S%.3f").to_string())
 }
 
-/// Letters of a date.
-const DATE_LENGTH: usize = 10;
-
-/// The time that a text says, in nanoseconds since the Unix epoch: by RFC 3339, or as the command line prints times.
-/// Where no zone is named it is UTC.
+/// Parses a `YYYY-MM-DD` date into days since 1970-01-01.
 ///
 /// # Errors
-/// When it is none.
-pub fn parse_time(text: &str) -> Result<u64, String> {
-    let wrong = || "a time is written as 2026-11-28T17:00:00Z".to_owned();
+/// Returns [`DateError::InvalidDate`] if the text is not such a date.
+pub fn parse(text: &str) -> Result<i32, DateError> {
     let text = text.trim();
-    let (date, rest) = text.split_at_checked(DATE_LENGTH).ok_or_else(wrong)?;
+    let date = NaiveDate::parse_from_str(text, "%Y-%m-%d").ok();
+    // Reject non-canonical forms such as 26-6-1, which are usually typing mistakes.
+    let date = date.filter(|date| date.to_string() == text);
+    date.map(|date| date.num_days_from_ce() - EPOCH).ok_or(DateError::InvalidDate)
+}
+
+/// Parses a timestamp into nanoseconds since the Unix epoch. Accepts RFC 3339, with optional seconds, a space instead
+/// of `T`, and a `UTC` suffix. A timestamp without a zone is in UTC.
+///
+/// # Errors
+/// Returns a [`DateError`] if the text is not such a timestamp, or is outside the range of the API's timestamps.
+pub fn parse_time(text: &str) -> Result<u64, DateError> {
+    let (date, rest) = text.trim().split_at_checked(DATE_LENGTH).ok_or(DateError::InvalidTime)?;
     parse(date)?;
     if rest.is_empty() {
-        return Err(format!("{date} is a whole day: say the time, too, such as {date}T17:00:00Z"));
+        return Err(DateError::MissingTime(date.to_owned()));
     }
-    let clock = rest.strip_prefix(['T', 't', ' ']).ok_or_else(wrong)?;
+    let clock = rest.strip_prefix(['T', 't', ' ']).ok_or(DateError::InvalidTime)?;
     let clock = clock.strip_suffix("UTC").map_or(clock, str::trim_end);
     let (clock, zone) = clock.split_at(clock.find(['Z', 'z', '+', '-']).unwrap_or(clock.len()));
     let seconds = if clock.matches(':').count() == 1 { ":00" } else { "" };
     let zone = if zone.is_empty() { "Z" } else { zone };
-    backup::parse_time(&format!("{date}T{clock}{seconds}{zone}")).map(|time| time.0).ok_or_else(wrong)
+    let time = DateTime::parse_from_rfc3339(&format!("{date}T{clock}{seconds}{zone}")).ok();
+    time.and_then(|time| u64::try_from(time.timestamp_nanos_opt()?).ok()).ok_or(DateError::InvalidTime)
 }
 
 #[cfg(test)]
@@ -55,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_day_reads_back_as_it_is_written() {
+    fn dates_round_trip() {
         assert_eq!(
             (format(0), format(-1), format(15_512)),
             ("1970-01-01".into(), "1969-12-31".into(), "2012-06-21".into())
@@ -66,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_day_is_refused() {
+    fn invalid_dates_are_errors() {
         for bad in [
             "",
             "2026-06-31",
@@ -84,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_is_utc_unless_it_names_another_zone() {
+    fn timestamps_default_to_utc() {
         let noon = 1_801_396_800 * 1_000_000_000;
         for text in [
             "2027-01-31T12:00:00Z",
@@ -96,17 +117,17 @@ mod tests {
         ] {
             assert_eq!(parse_time(text), Ok(noon), "{text}");
         }
-        assert_eq!(parse_time(&crate::cli::table::time(noon + 17_000_000)), Ok(noon + 17_000_000), "as it is printed");
-        for (bad, told) in [
-            ("2027-01-31", "say the time"),
-            ("2027-01-32T12:00:00Z", "a date is"),
-            ("2027-01-31T25:00:00Z", "a time is"),
-            ("2027-01-31T12:00:00 CET", "a time is"),
-            ("12:00", "a time is"),
-            ("tomorrow", "a time is"),
+        assert_eq!(parse_time(&format_time_ms(noon / 1_000_000 + 17)), Ok(noon + 17_000_000), "round trip");
+        for (bad, expected) in [
+            ("2027-01-31", "no time of day"),
+            ("2027-01-32T12:00:00Z", "expected a date"),
+            ("2027-01-31T25:00:00Z", "expected a timestamp"),
+            ("2027-01-31T12:00:00 CET", "expected a timestamp"),
+            ("12:00", "expected a timestamp"),
+            ("tomorrow", "expected a timestamp"),
         ] {
-            let refused = parse_time(bad).expect_err(bad);
-            assert!(refused.contains(told), "{bad}: {refused}");
+            let error = parse_time(bad).expect_err(bad).to_string();
+            assert!(error.contains(expected), "{bad}: {error}");
         }
     }
 }

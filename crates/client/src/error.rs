@@ -30,7 +30,7 @@ impl Refusal {
     /// Whether the same request can be answered later or elsewhere. All requests are safe to send
     /// again, so that what may or may not have been carried out counts too.
     #[must_use]
-    pub fn is_passing(&self) -> bool {
+    pub fn is_retryable(&self) -> bool {
         matches!(
             self.code,
             Code::Unavailable
@@ -41,6 +41,12 @@ impl Refusal {
                 | Code::Unknown
                 | Code::Internal
         )
+    }
+
+    /// The original name of [`Self::is_retryable`].
+    #[must_use]
+    pub fn is_passing(&self) -> bool {
+        self.is_retryable()
     }
 }
 
@@ -150,7 +156,7 @@ mod tests {
         let refusal = Refusal::from(Status::with_error_details(Code::Unavailable, "not here", details));
         assert_eq!(refusal.reason, "NOT_LEADER");
         assert_eq!(refusal.leader.as_deref(), Some("http://127.0.0.1:7402"));
-        assert!(refusal.is_passing());
+        assert!(refusal.is_retryable());
         assert_eq!(refusal.to_string(), "not here [NOT_LEADER]");
     }
 
@@ -167,7 +173,7 @@ mod tests {
             ErrorDetails::with_error_info("OUT_OF_RANGE", "counterfoil", std::collections::HashMap::new());
         details.add_bad_request_violation("command.id", "is zero");
         let refusal = Refusal::from(Status::with_error_details(Code::InvalidArgument, "is zero", details));
-        assert!(!refusal.is_passing());
+        assert!(!refusal.is_retryable());
         assert_eq!(refusal.to_string(), "command.id: is zero [OUT_OF_RANGE]");
     }
 }

@@ -84,7 +84,7 @@ impl<S: Subscription> Feed<S> {
                     self.request.resume_after(&message);
                     return Ok(message);
                 }
-                Err(refusal) if !refusal.is_passing() => return Err(ClientError::Refused(refusal)),
+                Err(refusal) if !refusal.is_retryable() => return Err(ClientError::Refused(refusal)),
                 Ok(None) | Err(_) => self.client.nodes.move_on(endpoint),
             }
             self.stream = None;

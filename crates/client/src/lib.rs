@@ -33,13 +33,22 @@
 //! }
 //! ```
 
+pub mod amounts;
+pub mod bom;
+pub mod calendar;
 mod calls;
 mod connect;
+pub mod dates;
 mod error;
 mod feed;
+pub mod firming;
+pub mod format;
 mod head;
+pub mod health;
 mod id;
+pub mod names;
 mod session;
+pub mod units;
 mod watch;
 
 pub use calls::Client;

@@ -161,7 +161,7 @@ enum Break {
 impl From<Status> for Break {
     fn from(status: Status) -> Self {
         let refusal = Refusal::from(status);
-        if refusal.is_passing() { Self::Moved(refusal) } else { Self::Fatal(ClientError::Refused(refusal)) }
+        if refusal.is_retryable() { Self::Moved(refusal) } else { Self::Fatal(ClientError::Refused(refusal)) }
     }
 }
 
@@ -310,7 +310,7 @@ impl Driver {
         }
         let results = match response.error.map(Refusal::from) {
             // What follows must not overtake it: all of it is sent again, on another stream.
-            Some(refusal) if refusal.is_passing() => return Err(Break::Moved(refusal)),
+            Some(refusal) if refusal.is_retryable() => return Err(Break::Moved(refusal)),
             Some(refusal) => Err(refusal),
             None if response.results.len() == request.commands.len() => Ok(response.results),
             None => {

@@ -1,71 +1,93 @@
-//! Quantities of items as people type them: a number, or one with a unit, such as `3box` or `250 g`.
+//! Item quantities with an optional unit of measure, such as `3box` or `250 g`.
 
-use super::CliError;
-use super::names::{self, Names};
-use super::numbers::plain;
-use super::table::amount;
-use crate::client::{ClientError, api};
-use crate::core::command::Units;
-use crate::core::production::UnitError;
-use crate::proto::convert::master_data;
+use counterfoil_core::command::Units;
+use counterfoil_core::production::UnitError;
+use counterfoil_proto::convert::master_data;
 
-impl Names {
-    /// The units that it takes to read these quantities of an asset. The item is asked only where a text has one.
-    pub async fn units_for(
-        &self,
-        texts: impl IntoIterator<Item = &str>,
-        asset: &api::Asset,
-    ) -> Result<api::Units, CliError> {
-        if texts.into_iter().all(|text| with_unit(text).is_none()) {
-            return Ok(api::Units::default());
-        }
-        Ok(self.item(asset.asset_id).await?.details.and_then(|details| details.units).unwrap_or_default())
-    }
+use crate::amounts::{self, AmountError};
+use crate::{ClientError, api};
 
-    /// A quantity of an asset that may be zero.
-    pub async fn quantity_or_zero(
-        &self,
-        option: &'static str,
-        text: &str,
-        asset: &api::Asset,
-    ) -> Result<u64, CliError> {
-        in_units(option, text, asset, &self.units_for([text], asset).await?)
-    }
-
-    /// A quantity of an asset above zero.
-    pub async fn quantity(&self, option: &'static str, text: &str, asset: &api::Asset) -> Result<u64, CliError> {
-        names::above_zero(option, self.quantity_or_zero(option, text, asset).await?)
-    }
+/// The reason why a quantity could not be parsed.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum QuantityError {
+    /// The number is invalid.
+    #[error(transparent)]
+    Amount(#[from] AmountError),
+    /// The quantity is finer than the asset's scale.
+    #[error("{text:?} is not a multiple of {smallest}, the smallest quantity of {code}")]
+    Inexact {
+        /// The input.
+        text: String,
+        /// The asset's code.
+        code: String,
+        /// The smallest representable quantity, with its unit.
+        smallest: String,
+    },
+    /// The unit cannot be converted to the item's stock unit.
+    #[error("{unit:?} is not a unit of {code}, which has {known}")]
+    UnknownUnit {
+        /// The unit in the input.
+        unit: String,
+        /// The asset's code.
+        code: String,
+        /// The item's units, separated by commas, or `none`.
+        known: String,
+    },
+    /// The item's unit definitions, as returned by the node, are invalid.
+    #[error(transparent)]
+    Client(#[from] ClientError),
 }
 
-/// The number and the unit behind it, if there is one.
-fn with_unit(text: &str) -> Option<(&str, &str)> {
+/// Splits `text` into a number and a unit. Returns `None` if it has no unit.
+pub(crate) fn split(text: &str) -> Option<(&str, &str)> {
     let (number, unit) = text.split_at(text.find(char::is_alphabetic)?);
     (!number.trim().is_empty()).then_some((number, unit.trim()))
 }
 
-/// The units of an item as the core has them.
-pub fn units_of(wire: &api::Units) -> Result<Units, CliError> {
-    master_data::units(wire).map_err(|invalid| ClientError::Protocol(format!("units whose {invalid}")).into())
+/// Converts an item's units from their API representation to the core type, which implements conversions.
+///
+/// # Errors
+/// Returns [`ClientError::Protocol`] if the units are invalid.
+pub fn to_core(wire: &api::Units) -> Result<Units, ClientError> {
+    master_data::units(wire).map_err(|invalid| ClientError::Protocol(format!("invalid item units: {invalid}")))
 }
 
-/// A quantity of an asset that has these units.
-pub fn in_units(option: &'static str, text: &str, asset: &api::Asset, units: &api::Units) -> Result<u64, CliError> {
-    let Some((number, unit)) = with_unit(text) else { return names::parse(option, text, asset.scale) };
-    let usage = |reason| CliError::Usage { option, reason };
+/// Parses a quantity of `asset` and returns it in the asset's smallest unit. Get `units` from
+/// [`Names::units_for`](crate::names::Names::units_for).
+///
+/// # Errors
+/// Returns a [`QuantityError`] if the number or unit is invalid, or if the conversion is not exact.
+pub fn parse_quantity(text: &str, asset: &api::Asset, units: &api::Units) -> Result<u64, QuantityError> {
+    let Some((number, unit)) = split(text) else { return Ok(amounts::parse(text, asset.scale)?) };
     let scale = u8::try_from(asset.scale).unwrap_or(u8::MAX);
-    let code = &asset.code;
-    units_of(units)?.quantity(&plain(number).map_err(usage)?, unit, scale).map(|it| it.0).map_err(|error| match error {
-        UnitError::Number(source) => CliError::Decimal { option, text: text.to_owned(), source },
+    let converted = to_core(units)?.quantity(&amounts::normalize(number)?, unit, scale);
+    converted.map(|quantity| quantity.0).map_err(|error| match error {
+        UnitError::Number(source) => QuantityError::Amount(AmountError::Decimal(source)),
         UnitError::Inexact => {
-            let least = format!("{} {}", amount(1, asset.scale), units.stock_unit);
-            usage(format!("{text:?} is no multiple of {}, the least of {code} that is counted", least.trim_end()))
+            let smallest = format!("{} {}", amounts::format(1, asset.scale), units.stock_unit).trim_end().to_owned();
+            QuantityError::Inexact { text: text.to_owned(), code: asset.code.clone(), smallest }
         }
         UnitError::Unknown => {
             let names = [&units.stock_unit].into_iter().chain(units.conversions.iter().map(|it| &it.unit));
             let names: Vec<&str> = names.map(String::as_str).filter(|name| !name.is_empty()).collect();
-            let has = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
-            usage(format!("{unit:?} is no unit of {code}, which has {has}; `production item describe` adds units"))
+            let known = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+            QuantityError::UnknownUnit { unit: unit.to_owned(), code: asset.code.clone(), known }
         }
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quantities_are_converted_to_the_stock_unit() {
+        let flour = api::Asset { code: "FLOUR".to_owned(), scale: 3, ..api::Asset::default() };
+        let units = api::Units { stock_unit: "kg".to_owned(), conversions: Vec::new() };
+        let parse = |text: &str| parse_quantity(text, &flour, &units);
+        assert_eq!((parse("1.5"), parse("250 g")), (Ok(1_500), Ok(250)));
+        assert!(matches!(parse("1mg"), Err(QuantityError::Inexact { .. })));
+        assert!(matches!(parse("1 box"), Err(QuantityError::UnknownUnit { .. })));
+    }
 }

@@ -48,7 +48,7 @@ impl Watch {
                 Ok(None) => self.client.nodes.move_on(endpoint),
                 Err(status) => {
                     let refusal = Refusal::from(status);
-                    if !refusal.is_passing() {
+                    if !refusal.is_retryable() {
                         return Err(ClientError::Refused(refusal));
                     }
                     self.client.nodes.move_on(endpoint);

@@ -1,7 +1,6 @@
 //! The cluster: what needs attention, who leads and who led, the members, and what happened to them.
 
-use std::collections::BTreeSet;
-
+use counterfoil_client::health::{DISK_FREE_MIN, Observation, SILENCE_MAX_MS};
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -9,17 +8,11 @@ use maud::{Markup, html};
 use crate::api::Ask;
 use crate::format::{NOTHING, bytes, count, said, span, time, time_ms};
 use crate::leaders;
-use crate::page::{Pace, Page, Place, Problem, Reader, old};
+use crate::page::{Pace, Page, Place, Problem, Reader};
 use crate::query::Query;
 use crate::survey::{Survey, merge_terms};
 use crate::table::head;
 
-/// Entries that a follower may lack before it is worth a word.
-const LAG_MAX: u64 = 1_000;
-/// A member that was silent for longer is worth one.
-const SILENCE_MAX_MS: u64 = 2_000;
-/// And a disk with less free space, in bytes: the alert rules have the same.
-const DISK_FREE_MIN: u64 = 5 << 30;
 /// Happenings that are shown.
 const HAPPENINGS_MAX: usize = 30;
 
@@ -40,8 +33,11 @@ impl Seen<'_> {
         std::iter::once(self.status).chain(&self.others)
     }
 
-    fn of(&self, id: u64) -> Option<&pb::GetStatusResponse> {
-        self.all().find(|told| told.node_id == id)
+    /// Returns the input for the health rules. A survey is best effort, so a missing status is not reported.
+    fn observation(&self) -> Observation<'_> {
+        let mut observation = Observation::new(self.status, &self.others);
+        observation.backup_alarm = self.backup.as_ref().map_or("", |backup| backup.alarm.as_str());
+        observation
     }
 }
 
@@ -66,46 +62,15 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader, survey: Survey) -> 
         .part("node", node(seen.status)))
 }
 
-/// What an operator should look at, the worst first.
+/// Returns the health findings as sentences, most severe first.
 fn worries(seen: &Seen<'_>) -> Vec<String> {
-    let status = seen.status;
-    let mut worries: Vec<String> = old(status).into_iter().collect();
-    for absent in &status.absent {
-        worries.push(format!("Node {} is missing at {}: {}.", absent.node_id, absent.raft_endpoint, absent.reason));
-    }
-    for member in status.members.iter().filter(|member| member.node_id != status.leader_id) {
-        let id = member.node_id;
-        if let Some(silence) = member.silence_ms.filter(|silence| *silence > SILENCE_MAX_MS) {
-            worries.push(format!("Node {id} has said nothing for {}.", span(silence)));
-        } else if let Some(lag) = lag(seen, id).filter(|lag| *lag > LAG_MAX) {
-            worries.push(format!("Node {id} lacks {lag} entries of the log."));
+    let sentence = |mut message: String| {
+        if let Some(first) = message.get_mut(..1) {
+            first.make_ascii_uppercase();
         }
-        let is_repaired = |told: &pb::GetStatusResponse| told.repair.as_ref().is_some_and(|it| it.under_way);
-        if member.under_repair || seen.of(id).is_some_and(is_repaired) {
-            worries.push(format!("Node {id} is under repair, and has no vote until its log is whole."));
-        }
-    }
-    if let Some(repair) = status.repair.as_ref().filter(|repair| repair.under_way) {
-        worries.push(format!("This node is being repaired from the others: {}.", repair.damage));
-    }
-    for told in seen.all() {
-        if let Some(free) = disk_free(told).filter(|free| *free < DISK_FREE_MIN) {
-            worries.push(format!("The disk of node {} has {} left.", told.node_id, bytes(free)));
-        }
-    }
-    worries.extend(seen.backup.as_ref().map(|backup| backup.alarm.clone()).filter(|alarm| !alarm.is_empty()));
-    let versions: BTreeSet<&str> = seen.all().map(|told| told.version.as_str()).collect();
-    if versions.len() > 1 {
-        worries.push(format!("The nodes run different versions: {}.", Vec::from_iter(versions).join(" and ")));
-    }
-    if status.feature_level < status.feature_level_known {
-        worries.push(format!(
-            "The cluster goes by feature level {}, and this node knows {}: once every node runs this version, \
-             counterfoil ctl cluster upgrade raises it.",
-            status.feature_level, status.feature_level_known
-        ));
-    }
-    worries
+        message + "."
+    };
+    seen.observation().findings().into_iter().map(|finding| sentence(finding.message)).collect()
 }
 
 fn attention(worries: &[String]) -> Markup {
@@ -123,27 +88,12 @@ fn attention(worries: &[String]) -> Markup {
     }
 }
 
-/// What a member lacks of the log. Of others the leader alone knows it.
-fn lag(seen: &Seen<'_>, id: u64) -> Option<u64> {
-    let status = seen.status;
-    match seen.of(status.leader_id).filter(|leader| leader.leader_id == leader.node_id) {
-        _ if id == status.leader_id => Some(0),
-        Some(leader) => {
-            let member = leader.members.iter().find(|member| member.node_id == id)?;
-            // A new leader knows nothing of the log of a member that it has not heard.
-            let is_known = member.matched_index > 0 || member.silence_ms.is_some_and(|it| it <= SILENCE_MAX_MS);
-            is_known.then(|| leader.last_log_index.saturating_sub(member.matched_index))
-        }
-        None => (id == status.node_id).then(|| status.committed_index.saturating_sub(status.applied_index)),
-    }
-}
-
 fn disk_free(status: &pb::GetStatusResponse) -> Option<u64> {
     status.load.as_ref()?.disk_free_bytes
 }
 
 fn members(seen: &Seen<'_>) -> Markup {
-    let status = seen.status;
+    let (status, observation) = (seen.status, seen.observation());
     html! {
         h2 { "Members" }
         div.table {
@@ -151,7 +101,7 @@ fn members(seen: &Seen<'_>) -> Markup {
                 (head("Node | Role | Behind: | Last heard: | Disk free: | Version | Clients reach it at"))
                 tbody {
                     @for member in &status.members {
-                        @let told = seen.of(member.node_id);
+                        @let told = observation.status_of(member.node_id);
                         tr {
                             td {
                                 (member.node_id)
@@ -162,7 +112,7 @@ fn members(seen: &Seen<'_>) -> Markup {
                             }
                             td { (part(status, member)) }
                             td.number {
-                                @if let Some(lag) = lag(seen, member.node_id) { (lag) } @else { (NOTHING) }
+                                @if let Some(lag) = observation.lag(member.node_id) { (lag) } @else { (NOTHING) }
                             }
                             td.number {
                                 @if member.node_id != status.node_id { (heard(member)) }
@@ -336,10 +286,17 @@ mod tests {
         let seen = seen(&status, Vec::new());
         let worries = worries(&seen);
         assert_eq!(worries.len(), 2, "{worries:?}");
-        assert!(worries[0].contains("Node 1 has said nothing for 90 s"));
-        assert!(worries[1].contains("Node 3 lacks 4990 entries"));
+        assert!(worries[0].contains("Node 1 has been silent for 90 s"));
+        assert!(worries[1].contains("Node 3 is 4990 log entries behind"));
         let happened = happenings(&seen);
         assert!(happened[0].1.contains("Node 2 leads, in term 3, 400 ms after node 1"), "{happened:?}");
+    }
+
+    #[test]
+    fn diverged_state_is_reported() {
+        let other = pb::GetStatusResponse { node_id: 3, state_digest: "other".to_owned(), ..status() };
+        let worries = worries(&seen(&status(), vec![other]));
+        assert!(worries.iter().any(|worry| worry.contains("nodes 2 and 3 have diverged")), "{worries:?}");
     }
 
     #[test]
@@ -348,13 +305,9 @@ mod tests {
         let leader = pb::GetStatusResponse { load, version: "0.2.0".to_owned(), ..status() };
         let members = (1..=3).map(|node_id| pb::Member { node_id, ..pb::Member::default() }).collect();
         let follower = pb::GetStatusResponse { node_id: 1, members, version: "0.1.0".to_owned(), ..status() };
-        assert_eq!(lag(&seen(&follower, Vec::new()), 3), None);
-        let mut new_leader = status();
-        new_leader.members[0].matched_index = 0;
-        assert_eq!(lag(&seen(&new_leader, Vec::new()), 1), None, "it is silent since before this term");
         let expected = [
-            "Node 3 lacks 4990 entries of the log.",
-            "The disk of node 2 has 3.0 GiB left.",
+            "Node 2 has only 3.0 GiB of free disk space.",
+            "Node 3 is 4990 log entries behind.",
             "The nodes run different versions: 0.1.0 and 0.2.0.",
         ];
         assert_eq!(worries(&seen(&follower, vec![leader])), expected);

@@ -1,14 +1,19 @@
 //! How times, days, ids and the API's enumerations are said.
 
+use std::time::Duration;
+
 use chrono::{DateTime, NaiveDate, NaiveDateTime};
+pub use counterfoil_client::dates::format as day;
+pub use counterfoil_client::format::{bytes, grouped};
+use counterfoil_client::format::{duration, enum_name};
+pub use counterfoil_client::id_to_hex as hex;
+use counterfoil_client::{dates, id_from_hex, id_to_bytes};
 use counterfoil_machine as machine;
 
 /// Nanoseconds of a millisecond.
 pub const NANOS_PER_MS: u64 = 1_000_000;
 /// Milliseconds of a day.
 pub const DAY_MS: u64 = 86_400_000;
-/// 1970-01-01, counted in days from 0001-01-01 on, which is the first.
-const EPOCH: i32 = 719_163;
 
 /// What is said where there is nothing.
 pub const NOTHING: &str = "–";
@@ -20,7 +25,7 @@ pub fn time(nanoseconds: u64) -> String {
 
 /// The same of milliseconds.
 pub fn time_ms(milliseconds: u64) -> String {
-    in_form(milliseconds, "%Y-%m-%d %H:%M:%S%.3f")
+    if milliseconds == 0 { NOTHING.to_owned() } else { dates::format_time_ms(milliseconds) }
 }
 
 /// The time alone, of what happened a moment ago.
@@ -66,63 +71,24 @@ fn read_time_on(text: &str, today: i32) -> Option<u64> {
     u64::try_from(time.or_else(midnight)?.and_utc().timestamp_millis()).ok()
 }
 
-/// A day since 1970-01-01 as a date.
-pub fn day(day: i32) -> String {
-    let date = day.checked_add(EPOCH).and_then(NaiveDate::from_num_days_from_ce_opt);
-    date.map_or_else(|| day.to_string(), |date| date.to_string())
-}
-
 /// Today, in days since 1970-01-01.
 pub fn today() -> i32 {
     i32::try_from(machine::unix_ms() / DAY_MS).unwrap_or(i32::MAX)
 }
 
-/// A span of time, as roughly as people say it.
+/// Formats a duration given in milliseconds.
 pub fn span(milliseconds: u64) -> String {
-    let (seconds, minutes, hours) = (milliseconds / 1_000, milliseconds / 60_000, milliseconds / 3_600_000);
-    match milliseconds {
-        0..1_000 => format!("{milliseconds} ms"),
-        1_000..10_000 => format!("{seconds}.{} s", milliseconds % 1_000 / 100),
-        10_000..120_000 => format!("{seconds} s"),
-        120_000..7_200_000 => format!("{minutes} min"),
-        7_200_000..172_800_000 => format!("{hours} h"),
-        _ => format!("{} days", hours / 24),
-    }
+    duration(Duration::from_millis(milliseconds))
 }
 
-/// A size, as people say it.
-pub fn bytes(bytes: u64) -> String {
-    let units = ["KiB", "MiB", "GiB", "TiB"];
-    let (mut tenths, mut unit) = (bytes.saturating_mul(10) / 1_024, 0);
-    if bytes < 1_024 {
-        return format!("{bytes} bytes");
-    }
-    while tenths >= 10_240 && unit + 1 < units.len() {
-        (tenths, unit) = (tenths / 1_024, unit + 1);
-    }
-    format!("{}.{} {}", tenths / 10, tenths % 10, units[unit])
-}
-
-/// An id of the client's own.
-pub fn hex(id: &[u8]) -> String {
-    use std::fmt::Write as _;
-    id.iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
-}
-
-/// The 16 bytes that up to 32 hexadecimal digits mean, or a UUID.
+/// Parses a command id, given as up to 32 hexadecimal digits or as a UUID, into its 16 bytes.
 pub fn read_hex(text: &str) -> Option<Vec<u8>> {
-    let digits: String = text.trim().chars().filter(|letter| *letter != '-').collect();
-    let is_hex = (1..=32).contains(&digits.len()) && digits.chars().all(|digit| digit.is_ascii_hexdigit());
-    let id = u128::from_str_radix(&digits, 16).ok().filter(|id| is_hex && *id != 0)?;
-    Some(id.to_be_bytes().to_vec())
+    id_from_hex(text).map(|id| id_to_bytes(id).to_vec())
 }
 
-/// The name of an enumeration's value without its prefix: `ORDER_STATUS_PARTIALLY_FILLED` is `partially filled`.
+/// Converts the name of an enum value to words: `ORDER_STATUS_PARTIALLY_FILLED` becomes `partially filled`.
 pub fn word(name: &str, prefix: &str) -> String {
-    name.strip_prefix(prefix).unwrap_or(name).trim_start_matches('_').to_ascii_lowercase().replace('_', " ")
+    enum_name(name, prefix).replace('-', " ")
 }
 
 /// Says a value of an enumeration that came as its number.
@@ -159,13 +125,6 @@ mod tests {
             assert_eq!(read_time_on(short, 20_810).expect(short), read_time(whole).expect(whole));
         }
         assert_eq!((day(0), day(20_810)), ("1970-01-01".to_owned(), "2026-12-23".to_owned()));
-    }
-
-    #[test]
-    fn spans_and_sizes_are_said_roughly() {
-        let said = [37, 1_250, 12_000, 180_000, 10_800_000, 260_000_000].map(span);
-        assert_eq!(said, ["37 ms", "1.2 s", "12 s", "3 min", "3 h", "3 days"]);
-        assert_eq!([5, 2_048, 5 << 20, 3 << 40].map(bytes), ["5 bytes", "2.0 KiB", "5.0 MiB", "3.0 TiB"]);
     }
 
     #[test]

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use counterfoil_core::decimal;
+use counterfoil_client::amounts;
 use counterfoil_http::Body;
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
@@ -165,8 +165,8 @@ fn account(form: &Query, name: &str) -> Result<u64, Problem> {
 }
 
 fn amount(form: &Query, name: &str, asset: &pb::Asset) -> Result<u64, Problem> {
-    let (text, scale) = (form.get(name), u8::try_from(asset.scale).unwrap_or(u8::MAX));
-    decimal::parse(text, scale).map_err(|why| wrong(format!("{text:?} is no amount of {}: {why}.", asset.code)))
+    let text = form.get(name);
+    amounts::parse(text, asset.scale).map_err(|why| wrong(format!("{text:?} is no amount of {}: {why}.", asset.code)))
 }
 
 /// What a form asks for: the command, and how it is said.

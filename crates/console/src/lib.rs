@@ -6,7 +6,7 @@
 //! leader, and no page has a second way to its data. The cluster's page alone also has what the other members say (`survey`).
 //!
 //! [`route`] knows the addresses, [`page`] what surrounds each page, [`words`] how things are said. It may call the API through
-//! `counterfoil_http`, and the core for decimals.
+//! `counterfoil_http`, and the client library for formatting and health rules.
 
 mod accounts;
 mod answer;

@@ -5,9 +5,9 @@ use maud::{Markup, html};
 
 use crate::api::Ask;
 use crate::chart;
-use crate::format::{self, NANOS_PER_MS, NOTHING, lately, said};
+use crate::format::{self, NANOS_PER_MS, NOTHING, grouped, lately, said};
 use crate::forms;
-use crate::names::{Assets, grouped};
+use crate::names::Assets;
 use crate::page::{Page, Place, Problem, Reader};
 use crate::query::Query;
 use crate::table::head;

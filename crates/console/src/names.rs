@@ -3,12 +3,13 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};
 
-use counterfoil_core::decimal;
+use counterfoil_client::amounts;
 use counterfoil_proto::v1 as pb;
 use futures::future::BoxFuture;
 use tonic::Status;
 
 use crate::api::Ask;
+use crate::format::grouped;
 
 /// Assets that are known at a time. When there are more, all are asked for again.
 const KNOWN_MAX: usize = 100_000;
@@ -82,27 +83,13 @@ impl Assets {
 
     /// An amount of it, as a decimal with commas between the thousands.
     pub fn amount(&self, id: u32, amount: impl Into<i128>) -> String {
-        grouped(&decimal::format(amount.into(), self.scale(id)))
+        grouped(&amounts::format(amount, self.scale(id).into()))
     }
 
     /// An amount with the asset's code.
     pub fn sum(&self, id: u32, amount: impl Into<i128>) -> String {
         format!("{} {}", self.amount(id, amount), self.code(id))
     }
-}
-
-/// A decimal with commas between the thousands.
-pub fn grouped(number: &str) -> String {
-    let (sign, number) = number.strip_prefix('-').map_or(("", number), |number| ("−", number));
-    let (whole, places) = number.split_at(number.find('.').unwrap_or(number.len()));
-    let mut text = sign.to_owned();
-    for (place, digit) in whole.chars().enumerate() {
-        if place > 0 && (whole.len() - place).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text + places
 }
 
 #[cfg(test)]

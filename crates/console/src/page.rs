@@ -1,5 +1,6 @@
 //! What surrounds each page, and how it says for when it holds.
 
+use counterfoil_client::health::SILENCE_MAX_MS;
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use hyper::StatusCode;
@@ -130,9 +131,6 @@ pub struct Reader {
     /// Whether there is a token to take back.
     pub has_token: bool,
 }
-
-/// A leader that was silent for longer may be gone: what its follower shows may be old.
-const SILENCE_MAX_MS: u64 = 2_000;
 
 /// Why what the node shows may be old, if it may.
 pub fn old(status: &pb::GetStatusResponse) -> Option<String> {

@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::error::FileError;
-use super::lists::{Bill, Fact, List, Loss, Need};
-use super::naming::{self, Naming};
-use super::numbers::Decimal;
-use super::units::Converter;
+use crate::error::FileError;
+use crate::lists::{Bill, List, Loss, PartRow, Usage};
+use crate::naming::{self, PartName};
+use crate::numbers::Decimal;
+use crate::units::Converter;
 
 /// What one part is known by, in all files of a kind: its kind, and its number or name.
 pub type PartKey = (&'static str, String);
@@ -83,7 +83,7 @@ pub struct Catalogue {
 }
 
 /// What a part is known by when nothing else is known of it.
-fn own_key(naming: &Naming) -> PartKey {
+fn own_key(naming: &PartName) -> PartKey {
     match (naming.id.as_str(), naming.number.as_str()) {
         ("", "") => (BY_NAME, naming.name.clone()),
         ("", number) => (BY_NUMBER, number.to_owned()),
@@ -103,7 +103,7 @@ fn differs(line: usize, part: &str, reason: String) -> FileError {
 }
 
 /// The one part that is called nearly so.
-fn called_nearly(nearly: &BTreeMap<String, BTreeSet<PartKey>>, naming: &Naming) -> Option<PartKey> {
+fn called_nearly(nearly: &BTreeMap<String, BTreeSet<PartKey>>, naming: &PartName) -> Option<PartKey> {
     // A number in an InvenTree is one part, whatever else is called so.
     if !naming.id.is_empty() {
         return None;
@@ -169,17 +169,17 @@ impl Catalogue {
     }
 
     /// The lines of a bill of materials: rows of one part are added up.
-    fn lines(&mut self, needs: Vec<Need>) -> Result<Vec<Line>, FileError> {
+    fn lines(&mut self, needs: Vec<Usage>) -> Result<Vec<Line>, FileError> {
         let mut lines: Vec<Line> = Vec::with_capacity(needs.len());
         let mut places: BTreeMap<(PartKey, bool), usize> = BTreeMap::new();
-        for Need { line, part, mut quantity, unit, optional, mut loss } in needs {
+        for Usage { line, part, mut quantity, unit, optional, mut loss } in needs {
             let component = match self.parts.contains_key(&own_key(&part)) {
                 true => own_key(&part),
                 // Only the assemblies of a list that says how many of each there are.
                 false => self.find(&part)?.unwrap_or_else(|| own_key(&part)),
             };
             self.part(&component, &part, 0)?;
-            if let Some(to) = Converter::to_first(&unit, &self.parts[&component]) {
+            if let Some(to) = Converter::to_first(&unit, &self.parts[&component].unit) {
                 to.need(&mut quantity, &mut loss).map_err(|reason| differs(line, &part.name, reason))?;
             }
             let set_up = loss.map_or(0, |loss| loss.set_up.places().max(loss.multiple.places()));
@@ -235,7 +235,7 @@ impl Catalogue {
     }
 
     /// The part known by `key`, under the name that every file gives it.
-    fn part(&mut self, key: &PartKey, naming: &Naming, line: usize) -> Result<(), FileError> {
+    fn part(&mut self, key: &PartKey, naming: &PartName, line: usize) -> Result<(), FileError> {
         if let Some(part) = self.parts.get_mut(key) {
             if part.name.is_empty() || part.name == part.number && !naming.name.is_empty() {
                 part.name.clone_from(&naming.name);
@@ -259,7 +259,7 @@ impl Catalogue {
     }
 
     /// The part that is meant, if there is one.
-    fn find(&self, naming: &Naming) -> Result<Option<PartKey>, FileError> {
+    fn find(&self, naming: &PartName) -> Result<Option<PartKey>, FileError> {
         let own = own_key(naming);
         if self.parts.contains_key(&own) || own.0 == INVENTREE {
             return Ok(Some(own).filter(|own| self.parts.contains_key(own)));
@@ -280,11 +280,11 @@ impl Catalogue {
     }
 
     /// Takes in what a row says of a part besides.
-    fn learn(&mut self, key: &PartKey, fact: &Fact) -> Result<(), FileError> {
+    fn learn(&mut self, key: &PartKey, fact: &PartRow) -> Result<(), FileError> {
         let Some(part) = self.parts.get_mut(key) else { return Ok(()) };
         let differs = |reason: String| differs(fact.line, &part.name, reason);
         let (mut counted, mut minimum) = (fact.counted, fact.minimum);
-        if let Some(to) = Converter::to_first(&fact.unit, part) {
+        if let Some(to) = Converter::to_first(&fact.unit, &part.unit) {
             // Whether the units fit is asked of a row without quantities too.
             for value in [&mut Some(Decimal::default()), &mut counted, &mut minimum].into_iter().flatten() {
                 *value = to.quantity(*value).map_err(differs)?;

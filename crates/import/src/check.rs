@@ -2,24 +2,25 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::catalogue::{Catalogue, PartKey};
-use super::identity::Parts;
-use super::known::Known;
-use crate::cli::CliError;
-use crate::client::api;
-use crate::core::command::DefineBom;
+use counterfoil_client::api;
+use counterfoil_core::command::DefineBom;
+
+use crate::catalogue::{Catalogue, PartKey};
+use crate::error::ImportError;
+use crate::identity::Parts;
+use crate::known::LedgerState;
 
 /// Refuses bills of materials that have more lines or levels than there can be, or need themselves, with what the
 /// ledger has of other products and versions.
 pub fn bills(
     catalogue: &Catalogue,
     parts: &Parts,
-    known: &Known,
+    known: &LedgerState,
     new: &[(String, api::DefineBom)],
-) -> Result<(), CliError> {
+) -> Result<(), ImportError> {
     if let Some((name, bom)) = new.iter().find(|(_, bom)| bom.lines.len() > DefineBom::LINES_MAX) {
         let reason = format!("{} lines, and there can be {}", bom.lines.len(), DefineBom::LINES_MAX);
-        return Err(CliError::Check(format!("the bill of materials of {name} has {reason}")));
+        return Err(ImportError::Invalid(format!("the bill of materials of {name} has {reason}")));
     }
     let names = catalogue.parts.iter().map(|(key, part)| (parts.ids[key], part.name.as_str()));
     let mut walk = Walk { known, new: BTreeMap::new(), names: names.collect(), levels: BTreeMap::new() };
@@ -31,7 +32,7 @@ pub fn bills(
         if levels > DefineBom::LEVELS_MAX {
             let most = DefineBom::LEVELS_MAX;
             let reason = format!("{} has {levels} levels below it, and there can be {most}", walk.name(bom.product_id));
-            return Err(CliError::Check(reason));
+            return Err(ImportError::Invalid(reason));
         }
     }
     Ok(())
@@ -39,7 +40,7 @@ pub fn bills(
 
 /// A way down through all that products need, by any version.
 struct Walk<'a> {
-    known: &'a Known,
+    known: &'a LedgerState,
     new: BTreeMap<u32, &'a api::DefineBom>,
     names: BTreeMap<u32, &'a str>,
     /// Of what was walked through.
@@ -53,14 +54,14 @@ impl Walk<'_> {
     }
 
     /// How many levels lie below an item. `above` is the way from the top to it.
-    fn levels_below(&mut self, id: u32, above: &mut Vec<u32>) -> Result<u32, CliError> {
+    fn levels_below(&mut self, id: u32, above: &mut Vec<u32>) -> Result<u32, ImportError> {
         if let Some(place) = above.iter().position(|other| *other == id) {
             let names: Vec<&str> = above[place..].iter().chain([&id]).map(|id| self.name(*id)).collect();
-            return Err(CliError::Check(format!("{} would need itself: {}", self.name(id), names.join(" ← "))));
+            return Err(ImportError::Invalid(format!("{} would need itself: {}", self.name(id), names.join(" ← "))));
         }
         if above.len() > DefineBom::LEVELS_MAX as usize {
             let (top, most) = (self.name(above[0]), DefineBom::LEVELS_MAX);
-            return Err(CliError::Check(format!("{top} has more than {most} levels below it")));
+            return Err(ImportError::Invalid(format!("{top} has more than {most} levels below it")));
         }
         if let Some(levels) = self.levels.get(&id) {
             return Ok(*levels);
@@ -81,7 +82,12 @@ impl Walk<'_> {
 
 /// Refuses a part that is costed in another currency than the one that costs are brought in, or than what it
 /// goes into: an item keeps its currency.
-pub fn currencies(catalogue: &Catalogue, parts: &Parts, known: &Known, currency: &api::Asset) -> Result<(), CliError> {
+pub fn currencies(
+    catalogue: &Catalogue,
+    parts: &Parts,
+    known: &LedgerState,
+    currency: &api::Asset,
+) -> Result<(), ImportError> {
     let components: BTreeSet<&PartKey> =
         catalogue.boms.values().flat_map(|recipe| &recipe.lines).map(|line| &line.component).collect();
     let needed = |key: &PartKey| catalogue.boms.contains_key(key) || components.contains(key);
@@ -91,7 +97,7 @@ pub fn currencies(catalogue: &Catalogue, parts: &Parts, known: &Known, currency:
         if other && (part.cost.is_some() || needed(key)) {
             let own = known.assets.get(&item.currency_asset_id).map_or("another asset", |asset| asset.code.as_str());
             let reason = format!("{} is costed in {own}, and not in {}", part.name, currency.code);
-            return Err(CliError::Usage { option: "--currency", reason });
+            return Err(ImportError::InvalidOption { option: "--currency", reason });
         }
     }
     Ok(())

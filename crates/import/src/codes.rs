@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use counterfoil_core::types::Code;
 use deunicode::deunicode_with_tofu;
 
-use super::catalogue::{BY_NAME, Part, PartKey};
-use super::ledger::number;
-use crate::core::types::Code;
+use crate::catalogue::{BY_NAME, Part, PartKey};
+use crate::ids::number;
 
 /// Letters of what makes a code the part's own when nothing else does.
 const OWN_LETTERS: usize = 6;
@@ -109,8 +109,8 @@ pub fn codes(
 
 #[cfg(test)]
 mod tests {
-    use super::super::catalogue::{BY_NUMBER, INVENTREE};
     use super::*;
+    use crate::catalogue::{BY_NUMBER, INVENTREE};
 
     fn given(parts: &[(&'static str, &str, &str)], taken: &[&str]) -> Vec<String> {
         let part = |name: &str| Part { name: name.to_owned(), ..Part::default() };

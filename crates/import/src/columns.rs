@@ -2,16 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::error::FileError;
-use super::headings::{self, Field, Kind, plain};
-use super::table::{Cell, Row, Table};
+use crate::error::FileError;
+use crate::headings::{self, Field, Kind, plain};
+use crate::table::{Cell, Row, Table};
 
 /// Rows among which the header is looked for: titles stand above it.
 const ROWS_BEFORE: usize = 100;
 /// A script of `KiCad` lists each part by itself first, and then all again below this title.
 const LISTED_AGAIN: &str = "Collated Components";
 /// Columns of a header that are named in a message.
-const COLUMNS_TOLD: usize = 20;
+const COLUMNS_LISTED_MAX: usize = 20;
 
 /// Fields of which only one column can be taken, so that a second one has to be asked about.
 const ONE_ONLY: &[Field] = &[
@@ -36,7 +36,7 @@ const IDENTITY: &[Field] = &[
 ];
 
 /// What `--columns` says: a field, and the name of its column.
-pub type Chosen = Vec<(Field, String)>;
+pub type ColumnChoices = Vec<(Field, String)>;
 
 /// Which column says what.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,7 +55,7 @@ pub struct Columns {
 
 impl Columns {
     /// Finds the header, and how many of its columns are known. `kind` is what the user takes the file for.
-    pub fn find(table: &Table, kind: Kind, chosen: &Chosen) -> Result<(usize, Self), FileError> {
+    pub fn find(table: &Table, kind: Kind, chosen: &ColumnChoices) -> Result<(usize, Self), FileError> {
         if table.rows.is_empty() {
             return Err(FileError::Empty);
         }
@@ -85,7 +85,7 @@ impl Columns {
         header: usize,
         below: &[Row],
         kind: Kind,
-        chosen: &Chosen,
+        chosen: &ColumnChoices,
     ) -> Result<Option<Self>, FileError> {
         let names: Vec<String> = row.cells.iter().map(|cell| cell.text.clone()).collect();
         let plain_names: Vec<String> = names.iter().map(|name| plain(name)).collect();
@@ -177,6 +177,11 @@ impl Columns {
         column.map_or_else(|| headings::named(field).to_owned(), |column| self.names[column].clone())
     }
 
+    /// Returns the error for an invalid value in `field` of `row`.
+    pub fn invalid(&self, row: &Row, field: Field, reason: impl Into<String>) -> FileError {
+        FileError::Value { line: row.line, column: self.name(field), reason: reason.into() }
+    }
+
     /// How many columns the header has.
     pub fn width(&self) -> usize {
         self.names.len()
@@ -189,7 +194,7 @@ impl Columns {
 }
 
 fn told(row: &Row) -> String {
-    let names = row.cells.iter().filter(|cell| !cell.is_blank()).take(COLUMNS_TOLD);
+    let names = row.cells.iter().filter(|cell| !cell.is_blank()).take(COLUMNS_LISTED_MAX);
     names.map(|cell| cell.text.as_str()).collect::<Vec<_>>().join(", ")
 }
 
@@ -263,8 +268,8 @@ fn numbers_lines<'a>(mut texts: impl Iterator<Item = &'a String>) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::delimited;
     use super::*;
+    use crate::delimited;
 
     fn find(text: &str, kind: Kind) -> Result<Columns, FileError> {
         let table = delimited::table(text, if text.contains(';') { ';' } else { ',' }).expect("rows");

@@ -1,8 +1,9 @@
 //! Text with separators as RFC 4180 describes it, and as programs write it besides: with semicolons or tabs, with an
 //! inch mark in the middle of a name, with Excel's line that names the separator.
 
-use super::error::FileError;
-use super::table::{CELLS_MAX, COLUMNS_MAX, Cell, ROWS_MAX, Row, Table};
+use crate::error::FileError;
+use crate::limits::{CELLS_MAX, COLUMNS_MAX, ROWS_MAX};
+use crate::table::{Cell, Row, Table};
 
 /// What stands between fields, the usual first.
 const SEPARATORS: [char; 4] = [',', ';', '\t', '|'];
@@ -38,7 +39,7 @@ pub fn table(text: &str, separator: char) -> Result<Table, FileError> {
 
 /// Where the reader is within a field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Within {
+enum FieldState {
     /// At its beginning.
     Start,
     /// In a field without quotes.
@@ -54,7 +55,7 @@ fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
     let mut rows = Vec::new();
     let mut cells = Vec::new();
     let mut field = String::new();
-    let (mut within, mut line, mut begun, mut count) = (Within::Start, 1, 1, 0);
+    let (mut within, mut line, mut begun, mut count) = (FieldState::Start, 1, 1, 0);
     let mut letters = text.chars().peekable();
     if text.starts_with(NAMED_BY) {
         letters.by_ref().take_while(|letter| *letter != '\n').for_each(drop);
@@ -66,22 +67,22 @@ fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
             Some('\r') if letters.peek() == Some(&'\n') => continue,
             Some('\r') => '\n',
             Some(letter) => letter,
-            None if within == Within::Quoted => return (rows, Some(FileError::Quote { line: begun })),
-            None if within == Within::Start && cells.is_empty() => return (rows, None),
+            None if within == FieldState::Quoted => return (rows, Some(FileError::Quote { line: begun })),
+            None if within == FieldState::Start && cells.is_empty() => return (rows, None),
             None => '\n',
         };
         line += usize::from(letter == '\n');
         match (within, letter) {
-            (Within::Quoted, '"') => within = Within::Closed,
-            (Within::Quoted, letter) => field.push(letter),
-            (Within::Closed, '"') => {
+            (FieldState::Quoted, '"') => within = FieldState::Closed,
+            (FieldState::Quoted, letter) => field.push(letter),
+            (FieldState::Closed, '"') => {
                 field.push('"');
-                within = Within::Quoted;
+                within = FieldState::Quoted;
             }
             (_, letter) if letter == separator || letter == '\n' => {
                 cells.push(Cell::text(&field));
                 field.clear();
-                within = Within::Start;
+                within = FieldState::Start;
                 count += 1;
                 if count > CELLS_MAX || cells.len() > COLUMNS_MAX || rows.len() > ROWS_MAX {
                     return (rows, Some(FileError::TooManyCells));
@@ -92,16 +93,16 @@ fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
                     begun = line;
                 }
             }
-            (Within::Start, '"') => {
+            (FieldState::Start, '"') => {
                 field.clear();
-                within = Within::Quoted;
+                within = FieldState::Quoted;
             }
             // Some write a space between separator and quote.
-            (Within::Start | Within::Closed, ' ') => {}
-            (Within::Closed, _) => return (rows, Some(FileError::Quote { line: begun })),
+            (FieldState::Start | FieldState::Closed, ' ') => {}
+            (FieldState::Closed, _) => return (rows, Some(FileError::Quote { line: begun })),
             (_, letter) => {
                 field.push(letter);
-                within = Within::Plain;
+                within = FieldState::Plain;
             }
         }
     }

@@ -1,20 +1,21 @@
 //! What the files say of an item besides its definition: its name, description and unit, and a price that is finer than its
 //! currency.
 
-use super::catalogue::Part;
-use crate::cli::CliError;
-use crate::cli::table::FINE_PLACES;
-use crate::client::api;
-use crate::core::types::{Line, LongText, UnitName};
+use counterfoil_client::amounts::FINE_PLACES;
+use counterfoil_client::api;
+use counterfoil_core::types::{Line, LongText, UnitName};
+
+use crate::catalogue::Part;
+use crate::error::ImportError;
 
 /// A part's cost in millionths of the currency's smallest unit, where that is no whole number of those; as before, where no file
 /// has a price.
-pub fn fine_cost(part: &Part, before: Option<&api::Item>, currency: &api::Asset) -> Result<Option<u64>, CliError> {
+pub fn fine_cost(part: &Part, before: Option<&api::Item>, currency: &api::Asset) -> Result<Option<u64>, ImportError> {
     let fine = match part.cost {
         None => before.map_or(0, |item| item.fine_cost),
         Some(cost) if cost.places() <= currency.scale => 0,
         Some(cost) => {
-            let too_large = |error| CliError::Check(format!("the price of {}: {error}", part.name));
+            let too_large = |error| ImportError::Invalid(format!("the price of {}: {error}", part.name));
             cost.rounded(currency.scale + FINE_PLACES).map_err(too_large)?
         }
     };

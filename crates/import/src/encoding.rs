@@ -6,13 +6,13 @@ use std::borrow::Cow;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
-use super::error::FileError;
+use crate::error::FileError;
 
 /// Letters behind and before a difference that are shown of it.
-const SHOWN: usize = 12;
+const SAMPLE_CHARS: usize = 12;
 
 /// The encoding of this name, for the command line.
-pub fn named(name: &str) -> Result<&'static Encoding, String> {
+pub fn by_name(name: &str) -> Result<&'static Encoding, String> {
     let known =
         || "no encoding has that name; usual ones are utf-8, utf-16le, windows-1252, windows-1251, gbk".to_owned();
     Encoding::for_label(name.as_bytes()).ok_or_else(known)
@@ -40,7 +40,7 @@ pub fn text<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Cow
     }
     let difference = western.chars().zip(guessed.chars()).take_while(|(one, other)| one == other).count();
     let around = |text: &str| {
-        let near = text.chars().skip(difference.saturating_sub(SHOWN / 2)).take(SHOWN);
+        let near = text.chars().skip(difference.saturating_sub(SAMPLE_CHARS / 2)).take(SAMPLE_CHARS);
         near.map(|letter| if letter.is_control() { ' ' } else { letter }).collect::<String>()
     };
     let name = guess.name().to_ascii_lowercase();

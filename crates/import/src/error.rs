@@ -1,6 +1,51 @@
 //! Why a file of parts or stock cannot be used, in words that name the place, the cause and what settles it.
 
-use super::table::{CELLS_MAX, COLUMNS_MAX, FILE_BYTES_MAX, ROWS_MAX};
+use std::path::PathBuf;
+
+use counterfoil_client::ClientError;
+
+use crate::limits::{CELLS_MAX, COLUMNS_MAX, FILE_BYTES_MAX, ROWS_MAX};
+
+/// The reason why an import failed.
+#[derive(Debug, thiserror::Error)]
+pub enum ImportError {
+    /// A request to the cluster failed.
+    #[error(transparent)]
+    Client(#[from] ClientError),
+    /// A file cannot be read or written.
+    #[error("{path}: {source}")]
+    Io {
+        /// The file.
+        path: PathBuf,
+        /// The cause.
+        source: std::io::Error,
+    },
+    /// The contents of a file are invalid.
+    #[error("{path}: {source}")]
+    File {
+        /// The file.
+        path: PathBuf,
+        /// The cause.
+        source: FileError,
+    },
+    /// An option is invalid, or is required for these files.
+    #[error("{option}: {reason}")]
+    InvalidOption {
+        /// The option's name on the command line, such as `--plant`.
+        option: &'static str,
+        /// The cause.
+        reason: String,
+    },
+    /// The files conflict with the ledger or exceed its limits. Nothing was sent.
+    #[error("{0}")]
+    Invalid(String),
+    /// The ledger rejected a command, or would reject it.
+    #[error("{0}")]
+    Rejected(String),
+    /// A request failed while commands were being sent. The message reports the progress so far.
+    #[error("{0}")]
+    Interrupted(String),
+}
 
 /// What is wrong with a file. Lines count from 1.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -10,18 +10,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use counterfoil_client::{Client, ClientError, api, derived_id, id_to_bytes};
+use counterfoil_core::types::CommandId;
 use futures::{StreamExt as _, TryStreamExt as _};
 
-use super::catalogue::{BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};
-use super::codes::{self, written};
-use super::known::{Known, QUESTIONS_IN_FLIGHT};
-use super::ledger::{DERIVED, anew, number};
-use crate::cli::CliError;
-use crate::client::{Client, ClientError, api, derived_id, id_to_bytes};
-use crate::core::types::CommandId;
+use crate::catalogue::{BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};
+use crate::codes::{self, written};
+use crate::error::ImportError;
+use crate::ids::{DERIVED, number, retry_id};
+use crate::known::{LedgerState, QUERIES_IN_FLIGHT};
 
 /// Ids of one part among which it is looked for. Hardly one in 10,000 needs its second.
-const IDS_LOOKED_AT: u32 = 8;
+const IDS_PROBED: u32 = 8;
 /// Part numbers that are tried at least, and at most.
 const NUMBERS_TRIED: std::ops::RangeInclusive<u64> = 1 << 16..=1 << 23;
 /// How far above the highest number of the files others are expected.
@@ -39,7 +39,7 @@ pub struct Parts {
 }
 
 /// An asset that has an id of a part, and another name.
-type Doubt = (PartKey, u32);
+type Candidate = (PartKey, u32);
 
 /// The number that follows from a name, or a later one when those before are taken.
 fn nth_number(parts: &[&str], attempt: u32) -> u32 {
@@ -74,23 +74,30 @@ pub fn is_made(asset: &api::Asset) -> bool {
     matches!(asset.kind(), api::AssetKind::Material | api::AssetKind::Product)
 }
 
+/// The decimal places of a new part's asset. They are for good, and a later file may well have grams of what is kept in
+/// kilograms.
+fn new_scale(part: &Part) -> u32 {
+    let has_thousandths = ["kg", "m", "l"].iter().any(|unit| part.unit.eq_ignore_ascii_case(unit));
+    part.places.max(if has_thousandths { 3 } else { 0 })
+}
+
 /// The search for the assets of all parts.
 struct Search<'a> {
     catalogue: &'a Catalogue,
-    known: &'a Known,
+    known: &'a LedgerState,
     found: BTreeMap<PartKey, u32>,
     /// The same, by asset.
     taken: BTreeSet<u32>,
 }
 
 /// Finds the assets of all parts, and ids for those that have none.
-pub async fn find(client: &Client, catalogue: &Catalogue, known: &Known) -> Result<Parts, CliError> {
+pub async fn find(client: &Client, catalogue: &Catalogue, known: &LedgerState) -> Result<Parts, ImportError> {
     let mut search = Search::by_codes(catalogue, known);
-    let questions = futures::stream::iter(search.doubts()).map(async |(key, asset_id)| {
-        let created = was_carried_out(client, api::CommandScope::Admin, creation(&key, asset_id)).await?;
-        Ok::<_, CliError>(created.then_some((key, asset_id)))
+    let questions = futures::stream::iter(search.candidates()).map(async |(key, asset_id)| {
+        let created = was_applied(client, api::CommandScope::Admin, creation(&key, asset_id)).await?;
+        Ok::<_, ImportError>(created.then_some((key, asset_id)))
     });
-    let created: Vec<Option<Doubt>> = questions.buffered(QUESTIONS_IN_FLIGHT).try_collect().await?;
+    let created: Vec<Option<Candidate>> = questions.buffered(QUERIES_IN_FLIGHT).try_collect().await?;
     for (key, asset_id) in created.into_iter().flatten() {
         search.take(key, asset_id);
     }
@@ -106,10 +113,10 @@ pub fn account_creation(account_id: u64) -> CommandId {
 /// The ids of a new plant's accounts: those that an unfinished import made for it, or nobody has.
 pub async fn plant_accounts<const COUNT: usize>(
     client: &Client,
-    known: &Known,
+    known: &LedgerState,
     plant: &str,
     what: [&str; COUNT],
-) -> Result<[u64; COUNT], CliError> {
+) -> Result<[u64; COUNT], ImportError> {
     let of_plant = |plant: &api::Plant| {
         let issuers = [plant.production_account_id, plant.scrap_account_id, plant.adjustment_account_id];
         issuers.into_iter().chain(plant.location_ids.clone())
@@ -129,21 +136,21 @@ pub async fn plant_accounts<const COUNT: usize>(
     Ok(ids)
 }
 
-async fn is_free_account(client: &Client, account_id: u64) -> Result<bool, CliError> {
+async fn is_free_account(client: &Client, account_id: u64) -> Result<bool, ImportError> {
     match client.get_account(api::GetAccountRequest { account_id, consistency: None }).await {
-        Ok(_) => was_carried_out(client, api::CommandScope::Admin, account_creation(account_id)).await,
+        Ok(_) => was_applied(client, api::CommandScope::Admin, account_creation(account_id)).await,
         Err(ClientError::Refused(refusal)) if refusal.reason == "NOT_FOUND" => Ok(true),
         Err(error) => Err(error.into()),
     }
 }
 
 /// Whether the command with this id, or one that was sent in its stead, was carried out.
-pub async fn was_carried_out(client: &Client, scope: api::CommandScope, mut id: CommandId) -> Result<bool, CliError> {
+pub async fn was_applied(client: &Client, scope: api::CommandScope, mut id: CommandId) -> Result<bool, ImportError> {
     loop {
         let asked = api::GetCommandResultRequest { scope: scope.into(), id: id_to_bytes(id), ..Default::default() };
         match client.get_command_result(asked).await {
             Ok(answer) if answer.result.as_ref().is_some_and(|result| result.rejection == 0) => return Ok(true),
-            Ok(_) => id = anew(id),
+            Ok(_) => id = retry_id(id),
             Err(ClientError::Refused(refusal)) if refusal.reason == "NOT_FOUND" => return Ok(false),
             Err(error) => return Err(error.into()),
         }
@@ -152,11 +159,11 @@ pub async fn was_carried_out(client: &Client, scope: api::CommandScope, mut id: 
 
 impl<'a> Search<'a> {
     /// Finds the parts whose assets have their names.
-    fn by_codes(catalogue: &'a Catalogue, known: &'a Known) -> Self {
+    fn by_codes(catalogue: &'a Catalogue, known: &'a LedgerState) -> Self {
         let mut search = Self { catalogue, known, found: BTreeMap::new(), taken: BTreeSet::new() };
         for (key, part) in &catalogue.parts {
             let is_it = |id: &u32| known.assets.get(id).is_some_and(|asset| is_named_after(asset, key, part));
-            if let Some(id) = (0..IDS_LOOKED_AT).map(|attempt| asset_id(key, attempt)).find(is_it) {
+            if let Some(id) = (0..IDS_PROBED).map(|attempt| asset_id(key, attempt)).find(is_it) {
                 search.take(key.clone(), id);
             }
         }
@@ -171,27 +178,27 @@ impl<'a> Search<'a> {
     }
 
     /// The assets that could be parts that were not found, and are no others of the files.
-    fn doubts(&self) -> Vec<Doubt> {
+    fn candidates(&self) -> Vec<Candidate> {
         let lost = self.catalogue.parts.keys().filter(|key| !self.found.contains_key(*key));
-        let ids = lost.flat_map(|key| (0..IDS_LOOKED_AT).map(move |attempt| (key, asset_id(key, attempt))));
+        let ids = lost.flat_map(|key| (0..IDS_PROBED).map(move |attempt| (key, asset_id(key, attempt))));
         let could_be = |id: &u32| !self.taken.contains(id) && self.known.assets.get(id).is_some_and(is_made);
         ids.filter(|(_, id)| could_be(id)).map(|(key, id)| (key.clone(), id)).collect()
     }
 
     /// Of what is still in doubt the first release may have created the first.
-    fn finish(mut self) -> Result<Parts, CliError> {
+    fn finish(mut self) -> Result<Parts, ImportError> {
         // What is known by its name has had no other.
-        let could_be = |(key, id): &Doubt| key.0 != BY_NAME && *id == asset_id(key, 0);
-        let doubts: Vec<Doubt> = self.doubts().into_iter().filter(could_be).collect();
-        let others = led_to_by_others(&doubts);
-        let mut strangers = BTreeMap::new();
-        for (key, id) in doubts.into_iter().filter(|(_, id)| !others.contains(id)) {
+        let could_be = |(key, id): &Candidate| key.0 != BY_NAME && *id == asset_id(key, 0);
+        let candidates: Vec<Candidate> = self.candidates().into_iter().filter(could_be).collect();
+        let others = led_to_by_others(&candidates);
+        let mut unmatched = BTreeMap::new();
+        for (key, id) in candidates.into_iter().filter(|(_, id)| !others.contains(id)) {
             let code = &self.known.assets[&id].code;
             // A number of InvenTree has one name at a time, and a part number any: a new name for it proves nothing.
             if key.0 == INVENTREE || share_a_word(code, &self.catalogue.parts[&key].name) {
                 self.take(key, id);
             } else {
-                strangers.insert(key, code);
+                unmatched.insert(key, code);
             }
         }
         let mut names: BTreeMap<String, usize> = BTreeMap::new();
@@ -204,13 +211,13 @@ impl<'a> Search<'a> {
                 Some(id) => self.known.assets.get(id),
                 None => self.of_its_name(key, part, &names)?,
             };
-            if let (None, Some(code)) = (asset, strangers.get(key)) {
-                return Err(CliError::Check(is_it_one(key, part, code)));
+            if let (None, Some(code)) = (asset, unmatched.get(key)) {
+                return Err(ImportError::Invalid(ambiguous_part_message(key, part, code)));
             }
             let id = asset.map_or_else(|| self.free_id(key), |asset| asset.asset_id);
             self.taken.insert(id);
             parts.ids.insert(key.clone(), id);
-            parts.scales.insert(key.clone(), asset.map_or_else(|| super::units::places(part), |asset| asset.scale));
+            parts.scales.insert(key.clone(), asset.map_or_else(|| new_scale(part), |asset| asset.scale));
         }
         Ok(parts)
     }
@@ -222,7 +229,7 @@ impl<'a> Search<'a> {
         key: &PartKey,
         part: &Part,
         names: &BTreeMap<String, usize>,
-    ) -> Result<Option<&'a api::Asset>, CliError> {
+    ) -> Result<Option<&'a api::Asset>, ImportError> {
         let name = written(&part.name);
         let Some(asset) = self.known.asset_of_code(&name) else { return Ok(None) };
         let same = names.get(&name).copied().unwrap_or_default();
@@ -232,10 +239,10 @@ impl<'a> Search<'a> {
         }
         if same > 1 {
             let reason = format!("{same} parts of the files are called {name}, and there is one asset {name}");
-            return Err(CliError::Check(format!("{reason}: give them names of their own")));
+            return Err(ImportError::Invalid(format!("{reason}: give them names of their own")));
         }
         if asset.kind() == api::AssetKind::Currency {
-            return Err(CliError::Check(format!("{name} is a currency, and a part of the files")));
+            return Err(ImportError::Invalid(format!("{name} is a currency, and a part of the files")));
         }
         Ok(Some(asset))
     }
@@ -248,11 +255,11 @@ impl<'a> Search<'a> {
 }
 
 /// Those of the assets in doubt that another number than the part's own leads to.
-fn led_to_by_others(doubts: &[Doubt]) -> BTreeSet<u32> {
-    let Some(highest) = doubts.iter().map(|((_, text), _)| text.parse().unwrap_or(0)).max() else {
+fn led_to_by_others(candidates: &[Candidate]) -> BTreeSet<u32> {
+    let Some(highest) = candidates.iter().map(|((_, text), _)| text.parse().unwrap_or(0)).max() else {
         return BTreeSet::new();
     };
-    let ids: BTreeMap<u32, &PartKey> = doubts.iter().map(|(key, id)| (*id, key)).collect();
+    let ids: BTreeMap<u32, &PartKey> = candidates.iter().map(|(key, id)| (*id, key)).collect();
     let numbers = 1..=NUMBERS_ABOVE.saturating_mul(highest).clamp(*NUMBERS_TRIED.start(), *NUMBERS_TRIED.end());
     let keys = numbers.flat_map(|number| [INVENTREE, BY_NUMBER].map(|kind| (kind, number.to_string())));
     let leads = |key: PartKey| {
@@ -271,7 +278,7 @@ fn share_a_word(one: &str, other: &str) -> bool {
     one.windows(LETTERS_SHARED).any(|shared| other.windows(LETTERS_SHARED).any(|letters| letters == shared))
 }
 
-fn is_it_one(key: &PartKey, part: &Part, code: &str) -> String {
+fn ambiguous_part_message(key: &PartKey, part: &Part, code: &str) -> String {
     let (number, name) = (&key.1, &part.name);
     format!(
         "part number {number} is called {name} here, and an import before may have called it {code}. If that is one part, \
@@ -293,7 +300,7 @@ mod tests {
         Catalogue::of(parts, BTreeMap::new())
     }
 
-    fn known(assets: &[(u32, &str)]) -> Known {
+    fn known(assets: &[(u32, &str)]) -> LedgerState {
         let kind = api::AssetKind::Material.into();
         let asset = |(asset_id, code): &(u32, &str)| api::Asset {
             asset_id: *asset_id,
@@ -301,10 +308,10 @@ mod tests {
             scale: 0,
             kind,
         };
-        Known::of_assets(assets.iter().map(asset))
+        LedgerState::of_assets(assets.iter().map(asset))
     }
 
-    fn ids(catalogue: &Catalogue, known: &Known) -> Vec<u32> {
+    fn ids(catalogue: &Catalogue, known: &LedgerState) -> Vec<u32> {
         Search::by_codes(catalogue, known).finish().expect("assets").ids.into_values().collect()
     }
 

@@ -2,18 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use counterfoil_client::{Client, api};
+use counterfoil_core::command::Body;
 use futures::{StreamExt as _, TryStreamExt as _};
 
-use crate::cli::CliError;
-use crate::client::{Client, api};
-use crate::core::command::Body;
+use crate::error::ImportError;
 
 /// Questions to the ledger under way at the same time.
-pub const QUESTIONS_IN_FLIGHT: usize = 32;
+pub const QUERIES_IN_FLIGHT: usize = 32;
 
 /// What there is.
 #[derive(Debug, Default)]
-pub struct Known {
+pub struct LedgerState {
     /// Assets, by id.
     pub assets: BTreeMap<u32, api::Asset>,
     /// Their ids, by code.
@@ -23,7 +23,7 @@ pub struct Known {
     /// Plants.
     pub plants: Vec<api::Plant>,
     /// Whether the cluster's feature level has the details of items.
-    pub takes_details: bool,
+    pub supports_details: bool,
     /// Versions of bills of materials, by product, of what is made and was looked at.
     boms: BTreeMap<u32, Vec<api::Bom>>,
 }
@@ -46,36 +46,36 @@ macro_rules! every {
     }};
 }
 
-async fn every_asset(client: &Client) -> Result<Vec<api::Asset>, CliError> {
+async fn every_asset(client: &Client) -> Result<Vec<api::Asset>, ImportError> {
     Ok(every!(client, list_assets, assets, ListAssetsRequest {}))
 }
 
-async fn every_item(client: &Client) -> Result<BTreeMap<u32, api::Item>, CliError> {
+async fn every_item(client: &Client) -> Result<BTreeMap<u32, api::Item>, ImportError> {
     let all = every!(client, list_items, items, ListItemsRequest {});
     Ok(all.into_iter().map(|item| (item.asset_id, item)).collect())
 }
 
-async fn every_plant(client: &Client) -> Result<Vec<api::Plant>, CliError> {
+async fn every_plant(client: &Client) -> Result<Vec<api::Plant>, ImportError> {
     Ok(every!(client, list_plants, plants, ListPlantsRequest {}))
 }
 
-async fn every_bom(client: &Client, product_id: u32) -> Result<Vec<api::Bom>, CliError> {
+async fn every_bom(client: &Client, product_id: u32) -> Result<Vec<api::Bom>, ImportError> {
     Ok(every!(client, list_boms, boms, ListBomsRequest { product_id }))
 }
 
 /// What a location has of each item.
-pub async fn on_hand(client: &Client, plant_id: u32, location_id: u64) -> Result<BTreeMap<u32, i64>, CliError> {
+pub async fn on_hand(client: &Client, plant_id: u32, location_id: u64) -> Result<BTreeMap<u32, i64>, ImportError> {
     let all = every!(client, list_stock, stock, ListStockRequest { plant_id, location_id });
     Ok(all.into_iter().map(|level| (level.asset_id, level.on_hand)).collect())
 }
 
-impl Known {
+impl LedgerState {
     /// Looks at everything but bills of materials.
-    pub async fn look(client: &Client) -> Result<Self, CliError> {
+    pub async fn look(client: &Client) -> Result<Self, ImportError> {
         let (items, plants) = (every_item(client).await?, every_plant(client).await?);
         let level = client.get_status(api::GetStatusRequest::default()).await?.feature_level;
-        let takes_details = level >= Body::DescribeItem(Box::default()).since();
-        Ok(Self { items, plants, takes_details, ..Self::of_assets(every_asset(client).await?) })
+        let supports_details = level >= Body::DescribeItem(Box::default()).since();
+        Ok(Self { items, plants, supports_details, ..Self::of_assets(every_asset(client).await?) })
     }
 
     /// Assets, and nothing else.
@@ -86,19 +86,19 @@ impl Known {
     }
 
     /// Looks at the bills of materials of `products`, and of what else of `items` and below them is made.
-    pub async fn look_at_boms(
+    pub async fn load_boms(
         &mut self,
         client: &Client,
         products: &BTreeSet<u32>,
         items: impl Iterator<Item = u32>,
-    ) -> Result<(), CliError> {
+    ) -> Result<(), ImportError> {
         let mut open: BTreeSet<u32> = items.collect();
         while !open.is_empty() {
             let is_made = |item: &api::Item| item.source() == api::Source::Make || item.phantom;
             let wanted = |id: &u32| self.items.get(id).is_some_and(|item| is_made(item) || products.contains(id));
             open.retain(|id| wanted(id) && !self.boms.contains_key(id));
-            let ask = async |product_id| Ok::<_, CliError>((product_id, every_bom(client, product_id).await?));
-            let asked = futures::stream::iter(open).map(ask).buffered(QUESTIONS_IN_FLIGHT);
+            let ask = async |product_id| Ok::<_, ImportError>((product_id, every_bom(client, product_id).await?));
+            let asked = futures::stream::iter(open).map(ask).buffered(QUERIES_IN_FLIGHT);
             let found: Vec<(u32, Vec<api::Bom>)> = asked.try_collect().await?;
             let lines = found.iter().flat_map(|(_, boms)| boms).flat_map(|bom| &bom.lines);
             open = lines.map(|line| line.component_id).collect();

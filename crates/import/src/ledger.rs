@@ -1,39 +1,38 @@
 //! Brings a catalogue into the ledger: what it has is looked at, what is missing or differs is sent.
 //!
-//! Nothing is sent before everything is checked that can be ([`check`](super::check), [`obstacles`](super::obstacles)).
+//! Nothing is sent before everything is checked that can be ([`check`](super::check), [`preflight`](super::preflight)).
 //! What the ledger refuses all the same is told with what was done until then; the same files again take up where it
 //! ended.
 
 use std::collections::BTreeSet;
 
-use api::command::Body;
+use counterfoil_client::api::command::Body;
+use counterfoil_client::{Client, ClientError, DerivedIds, amounts, api, dates, id_to_bytes, random_id};
+use counterfoil_core::decimal::DecimalError;
+use counterfoil_core::types::{Code, CommandId};
 use prost::Message as _;
 
-use super::catalogue::{Catalogue, Part, PartKey};
-use super::codes::codes;
-use super::identity::{self, Parts, account_creation, creation, free_number};
-use super::known::Known;
-use super::numbers::Decimal;
-use super::unknown::{self, Unknown};
-use super::{check, details, recipe, units};
-use crate::cli::{CliError, dates, table};
-use crate::client::{Client, ClientError, DerivedIds, api, derived_id, id_to_bytes, random_id};
-use crate::core::decimal::DecimalError;
-use crate::core::types::{Code, CommandId};
+use crate::catalogue::{Catalogue, Part, PartKey};
+use crate::codes::codes;
+use crate::error::ImportError;
+use crate::identity::{self, Parts, account_creation, creation, free_number};
+use crate::ids::retry_id;
+use crate::known::LedgerState;
+use crate::numbers::Decimal;
+use crate::unknown::{self, UnknownParts};
+use crate::{check, details, recipe, stock_units};
 
 /// Commands of one request.
 const BATCH: usize = 500;
 /// Decimal places of a currency that is added.
 const CURRENCY_SCALE: u32 = 2;
-/// Ids that are made of names have this bit, and those that people choose mostly have not.
-pub const DERIVED: u32 = 1 << 30;
 
 /// The accounts that a plant needs: three issuers and a location.
 const PLANT_ACCOUNTS: [&str; 4] = ["production", "scrap", "adjustment", "location"];
 
 /// What is wanted besides what the files say.
 #[derive(Debug)]
-pub struct Wanted {
+pub struct Planner {
     /// The plant's name or id.
     pub plant: String,
     /// Where stock is counted.
@@ -49,7 +48,7 @@ pub struct Wanted {
     /// What the keys of counts are made of.
     pub counts_key: Vec<u8>,
     /// What to do with stock that nothing is made of.
-    pub unknown: Option<Unknown>,
+    pub unknown: Option<UnknownParts>,
 }
 
 /// What was done, or is to be done.
@@ -113,36 +112,29 @@ impl Step {
     }
 
     /// The same under the next key: each key has one answer for ever.
-    fn anew(&self) -> Self {
-        Self { about: self.about.clone(), id: anew(self.id), body: self.body.clone() }
+    fn with_retry_id(&self) -> Self {
+        Self { about: self.about.clone(), id: retry_id(self.id), body: self.body.clone() }
     }
 }
 
-/// The key that a command is sent under again that was refused under this one.
-pub fn anew(id: CommandId) -> CommandId {
-    derived_id(&[b"anew", &id.0.to_le_bytes()])
-}
-
-/// The number that follows from a name.
-pub fn number(parts: &[&str]) -> u32 {
-    let parts: Vec<&[u8]> = parts.iter().map(|part| part.as_bytes()).collect();
-    derived_id(&parts).0 as u32 & (DERIVED - 1) | DERIVED
-}
-
-fn decimal(about: &str, number: Decimal, scale: u32) -> Result<u64, CliError> {
-    let wrong = |error: DecimalError| CliError::Check(format!("{about}: {error}"));
+fn decimal(about: &str, number: Decimal, scale: u32) -> Result<u64, ImportError> {
+    let wrong = |error: DecimalError| ImportError::Invalid(format!("{about}: {error}"));
     number.at(scale).map_err(wrong)
 }
 
-impl Wanted {
+impl Planner {
     /// Looks at what the ledger has, and says what there is to be done.
-    pub async fn plan(&self, client: &Client, catalogue: &mut Catalogue) -> Result<(Work, Parts, Known), CliError> {
-        let mut known = Known::look(client).await?;
+    pub async fn plan(
+        &self,
+        client: &Client,
+        catalogue: &mut Catalogue,
+    ) -> Result<(Work, Parts, LedgerState), ImportError> {
+        let mut known = LedgerState::load(client).await?;
         let mut parts = identity::find(client, catalogue, &known).await?;
         unknown::settle(catalogue, &mut parts, &known, self.unknown)?;
-        units::to_ledger(catalogue, &parts, &known)?;
+        stock_units::convert(catalogue, &parts, &known)?;
         let products = catalogue.boms.keys().map(|key| parts.ids[key]).collect();
-        known.look_at_boms(client, &products, parts.ids.values().copied()).await?;
+        known.load_boms(client, &products, parts.ids.values().copied()).await?;
         let accounts = match self.known_plant(&known) {
             Some(_) => [0; PLANT_ACCOUNTS.len()],
             None => identity::plant_accounts(client, &known, &self.plant, PLANT_ACCOUNTS).await?,
@@ -156,9 +148,9 @@ impl Wanted {
         &self,
         catalogue: &mut Catalogue,
         parts: &Parts,
-        known: &Known,
+        known: &LedgerState,
         accounts: [u64; PLANT_ACCOUNTS.len()],
-    ) -> Result<Work, CliError> {
+    ) -> Result<Work, ImportError> {
         let mut basics = Vec::new();
         let currency = self.currency(known, parts, &mut basics);
         let plant = self.plant(known, accounts, &mut basics)?;
@@ -167,7 +159,7 @@ impl Wanted {
             Some(location) if plant.location_ids.contains(&location) => location,
             Some(location) => {
                 let reason = format!("account {location} is no location of plant {}", plant.name);
-                return Err(CliError::Usage { option: "--location", reason });
+                return Err(ImportError::InvalidOption { option: "--location", reason });
             }
         };
         let mut counts = Counts { plant_id: plant.plant_id, location_id, ..Counts::default() };
@@ -186,7 +178,7 @@ impl Wanted {
     }
 
     /// The currency, added where there is none.
-    fn currency(&self, known: &Known, parts: &Parts, basics: &mut Vec<Step>) -> api::Asset {
+    fn currency(&self, known: &LedgerState, parts: &Parts, basics: &mut Vec<Step>) -> api::Asset {
         let id: Option<u32> = self.currency.parse().ok();
         let named = |asset: &&api::Asset| id.map_or(asset.code == self.currency, |id| asset.asset_id == id);
         if let Some(asset) = known.assets.values().find(named) {
@@ -200,7 +192,7 @@ impl Wanted {
         api::Asset { asset_id, code, scale: CURRENCY_SCALE, kind }
     }
 
-    fn known_plant<'a>(&self, known: &'a Known) -> Option<&'a api::Plant> {
+    fn known_plant<'a>(&self, known: &'a LedgerState) -> Option<&'a api::Plant> {
         let id: Option<u32> = self.plant.parse().ok();
         known.plants.iter().find(|plant| id.map_or(plant.name == self.plant, |id| plant.plant_id == id))
     }
@@ -208,17 +200,17 @@ impl Wanted {
     /// The plant, added with accounts of its own where there is none.
     fn plant(
         &self,
-        known: &Known,
+        known: &LedgerState,
         accounts: [u64; PLANT_ACCOUNTS.len()],
         basics: &mut Vec<Step>,
-    ) -> Result<api::Plant, CliError> {
+    ) -> Result<api::Plant, ImportError> {
         if let Some(plant) = self.known_plant(known) {
             return Ok(plant.clone());
         }
         let name = self.plant.as_str();
         if name.parse::<u32>().is_ok() || Code::new(name).is_none() {
             let reason = format!("there is no plant {name}, and none can have that name");
-            return Err(CliError::Usage { option: "--plant", reason });
+            return Err(ImportError::InvalidOption { option: "--plant", reason });
         }
         let [production, scrap, adjustment, location] = accounts;
         let account = |account_id: u64, issuer| {
@@ -246,15 +238,15 @@ impl Wanted {
         &self,
         catalogue: &Catalogue,
         parts: &Parts,
-        known: &Known,
+        known: &LedgerState,
         currency: &api::Asset,
-    ) -> Result<(Vec<Step>, Vec<Step>), CliError> {
+    ) -> Result<(Vec<Step>, Vec<Step>), ImportError> {
         let (mut steps, mut described) = (Vec::new(), Vec::new());
         for (key, part) in &catalogue.parts {
             let before = known.items.get(&parts.ids[key]);
             let item = self.item(key, part, catalogue, before, parts, currency)?;
             let nothing = api::DescribeItem { asset_id: item.asset_id, ..api::DescribeItem::default() };
-            let (said, fine_cost) = match known.takes_details {
+            let (said, fine_cost) = match known.supports_details {
                 true => (details::unknown(part, item.asset_id, before), details::fine_cost(part, before, currency)?),
                 false => (nothing.clone(), None),
             };
@@ -280,7 +272,7 @@ impl Wanted {
         before: Option<&api::Item>,
         parts: &Parts,
         currency: &api::Asset,
-    ) -> Result<api::DefineItem, CliError> {
+    ) -> Result<api::DefineItem, ImportError> {
         let made = catalogue.boms.contains_key(key);
         let fresh = api::DefineItem {
             asset_id: parts.ids[key],
@@ -295,7 +287,7 @@ impl Wanted {
             item.source = api::Source::Make.into();
         }
         if let Some(cost) = part.cost {
-            let too_large = |error: DecimalError| CliError::Check(format!("the price of {}: {error}", part.name));
+            let too_large = |error: DecimalError| ImportError::Invalid(format!("the price of {}: {error}", part.name));
             item.standard_cost = cost.rounded(currency.scale).map_err(too_large)?;
         }
         if let Some(reorder_point) = part.reorder_point {
@@ -310,9 +302,9 @@ impl Wanted {
         &self,
         catalogue: &Catalogue,
         parts: &Parts,
-        known: &Known,
+        known: &LedgerState,
         counts: &mut Counts,
-    ) -> Result<Vec<(String, api::DefineBom)>, CliError> {
+    ) -> Result<Vec<(String, api::DefineBom)>, ImportError> {
         let mut boms = Vec::new();
         for key in catalogue.boms.keys() {
             let (name, product_id) = (&catalogue.parts[key].name, parts.ids[key]);
@@ -328,7 +320,7 @@ impl Wanted {
             if before.iter().any(|bom| bom.from_day == self.from_day) {
                 let day = dates::format(self.from_day);
                 let reason = format!("a version of the bill of materials of {name} begins on {day}: name another day");
-                return Err(CliError::Usage { option: "--from", reason });
+                return Err(ImportError::InvalidOption { option: "--from", reason });
             }
             let version = before.iter().map(|bom| bom.version).max().map_or(1, |last| last + 1);
             boms.push((name.clone(), api::DefineBom { product_id, version, from_day: self.from_day, ..wanted }));
@@ -337,7 +329,7 @@ impl Wanted {
     }
 
     /// Counts what the files say is there.
-    fn count(&self, catalogue: &Catalogue, parts: &Parts, location_id: u64) -> Result<Vec<Step>, CliError> {
+    fn count(&self, catalogue: &Catalogue, parts: &Parts, location_id: u64) -> Result<Vec<Step>, ImportError> {
         let mut steps = Vec::new();
         // The files are hashed once, not for each part.
         let ids = DerivedIds::after(&[b"count", &self.counts_key]);
@@ -376,7 +368,7 @@ impl Work {
     }
 
     /// Sends it all.
-    pub async fn execute(self, client: &Client) -> Result<Counts, CliError> {
+    pub async fn execute(self, client: &Client) -> Result<Counts, ImportError> {
         let mut counts = self.counts;
         send(client, self.basics, &mut counts, |_, _| ()).await?;
         send(client, self.assets, &mut counts, |counts, _| counts.assets += 1).await?;
@@ -390,12 +382,12 @@ impl Work {
 }
 
 /// Says which prices are finer than the ledger keeps them.
-fn rounded(catalogue: &Catalogue, currency: &api::Asset, known: &Known) -> Option<String> {
-    let scale = currency.scale + if known.takes_details { table::FINE_PLACES } else { 0 };
+fn rounded(catalogue: &Catalogue, currency: &api::Asset, known: &LedgerState) -> Option<String> {
+    let scale = currency.scale + if known.supports_details { amounts::FINE_PLACES } else { 0 };
     let price = |part: &Part| part.cost.filter(|cost| cost.places() > scale);
     let mut finer = catalogue.parts.values().filter_map(|part| Some((&part.name, price(part)?)));
     let (name, cost) = finer.next()?;
-    let smallest = table::amount(1, scale);
+    let smallest = amounts::format(1, scale);
     let (count, code) = (1 + finer.count(), &currency.code);
     Some(format!(
         "{count} prices were rounded to {smallest} {code}, as {cost} for {name}: --currency can name an asset with more \
@@ -404,7 +396,7 @@ fn rounded(catalogue: &Catalogue, currency: &api::Asset, known: &Known) -> Optio
 }
 
 /// The assets that are not there.
-fn assets(catalogue: &Catalogue, parts: &Parts, known: &Known) -> Vec<Step> {
+fn assets(catalogue: &Catalogue, parts: &Parts, known: &LedgerState) -> Vec<Step> {
     let is_there = |key: &&PartKey| known.assets.contains_key(&parts.ids[*key]);
     let there: BTreeSet<PartKey> = catalogue.parts.keys().filter(is_there).cloned().collect();
     let taken: BTreeSet<String> = known.assets.values().map(|asset| asset.code.clone()).collect();
@@ -455,13 +447,13 @@ async fn send(
     mut steps: Vec<Step>,
     counts: &mut Counts,
     count: impl Fn(&mut Counts, bool),
-) -> Result<(), CliError> {
+) -> Result<(), ImportError> {
     while !steps.is_empty() {
-        let mut refused_before = Vec::new();
+        let mut to_retry = Vec::new();
         for steps in steps.chunks(BATCH) {
-            refused_before.extend(send_once(client, steps, counts, &count).await?);
+            to_retry.extend(send_once(client, steps, counts, &count).await?);
         }
-        steps = refused_before;
+        steps = to_retry;
     }
     Ok(())
 }
@@ -473,7 +465,7 @@ async fn send_once(
     steps: &[Step],
     counts: &mut Counts,
     count: impl Fn(&mut Counts, bool),
-) -> Result<Vec<Step>, CliError> {
+) -> Result<Vec<Step>, ImportError> {
     let command = |step: &Step| api::Command { id: id_to_bytes(step.id), linked: false, body: Some(step.body.clone()) };
     let commands = steps.iter().map(command).collect();
     let results = client.submit(api::SubmitRequest { commands }).await;
@@ -482,25 +474,25 @@ async fn send_once(
         return Err(ClientError::Protocol("an answer with another number of results".to_owned()).into());
     }
     // Those behind one that was refused were carried out as well: they are no chain.
-    let (mut refused, mut refused_before) = (None, Vec::new());
+    let (mut refused, mut to_retry) = (None, Vec::new());
     for (step, result) in steps.iter().zip(results) {
         if result.rejection == 0 {
             count(counts, result.duplicate);
         } else if result.duplicate || result.rejection() == api::Rejection::IdReused {
-            refused_before.push(step.anew());
+            to_retry.push(step.with_retry_id());
         } else {
             refused = refused.or(Some((&step.about, result.rejection())));
         }
     }
     if let Some((about, reason)) = refused {
         let reason = reason.as_str_name().trim_start_matches("REJECTION_");
-        return Err(CliError::Rejected(format!("{about}: {reason}; {}", resume(counts))));
+        return Err(ImportError::Rejected(format!("{about}: {reason}; {}", resume(counts))));
     }
-    Ok(refused_before)
+    Ok(to_retry)
 }
 
-fn interrupted(error: &str, counts: &Counts) -> CliError {
-    CliError::Check(format!("{error}; {}", resume(counts)))
+fn interrupted(error: &str, counts: &Counts) -> ImportError {
+    ImportError::Interrupted(format!("{error}; {}", resume(counts)))
 }
 
 /// What to do when an import ended in the middle.

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::columns::Columns;
-use super::error::FileError;
-use super::headings::{self, Field, Kind};
-use super::naming::{self, Naming};
-use super::numbers::{Decimal, Mark, Number, Style};
-use super::table::{self, Cell, Row, Table};
-use super::tree;
+use crate::columns::Columns;
+use crate::error::FileError;
+use crate::headings::{self, Field, Kind};
+use crate::naming::{self, PartName};
+use crate::numbers::{Decimal, DecimalMark, Number, Style};
+use crate::table::{self, Cell, Row, Table};
+use crate::tree;
 
 /// Millionths in a hundredth: what is lost is written in per cent.
 const PER_CENT: u32 = 4;
@@ -55,9 +55,9 @@ pub struct Loss {
 
 /// What an assembly needs of a part.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Need {
+pub struct Usage {
     pub line: usize,
-    pub part: Naming,
+    pub part: PartName,
     pub quantity: Decimal,
     /// As that of a [`Fact`].
     pub unit: String,
@@ -69,19 +69,19 @@ pub struct Need {
 /// What a product is made of.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Bill {
-    pub product: Naming,
+    pub product: PartName,
     /// How many units the quantities are for.
     pub output: Decimal,
     /// Whether it is never stocked as such.
     pub kit: bool,
-    pub needs: Vec<Need>,
+    pub needs: Vec<Usage>,
 }
 
 /// What else a row says of its part.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Fact {
+pub struct PartRow {
     pub line: usize,
-    pub part: Naming,
+    pub part: PartName,
     pub description: String,
     pub price: Option<Decimal>,
     /// The unit that it is counted in; empty when that is pieces, or not said.
@@ -95,26 +95,26 @@ pub struct Fact {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct List {
     pub bills: Vec<Bill>,
-    pub facts: Vec<Fact>,
+    pub facts: Vec<PartRow>,
     /// What was left out, for people.
     pub notes: Vec<String>,
 }
 
 /// What the user says of the files.
 #[derive(Debug, Clone, Default)]
-pub struct Said {
+pub struct ListOptions {
     /// What the parts of a list make together.
     pub product: Option<String>,
-    pub decimal: Option<Mark>,
+    pub decimal: Option<DecimalMark>,
     /// What costs are counted in.
     pub currency: String,
 }
 
 /// The product of a priced list that nobody names.
-pub const PRODUCT: &str = "PRODUCT";
+pub const DEFAULT_PRODUCT: &str = "PRODUCT";
 
 /// Reads the rows of a table.
-pub fn read(table: &Table, columns: &Columns, said: &Said) -> Result<List, FileError> {
+pub fn read(table: &Table, columns: &Columns, said: &ListOptions) -> Result<List, FileError> {
     let mut list = List::default();
     let mut rows = rows(table, columns, &mut list.notes)?;
     // Below a list there can be its sums, without a word.
@@ -150,7 +150,7 @@ pub fn read(table: &Table, columns: &Columns, said: &Said) -> Result<List, FileE
         let (price, minimum) = (reader.price(row)?, reader.number_or_none(row, Field::Minimum)?);
         let counted = (columns.kind == Kind::Stock).then_some(number);
         let description = columns.cell(row, Field::Description).text.clone();
-        list.facts.push(Fact {
+        list.facts.push(PartRow {
             line: row.line,
             part: part.clone(),
             description,
@@ -161,13 +161,13 @@ pub fn read(table: &Table, columns: &Columns, said: &Said) -> Result<List, FileE
         });
         // An assembly that is needed twice brings its rows twice, under the same numbers.
         let row_id = &columns.cell(row, Field::RowId).text;
-        let stands_before = !row_id.is_empty() && !seen.insert((row_id, part.clone()));
-        if columns.kind == Kind::Bill && !stands_before {
+        let is_repeated = !row_id.is_empty() && !seen.insert((row_id, part.clone()));
+        if columns.kind == Kind::Bill && !is_repeated {
             if number.is_zero() {
-                return Err(reader.value(row, Field::Quantity, "is nothing"));
+                return Err(columns.invalid(row, Field::Quantity, "is nothing"));
             }
             let (optional, loss) = (reader.truth(row, Field::Optional)?, reader.loss(row)?);
-            entries.push((row, Some(Need { line: row.line, part, quantity: number, unit, optional, loss })));
+            entries.push((row, Some(Usage { line: row.line, part, quantity: number, unit, optional, loss })));
         }
     }
     if let Some(row) = last {
@@ -224,39 +224,35 @@ fn is_sum(first: &str, quantity: &Cell) -> bool {
 }
 
 /// Reads the cells of a row.
-pub struct Reader<'a> {
+struct Reader<'a> {
     columns: &'a Columns,
-    said: &'a Said,
+    said: &'a ListOptions,
     style: Style,
 }
 
-impl<'a> Reader<'a> {
-    pub fn value(&self, row: &Row, field: Field, reason: impl Into<String>) -> FileError {
-        FileError::Value { line: row.line, column: self.columns.name(field), reason: reason.into() }
-    }
-
+impl Reader<'_> {
     /// Whether a row only begins an assembly, and its parts follow.
     fn begins_only(&self, row: &Row) -> bool {
         let parts = [Field::Number, Field::Name, Field::Quantity];
         self.columns.continues && parts.iter().all(|field| self.columns.cell(row, *field).is_blank())
     }
 
-    fn part(&self, row: &Row) -> Result<Naming, FileError> {
-        naming::naming(self.columns, row).map_err(|(field, reason)| self.value(row, field, reason))
+    fn part(&self, row: &Row) -> Result<PartName, FileError> {
+        naming::naming(self.columns, row).map_err(|(field, reason)| self.columns.invalid(row, field, reason))
     }
 
     /// The number in a cell; `None` where there is no such column.
     fn number(&self, row: &Row, field: Field) -> Result<Option<Number>, FileError> {
         let cell = self.columns.cell(row, field);
         if cell.is_blank() {
-            return if self.columns.has(field) { Err(self.value(row, field, "is empty")) } else { Ok(None) };
+            return if self.columns.has(field) { Err(self.columns.invalid(row, field, "is empty")) } else { Ok(None) };
         }
         let style = if cell.kind == table::Kind::Number {
-            Style::of(Some(Mark::Point), None, std::iter::empty())
+            Style::of(Some(DecimalMark::Point), None, std::iter::empty())
         } else {
             self.style
         };
-        style.read(&cell.text).map(Some).map_err(|reason| self.value(row, field, reason))
+        style.read(&cell.text).map(Some).map_err(|reason| self.columns.invalid(row, field, reason))
     }
 
     /// The number in a cell that may be left out.
@@ -271,7 +267,8 @@ impl<'a> Reader<'a> {
     fn quantity(&self, row: &Row) -> Result<(Decimal, String), FileError> {
         let Some(number) = self.number(row, Field::Quantity)? else {
             let places = tree::designators(&self.columns.cell(row, Field::Designators).text);
-            let count = places.ok_or_else(|| self.value(row, Field::Designators, "does not say how many there are"))?;
+            let count = places
+                .ok_or_else(|| self.columns.invalid(row, Field::Designators, "does not say how many there are"))?;
             return Ok((Decimal::whole(count), String::new()));
         };
         let column = self.columns.cell(row, Field::Unit).text.as_str();
@@ -290,7 +287,7 @@ impl<'a> Reader<'a> {
     fn truth(&self, row: &Row, field: Field) -> Result<bool, FileError> {
         let text = self.columns.cell(row, field).text.to_lowercase();
         match (YES.contains(&text.as_str()), NO.contains(&text.as_str())) {
-            (false, false) => Err(self.value(row, field, format!("{text:?} is neither yes nor no"))),
+            (false, false) => Err(self.columns.invalid(row, field, format!("{text:?} is neither yes nor no"))),
             (yes, _) => Ok(yes),
         }
     }
@@ -317,7 +314,7 @@ impl<'a> Reader<'a> {
                 let reason = format!(
                     "is in {code}, and costs are counted in {counted}: --currency {code}, or convert the prices"
                 );
-                Err(self.value(row, Field::Price, reason))
+                Err(self.columns.invalid(row, Field::Price, reason))
             }
             _ => Ok(Some(price.value)),
         }
@@ -332,7 +329,7 @@ impl<'a> Reader<'a> {
         let mut loss = Loss::default();
         let attrition = |field, percent: Decimal| match percent.at(PER_CENT).map(u32::try_from) {
             Ok(Ok(millionths)) if millionths <= 1_000_000 => Ok(millionths),
-            _ => Err(self.value(row, field, format!("{percent} is no loss from 0 to 100 per cent"))),
+            _ => Err(self.columns.invalid(row, field, format!("{percent} is no loss from 0 to 100 per cent"))),
         };
         if let Some(percent) = self.number_or_none(row, Field::Loss)? {
             loss.attrition = attrition(Field::Loss, percent)?;
@@ -351,56 +348,59 @@ impl<'a> Reader<'a> {
     }
 
     /// The product that `--product` names.
-    fn product(&self) -> Result<Naming, FileError> {
+    fn product(&self) -> Result<PartName, FileError> {
         let name = match &self.said.product {
             Some(name) => name,
-            None if self.columns.has(Field::Times) => PRODUCT,
+            None if self.columns.has(Field::Times) => DEFAULT_PRODUCT,
             None => return Err(FileError::NoProduct),
         };
-        Ok(Naming::of(name))
+        Ok(PartName::of(name))
     }
 
     /// What each product needs, in the order of the file.
-    fn bills(&self, entries: Vec<(&Row, Option<Need>)>) -> Result<Vec<Bill>, FileError> {
+    fn bills(&self, entries: Vec<(&Row, Option<Usage>)>) -> Result<Vec<Bill>, FileError> {
         let parents = [Field::ParentId, Field::ParentNumber, Field::ParentName];
         if parents.iter().any(|field| self.columns.has(*field)) {
             return self.by_assembly(entries);
         }
-        let bill = |(product, needs): (Option<Naming>, Vec<Need>)| {
+        let bill = |(product, needs): (Option<PartName>, Vec<Usage>)| {
             let product = product.map_or_else(|| self.product(), Ok)?;
             Ok(Bill { product, output: Decimal::ONE, kit: false, needs })
         };
         let entries = entries.into_iter().filter_map(|(row, need)| Some((row, need?))).collect();
-        tree::assemblies(self, self.columns, entries, self.said.product.is_some())?.into_iter().map(bill).collect()
+        tree::assemblies(self.columns, entries, |need: &Usage| need.part.clone(), self.said.product.is_some())?
+            .into_iter()
+            .map(bill)
+            .collect()
     }
 
     /// Rows that name their assembly.
-    fn by_assembly(&self, entries: Vec<(&Row, Option<Need>)>) -> Result<Vec<Bill>, FileError> {
+    fn by_assembly(&self, entries: Vec<(&Row, Option<Usage>)>) -> Result<Vec<Bill>, FileError> {
         let parents = [Field::ParentName, Field::ParentNumber, Field::ParentId];
         let field = parents.into_iter().find(|field| self.columns.has(*field)).unwrap_or(Field::ParentName);
         let parent = |(row, _): &(&Row, _)| {
-            naming::parent(self.columns, row).map_err(|(field, reason)| self.value(row, field, reason))
+            naming::parent(self.columns, row).map_err(|(field, reason)| self.columns.invalid(row, field, reason))
         };
         let products = entries.iter().map(parent).collect::<Result<Vec<_>, _>>()?;
         // Where only the first row of an assembly names it, a name that comes again begins another bill of the same.
         let begins = self.columns.continues && products.iter().any(Option::is_none);
         let mut bills: Vec<Bill> = Vec::new();
-        let mut places: BTreeMap<Naming, usize> = BTreeMap::new();
-        let mut times: BTreeMap<Naming, Decimal> = BTreeMap::new();
-        let mut top: Vec<Need> = Vec::new();
+        let mut places: BTreeMap<PartName, usize> = BTreeMap::new();
+        let mut times: BTreeMap<PartName, Decimal> = BTreeMap::new();
+        let mut top: Vec<Usage> = Vec::new();
         for ((row, need), product) in entries.into_iter().zip(products) {
             let Some(product) = product else {
                 let above = bills.last_mut().filter(|_| begins);
-                above.ok_or_else(|| self.value(row, field, "is empty"))?.needs.extend(need);
+                above.ok_or_else(|| self.columns.invalid(row, field, "is empty"))?.needs.extend(need);
                 continue;
             };
             if let Some(quantity) = self.number(row, Field::Times)?.map(|number| number.value) {
                 let differs = || format!("differs from the row before of {}", product.name);
                 match times.insert(product.clone(), quantity) {
-                    _ if quantity.is_zero() => return Err(self.value(row, Field::Times, "is nothing")),
-                    Some(known) if known != quantity => return Err(self.value(row, Field::Times, differs())),
+                    _ if quantity.is_zero() => return Err(self.columns.invalid(row, Field::Times, "is nothing")),
+                    Some(known) if known != quantity => return Err(self.columns.invalid(row, Field::Times, differs())),
                     Some(_) => {}
-                    None => top.push(Need {
+                    None => top.push(Usage {
                         line: 0,
                         part: product.clone(),
                         unit: String::new(),
@@ -414,13 +414,13 @@ impl<'a> Reader<'a> {
                 Some(_) if begins => {
                     let reason =
                         format!("{} has a second bill of materials here: keep the one that counts", product.name);
-                    return Err(self.value(row, field, reason));
+                    return Err(self.columns.invalid(row, field, reason));
                 }
                 Some(place) => *place,
                 None => {
                     let output = self.number_or_none(row, Field::Output)?.unwrap_or(Decimal::ONE);
                     if output.is_zero() {
-                        return Err(self.value(row, Field::Output, "is nothing"));
+                        return Err(self.columns.invalid(row, Field::Output, "is nothing"));
                     }
                     let kit = KITS.contains(&headings::plain(&self.columns.cell(row, Field::Kit).text).as_str());
                     places.insert(product.clone(), bills.len());

@@ -1,12 +1,12 @@
 //! What a row calls its part, and the assembly that it belongs to.
 
-use super::columns::Columns;
-use super::headings::Field;
-use super::table::{Cell, Kind, Row};
+use crate::columns::Columns;
+use crate::headings::Field;
+use crate::table::{Cell, Kind, Row};
 
 /// What something is known by. What is not said is empty.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub struct Naming {
+pub struct PartName {
     /// Its number in an `InvenTree`.
     pub id: String,
     /// Its part number.
@@ -15,7 +15,7 @@ pub struct Naming {
     pub name: String,
 }
 
-impl Naming {
+impl PartName {
     /// Something that is known by its name alone.
     pub fn of(name: &str) -> Self {
         Self { name: name.to_owned(), ..Self::default() }
@@ -30,16 +30,16 @@ impl Naming {
 const NUMBERS: [Field; 3] = [Field::Number, Field::MakerNumber, Field::SupplierNumber];
 
 /// The part of a row; what is wrong with it otherwise.
-pub fn naming(columns: &Columns, row: &Row) -> Result<Naming, (Field, String)> {
-    let mut naming = Naming { id: id(columns, row, Field::PartId)?, ..Naming::default() };
+pub fn naming(columns: &Columns, row: &Row) -> Result<PartName, (Field, String)> {
+    let mut naming = PartName { id: id(columns, row, Field::PartId)?, ..PartName::default() };
     for field in NUMBERS {
         let cell = columns.cell(row, field);
-        undamaged(cell).map_err(|reason| (field, reason))?;
+        check_not_mangled(cell).map_err(|reason| (field, reason))?;
         if naming.number.is_empty() {
             naming.number.clone_from(&cell.text);
         }
     }
-    undamaged(columns.cell(row, Field::Name)).map_err(|reason| (Field::Name, reason))?;
+    check_not_mangled(columns.cell(row, Field::Name)).map_err(|reason| (Field::Name, reason))?;
     naming.name = name(columns, row);
     if columns.continues {
         display_name(&mut naming);
@@ -61,10 +61,10 @@ pub fn naming(columns: &Columns, row: &Row) -> Result<Naming, (Field, String)> {
 }
 
 /// The assembly of a row, if it names one.
-pub fn parent(columns: &Columns, row: &Row) -> Result<Option<Naming>, (Field, String)> {
+pub fn parent(columns: &Columns, row: &Row) -> Result<Option<PartName>, (Field, String)> {
     let text = |field| columns.cell(row, field).text.clone();
     let id = id(columns, row, Field::ParentId)?;
-    let mut naming = Naming { id, number: text(Field::ParentNumber), name: text(Field::ParentName) };
+    let mut naming = PartName { id, number: text(Field::ParentNumber), name: text(Field::ParentName) };
     if columns.continues {
         display_name(&mut naming);
     }
@@ -110,7 +110,7 @@ fn add<'a>(words: &mut Vec<&'a str>, word: &'a str) {
 }
 
 /// Odoo shows a product with its internal reference in front: `[PMA-1] Pump`.
-pub fn display_name(naming: &mut Naming) {
+pub fn display_name(naming: &mut PartName) {
     let shown = naming.name.strip_prefix('[').and_then(|rest| rest.split_once("] "));
     if let Some((reference, name)) = shown.filter(|(reference, _)| naming.number.is_empty() && !reference.is_empty()) {
         let (number, name) = (reference.to_owned(), name.trim().to_owned());
@@ -119,7 +119,7 @@ pub fn display_name(naming: &mut Naming) {
 }
 
 /// Refuses what a spreadsheet made of a part number: 4.00638E+12 stands for many, and so does a day.
-fn undamaged(cell: &Cell) -> Result<(), String> {
+fn check_not_mangled(cell: &Cell) -> Result<(), String> {
     let is_digit = |letter: char| letter.is_ascii_digit();
     let shortened = cell.text.split_once("E+").is_some_and(|(digits, power)| {
         digits.starts_with(is_digit)
@@ -137,9 +137,9 @@ fn undamaged(cell: &Cell) -> Result<(), String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::delimited;
-    use super::super::headings::Kind as ListKind;
     use super::*;
+    use crate::delimited;
+    use crate::headings::Kind as ListKind;
 
     /// What the first row below a header calls its part.
     fn of(text: &str) -> Result<(String, String), String> {

@@ -3,7 +3,7 @@
 //! Whether a point or a comma begins the decimal places follows from the number itself, or from the others of its file.
 //! Where both can be meant the number is refused: a thousand for one is the worst that an import can do.
 
-use crate::core::decimal::{self, DecimalError};
+use counterfoil_core::decimal::{self, DecimalError};
 
 /// The most decimal places that an asset can have.
 const PLACES_MAX: u32 = 12;
@@ -82,15 +82,15 @@ impl std::fmt::Display for Decimal {
 }
 
 /// What decimal places begin with.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub enum Mark {
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DecimalMark {
     /// 0.25, and 1,234 is a thousand and more
     Point,
     /// 0,25, and 1.234 is a thousand and more
     Comma,
 }
 
-impl Mark {
+impl DecimalMark {
     fn letter(self) -> char {
         match self {
             Self::Point => '.',
@@ -115,14 +115,14 @@ pub struct Number {
 }
 
 /// A text that is a number, in its parts.
-struct Written {
+struct RawNumber {
     /// Digits, points and commas.
     digits: String,
     exponent: i64,
     unit: String,
 }
 
-impl Written {
+impl RawNumber {
     fn read(text: &str) -> Option<Self> {
         // Digits and signs as wide as an ideograph, typed with an East Asian keyboard.
         let narrow = |letter: char| match letter {
@@ -160,26 +160,28 @@ impl Written {
     }
 
     /// What its decimal places begin with, if that can be one thing only. A number without any says nothing.
-    fn mark(&self) -> Meaning {
+    fn mark(&self) -> MarkEvidence {
         let count = |letter| self.digits.matches(letter).count();
         let (mark, times) = match (self.digits.rfind('.'), self.digits.rfind(',')) {
-            (None, None) => return Meaning::Whole,
-            (Some(point), Some(comma)) => return Meaning::One(if point > comma { Mark::Point } else { Mark::Comma }),
-            (Some(_), None) => (Mark::Point, count('.')),
-            (None, Some(_)) => (Mark::Comma, count(',')),
+            (None, None) => return MarkEvidence::Whole,
+            (Some(point), Some(comma)) => {
+                return MarkEvidence::One(if point > comma { DecimalMark::Point } else { DecimalMark::Comma });
+            }
+            (Some(_), None) => (DecimalMark::Point, count('.')),
+            (None, Some(_)) => (DecimalMark::Comma, count(',')),
         };
         let (whole, places) = self.digits.rsplit_once(mark.letter()).unwrap_or_default();
         match times {
             1 if places.len() == GROUP && (1..=GROUP).contains(&whole.len()) && !whole.starts_with('0') => {
-                Meaning::Either
+                MarkEvidence::Either
             }
-            1 => Meaning::One(mark),
-            _ => Meaning::One(mark.other()),
+            1 => MarkEvidence::One(mark),
+            _ => MarkEvidence::One(mark.other()),
         }
     }
 
     /// The number with a point, if it can be read by `mark`.
-    fn plain(&self, mark: Mark) -> Option<String> {
+    fn plain(&self, mark: DecimalMark) -> Option<String> {
         let (whole, places) = self.digits.split_once(mark.letter()).unwrap_or((&self.digits, ""));
         let mut groups = whole.split(mark.other().letter());
         let first = groups.next().unwrap_or_default();
@@ -194,9 +196,9 @@ impl Written {
 
 /// What a number says of its decimal mark.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Meaning {
+enum MarkEvidence {
     Whole,
-    One(Mark),
+    One(DecimalMark),
     Either,
 }
 
@@ -232,27 +234,27 @@ pub fn without_exponent(text: &str) -> Option<String> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Style {
     /// What the user says, and nothing else then counts.
-    said: Option<Mark>,
+    said: Option<DecimalMark>,
     /// What the file's other numbers say.
-    seen: Option<Mark>,
+    seen: Option<DecimalMark>,
 }
 
 impl Style {
     /// Learns it from all numbers of a file. Between commas a point can only begin decimal places, or every such number
     /// would be in quotes.
-    pub fn of<'a>(said: Option<Mark>, separator: Option<char>, texts: impl Iterator<Item = &'a str>) -> Self {
+    pub fn of<'a>(said: Option<DecimalMark>, separator: Option<char>, texts: impl Iterator<Item = &'a str>) -> Self {
         let (mut point, mut comma) = (false, false);
-        for written in texts.filter_map(Written::read) {
+        for written in texts.filter_map(RawNumber::read) {
             match written.mark() {
-                Meaning::One(Mark::Point) => point = true,
-                Meaning::One(Mark::Comma) => comma = true,
-                Meaning::Either if separator == Some(',') && written.digits.contains('.') => point = true,
-                Meaning::Whole | Meaning::Either => {}
+                MarkEvidence::One(DecimalMark::Point) => point = true,
+                MarkEvidence::One(DecimalMark::Comma) => comma = true,
+                MarkEvidence::Either if separator == Some(',') && written.digits.contains('.') => point = true,
+                MarkEvidence::Whole | MarkEvidence::Either => {}
             }
         }
         let seen = match (point, comma) {
-            (true, false) => Some(Mark::Point),
-            (false, true) => Some(Mark::Comma),
+            (true, false) => Some(DecimalMark::Point),
+            (false, true) => Some(DecimalMark::Comma),
             _ => None,
         };
         Self { said, seen }
@@ -264,12 +266,13 @@ impl Style {
         if text.trim_start().starts_with(['-', '−', '(']) {
             return Err(format!("{text:?} is less than nothing"));
         }
-        let written = Written::read(text).ok_or_else(no_number)?;
+        let written = RawNumber::read(text).ok_or_else(no_number)?;
         let mark = match (self.said, written.mark(), self.seen) {
-            (Some(mark), _, _) | (None, Meaning::One(mark), _) | (None, Meaning::Either, Some(mark)) => mark,
-            (None, Meaning::Whole, _) => Mark::Point,
-            (None, Meaning::Either, None) => {
-                let [one, other] = [Mark::Point, Mark::Comma].map(|mark| written.plain(mark).unwrap_or_default());
+            (Some(mark), _, _) | (None, MarkEvidence::One(mark), _) | (None, MarkEvidence::Either, Some(mark)) => mark,
+            (None, MarkEvidence::Whole, _) => DecimalMark::Point,
+            (None, MarkEvidence::Either, None) => {
+                let [one, other] =
+                    [DecimalMark::Point, DecimalMark::Comma].map(|mark| written.plain(mark).unwrap_or_default());
                 return Err(format!("{text:?} can be {one} or {other}: --decimal point or --decimal comma says which"));
             }
         };
@@ -326,7 +329,7 @@ mod tests {
             let asked = value(text, others, separator).expect_err(text);
             assert!(asked.contains("can be 1234 or 1.234") || asked.contains("can be 1.234 or 1234"), "{asked}");
         }
-        let said = Style::of(Some(Mark::Comma), Some(';'), std::iter::empty());
+        let said = Style::of(Some(DecimalMark::Comma), Some(';'), std::iter::empty());
         assert_eq!(said.read("1,234").map(|number| number.value.to_string()).as_deref(), Ok("1.234"));
         assert!(said.read("12.5").is_err(), "not by a comma");
     }

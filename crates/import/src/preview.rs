@@ -3,31 +3,33 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use api::command::Body;
-use serde_json::{Value, json};
+use counterfoil_client::amounts::{format as amount, format_fine as fine_amount};
+use counterfoil_client::api::command::Body;
+use counterfoil_client::{api, dates};
 
-use super::catalogue::{Catalogue, PartKey};
-use super::identity::Parts;
-use super::known::Known;
-use super::ledger::{Step, Work, created, definition};
-use crate::cli::dates;
-use crate::cli::json::to_json;
-use crate::cli::table::{Column, amount, fine_amount, table};
-use crate::client::api;
+use crate::catalogue::{Catalogue, PartKey};
+use crate::identity::Parts;
+use crate::known::LedgerState;
+use crate::ledger::{Step, Work, created, definition};
 
 /// Components that are named of a bill of materials.
-const TOLD: usize = 4;
+const LISTED_MAX: usize = 4;
 
 /// What becomes of something.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Action {
+pub enum Action {
+    /// It does not exist and is created.
     Create,
+    /// It exists and is changed.
     Change,
+    /// It already matches the files.
     Keep,
 }
 
 impl Action {
-    fn word(self) -> &'static str {
+    /// Returns `create`, `change` or `keep`.
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
         match self {
             Self::Create => "create",
             Self::Change => "change",
@@ -36,20 +38,22 @@ impl Action {
     }
 }
 
-/// One thing that the files are about.
-struct Entry<'a> {
-    change: Action,
-    what: &'static str,
-    code: String,
-    /// As it is written in the files.
-    name: String,
-    details: String,
-    /// What would be sent.
-    sent: Vec<&'a Body>,
+/// The effect of an import on one object in the ledger.
+#[derive(Debug)]
+pub struct Entry<'a> {
+    /// Whether the object is created, changed or kept.
+    pub change: Action,
+    /// The kind of object: `currency`, `account`, `plant`, `part`, `bill of materials` or `stock`.
+    pub what: &'static str,
+    /// The asset code, account id or plant name.
+    pub code: String,
+    /// The part's name in the files.
+    pub name: String,
+    /// A human-readable summary of the change.
+    pub details: String,
+    /// The commands that would be sent.
+    pub commands: Vec<&'a Body>,
 }
-
-/// What an import would do.
-pub struct Preview<'a>(Vec<Entry<'a>>);
 
 /// Where names and scales come from.
 struct Names<'a> {
@@ -69,95 +73,57 @@ impl Names<'_> {
     }
 }
 
-impl<'a> Preview<'a> {
-    /// Of what is to be done; `open` are the counts that were not booked before, with what there is.
-    pub fn new(work: &'a Work, catalogue: &Catalogue, parts: &Parts, known: &Known, open: &[(&Step, i64)]) -> Self {
-        let names = names(work, parts, known);
-        let mut entries: Vec<Entry<'_>> = work.basics.iter().filter_map(basic).collect();
-        let asset = |step: &'a Step| match &step.body {
-            Body::CreateAsset(asset) => Some((asset.asset_id, &step.body)),
-            _ => None,
+/// Of what is to be done; `open` are the counts that were not booked before, with what there is.
+pub fn entries<'a>(
+    work: &'a Work,
+    catalogue: &Catalogue,
+    parts: &Parts,
+    known: &LedgerState,
+    open: &[(&Step, i64)],
+) -> Vec<Entry<'a>> {
+    let names = names(work, parts, known);
+    let mut entries: Vec<Entry<'_>> = work.basics.iter().filter_map(basic).collect();
+    let asset = |step: &'a Step| match &step.body {
+        Body::CreateAsset(asset) => Some((asset.asset_id, &step.body)),
+        _ => None,
+    };
+    let item = |step: &'a Step| match &step.body {
+        Body::DefineItem(item) => Some((item.asset_id, (item, &step.body))),
+        _ => None,
+    };
+    let described = |step: &'a Step| match &step.body {
+        Body::DescribeItem(said) => Some((said.asset_id, (&**said, &step.body))),
+        _ => None,
+    };
+    let described: BTreeMap<u32, (&api::DescribeItem, &Body)> = work.details.iter().filter_map(described).collect();
+    let assets: BTreeMap<u32, &Body> = work.assets.iter().filter_map(asset).collect();
+    let items: BTreeMap<u32, (&api::DefineItem, &Body)> = work.items.iter().filter_map(item).collect();
+    for (key, part) in &catalogue.parts {
+        let id = parts.ids[key];
+        let (asset, item) = (assets.get(&id), items.get(&id));
+        let change = match (asset, item) {
+            (Some(_), _) => Action::Create,
+            (None, Some(_)) => Action::Change,
+            (None, None) => Action::Keep,
         };
-        let item = |step: &'a Step| match &step.body {
-            Body::DefineItem(item) => Some((item.asset_id, (item, &step.body))),
-            _ => None,
-        };
-        let described = |step: &'a Step| match &step.body {
-            Body::DescribeItem(said) => Some((said.asset_id, (&**said, &step.body))),
-            _ => None,
-        };
-        let described: BTreeMap<u32, (&api::DescribeItem, &Body)> = work.details.iter().filter_map(described).collect();
-        let assets: BTreeMap<u32, &Body> = work.assets.iter().filter_map(asset).collect();
-        let items: BTreeMap<u32, (&api::DefineItem, &Body)> = work.items.iter().filter_map(item).collect();
-        for (key, part) in &catalogue.parts {
-            let id = parts.ids[key];
-            let (asset, item) = (assets.get(&id), items.get(&id));
-            let change = match (asset, item) {
-                (Some(_), _) => Action::Create,
-                (None, Some(_)) => Action::Change,
-                (None, None) => Action::Keep,
-            };
-            let (said, describe) = described.get(&id).copied().unzip();
-            let details =
-                item.map(|(item, _)| differences(item, said, known.items.get(&id), &names)).unwrap_or_default();
-            let sent = asset.copied().into_iter().chain(item.map(|(_, body)| *body)).chain(describe).collect();
-            entries.push(Entry {
-                change,
-                what: "part",
-                code: names.code(id).to_owned(),
-                name: part.name.clone(),
-                details,
-                sent,
-            });
-        }
-        entries.extend(bills(work, catalogue, parts, known, &names));
-        entries.extend(stock(work, &names, open));
-        Self(entries)
-    }
-
-    /// For people: what changes, and how much stays.
-    pub fn table(&self) -> String {
-        let columns = ["", "what", "code", "name", "details"].map(Column::Text);
-        let row = |entry: &Entry<'_>| {
-            let texts = [entry.change.word(), entry.what, &entry.code, &entry.name, &entry.details];
-            texts.map(str::to_owned).to_vec()
-        };
-        table(&columns, self.0.iter().map(row))
-    }
-}
-
-/// For programs. Entry by entry: of a large import all of them together would fill the memory.
-impl serde::Serialize for Preview<'_> {
-    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq(self.0.iter().map(Entry::json))
-    }
-}
-
-impl Entry<'_> {
-    fn json(&self) -> Value {
-        let mut object = json!({
-            "change": self.change.word(),
-            "what": self.what,
-            "code": self.code,
-            "name": self.name,
+        let (said, describe) = described.get(&id).copied().unzip();
+        let details = item.map(|(item, _)| differences(item, said, known.items.get(&id), &names)).unwrap_or_default();
+        let commands = asset.copied().into_iter().chain(item.map(|(_, body)| *body)).chain(describe).collect();
+        entries.push(Entry {
+            change,
+            what: "part",
+            code: names.code(id).to_owned(),
+            name: part.name.clone(),
+            details,
+            commands,
         });
-        for body in &self.sent {
-            match body {
-                Body::CreateAccount(it) => object["create_account"] = to_json(it),
-                Body::CreateAsset(it) => object["create_asset"] = to_json(it),
-                Body::DefinePlant(it) => object["define_plant"] = to_json(it),
-                Body::DefineItem(it) => object["define_item"] = to_json(it),
-                Body::DescribeItem(it) => object["describe_item"] = to_json(&**it),
-                Body::DefineBom(it) => object["define_bom"] = to_json(it),
-                Body::CountStock(it) => object["count_stock"] = to_json(it),
-                _ => {}
-            }
-        }
-        object
     }
+    entries.extend(bills(work, catalogue, parts, known, &names));
+    entries.extend(stock(work, &names, open));
+    entries
 }
 
-fn names<'a>(work: &'a Work, parts: &Parts, known: &'a Known) -> Names<'a> {
+fn names<'a>(work: &'a Work, parts: &Parts, known: &'a LedgerState) -> Names<'a> {
     let new = || created(&work.assets).chain(created(&work.basics));
     let mut codes: BTreeMap<u32, &str> = known.assets.iter().map(|(id, asset)| (*id, asset.code.as_str())).collect();
     codes.extend(new().map(|asset| (asset.asset_id, asset.code.as_str())));
@@ -178,7 +144,7 @@ fn basic(step: &Step) -> Option<Entry<'_>> {
         _ => return None,
     };
     let (name, details) = (String::new(), String::new());
-    Some(Entry { change: Action::Create, what, code, name, details, sent: vec![&step.body] })
+    Some(Entry { change: Action::Create, what, code, name, details, commands: vec![&step.body] })
 }
 
 /// How an item is to be, where it differs from what it is.
@@ -218,7 +184,13 @@ fn differences(
     details.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
-fn bills<'a>(work: &'a Work, catalogue: &Catalogue, parts: &Parts, known: &Known, names: &Names<'_>) -> Vec<Entry<'a>> {
+fn bills<'a>(
+    work: &'a Work,
+    catalogue: &Catalogue,
+    parts: &Parts,
+    known: &LedgerState,
+    names: &Names<'_>,
+) -> Vec<Entry<'a>> {
     let keys: BTreeMap<u32, &PartKey> = parts.ids.iter().map(|(key, id)| (*id, key)).collect();
     let mut entries = Vec::new();
     let mut new = BTreeSet::new();
@@ -228,9 +200,9 @@ fn bills<'a>(work: &'a Work, catalogue: &Catalogue, parts: &Parts, known: &Known
         let need = |line: &api::BomLine| {
             format!("{} {}", names.quantity(line.component_id, line.quantity), names.code(line.component_id))
         };
-        let mut needs: Vec<String> = bom.lines.iter().take(TOLD).map(need).collect();
-        if bom.lines.len() > TOLD {
-            needs.push(format!("{} more", bom.lines.len() - TOLD));
+        let mut needs: Vec<String> = bom.lines.iter().take(LISTED_MAX).map(need).collect();
+        if bom.lines.len() > LISTED_MAX {
+            needs.push(format!("{} more", bom.lines.len() - LISTED_MAX));
         }
         let (from, makes) = (dates::format(bom.from_day), names.quantity(bom.product_id, bom.output));
         entries.push(Entry {
@@ -239,7 +211,7 @@ fn bills<'a>(work: &'a Work, catalogue: &Catalogue, parts: &Parts, known: &Known
             code: names.code(bom.product_id).to_owned(),
             name: keys.get(&bom.product_id).map(|key| catalogue.parts[*key].name.clone()).unwrap_or_default(),
             details: format!("version {} from {from}, for {makes}: {}", bom.version, needs.join(", ")),
-            sent: vec![&step.body],
+            commands: vec![&step.body],
         });
     }
     for key in catalogue.boms.keys().filter(|key| !new.contains(&parts.ids[*key])) {
@@ -250,7 +222,7 @@ fn bills<'a>(work: &'a Work, catalogue: &Catalogue, parts: &Parts, known: &Known
             code,
             name,
             details: String::new(),
-            sent: Vec::new(),
+            commands: Vec::new(),
         });
     }
     entries
@@ -266,7 +238,7 @@ fn stock<'a>(work: &'a Work, names: &Names<'_>, open: &[(&Step, i64)]) -> Vec<En
         .collect();
     let entry = |step: &'a Step| {
         let Body::CountStock(count) = &step.body else { return None };
-        let (change, details, sent) = match open.get(&count.asset_id) {
+        let (change, details, commands) = match open.get(&count.asset_id) {
             None => (Action::Keep, "was counted before".to_owned(), Vec::new()),
             Some(there) => {
                 let [counted, there] =
@@ -275,7 +247,7 @@ fn stock<'a>(work: &'a Work, names: &Names<'_>, open: &[(&Step, i64)]) -> Vec<En
             }
         };
         let code = names.code(count.asset_id).to_owned();
-        Some(Entry { change, what: "stock", code, name: step.about.clone(), details, sent })
+        Some(Entry { change, what: "stock", code, name: step.about.clone(), details, commands })
     };
     work.stock.iter().filter_map(entry).collect()
 }

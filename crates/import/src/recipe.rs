@@ -5,11 +5,12 @@
 
 use std::collections::BTreeMap;
 
-use super::catalogue::{Catalogue, PartKey};
-use super::identity::Parts;
-use super::numbers::Decimal;
-use crate::cli::CliError;
-use crate::client::api;
+use counterfoil_client::api;
+
+use crate::catalogue::{Catalogue, PartKey};
+use crate::error::ImportError;
+use crate::identity::Parts;
+use crate::numbers::Decimal;
 
 /// A number as a fraction.
 #[derive(Debug, Clone, Copy)]
@@ -49,9 +50,10 @@ pub fn version(
     key: &PartKey,
     parts: &Parts,
     before: Option<&api::Bom>,
-) -> Result<api::DefineBom, CliError> {
+) -> Result<api::DefineBom, ImportError> {
     let (product, recipe) = (catalogue.parts[key].name.as_str(), &catalogue.boms[key]);
-    let wrong = |error| CliError::Check(format!("{product}, of which {} are made at once: {error}", recipe.output));
+    let wrong =
+        |error| ImportError::Invalid(format!("{product}, of which {} are made at once: {error}", recipe.output));
     let (lines, unit) = (&recipe.lines, recipe.output.at(parts.scales[key]).map_err(wrong)?);
     let output = before.map_or(unit, |before| before.output);
     let mut needs = Vec::with_capacity(lines.len());
@@ -123,23 +125,23 @@ pub fn is_the_same(version: &api::DefineBom, before: &api::Bom) -> bool {
     version.output == before.output && needs(&version.lines) == needs(&before.lines)
 }
 
-fn too_fine(product: &str, component: &str, quantity: &Decimal, scale: u32) -> CliError {
+fn too_fine(product: &str, component: &str, quantity: &Decimal, scale: u32) -> ImportError {
     let places = if scale == 0 { "whole units".to_owned() } else { format!("units of {scale} decimal places") };
     let reason =
         format!("{quantity} of {component} go into {product}, and {component} is counted in {places} for good");
-    CliError::Check(format!("{reason}: round the quantity in the file, or give the part another number there"))
+    ImportError::Invalid(format!("{reason}: round the quantity in the file, or give the part another number there"))
 }
 
-fn too_large(product: &str) -> CliError {
-    CliError::Check(format!("the bill of materials of {product} needs or yields more than can be counted"))
+fn too_large(product: &str) -> ImportError {
+    ImportError::Invalid(format!("the bill of materials of {product} needs or yields more than can be counted"))
 }
 
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;
 
-    use super::super::catalogue::{BY_NAME, Line, Part, Recipe};
     use super::*;
+    use crate::catalogue::{BY_NAME, Line, Part, Recipe};
 
     fn key(name: &str) -> PartKey {
         (BY_NAME, name.to_owned())
@@ -160,7 +162,7 @@ mod tests {
     }
 
     /// The version of a product, the first of the parts.
-    fn make(lines: &[Line], parts: &Parts, before: Option<&api::Bom>) -> Result<api::DefineBom, CliError> {
+    fn make(lines: &[Line], parts: &Parts, before: Option<&api::Bom>) -> Result<api::DefineBom, ImportError> {
         let part = |key: &PartKey| (key.clone(), Part { name: key.1.clone(), ..Part::default() });
         let recipe = Recipe { output: Decimal::ONE, lines: lines.to_vec() };
         let boms = [(key("PRODUCT"), recipe)].into();

@@ -3,19 +3,21 @@
 use std::io::{Cursor, Write as _};
 use std::path::Path;
 
-use super::catalogue::{Catalogue, PartKey};
-use super::columns::Columns;
-use super::error::FileError;
-use super::headings::Kind;
-use super::lists::{self, List, Said};
-use super::table::{self, Reading};
+use crate::catalogue::{Catalogue, PartKey};
+use crate::columns::Columns;
+use crate::error::FileError;
+use crate::files::merge;
+use crate::headings::Kind;
+use crate::lists::{self, List, ListOptions};
+use crate::source::{self, ReadOptions};
 
-fn said(product: Option<&str>) -> Said {
-    Said { product: product.map(str::to_owned), decimal: None, currency: "USD".to_owned() }
+fn said(product: Option<&str>) -> ListOptions {
+    ListOptions { product: product.map(str::to_owned), decimal: None, currency: "USD".to_owned() }
 }
 
-fn list(bytes: &[u8], kind: Kind, said: &Said) -> Result<List, FileError> {
-    let (table, columns) = table::read(bytes, &Reading::default(), |table| Columns::find(table, kind, &Vec::new()))?;
+fn list(bytes: &[u8], kind: Kind, said: &ListOptions) -> Result<List, FileError> {
+    let (table, columns) =
+        source::read(bytes, &ReadOptions::default(), |table| Columns::find(table, kind, &Vec::new()))?;
     lists::read(&table, &columns, said)
 }
 
@@ -23,7 +25,7 @@ fn list(bytes: &[u8], kind: Kind, said: &Said) -> Result<List, FileError> {
 fn catalogue(boms: &[&[u8]], stocks: &[&[u8]], product: Option<&str>) -> Catalogue {
     let of = |kind| move |bytes: &&[u8]| (Path::new("file"), list(bytes, kind, &said(product)).expect("a list"));
     let lists = boms.iter().map(of(Kind::Bill)).chain(stocks.iter().map(of(Kind::Stock))).collect();
-    super::gather(lists, product).expect("a catalogue")
+    merge(lists, product).expect("a catalogue")
 }
 
 /// Each bill of materials on a line: `PUMP = 2 Bearing + 1 Seal`.
@@ -170,7 +172,7 @@ fn a_list_that_a_person_keeps_is_read_with_all_that_stands_around_it() {
     euro.currency = "EUR".to_owned();
     let list = list(&western, Kind::Bill, &euro).expect("a list");
     assert_eq!(list.notes, ["line 8 is a sum and was left out"]);
-    let lamp = super::gather(vec![(Path::new("lampe.csv"), list)], None).expect("a catalogue");
+    let lamp = merge(vec![(Path::new("lampe.csv"), list)], None).expect("a catalogue");
     assert_eq!(bills(&lamp), ["Lampe = 0.25 Blech, 2 mm + 1202 Schraube"]);
     let dollars = super::tests::list(&western, Kind::Bill, &said(Some("Lampe"))).expect_err("another currency");
     assert!(dollars.to_string().contains("--currency EUR"), "{dollars}");
@@ -253,8 +255,8 @@ fn a_workbook_is_read_from_the_sheet_that_has_parts() {
     let two = workbook(&[("Left", parts), ("Right", parts)]);
     let refused = list(&two, Kind::Bill, &said(Some("DOOR"))).expect_err("which one?");
     assert_eq!(refused, FileError::Sheets("Left, Right".to_owned()));
-    let reading = Reading { sheet: Some("Right"), ..Reading::default() };
-    let right = table::read(&two, &reading, |table| Columns::find(table, Kind::Bill, &Vec::new())).expect("a sheet");
+    let reading = ReadOptions { sheet: Some("Right"), ..ReadOptions::default() };
+    let right = source::read(&two, &reading, |table| Columns::find(table, Kind::Bill, &Vec::new())).expect("a sheet");
     assert_eq!(right.0.sheet, "Right");
     assert!(
         list(b"PK\x03\x04 and no workbook", Kind::Bill, &said(None))
@@ -268,7 +270,7 @@ fn lists_that_contradict_each_other_are_refused() {
         let lists = boms
             .iter()
             .map(|text| (Path::new("file"), list(text.as_bytes(), Kind::Bill, &said(Some("X"))).expect("a list")));
-        super::gather(lists.collect(), None).map(|catalogue| bills(&catalogue)).map_err(|error| error.to_string())
+        merge(lists.collect(), None).map(|catalogue| bills(&catalogue)).map_err(|error| error.to_string())
     };
     let (one, other) = ("Assembly,Part,Qty\nARM,TUBE,1\n", "Assembly,Part,Qty\nLEG,ARM,1\nARM,TUBE,1\n");
     assert_eq!(gather(&[one, other]), Ok(vec!["ARM = 1 TUBE".to_owned(), "LEG = 1 ARM".to_owned()]), "stands in both");

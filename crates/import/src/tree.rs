@@ -3,27 +3,26 @@
 
 use std::collections::BTreeMap;
 
-use super::columns::Columns;
-use super::error::FileError;
-use super::headings::Field;
-use super::lists::{Need, Reader};
-use super::naming::Naming;
-use super::table::Row;
+use crate::columns::Columns;
+use crate::error::FileError;
+use crate::headings::Field;
+use crate::naming::PartName;
+use crate::table::Row;
 
 /// Assemblies with what they need. The one without a name is what the whole list makes.
-pub type Assemblies = Vec<(Option<Naming>, Vec<Need>)>;
+pub type Assemblies<T> = Vec<(Option<PartName>, Vec<T>)>;
 
 /// What each assembly of a list needs.
-pub fn assemblies(
-    reader: &Reader<'_>,
+pub fn assemblies<T>(
     columns: &Columns,
-    entries: Vec<(&Row, Need)>,
+    entries: Vec<(&Row, T)>,
+    part_of: impl Fn(&T) -> PartName,
     has_product: bool,
-) -> Result<Assemblies, FileError> {
-    let (rows, entries): (Vec<&Row>, Vec<Need>) = entries.into_iter().unzip();
-    let names: Vec<Naming> = entries.iter().map(|need| need.part.clone()).collect();
-    let mut needs: BTreeMap<Option<usize>, Vec<Need>> = BTreeMap::new();
-    for (need, parent) in entries.into_iter().zip(parents(reader, columns, &rows)?) {
+) -> Result<Assemblies<T>, FileError> {
+    let (rows, entries): (Vec<&Row>, Vec<T>) = entries.into_iter().unzip();
+    let names: Vec<PartName> = entries.iter().map(part_of).collect();
+    let mut needs: BTreeMap<Option<usize>, Vec<T>> = BTreeMap::new();
+    for (need, parent) in entries.into_iter().zip(parents(columns, &rows)?) {
         needs.entry(parent).or_default().push(need);
     }
     // One part above all others is the product itself, unless another is named.
@@ -35,35 +34,31 @@ pub fn assemblies(
 }
 
 /// The place of the row that each one stands below.
-fn parents(reader: &Reader<'_>, columns: &Columns, rows: &[&Row]) -> Result<Vec<Option<usize>>, FileError> {
+fn parents(columns: &Columns, rows: &[&Row]) -> Result<Vec<Option<usize>>, FileError> {
     let item = |row: &Row| columns.cell(row, Field::ItemNumber).text.trim_end_matches('.').to_owned();
     let level = |row: &Row| columns.cell(row, Field::Level).text.trim_start_matches('.').to_owned();
     if rows.iter().any(|row| item(row).contains('.')) {
-        return by_items(reader, rows, item);
+        return by_items(columns, rows, item);
     }
     if rows.first().is_some_and(|first| rows.iter().any(|row| level(row) != level(first))) {
-        return by_levels(reader, rows, level);
+        return by_levels(columns, rows, level);
     }
     let unnumbered = rows.iter().find(|row| item(row).is_empty());
     if let Some(row) = unnumbered.filter(|_| rows.iter().any(|row| !item(row).is_empty())) {
         // Some programs do not number the parts of an assembly, and move their names to the right.
         let reason =
             "is empty, and other lines have one: number the parts of an assembly 1.1, 1.2, or remove the column";
-        return Err(reader.value(row, Field::ItemNumber, reason));
+        return Err(columns.invalid(row, Field::ItemNumber, reason));
     }
     Ok(vec![None; rows.len()])
 }
 
-fn by_items(
-    reader: &Reader<'_>,
-    rows: &[&Row],
-    item: impl Fn(&Row) -> String,
-) -> Result<Vec<Option<usize>>, FileError> {
+fn by_items(columns: &Columns, rows: &[&Row], item: impl Fn(&Row) -> String) -> Result<Vec<Option<usize>>, FileError> {
     let mut places: BTreeMap<String, usize> = BTreeMap::new();
     let mut parents = Vec::with_capacity(rows.len());
     for (place, row) in rows.iter().enumerate() {
         let item = item(row);
-        let wrong = |reason: String| reader.value(row, Field::ItemNumber, reason);
+        let wrong = |reason: String| columns.invalid(row, Field::ItemNumber, reason);
         let parent = match item.rsplit_once('.') {
             None => None,
             Some((above, _)) => {
@@ -81,7 +76,7 @@ fn by_items(
 }
 
 fn by_levels(
-    reader: &Reader<'_>,
+    columns: &Columns,
     rows: &[&Row],
     level: impl Fn(&Row) -> String,
 ) -> Result<Vec<Option<usize>>, FileError> {
@@ -91,7 +86,7 @@ fn by_levels(
     let mut highest = None;
     for (place, row) in rows.iter().enumerate() {
         let text = level(row);
-        let wrong = |reason: String| reader.value(row, Field::Level, reason);
+        let wrong = |reason: String| columns.invalid(row, Field::Level, reason);
         let level: u32 = text.parse().map_err(|_| wrong(format!("{text:?} is not a level")))?;
         while above.last().is_some_and(|(other, _)| *other >= level) {
             above.pop();

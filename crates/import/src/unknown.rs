@@ -2,18 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::catalogue::{Catalogue, INVENTREE, PartKey, alike};
-use super::codes::written;
-use super::identity::{Parts, is_made};
-use super::known::Known;
-use crate::cli::CliError;
+use crate::catalogue::{Catalogue, INVENTREE, PartKey, alike};
+use crate::codes::written;
+use crate::error::ImportError;
+use crate::identity::{Parts, is_made};
+use crate::known::LedgerState;
 
 /// How many are named in a message.
-const TOLD: usize = 10;
+const LISTED_MAX: usize = 10;
 
 /// What to do with them.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub enum Unknown {
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum UnknownParts {
     /// They are new parts
     Add,
     /// They are left out
@@ -27,15 +27,15 @@ pub enum Unknown {
 pub fn settle(
     catalogue: &mut Catalogue,
     parts: &mut Parts,
-    known: &Known,
-    choice: Option<Unknown>,
-) -> Result<(), CliError> {
+    known: &LedgerState,
+    choice: Option<UnknownParts>,
+) -> Result<(), ImportError> {
     let is_there = |key: &PartKey, parts: &Parts| known.assets.contains_key(&parts.ids[key]);
     let listed: Vec<PartKey> =
         catalogue.parts.iter().filter(|(_, part)| part.only_in_stock.is_some()).map(|(key, _)| key.clone()).collect();
-    let mut strangers: Vec<PartKey> =
+    let mut unmatched: Vec<PartKey> =
         listed.iter().filter(|key| key.0 != INVENTREE && !is_there(key, parts)).cloned().collect();
-    if strangers.is_empty() {
+    if unmatched.is_empty() {
         return Ok(());
     }
     let mut codes: BTreeMap<String, Vec<u32>> = BTreeMap::new();
@@ -43,7 +43,7 @@ pub fn settle(
         codes.entry(alike(&asset.code)).or_default().push(asset.asset_id);
     }
     let mut taken: BTreeSet<u32> = parts.ids.values().copied().collect();
-    strangers.retain(|key| {
+    unmatched.retain(|key| {
         let part = &catalogue.parts[key];
         let texts = [&part.number, &part.name].map(|text| alike(&written(text)));
         let found: BTreeSet<u32> = texts.iter().filter_map(|text| codes.get(text)).flatten().copied().collect();
@@ -57,36 +57,36 @@ pub fn settle(
         catalogue.notes.push(format!("{} of the stock was taken for {}", part.name, asset.code));
         false
     });
-    let brings_its_parts = catalogue.boms.is_empty() && strangers.len() == listed.len();
+    let brings_its_parts = catalogue.boms.is_empty() && unmatched.len() == listed.len();
     match choice {
-        None if strangers.is_empty() || brings_its_parts => {}
-        None => return Err(ask(catalogue, &strangers)),
-        Some(Unknown::Add) => {}
-        Some(Unknown::Skip) => {
-            for key in &strangers {
+        None if unmatched.is_empty() || brings_its_parts => {}
+        None => return Err(ask(catalogue, &unmatched)),
+        Some(UnknownParts::Add) => {}
+        Some(UnknownParts::Skip) => {
+            for key in &unmatched {
                 catalogue.parts.remove(key);
             }
             catalogue
                 .notes
-                .push(format!("{} parts of the stock that nothing is made of were left out", strangers.len()));
+                .push(format!("{} parts of the stock that nothing is made of were left out", unmatched.len()));
         }
     }
     Ok(())
 }
 
-fn ask(catalogue: &Catalogue, strangers: &[PartKey]) -> CliError {
+fn ask(catalogue: &Catalogue, unmatched: &[PartKey]) -> ImportError {
     let told = |key: &PartKey| {
         let part = &catalogue.parts[key];
         format!("{} (line {})", part.name, part.only_in_stock.unwrap_or_default())
     };
-    let mut names: Vec<String> = strangers.iter().take(TOLD).map(told).collect();
-    if strangers.len() > TOLD {
-        names.push(format!("{} more", strangers.len() - TOLD));
+    let mut names: Vec<String> = unmatched.iter().take(LISTED_MAX).map(told).collect();
+    if unmatched.len() > LISTED_MAX {
+        names.push(format!("{} more", unmatched.len() - LISTED_MAX));
     }
     let reason = format!(
         "no bill of materials and no item knows these parts of the stock: {}. \"add\" takes them as new parts, \"skip\" \
          leaves them out",
         names.join(", ")
     );
-    CliError::Usage { option: "--unknown-parts", reason }
+    ImportError::InvalidOption { option: "--unknown-parts", reason }
 }

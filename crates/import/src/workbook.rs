@@ -5,19 +5,20 @@ use std::io::Cursor;
 
 use calamine::{Data, DataRef, Reader as _, SheetType, SheetVisible, Sheets, Xls, Xlsx};
 
-use super::error::FileError;
-use super::numbers;
-use super::table::{CELLS_MAX, COLUMNS_MAX, Cell, Kind, ROWS_MAX, Row, Table};
+use crate::error::FileError;
+use crate::limits::{CELLS_MAX, COLUMNS_MAX, ROWS_MAX};
+use crate::numbers;
+use crate::table::{Cell, Kind, Row, Table};
 
 /// What the files of a workbook may take when they are unpacked.
 const UNPACKED_BYTES_MAX: u64 = 1 << 30;
 /// How ZIP files begin, and with them XLSX and ODS; and how XLS does.
 const BEGINNINGS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"];
 /// Digits of a number that spreadsheets show. Those behind come from counting in binary.
-const DIGITS_SHOWN: usize = 15;
+const DISPLAY_DIGITS: usize = 15;
 
 /// Whether these are the bytes of a workbook.
-pub fn is_one(bytes: &[u8]) -> bool {
+pub fn is_workbook(bytes: &[u8]) -> bool {
     BEGINNINGS.iter().any(|beginning| bytes.starts_with(beginning))
 }
 
@@ -127,7 +128,7 @@ fn read(value: &Data) -> Cell {
 
 /// A number as a spreadsheet shows it: 0.3, and not 0.30000000000000004.
 fn shown(number: f64) -> String {
-    let written = format!("{number:.*e}", DIGITS_SHOWN - 1);
+    let written = format!("{number:.*e}", DISPLAY_DIGITS - 1);
     numbers::without_exponent(&written).unwrap_or(written)
 }
 

@@ -190,7 +190,7 @@ async fn say_what_is_left(context: &Context, name: &str, result: &api::CommandRe
         return Err(CliError::Check(format!("{name} is suspended, but {reason}")));
     }
     let sequence = result.position.map_or(0, |position| position.sequence);
-    let events = context.events_from(sequence).await?;
+    let events = context.client.record_events(sequence).await?;
     let told = events.into_iter().find_map(|event| match event.body {
         Some(api::event::Body::PrincipalSuspended(told)) => Some(told),
         _ => None,

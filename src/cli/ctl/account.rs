@@ -1,9 +1,9 @@
 //! `ctl account`.
 
 use super::pages::PageArgs;
+use super::values::parse;
 use super::{Context, Fresh, Key, print, words};
 use crate::cli::CliError;
-use crate::cli::names::parse;
 use crate::cli::table::{Column, amount, table};
 use crate::client::{api, id_from_hex, id_to_bytes, id_to_hex};
 

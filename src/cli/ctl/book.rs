@@ -2,9 +2,9 @@
 
 use super::{Context, Fresh, print};
 use crate::cli::CliError;
-use crate::cli::names::Market;
 use crate::cli::table::{Column, table};
 use crate::client::api;
+use crate::client::names::Market;
 use api::stream_book_response::Update;
 
 /// The most levels that the API gives.

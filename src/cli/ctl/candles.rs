@@ -4,9 +4,9 @@ use super::pages::PageArgs;
 use super::posting::Period;
 use super::{Context, Fresh, print, words};
 use crate::cli::CliError;
-use crate::cli::names::Market;
 use crate::cli::table::{Column, time};
 use crate::client::api;
+use crate::client::names::Market;
 
 /// How long a candle is.
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]

@@ -1,12 +1,11 @@
 //! `ctl inventory disassemble`.
 
-use std::collections::BTreeMap;
-
 use super::inventory::Goods;
 use super::production::material;
 use super::{Context, Key};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::cli::CliError;
+use crate::client::bom::{self, BomError};
+use crate::client::{api, dates};
 
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("parts").required(true))]
@@ -29,7 +28,12 @@ pub struct Disassemble {
 pub async fn run(context: &mut Context, asked: Disassemble) -> Result<(), CliError> {
     let (location_id, component_id, quantity) = asked.goods.read(context).await?;
     let mut recovered = match asked.as_made_on {
-        Some(day) => parts(context, component_id, quantity, day).await?,
+        Some(day) => {
+            bom::components(&context.client, component_id, quantity, day).await.map_err(|error| match error {
+                BomError::Client(error) => CliError::Client(error),
+                error => CliError::Usage { option: "--quantity", reason: error.to_string() },
+            })?
+        }
         None => Vec::new(),
     };
     for text in &asked.recovered {
@@ -39,27 +43,4 @@ pub async fn run(context: &mut Context, asked: Disassemble) -> Result<(), CliErr
     context
         .execute(asked.key, api::command::Body::Disassemble(api::Disassemble { location_id, product, recovered }))
         .await
-}
-
-/// What is in a quantity of a product, rounded down. A phantom is never stocked: its parts stand in its place.
-async fn parts(context: &Context, product_id: u32, quantity: u64, day: i32) -> Result<Vec<api::Material>, CliError> {
-    let too_many = || CliError::Usage { option: "--quantity", reason: "has more parts than can be counted".to_owned() };
-    let mut parts: BTreeMap<u32, u64> = BTreeMap::new();
-    // Level by level, so that a phantom which many lines name is opened once for all of them.
-    let mut level = BTreeMap::from([(product_id, quantity)]);
-    while !level.is_empty() {
-        for (product_id, quantity) in std::mem::take(&mut level) {
-            let key = Some(api::get_bom_request::Key::OnDay(day));
-            let bom = context.client.get_bom(api::GetBomRequest { product_id, key, consistency: None }).await?.bom;
-            let bom = bom.unwrap_or_default();
-            for line in bom.lines.iter().filter(|line| !line.optional) {
-                let is_phantom = context.names.item(line.component_id).await?.phantom;
-                let sum = if is_phantom { &mut level } else { &mut parts }.entry(line.component_id).or_default();
-                let more = (u128::from(line.quantity) * u128::from(quantity)).checked_div(bom.output.into());
-                *sum = more.and_then(|more| u64::try_from(more + u128::from(*sum)).ok()).ok_or_else(too_many)?;
-            }
-        }
-    }
-    let some = parts.into_iter().filter(|(_, quantity)| *quantity > 0);
-    Ok(some.map(|(component_id, quantity)| api::Material { component_id, quantity, lot: String::new() }).collect())
 }

@@ -9,10 +9,9 @@ use serde_json::{Map, Value};
 
 use super::Context;
 use super::production::weekdays;
-use crate::cli::dates;
-use crate::cli::names::Market;
 use crate::cli::table::{amount, fine_amount, time};
-use crate::client::api;
+use crate::client::names::Market;
+use crate::client::{api, dates};
 
 type Fields = Map<String, Value>;
 

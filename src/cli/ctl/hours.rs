@@ -2,20 +2,14 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use chrono::{
-    DateTime, Datelike as _, Days, LocalResult, NaiveDate, NaiveTime, TimeDelta, TimeZone as _, Utc, Weekday,
-};
+use chrono::{DateTime, NaiveDate, NaiveTime, Utc, Weekday};
 use chrono_tz::Tz;
 
-use super::words::{self, Phase};
-use super::{Context, Fresh, Key, print};
+use super::{Context, Fresh, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, time};
 use crate::client::api;
-use crate::core::command::SetMarketSchedule;
-
-/// What is set where no end is named.
-const DAYS: u64 = 366;
+use crate::client::calendar::{CalendarError, TradingHours};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -87,51 +81,25 @@ fn changes(
     (open, close): (NaiveTime, NaiveTime),
     now: DateTime<Utc>,
 ) -> Result<Vec<api::PhaseChange>, CliError> {
-    let wrong = |option, reason: &str| CliError::Usage { option, reason: reason.to_owned() };
-    let [before_open, before_close] =
-        [args.opening_auction, args.closing_auction].map(|it| TimeDelta::minutes(it.into()));
-    if close - open <= before_close {
-        return Err(wrong("--close", "it has to close after it opens, and after its closing auction begins"));
-    }
-    let today = now.with_timezone(&args.zone).date_naive();
-    let last = args.until.unwrap_or(today + Days::new(DAYS));
-    let mut changes = Vec::new();
-    for day in today.iter_days().take_while(|day| *day <= last) {
-        if !args.days.contains(&day.weekday()) || args.holiday.contains(&day) {
-            continue;
-        }
-        let [opens, closes] = [open, close].map(|clock| day.and_time(clock));
-        let mut add = |at: chrono::NaiveDateTime, phase: Phase| {
-            let at = match args.zone.from_local_datetime(&at) {
-                LocalResult::Single(at) | LocalResult::Ambiguous(at, _) => at,
-                LocalResult::None => return Err(wrong("--zone", &format!("clocks skip {at} there"))),
-            };
-            if at > now {
-                let time = at.timestamp_nanos_opt().and_then(|time| u64::try_from(time).ok());
-                let Some(time) = time else { return Err(wrong("--until", "no clock reaches this day")) };
-                changes.push(api::PhaseChange { time, phase: phase.into() });
-            }
-            Ok(())
+    let hours = TradingHours {
+        open,
+        close,
+        zone: args.zone,
+        opening_auction_minutes: args.opening_auction,
+        closing_auction_minutes: args.closing_auction,
+        weekdays: args.days.clone(),
+        holidays: args.holiday.clone(),
+        last_day: args.until,
+    };
+    hours.phase_changes(now).map_err(|error| {
+        let option = match error {
+            CalendarError::ClosesTooEarly => "--close",
+            CalendarError::SkippedTime(_) => "--zone",
+            CalendarError::AuctionOverlaps => "--opening-auction",
+            _ => "--until",
         };
-        if args.opening_auction > 0 {
-            add(opens - before_open, Phase::Auction)?;
-        }
-        add(opens, Phase::Continuous)?;
-        if args.closing_auction > 0 {
-            add(closes - before_close, Phase::Auction)?;
-        }
-        add(closes, Phase::Closed)?;
-        if changes.len() > SetMarketSchedule::CHANGES_MAX {
-            return Err(wrong(
-                "--until",
-                &format!("the ledger keeps {} changes of phase: name an earlier day", SetMarketSchedule::CHANGES_MAX),
-            ));
-        }
-    }
-    if !changes.is_sorted_by(|one, next| one.time < next.time) {
-        return Err(wrong("--opening-auction", "it begins before the market has closed the day before"));
-    }
-    if changes.is_empty() { Err(wrong("--until", "the market never opens until then")) } else { Ok(changes) }
+        CliError::Usage { option, reason: error.to_string() }
+    })
 }
 
 async fn show(context: &mut Context, market: &str, fresh: Fresh) -> Result<(), CliError> {

@@ -1,12 +1,11 @@
 //! `ctl inventory`.
 
 use super::pages::PageArgs;
+use super::values::{above_zero, in_units};
 use super::{Context, Fresh, Key, disassembly, lots, policies, print, stock_value, words};
-use crate::cli::names::above_zero;
-use crate::cli::quantities::in_units;
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table, time};
-use crate::cli::{CliError, dates};
-use crate::client::{api, id_to_hex};
+use crate::client::{api, dates, id_to_hex};
 use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
@@ -194,7 +193,7 @@ pub struct Reason {
 
 impl Place {
     async fn asset(&self, context: &mut Context) -> Result<api::Asset, CliError> {
-        context.names.asset(&self.asset).await
+        Ok(context.names.asset(&self.asset).await?)
     }
 }
 
@@ -202,7 +201,7 @@ impl Goods {
     /// Location, item and quantity.
     pub async fn read(&self, context: &mut Context) -> Result<(u64, u32, u64), CliError> {
         let asset = self.place.asset(context).await?;
-        Ok((self.place.location, asset.asset_id, context.names.quantity("--quantity", &self.quantity, &asset).await?))
+        Ok((self.place.location, asset.asset_id, context.quantity("--quantity", &self.quantity, &asset).await?))
     }
 }
 
@@ -236,7 +235,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Count { place, counted, lot: Lot { lot }, reason: Reason { reason }, key } => {
             let asset = place.asset(context).await?;
-            let counted = context.names.quantity_or_zero("--counted", &counted, &asset).await?;
+            let counted = context.quantity_or_zero("--counted", &counted, &asset).await?;
             let (location_id, asset_id) = (place.location, asset.asset_id);
             let body = Body::CountStock(api::CountStock { location_id, asset_id, counted, lot, reason });
             context.execute(key, body).await

@@ -2,9 +2,9 @@
 
 use super::pages::PageArgs;
 use super::{Context, Fresh, Key, print, words};
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table, time};
-use crate::cli::{CliError, dates};
-use crate::client::{api, id_to_bytes, random_id};
+use crate::client::{api, dates, id_to_bytes, random_id};
 use api::command::Body;
 use api::set_lot::Change;
 

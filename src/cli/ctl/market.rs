@@ -1,10 +1,10 @@
 //! `ctl market`.
 
 use super::pages::PageArgs;
+use super::values::positive;
 use super::words::{self, Phase};
 use super::{Context, Fresh, Key, candles, hours, print};
 use crate::cli::CliError;
-use crate::cli::names::positive;
 use crate::cli::table::{Column, list};
 use crate::client::api;
 use crate::core::command::PriceBands;

@@ -1,7 +1,8 @@
 //! `counterfoil ctl`: everything that the API does, for people and for scripts.
 //!
 //! People read tables and decimals of each asset's scale; `--output json` prints the API's own
-//! messages, with integers in the smallest unit. Assets and markets are named by code or by id (see `names`).
+//! messages, with integers in the smallest unit. Assets and markets are named by code or by id (see
+//! [`crate::client::names`]).
 
 mod access;
 mod account;
@@ -28,6 +29,7 @@ mod send;
 mod stock_value;
 mod trade;
 mod transfer;
+mod values;
 mod watch;
 mod words;
 
@@ -37,12 +39,11 @@ use clap::{Subcommand, ValueEnum};
 use prost::Message;
 use serde_json::Value;
 
-pub use self::production::PartsFileError;
 use super::args::Connection;
 use super::json::to_json;
-use super::names::Names;
 use super::table::Sheet;
 use super::{CliError, block_on, workbook};
+use crate::client::names::Names;
 use crate::client::{Client, api, id_from_hex};
 use crate::core::types::CommandId;
 

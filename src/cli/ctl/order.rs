@@ -3,12 +3,12 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use super::pages::PageArgs;
+use super::values::{parse, positive};
 use super::words::{self, SelfTradePrevention, Side, TimeInForce};
 use super::{Context, Fresh, Key, print, trade};
-use crate::cli::names::{parse, positive};
+use crate::cli::CliError;
 use crate::cli::table::Column;
-use crate::cli::{CliError, dates};
-use crate::client::{api, id_from_hex, id_to_bytes, id_to_hex};
+use crate::client::{api, dates, id_from_hex, id_to_bytes, id_to_hex};
 use crate::core::decimal::DecimalError;
 use api::command::Body;
 
@@ -176,9 +176,8 @@ impl Expiry {
     /// In nanoseconds since the Unix epoch; 0 for never.
     pub fn nanoseconds(&self) -> Result<u64, CliError> {
         match (&self.expires_at, self.expires_in) {
-            (Some(text), _) if text.contains(DATE_SIGNS) => {
-                dates::parse_time(text).map_err(|reason| CliError::Usage { option: EXPIRES_AT, reason })
-            }
+            (Some(text), _) if text.contains(DATE_SIGNS) => dates::parse_time(text)
+                .map_err(|error| CliError::Usage { option: EXPIRES_AT, reason: error.to_string() }),
             (Some(text), _) => parse(EXPIRES_AT, text, NANOSECOND_SCALE).map_err(|error| match error {
                 CliError::Decimal { source: DecimalError::Overflow, .. } => {
                     let reason = format!("{text} seconds since 1970 are too many: are they milliseconds?");
@@ -268,8 +267,8 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
     use api::new_order::Pricing;
     let market = context.names.market(&place.market).await?;
     let pricing = match (&place.limit, &place.worst, &place.budget) {
-        (Some(limit), _, _) => Pricing::LimitPrice(market.parse_price("--limit", limit)?),
-        (_, Some(worst), _) => Pricing::WorstPrice(market.parse_price("--worst", worst)?),
+        (Some(limit), _, _) => Pricing::LimitPrice(positive("--limit", limit, market.quote.scale)?),
+        (_, Some(worst), _) => Pricing::WorstPrice(positive("--worst", worst, market.quote.scale)?),
         (_, _, Some(budget)) => Pricing::QuoteBudget(positive("--budget", budget, market.quote.scale)?),
         (None, None, None) => {
             return Err(CliError::Usage {
@@ -281,12 +280,12 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
     // An end makes a limit order good till date. A market order ends at once.
     let ends = place.expiry.is_given() && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
     let time_in_force = place.tif.or(ends.then_some(TimeInForce::Gtd));
-    let price = |option, text: Option<String>| text.map_or(Ok(0), |text| market.parse_price(option, &text));
+    let price = |option, text: Option<String>| text.map_or(Ok(0), |text| positive(option, &text, market.quote.scale));
     let order = api::NewOrder {
         account_id: place.account,
         market_id: market.market.market_id,
         side: place.side.into(),
-        quantity: market.parse_quantity("--quantity", &place.quantity)?,
+        quantity: positive("--quantity", &place.quantity, market.base.scale)?,
         pricing: Some(pricing),
         time_in_force: time_in_force.map_or(0, Into::into),
         expires_at: place.expiry.nanoseconds()?,
@@ -294,7 +293,7 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
         self_trade_prevention: place.stp.map_or(0, Into::into),
         display_quantity: place
             .display
-            .map(|display| market.parse_quantity("--display", &display))
+            .map(|display| positive("--display", &display, market.base.scale))
             .transpose()?
             .unwrap_or(0),
         stop_price: price("--stop", place.stop)?,
@@ -321,14 +320,14 @@ async fn replace(
     let now = context.client.get_order(request).await?.order.unwrap_or_default();
     let market = context.names.market_by_id(now.market_id).await?;
     let quantity = match quantity {
-        Some(quantity) => market.parse_quantity("--quantity", quantity)?,
+        Some(quantity) => positive("--quantity", quantity, market.base.scale)?,
         None => quantity_before(context, key, &now).await?.unwrap_or(now.quantity),
     };
     let replace = api::ReplaceOrder {
         account_id: order.account,
         order: Some(named),
         quantity,
-        limit_price: limit.map(|limit| market.parse_price("--limit", limit)).transpose()?.unwrap_or(0),
+        limit_price: limit.map(|limit| positive("--limit", limit, market.quote.scale)).transpose()?.unwrap_or(0),
     };
     context.execute(key, Body::ReplaceOrder(replace)).await
 }
@@ -340,7 +339,7 @@ async fn quantity_before(context: &Context, key: Key, order: &api::Order) -> Res
     let Some(position) = answered.filter(|result| result.rejection == 0).and_then(|result| result.position) else {
         return Ok(None);
     };
-    let events = context.events_from(position.sequence).await?;
+    let events = context.client.record_events(position.sequence).await?;
     Ok(events.into_iter().find_map(|event| match event.body {
         Some(api::event::Body::OrderReplaced(replaced)) if replaced.order_id == order.order_id => {
             Some(replaced.quantity)

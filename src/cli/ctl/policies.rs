@@ -69,11 +69,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 async fn set(context: &mut Context, keep: Keep) -> Result<(), CliError> {
     let plant_id = context.names.plant(&keep.plant).await?.plant_id;
     let item = context.names.asset(&keep.item).await?;
-    let names = &context.names;
     let policy = api::StockPolicy {
-        safety_stock: names.quantity_or_zero("--safety-stock", &keep.safety_stock, &item).await?,
-        reorder_point: names.quantity_or_zero("--reorder-point", &keep.reorder_point, &item).await?,
-        maximum: names.quantity_or_zero("--maximum", &keep.maximum, &item).await?,
+        safety_stock: context.quantity_or_zero("--safety-stock", &keep.safety_stock, &item).await?,
+        reorder_point: context.quantity_or_zero("--reorder-point", &keep.reorder_point, &item).await?,
+        maximum: context.quantity_or_zero("--maximum", &keep.maximum, &item).await?,
         from_location_id: keep.from.unwrap_or_default(),
         lead_days: keep.lead_days,
     };

@@ -4,9 +4,9 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use super::pages::PageArgs;
 use super::{Context, Fresh};
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount, time};
-use crate::cli::{CliError, dates};
-use crate::client::{api, id_to_hex};
+use crate::client::{api, dates, id_to_hex};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -49,7 +49,7 @@ impl Period {
 }
 
 /// Reads a time, or a date, which is when it begins.
-pub fn moment(text: &str) -> Result<u64, String> {
+pub fn moment(text: &str) -> Result<u64, dates::DateError> {
     match dates::parse(text) {
         Ok(_) => dates::parse_time(&format!("{}T00:00:00Z", text.trim())),
         Err(_) => dates::parse_time(text),

@@ -1,12 +1,11 @@
 //! Sending a command, and printing what became of it.
 
-use tonic::Code;
-
 use super::{Context, Key, print, words};
 use crate::cli::CliError;
-use crate::cli::names::Market;
 use crate::cli::table::{Column, amount, list, table, time};
+use crate::client::names::Market;
 use crate::client::{ClientError, api, id_to_bytes, id_to_hex, random_id};
+use crate::core::types::CommandId;
 
 /// Materials that an error names: a work order can lack hundreds.
 const LACKING_TOLD: usize = 5;
@@ -40,6 +39,18 @@ fn item_of(body: &api::command::Body) -> Option<u32> {
     })
 }
 
+/// Converts the error of sending the command `id`. After a timeout the command may have been applied, so the message tells
+/// the user to retry with the same id: a new id could apply it twice.
+pub fn send_error(error: ClientError, id: CommandId) -> CliError {
+    match error {
+        ClientError::Deadline { .. } => CliError::Check(format!(
+            "{error}; to be sure, send the same again with --id {}",
+            id_to_hex(&id_to_bytes(id))
+        )),
+        error => error.into(),
+    }
+}
+
 impl Context {
     /// Carries out a command and prints its result; a rejection is a failure, with its own exit code.
     pub async fn execute(&mut self, key: Key, body: api::command::Body) -> Result<(), CliError> {
@@ -55,15 +66,15 @@ impl Context {
         let id = key.id.unwrap_or_else(random_id);
         let item = item_of(&body);
         let command = api::Command { id: id_to_bytes(id), linked: false, body: Some(body) };
-        let result = self.client.execute(command).await.map_err(|error| match error {
-            // It may have been carried out: under a new id it would be once more.
-            ClientError::Deadline { .. } => CliError::Check(format!(
-                "{error}; to be sure, send the same again with --id {}",
-                id_to_hex(&id_to_bytes(id))
-            )),
-            error => error.into(),
-        })?;
-        let printed = self.print_outcome(&result).await;
+        let result = self.client.execute(command).await.map_err(|error| send_error(error, id))?;
+        self.report(&result, item).await?;
+        Ok(result)
+    }
+
+    /// Prints the result of a command that was just sent. A rejection names `item`, if there is one. If printing fails
+    /// on a lookup, the error still states that the command has a result.
+    pub async fn report(&mut self, result: &api::CommandResult, item: Option<u32>) -> Result<(), CliError> {
+        let printed = self.print_outcome(result).await;
         match (printed, item) {
             (Err(CliError::Client(error)), _) => {
                 let sequence = result.position.map_or(0, |position| position.sequence);
@@ -73,7 +84,7 @@ impl Context {
                 let item = self.names.asset_by_id(item).await.map_or_else(|_| item.to_string(), |asset| asset.code);
                 Err(CliError::Rejected(format!("{reason} ({item})")))
             }
-            (printed, _) => printed.map(|()| result),
+            (printed, _) => printed,
         }
     }
 
@@ -108,27 +119,7 @@ impl Context {
         account_id: u64,
     ) -> Result<Option<api::CommandResult>, CliError> {
         let Some(id) = key.id else { return Ok(None) };
-        let request =
-            api::GetCommandResultRequest { scope: scope.into(), account_id, id: id_to_bytes(id), consistency: None };
-        match self.client.get_command_result(request).await {
-            Ok(answer) => Ok(answer.result),
-            Err(ClientError::Refused(refusal)) if refusal.code == Code::NotFound => Ok(None),
-            Err(error) => Err(error.into()),
-        }
-    }
-
-    /// The events of the record that begins with this one, or that has it; it must have happened.
-    pub async fn events_from(&self, sequence: u64) -> Result<Vec<api::Event>, CliError> {
-        let mut watch = self.client.watch(sequence, None);
-        let mut events = Vec::new();
-        loop {
-            for record in watch.next().await?.records {
-                events.extend(record.events);
-                if !record.continues {
-                    return Ok(events);
-                }
-            }
-        }
+        Ok(self.client.find_command_result(scope, account_id, id).await?)
     }
 
     /// Prints a result, in the output that was asked for.

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use super::posting::Period;
 use super::{Context, Fresh};
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::client::{api, dates};
 use api::StockCause;
 
 #[derive(Debug, clap::Args)]

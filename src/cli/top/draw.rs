@@ -6,8 +6,10 @@ use ratatui::style::{Color, Modifier, Style};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget as _;
 
-use super::picture::{Grade, Market, Node, Picture, bytes, span, thousands};
+use super::picture::{Market, Node, Picture};
 use crate::cli::table::time;
+use crate::client::format::{bytes, duration, grouped};
+use crate::client::health::{Finding, Severity};
 
 /// From this width on there are more columns.
 const WIDE: u16 = 116;
@@ -70,12 +72,16 @@ const MARKETS: [Column; 9] = [
     number("trades", 7),
 ];
 
-fn color(grade: Grade) -> Style {
-    match grade {
-        Grade::Bad => Style::new().fg(Color::Red).add_modifier(Modifier::BOLD),
-        Grade::Odd => Style::new().fg(Color::Yellow),
-        Grade::Good => Style::new().fg(Color::Green),
+fn color(severity: Severity) -> Style {
+    match severity {
+        Severity::Critical => Style::new().fg(Color::Red).add_modifier(Modifier::BOLD),
+        Severity::Warning => Style::new().fg(Color::Yellow),
     }
+}
+
+/// Rounds a count or rate and adds thousands separators.
+fn thousands(number: f64) -> String {
+    grouped(&(number.round() as u64).to_string())
 }
 
 /// What a cell shows in this width. A part of a number would pass for another number.
@@ -150,12 +156,12 @@ fn node(node: &Node) -> [String; NODES.len()] {
         node.role.to_owned(),
         of(&|told| told.term.to_string()),
         of(&|told| thousands(told.behind as f64)),
-        node.silence.map(span).unwrap_or_default(),
+        node.silence.map(duration).unwrap_or_default(),
         of(&|told| told.calls.map(thousands).unwrap_or_default()),
         of(&|told| told.sessions.to_string()),
         of(&|told| told.streams.to_string()),
         of(&|told| told.connections.to_string()),
-        of(&|told| told.sync.map(span).unwrap_or_default()),
+        of(&|told| told.sync.map(duration).unwrap_or_default()),
         of(&|told| told.disk_free.map(bytes).unwrap_or_default()),
         of(&|told| told.version.clone()),
         node.endpoint.clone(),
@@ -184,7 +190,7 @@ fn head(picture: &Picture, sheet: &mut Sheet) {
         words.push(Span::raw(format!(", {:.1}% refused", flow.refused * 100.0)));
     }
     if let (Some(half), Some(most)) = (flow.half, flow.most) {
-        words.push(Span::raw(format!("   half within {}, 99% within {}", span(half), span(most))));
+        words.push(Span::raw(format!("   half within {}, 99% within {}", duration(half), duration(most))));
     }
     if flow.queue >= 0.01 {
         words.push(Span::raw(format!("   queue {:.0}%", flow.queue * 100.0)));
@@ -194,12 +200,13 @@ fn head(picture: &Picture, sheet: &mut Sheet) {
 
 fn concerns(picture: &Picture, sheet: &mut Sheet) {
     if picture.concerns.is_empty() {
-        return sheet.line(Line::styled("● all is well", color(Grade::Good)));
+        return sheet.line(Line::styled("● all is well", Style::new().fg(Color::Green)));
     }
     let all = picture.concerns.len();
     let shown = if all > CONCERNS_MAX { CONCERNS_MAX - 1 } else { all };
-    for (grade, text) in &picture.concerns[..shown] {
-        sheet.line(Line::styled(format!("{} {text}", if *grade == Grade::Bad { "✖" } else { "▲" }), color(*grade)));
+    for Finding { severity, message } in &picture.concerns[..shown] {
+        let symbol = if *severity == Severity::Critical { "✖" } else { "▲" };
+        sheet.line(Line::styled(format!("{symbol} {message}"), color(*severity)));
     }
     if shown < all {
         sheet.line(Line::styled(format!("  … and {} more", all - shown), DIM));
@@ -221,10 +228,10 @@ pub fn draw(picture: &Picture, first: usize, keys: &str, area: Rect, buffer: &mu
         sheet.headings(&NODES);
     }
     for it in &picture.nodes {
-        let style = match it.grade {
-            Grade::Good if it.role == "leader" => BOLD,
-            Grade::Good => Style::new(),
-            grade => color(grade),
+        let style = match it.severity {
+            None if it.role == "leader" => BOLD,
+            None => Style::new(),
+            Some(severity) => color(severity),
         };
         sheet.row(&NODES, style, &node(it));
     }
@@ -238,7 +245,7 @@ pub fn draw(picture: &Picture, first: usize, keys: &str, area: Rect, buffer: &mu
         let columns = market_columns(&rows, area.width);
         sheet.headings(&columns);
         for (it, row) in picture.markets.iter().zip(&rows).skip(first).take(room) {
-            let style = if it.phase.is_empty() { Style::new() } else { color(Grade::Odd) };
+            let style = if it.phase.is_empty() { Style::new() } else { color(Severity::Warning) };
             sheet.row(&columns, style, row);
         }
     }

@@ -5,11 +5,11 @@ use std::time::{Duration, Instant};
 
 use futures::future::join_all;
 
-use super::picture::{Answer, Answers, Grade, Market, Picture};
+use super::picture::{Answer, Answers, Market, Picture};
 use crate::cli::CliError;
 use crate::cli::args::Connection;
-use crate::cli::names::{self, Names};
 use crate::cli::table::word;
+use crate::client::names::{self, Names};
 use crate::client::{Client, ClientOptions, api};
 use crate::machine;
 
@@ -55,10 +55,9 @@ impl Gatherer {
     pub async fn look(&mut self) -> Result<Picture, CliError> {
         let (now, alarm) = tokio::join!(self.nodes.ask_all(), self.books.look());
         let now = now?;
-        let mut picture = Picture::of(&now, &self.before);
+        let mut picture = Picture::of(&now, &self.before, &alarm.unwrap_or_default());
         picture.time = machine::unix_ms() * 1_000_000;
         (picture.markets, picture.markets_more) = self.books.markets.clone();
-        picture.concerns.extend(alarm.map(|alarm| (Grade::Odd, format!("backups: {alarm}"))));
         self.books.ask_also(&self.nodes, &now)?;
         self.before = now;
         Ok(picture)
@@ -156,7 +155,7 @@ impl Books {
         if let Ok(markets) = markets {
             self.markets = markets;
         }
-        status.ok().map(|status| status.alarm).filter(|alarm| !alarm.is_empty())
+        status.ok().map(|status| status.alarm)
     }
 
     async fn look_at_markets(&mut self) -> Result<(Vec<Market>, usize), CliError> {
@@ -167,7 +166,7 @@ impl Books {
             let listed = self.client.list_markets(api::ListMarketsRequest { page, consistency: STALE }).await?.markets;
             more = listed.len().saturating_sub(MARKETS_MAX);
             for market in listed.into_iter().take(MARKETS_MAX) {
-                markets.push(self.names.described(market).await?);
+                markets.push(self.names.with_assets(market).await?);
             }
         } else {
             for symbol in &self.symbols {

@@ -62,7 +62,7 @@ async fn print(mut gatherer: Gatherer, every: Duration) -> Result<(), CliError> 
     sleep(every).await;
     let picture = gatherer.look().await?;
     if picture.nodes.is_empty() {
-        return Err(CliError::Check("no node answers".to_owned()));
+        return Err(CliError::Check("no node is responding".to_owned()));
     }
     let height = u16::try_from(draw::height(&picture)).unwrap_or(u16::MAX);
     let area = Rect::new(0, 0, PRINTED_WIDTH, height);

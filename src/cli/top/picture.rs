@@ -1,18 +1,10 @@
 //! What is shown of a cluster, made of the answers of its nodes: no I/O, no clock.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::client::api;
-
-/// Less free disk than this needs attention, in bytes.
-const DISK_FREE_MIN: u64 = 5 << 30;
-
-/// Another part of the places taken needs attention.
-const QUEUE_FULL: f64 = 0.8;
-
-/// More calls that fail by the nodes' fault need attention.
-const FAILED_MAX: f64 = 0.01;
+use crate::client::health::{self, Finding, Observation, Severity};
 
 /// What a node answered, and when.
 #[derive(Debug, Clone, PartialEq)]
@@ -25,21 +17,12 @@ pub struct Answer {
 /// The answers of one look, by node.
 pub type Answers = BTreeMap<u64, Answer>;
 
-/// How bad something is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Grade {
-    /// Clients are stopped, or one more failure stops them.
-    Bad,
-    /// Somebody should look.
-    Odd,
-    Good,
-}
-
 /// One node.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Node {
     pub id: u64,
-    pub grade: Grade,
+    /// The severity that colors the node's row; `None` for a healthy leader or follower.
+    pub severity: Option<Severity>,
     /// What it is, or that it does not answer.
     pub role: &'static str,
     pub endpoint: String,
@@ -103,7 +86,7 @@ pub struct Picture {
     /// When it was made, in nanoseconds since the Unix epoch.
     pub time: u64,
     /// What needs attention, the worst first.
-    pub concerns: Vec<(Grade, String)>,
+    pub concerns: Vec<Finding>,
     /// Known once there are two looks.
     pub flow: Option<Flow>,
     pub nodes: Vec<Node>,
@@ -154,7 +137,7 @@ fn flow(now: &Answers, before: &Answers) -> Option<Flow> {
     let times: Vec<_> =
         times.into_iter().map(|(up_to, count)| api::TimesWithin { up_to_us: bound(up_to), count }).collect();
     let loads = now.values().filter_map(|answer| answer.status.load.as_ref());
-    let queue = loads.map(|load| load.queued_commands as f64 / load.queued_commands_max.max(1) as f64);
+    let queue = loads.map(health::queue_usage);
     let commands = all(|load| load.commands);
     pairs().next()?;
     Some(Flow {
@@ -188,9 +171,10 @@ fn best(now: &Answers) -> Option<&api::GetStatusResponse> {
 
 impl Picture {
     /// The nodes, by their answers now and those of the look before.
-    pub fn of(now: &Answers, before: &Answers) -> Self {
+    pub fn of(now: &Answers, before: &Answers, backup_alarm: &str) -> Self {
         let Some(best) = best(now) else {
-            return Self { concerns: vec![(Grade::Bad, "no node answers".to_owned())], ..Self::default() };
+            let finding = Finding { severity: Severity::Critical, message: "no node is responding".to_owned() };
+            return Self { concerns: vec![finding], ..Self::default() };
         };
         let longest = now.values().map(|answer| answer.status.last_log_index).max().unwrap_or_default();
         let node = |member: &api::Member| {
@@ -216,10 +200,10 @@ impl Picture {
             let status = now.get(&id).map(|answer| &answer.status);
             Node {
                 id,
-                grade: match status {
-                    None => Grade::Bad,
-                    Some(status) if !matches!(role(status), "leader" | "follower") => Grade::Odd,
-                    Some(_) => Grade::Good,
+                severity: match status {
+                    None => Some(Severity::Critical),
+                    Some(status) if !matches!(role(status), "leader" | "follower") => Some(Severity::Warning),
+                    Some(_) => None,
                 },
                 role: status.map_or("no answer", role),
                 endpoint: member.client_endpoint.clone(),
@@ -227,109 +211,16 @@ impl Picture {
                 silence: member.silence_ms.map(Duration::from_millis),
             }
         };
-        let mut picture = Self {
+        let mut observation = Observation::new(best, now.values().map(|answer| &answer.status));
+        observation.all_queried = true;
+        observation.previous = before.values().map(|answer| &answer.status).collect();
+        observation.backup_alarm = backup_alarm;
+        Self {
             leader: (best.leader_id != 0).then_some((best.leader_id, best.term)),
+            concerns: observation.findings(),
             flow: flow(now, before),
             nodes: best.members.iter().map(node).collect(),
             ..Self::default()
-        };
-        picture.concerns = picture.concerns_of(best, now, before);
-        picture
+        }
     }
-
-    fn concerns_of(&self, best: &api::GetStatusResponse, now: &Answers, before: &Answers) -> Vec<(Grade, String)> {
-        let mut concerns = Vec::new();
-        let mut say = |grade, text: String| concerns.push((grade, text));
-        if self.leader.is_none() {
-            say(Grade::Bad, "no leader: nobody can trade".to_owned());
-        }
-        for node in self.nodes.iter().filter(|node| node.told.is_none()) {
-            let heard = node.silence.map_or_else(String::new, |silence| format!(", not heard for {}", span(silence)));
-            say(Grade::Bad, format!("node {} does not answer{heard}", node.id));
-        }
-        for Answer { status, .. } in now.values() {
-            let (id, load) = (status.node_id, status.load.clone().unwrap_or_default());
-            let ledgers = (&status.ledger_id, &best.ledger_id);
-            if ledgers.0 != ledgers.1 && !ledgers.0.is_empty() && !ledgers.1.is_empty() {
-                say(Grade::Bad, format!("node {id} has another ledger: it belongs to a cluster of its own"));
-            }
-            let is_equal = |other: &&Answer| other.status.applied_index == status.applied_index;
-            let others = now.values().filter(is_equal).filter(|other| other.status.node_id > id);
-            for other in
-                others.filter(|other| other.status.state_digest != status.state_digest && ledgers.0 == ledgers.1)
-            {
-                say(Grade::Bad, format!("nodes {id} and {} have different states", other.status.node_id));
-            }
-            if status.repair.as_ref().is_some_and(|repair| repair.under_way) {
-                say(Grade::Odd, format!("node {id} is under repair, without a vote: stop no other node"));
-            }
-            if let Some(free) = load.disk_free_bytes.filter(|free| *free < DISK_FREE_MIN) {
-                say(Grade::Bad, format!("the disk of node {id} has {} left", bytes(free)));
-            }
-            let failed = before.get(&id).and_then(|before| {
-                let now = now.get(&id)?;
-                Some(rate(now, before, |load| load.failed_calls)? / rate(now, before, |load| load.calls)?.max(1.0))
-            });
-            if let Some(failed) = failed.filter(|failed| *failed > FAILED_MAX) {
-                say(Grade::Odd, format!("{:.0}% of the calls to node {id} fail by its fault", failed * 100.0));
-            }
-        }
-        let is_told =
-            |absent: &&api::AbsentNode| self.nodes.iter().any(|it| it.id == absent.node_id && it.told.is_none());
-        for absent in best.absent.iter().filter(|absent| !is_told(absent)) {
-            say(Grade::Odd, format!("node {} is missing: {}", absent.node_id, absent.reason));
-        }
-        let figures = best.figures.unwrap_or_default();
-        if (1..figures.copies_wanted).contains(&figures.copies_in_sync) && self.nodes.iter().all(|it| it.told.is_some())
-        {
-            let (in_sync, wanted) = (figures.copies_in_sync, figures.copies_wanted);
-            say(Grade::Odd, format!("{in_sync} of {wanted} copies of the log are in sync"));
-        }
-        if let Some(flow) = self.flow.as_ref().filter(|flow| flow.queue > QUEUE_FULL) {
-            say(Grade::Odd, format!("the leader's queue is {:.0}% full", flow.queue * 100.0));
-        }
-        let versions: BTreeSet<&str> = now.values().map(|answer| answer.status.version.as_str()).collect();
-        if versions.len() > 1 {
-            let versions = versions.into_iter().collect::<Vec<_>>().join(" and ");
-            say(Grade::Odd, format!("the nodes run different versions: {versions}"));
-        }
-        concerns.sort_by_key(|(grade, _)| *grade);
-        concerns
-    }
-}
-
-/// A time for people: three digits at most where it is short.
-pub fn span(time: Duration) -> String {
-    let seconds = time.as_secs();
-    match time.as_micros() {
-        0..1_000 => format!("{} µs", time.as_micros()),
-        1_000..10_000 => format!("{:.1} ms", time.as_secs_f64() * 1e3),
-        10_000..1_000_000 => format!("{} ms", time.as_millis()),
-        _ if seconds < 10 => format!("{:.1} s", time.as_secs_f64()),
-        _ if seconds < 120 => format!("{seconds} s"),
-        _ if seconds < 7_200 => format!("{} min", seconds / 60),
-        _ => format!("{} h", seconds / 3_600),
-    }
-}
-
-/// An amount of disk for people.
-pub fn bytes(bytes: u64) -> String {
-    match bytes {
-        0..0x4000_0000 => format!("{} MiB", bytes >> 20),
-        0x4000_0000..0x100_0000_0000 => format!("{} GiB", bytes >> 30),
-        _ => format!("{:.1} TiB", bytes as f64 / (1_u64 << 40) as f64),
-    }
-}
-
-/// A number for people, with commas between the thousands.
-pub fn thousands(number: f64) -> String {
-    let digits = format!("{:.0}", number.max(0.0));
-    let mut text = String::with_capacity(digits.len() + digits.len() / 3);
-    for (place, digit) in digits.char_indices() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
 }

@@ -78,7 +78,7 @@ fn screen(picture: &Picture, first: usize, (width, height): (u16, u16)) -> Vec<S
 
 #[test]
 fn a_cluster_that_is_well_fits_a_small_terminal() {
-    let picture = Picture { time: 9_000 * 1_000_000_000, ..Picture::of(&answers(12), &answers(10)) };
+    let picture = Picture { time: 9_000 * 1_000_000_000, ..Picture::of(&answers(12), &answers(10), "") };
     let picture = with_markets(picture, 20);
     let lines = screen(&picture, 0, (80, 24));
     let expected = [
@@ -109,15 +109,15 @@ fn what_needs_attention_stands_first_and_the_worst_before_the_rest() {
         answer.status.members[2].silence_ms = Some(12_300);
         answer.status.load.as_mut().expect("told").disk_free_bytes = Some(3 << 30);
         answer.status.absent =
-            vec![api::AbsentNode { node_id: 4, reason: "it is lost".to_owned(), ..Default::default() }];
+            vec![api::AbsentNode { node_id: 4, raft_endpoint: "d:1".to_owned(), reason: "it is lost".to_owned() }];
     }
-    let lines = screen(&Picture::of(&now, &answers(10)), 0, (80, 24));
+    let lines = screen(&Picture::of(&now, &answers(10), ""), 0, (80, 24));
     let expected = [
-        "✖ no leader: nobody can trade",
-        "✖ node 3 does not answer, not heard for 12 s",
-        "✖ the disk of node 1 has 3 GiB left",
-        "✖ the disk of node 2 has 3 GiB left",
-        "▲ node 4 is missing: it is lost",
+        "✖ node 1 knows of no leader: commands cannot be processed",
+        "✖ node 3 is not responding, last contact 12 s ago",
+        "✖ node 1 has only 3.0 GiB of free disk space",
+        "✖ node 2 has only 3.0 GiB of free disk space",
+        "▲ node 4 at d:1 is missing: it is lost",
     ];
     assert_eq!(lines[2..7], expected, "{lines:#?}");
     assert_eq!(lines[11], "   3 no answer            12 s", "{lines:#?}");
@@ -127,14 +127,15 @@ fn what_needs_attention_stands_first_and_the_worst_before_the_rest() {
 fn nodes_of_different_states_at_one_place_are_told() {
     let mut now = answers(12);
     now.get_mut(&3).expect("there").status.applied_index = 99;
-    let picture = Picture::of(&now, &Answers::new());
-    assert_eq!(picture.concerns, [(Grade::Bad, "nodes 2 and 3 have different states".to_owned())]);
-    assert!(Picture::of(&Answers::new(), &now).concerns[0].1.contains("no node answers"));
+    let picture = Picture::of(&now, &Answers::new(), "");
+    let message = "the states of nodes 2 and 3 have diverged at log index 99".to_owned();
+    assert_eq!(picture.concerns, [Finding { severity: Severity::Critical, message }]);
+    assert_eq!(Picture::of(&Answers::new(), &now, "").concerns[0].message, "no node is responding");
 }
 
 #[test]
 fn any_size_can_be_drawn_and_a_wide_one_shows_more() {
-    let picture = with_markets(Picture::of(&answers(12), &answers(10)), 5);
+    let picture = with_markets(Picture::of(&answers(12), &answers(10), ""), 5);
     for width in [0, 1, 7, 79, 200] {
         for height in [0, 1, 2, 5, 9, 12, 60] {
             assert_eq!(screen(&picture, 3, (width.max(1), height)).len(), usize::from(height));
@@ -148,7 +149,7 @@ fn any_size_can_be_drawn_and_a_wide_one_shows_more() {
 
 #[test]
 fn long_symbols_and_numbers_are_whole_or_marked() {
-    let mut picture = with_markets(Picture::of(&answers(12), &answers(10)), 1);
+    let mut picture = with_markets(Picture::of(&answers(12), &answers(10), ""), 1);
     picture.markets[0].symbol = "STEEL-PLATE-10MM/USD".to_owned();
     picture.markets[0].bid = "104250.12345678".to_owned();
     picture.markets[0].trades = "7654321".to_owned();

@@ -1,14 +1,13 @@
 //! `ctl production bom`.
 
 use super::super::pages::PageArgs;
+use super::super::values::{above_zero, in_units, parse, positive};
 use super::super::{Context, Fresh, Key, print};
 use super::day;
 use super::settings::{number, settings, split, unknown};
-use crate::cli::names::{above_zero, parse, positive};
-use crate::cli::quantities::in_units;
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::client::{api, dates};
 use crate::core::types::Attrition;
 
 /// The most decimal places that an asset has.
@@ -157,7 +156,7 @@ async fn read(context: &mut Context, define: &Define) -> Result<api::DefineBom, 
             return Err(unknown("--by-product", name));
         }
         let asset = context.names.asset(name).await?;
-        let quantity = context.names.quantity("--by-product", quantity, &asset).await?;
+        let quantity = context.quantity("--by-product", quantity, &asset).await?;
         by_products.push(api::ByProduct { asset_id: asset.asset_id, quantity });
     }
     let mut operations = Vec::new();

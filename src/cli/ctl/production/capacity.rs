@@ -1,11 +1,11 @@
 //! `ctl production plant work-centre`, `plan load` and `plan schedule`: the hours of work centres, and what plans ask of them.
 
+use super::super::values::parse;
 use super::super::{Context, Key};
 use super::requirements::{self, Ask};
-use crate::cli::names::parse;
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::client::{api, dates};
 use api::RequirementsPart as Part;
 
 /// Hours are typed and shown in hundredths, each of which has so many seconds.
@@ -56,7 +56,10 @@ pub async fn set(context: &mut Context, centre: WorkCentre) -> Result<(), CliErr
         let usage = |reason| CliError::Usage { option: "--on", reason };
         let (day, hours) =
             text.split_once('=').ok_or_else(|| usage(format!("{text:?} is not written as DATE=HOURS")))?;
-        Ok(api::DayCapacity { on_day: dates::parse(day).map_err(usage)?, working_seconds: seconds("--on", hours)? })
+        Ok(api::DayCapacity {
+            on_day: dates::parse(day).map_err(|error| usage(error.to_string()))?,
+            working_seconds: seconds("--on", hours)?,
+        })
     };
     let mut days = centre.days.iter().map(day).collect::<Result<Vec<_>, CliError>>()?;
     days.sort_by_key(|day| day.on_day);

@@ -1,12 +1,12 @@
 //! `ctl production customer-order` and `promise`.
 
+use super::super::values::positive;
 use super::super::{Context, Fresh, Key, print};
 use super::day;
 use super::demand::demand_lines;
-use crate::cli::names::positive;
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::client::{api, dates};
 use api::command::Body;
 
 /// What a customer orders. It is a plan from then on: `plan show`, `plan add` and `plan close` take it by its number.

@@ -2,8 +2,8 @@
 
 use super::super::Context;
 use super::settings::{number, split, unknown};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::cli::CliError;
+use crate::client::{api, dates};
 
 /// Lines of demand of the command line; one that does not say its number has 0.
 pub async fn demand_lines(
@@ -18,7 +18,7 @@ pub async fn demand_lines(
         for (name, value) in settings {
             let usage = |reason| CliError::Usage { option, reason };
             match name {
-                "due" => due_day = Some(dates::parse(value).map_err(usage)?),
+                "due" => due_day = Some(dates::parse(value).map_err(|error| usage(error.to_string()))?),
                 "line" => match number(option, value)? {
                     0 => return Err(usage("lines are numbered from 1 on".to_owned())),
                     number => line_id = number,
@@ -29,7 +29,7 @@ pub async fn demand_lines(
         let missing = || CliError::Usage { option, reason: format!("{text:?} does not say when: due=DATE") };
         let due_day = due_day.ok_or_else(missing)?;
         let product = context.names.asset(product).await?;
-        let quantity = context.names.quantity(option, quantity, &product).await?;
+        let quantity = context.quantity(option, quantity, &product).await?;
         lines.push(api::DemandLine { line_id, product_id: product.asset_id, quantity, due_day, delivered: 0 });
     }
     Ok(lines)

@@ -1,10 +1,9 @@
 //! `ctl production item describe`, and what `item get` shows of it: names, units, substitutes, suppliers.
 
+use super::super::values::{above_zero, in_units, positive};
 use super::super::{Context, Key, print};
 use super::settings::{number, settings, unknown};
 use crate::cli::CliError;
-use crate::cli::names::{above_zero, positive};
-use crate::cli::quantities::in_units;
 use crate::cli::table::{Column, amount, list, table};
 use crate::client::api;
 use crate::proto::convert::master_data;
@@ -108,11 +107,7 @@ async fn substitute(
         per = if name == "per" { value } else { return Err(unknown(OPTION, name)) };
     }
     let per = above_zero(OPTION, in_units(OPTION, per, of, units)?)?;
-    Ok(api::Substitute {
-        item_id: item.asset_id,
-        quantity: context.names.quantity(OPTION, quantity, &item).await?,
-        per,
-    })
+    Ok(api::Substitute { item_id: item.asset_id, quantity: context.quantity(OPTION, quantity, &item).await?, per })
 }
 
 fn supplier(text: &str, of: &api::Asset, units: &api::Units, currency: &api::Asset) -> Result<api::Supplier, CliError> {

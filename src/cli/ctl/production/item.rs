@@ -1,11 +1,11 @@
 //! `ctl production item`.
 
 use super::super::pages::PageArgs;
+use super::super::values::{parse, positive};
 use super::super::words::{self, Source};
 use super::super::{Context, Fresh, Key, print};
 use super::{day, details};
 use crate::cli::CliError;
-use crate::cli::names::{parse, positive};
 use crate::cli::table::{Column, FINE_PLACES, amount, fine_amount, table};
 use crate::client::{api, derived_id, id_to_bytes};
 use api::lot_rule::Rule;

@@ -54,9 +54,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
     let component = context.names.asset(name).await?;
     let change = Some(match by {
-        None => Change::Required(context.names.quantity_or_zero(OPTION, quantity, &component).await?),
+        None => Change::Required(context.quantity_or_zero(OPTION, quantity, &component).await?),
         Some(by) => Change::Substitution(api::Substitution {
-            quantity: context.names.quantity(OPTION, quantity, &component).await?,
+            quantity: context.quantity(OPTION, quantity, &component).await?,
             substitute_id: context.names.asset(&by).await?.asset_id,
         }),
     });
@@ -74,7 +74,7 @@ pub async fn material(context: &mut Context, option: &'static str, text: &str) -
     let (quantity, lot) = rest.split_once(',').map_or((rest, None), |(quantity, lot)| (quantity, Some(lot)));
     let lot = lot.map(|lot| lot.strip_prefix("lot=").ok_or_else(wrong)).transpose()?;
     let component = context.names.asset(name).await?;
-    let quantity = context.names.quantity(option, quantity, &component).await?;
+    let quantity = context.quantity(option, quantity, &component).await?;
     Ok(api::Material { component_id: component.asset_id, quantity, lot: lot.unwrap_or_default().to_owned() })
 }
 

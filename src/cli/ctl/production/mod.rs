@@ -18,11 +18,11 @@ mod settings;
 mod state;
 mod work_order;
 
-pub use self::import::FileError as PartsFileError;
 pub(super) use self::materials::material;
 pub use self::plant::weekdays;
 use super::{Context, Fresh};
-use crate::cli::{CliError, dates};
+use crate::cli::CliError;
+use crate::client::dates;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Noun {
@@ -75,6 +75,6 @@ pub async fn run(context: &mut Context, noun: Noun) -> Result<(), CliError> {
 }
 
 /// A day of the command line.
-fn day(text: &str) -> Result<i32, String> {
+fn day(text: &str) -> Result<i32, dates::DateError> {
     dates::parse(text)
 }

@@ -6,9 +6,9 @@ use super::super::{Context, Fresh, Key, print};
 use super::demand::demand_lines;
 use super::firm::{self, Firm};
 use super::requirements::{self, Ask};
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::client::{api, dates};
 use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]

@@ -3,9 +3,9 @@
 use super::super::pages::PageArgs;
 use super::super::{Context, Fresh, Key, print};
 use super::{capacity, day};
+use crate::cli::CliError;
 use crate::cli::table::{Column, list};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::client::{api, dates};
 use api::command::Body;
 
 /// The days of the week as they are written; the first is bit 0.

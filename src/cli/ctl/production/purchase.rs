@@ -3,9 +3,9 @@
 use super::super::pages::PageArgs;
 use super::super::{Context, Fresh, Key};
 use super::purchase_order;
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
-use crate::cli::{CliError, dates};
-use crate::client::{api, id_to_bytes};
+use crate::client::{api, dates, id_to_bytes};
 use crate::core::types::CommandId;
 use api::command::Body;
 
@@ -112,7 +112,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 Err(error) => planned_item(context, key, purchase_id).await?.ok_or(error)?,
             };
             let item = context.names.asset_by_id(item_id).await?;
-            let quantity = context.names.quantity("--quantity", &quantity, &item).await?;
+            let quantity = context.quantity("--quantity", &quantity, &item).await?;
             let receipt = from.map(|from_account_id| api::PurchaseReceipt { from_account_id, lot });
             let receive = api::ReceivePurchase { purchase_id, quantity, receipt };
             context.execute(key, Body::ReceivePurchase(receive)).await
@@ -134,7 +134,7 @@ async fn planned_item(context: &Context, key: Key, purchase_id: u64) -> Result<O
     if answered.is_none_or(|position| position.sequence <= purchase_id) || purchase_id == 0 {
         return Ok(None);
     }
-    let event = context.events_from(purchase_id).await?.into_iter().next();
+    let event = context.client.record_events(purchase_id).await?.into_iter().next();
     Ok(match event.and_then(|event| event.body) {
         Some(api::event::Body::PurchasePlanned(planned)) => planned.purchase.map(|purchase| purchase.item_id),
         _ => None,

@@ -1,11 +1,11 @@
 //! `ctl production purchase order`, `confirm` and `return`: what a supplier is asked for, confirms, and gets back.
 
+use super::super::values::parse;
 use super::super::{Context, Key};
 use super::day;
 use super::settings::{split, unknown};
-use crate::cli::names::parse;
-use crate::cli::{CliError, dates};
-use crate::client::{ClientError, api};
+use crate::cli::CliError;
+use crate::client::{ClientError, api, dates};
 use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
@@ -80,7 +80,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Confirm { purchase, quantity, due, key } => {
             let (known, item) = purchase_of(context, purchase).await?;
             let quantity = match quantity {
-                Some(text) => context.names.quantity("--quantity", &text, &item).await?,
+                Some(text) => context.quantity("--quantity", &text, &item).await?,
                 None => known.quantity,
             };
             let due_day = due.unwrap_or(known.due_day);
@@ -89,7 +89,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Return { purchase, quantity, lot, reason, replace, key } => {
             let (_, item) = purchase_of(context, purchase).await?;
-            let quantity = context.names.quantity("--quantity", &quantity, &item).await?;
+            let quantity = context.quantity("--quantity", &quantity, &item).await?;
             let give = api::ReturnPurchase { purchase_id: purchase, quantity, lot, reason, replace };
             context.execute(key, Body::ReturnPurchase(give)).await
         }
@@ -102,11 +102,11 @@ async fn line(context: &mut Context, text: &str) -> Result<api::PurchaseOrderLin
     let usage = |reason| CliError::Usage { option: OPTION, reason };
     let (item, quantity, settings) = split(OPTION, text)?;
     let item = context.names.asset(item).await?;
-    let quantity = context.names.quantity(OPTION, quantity, &item).await?;
+    let quantity = context.quantity(OPTION, quantity, &item).await?;
     let (mut due_day, mut price, mut purchase_id) = (None, 0, 0);
     for (name, value) in settings {
         match name {
-            "due" => due_day = Some(dates::parse(value).map_err(usage)?),
+            "due" => due_day = Some(dates::parse(value).map_err(|error| usage(error.to_string()))?),
             "price" => price = parse(OPTION, value, context.names.currency_of(item.asset_id).await?.scale)?,
             "planned" => {
                 let wrong = |_| usage(format!("{value:?} is not the id of a purchase"));

@@ -7,9 +7,9 @@ use super::super::{Context, Fresh, print};
 use super::day;
 use super::demand::demand_lines;
 use super::settings::{number, split};
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::client::{api, dates};
 use api::RequirementsPart as Part;
 
 /// What is to be calculated.

@@ -4,9 +4,9 @@ use super::super::inventory::print_stock;
 use super::super::{Context, Fresh, print, words};
 use super::purchase::print_purchases;
 use super::work_order::print_orders;
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
-use crate::cli::{CliError, dates};
-use crate::client::api;
+use crate::client::{api, dates};
 
 pub async fn run(context: &mut Context, plant: &str, fresh: Fresh) -> Result<(), CliError> {
     let plant_id = context.names.plant(plant).await?.plant_id;

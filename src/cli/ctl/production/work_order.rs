@@ -1,14 +1,14 @@
 //! `ctl production work-order`.
 
 use super::super::pages::PageArgs;
+use super::super::values::{parse, positive};
 use super::super::words::{self, WorkOrderState};
 use super::super::{Context, Fresh, Key, print};
 use super::day;
 use super::materials::{self, material};
-use crate::cli::names::{parse, positive};
+use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list, table};
-use crate::cli::{CliError, dates};
-use crate::client::{ClientError, api};
+use crate::client::{ClientError, api, dates};
 use api::WorkOrderState as State;
 use api::command::Body;
 
@@ -301,7 +301,7 @@ async fn create(context: &mut Context, create: Create) -> Result<(), CliError> {
     let order = api::CreateWorkOrder {
         plant_id: context.names.plant(&create.plant).await?.plant_id,
         product_id: product.asset_id,
-        quantity: context.names.quantity("--quantity", &create.quantity, &product).await?,
+        quantity: context.quantity("--quantity", &create.quantity, &product).await?,
         version: create.bom_version,
         location_id: create.location,
         output_id: create.output_location,
@@ -322,7 +322,7 @@ async fn set(context: &mut Context, change: Change, to: api::WorkOrderChange) ->
 /// What a work order makes.
 async fn product_of(context: &mut Context, work_order_id: u64) -> Result<api::Asset, CliError> {
     let order = order_of(context, work_order_id).await?;
-    context.names.asset_by_id(order.product_id).await
+    Ok(context.names.asset_by_id(order.product_id).await?)
 }
 
 async fn order_of(context: &Context, work_order_id: u64) -> Result<api::WorkOrder, CliError> {

@@ -7,40 +7,52 @@
 //! ```
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use super::columns::Chosen;
-use super::headings::NAMED;
-use crate::cli::{CliError, profiles};
-
-/// The file below the user's configuration folder.
-const FILE: &str = "columns.toml";
+use crate::columns::ColumnChoices;
+use crate::error::ImportError;
+use crate::headings::NAMED;
 
 /// By name, what each column says and what it is called.
-type Remembered = BTreeMap<String, BTreeMap<String, String>>;
+type SavedMappings = BTreeMap<String, BTreeMap<String, String>>;
 
-fn wrong(reason: String) -> CliError {
-    CliError::Usage { option: "--columns", reason }
+fn wrong(reason: String) -> ImportError {
+    ImportError::InvalidOption { option: "--columns", reason }
 }
 
-fn path() -> Result<PathBuf, CliError> {
-    profiles::configuration(FILE)
-        .ok_or_else(|| wrong("neither HOME nor XDG_CONFIG_HOME says where names are".to_owned()))
-}
+/// Explicit assignments of fields to column headings. The default mapping is empty, so all columns are detected.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ColumnMapping(pub(crate) ColumnChoices);
 
-/// The columns that `text` names, as in `part=Article,quantity=Pieces`, or those that are remembered by that name.
-pub fn chosen(text: &str) -> Result<Chosen, CliError> {
-    if text.contains('=') { parse(text).map_err(wrong) } else { recall(&path()?, text) }
-}
+impl ColumnMapping {
+    /// Parses a mapping such as `part=Article,quantity=Pieces`.
+    ///
+    /// # Errors
+    /// Returns [`ImportError::InvalidOption`] if the first field is unknown or a field is assigned twice.
+    pub fn parse(text: &str) -> Result<Self, ImportError> {
+        parse(text).map(Self).map_err(wrong)
+    }
 
-/// Remembers the columns that `text` names.
-pub fn remember(name: &str, text: &str) -> Result<(), CliError> {
-    keep(&path()?, name, &parse(text).map_err(wrong)?)
+    /// Loads the mapping that was saved under `name` in the TOML file at `path`.
+    ///
+    /// # Errors
+    /// Returns an error if the file is unreadable or invalid, or has no such mapping.
+    pub fn load(path: &Path, name: &str) -> Result<Self, ImportError> {
+        load(path, name).map(Self)
+    }
+
+    /// Saves the mapping under `name` in the TOML file at `path`, and keeps the file's other mappings.
+    ///
+    /// # Errors
+    /// Returns an error if the file is invalid or cannot be read or written.
+    pub fn save(&self, path: &Path, name: &str) -> Result<(), ImportError> {
+        save(path, name, &self.0)
+    }
 }
 
 /// Reads fields and their columns. A column's name may have commas: the next field begins with a name that is known.
-fn parse(text: &str) -> Result<Chosen, String> {
-    let mut chosen: Chosen = Vec::new();
+fn parse(text: &str) -> Result<ColumnChoices, String> {
+    let mut chosen: ColumnChoices = Vec::new();
     for part in text.split(',') {
         let known = part.split_once('=').and_then(|(name, column)| {
             let field = NAMED.iter().find(|(known, _)| *known == name.trim())?;
@@ -60,15 +72,15 @@ fn parse(text: &str) -> Result<Chosen, String> {
     Ok(chosen)
 }
 
-fn read(path: &Path) -> Result<Remembered, CliError> {
+fn read(path: &Path) -> Result<SavedMappings, ImportError> {
     match std::fs::read_to_string(path) {
         Ok(text) => toml::from_str(&text).map_err(|error| wrong(format!("{}: {error}", path.display()))),
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Remembered::new()),
-        Err(source) => Err(CliError::File { path: path.to_owned(), source }),
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(SavedMappings::new()),
+        Err(source) => Err(ImportError::Io { path: path.to_owned(), source }),
     }
 }
 
-fn recall(path: &Path, name: &str) -> Result<Chosen, CliError> {
+fn load(path: &Path, name: &str) -> Result<ColumnChoices, ImportError> {
     let remembered = read(path)?;
     let Some(columns) = remembered.get(name) else {
         let known = remembered.keys().cloned().collect::<Vec<_>>().join(", ");
@@ -80,12 +92,12 @@ fn recall(path: &Path, name: &str) -> Result<Chosen, CliError> {
     parse(&text).map_err(wrong)
 }
 
-fn keep(path: &Path, name: &str, chosen: &Chosen) -> Result<(), CliError> {
+fn save(path: &Path, name: &str, chosen: &ColumnChoices) -> Result<(), ImportError> {
     let mut remembered = read(path)?;
     let column = |(field, column): &(_, String)| (super::headings::named(*field).to_owned(), column.clone());
     remembered.insert(name.to_owned(), chosen.iter().map(column).collect());
     let text = toml::to_string(&remembered).map_err(|error| wrong(error.to_string()))?;
-    let file = |source| CliError::File { path: path.to_owned(), source };
+    let file = |source| ImportError::Io { path: path.to_owned(), source };
     if let Some(folder) = path.parent() {
         std::fs::create_dir_all(folder).map_err(file)?;
     }
@@ -94,8 +106,8 @@ fn keep(path: &Path, name: &str, chosen: &Chosen) -> Result<(), CliError> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::headings::Field;
     use super::*;
+    use crate::headings::Field;
 
     #[test]
     fn columns_are_named_and_remembered() {
@@ -103,10 +115,10 @@ mod tests {
         assert_eq!(chosen, [(Field::Name, "Article, A-Z".to_owned()), (Field::Quantity, "Pieces".to_owned())]);
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("new/columns.toml");
-        keep(&path, "workshop", &chosen).expect("written");
-        keep(&path, "office", &parse("part=Name").expect("a column")).expect("written");
-        assert_eq!(recall(&path, "workshop").expect("remembered"), chosen);
-        let unknown = recall(&path, "shop").expect_err("never named").to_string();
+        save(&path, "workshop", &chosen).expect("written");
+        save(&path, "office", &parse("part=Name").expect("a column")).expect("written");
+        assert_eq!(load(&path, "workshop").expect("remembered"), chosen);
+        let unknown = load(&path, "shop").expect_err("never named").to_string();
         assert!(unknown.contains("it has: office, workshop"), "{unknown}");
     }
 

@@ -3,26 +3,26 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use api::command::Body;
+use counterfoil_client::api::command::Body;
+use counterfoil_client::{Client, api};
 use futures::{StreamExt as _, TryStreamExt as _};
 
-use super::identity::was_carried_out;
-use super::known::{QUESTIONS_IN_FLIGHT, on_hand};
-use super::ledger::{Step, Work, created};
-use crate::cli::CliError;
-use crate::client::{Client, api};
+use crate::error::ImportError;
+use crate::identity::was_applied;
+use crate::known::{QUERIES_IN_FLIGHT, on_hand};
+use crate::ledger::{Step, Work, created};
 
 /// Refuses what the caller may not do, and counts where nothing moves.
-pub async fn check(client: &Client, work: &Work) -> Result<(), CliError> {
+pub async fn check(client: &Client, work: &Work) -> Result<(), ImportError> {
     rights(client, work).await?;
     frozen(client, work).await
 }
 
-fn refused(about: &str, reason: &str) -> CliError {
-    CliError::Rejected(format!("{about}: {reason}; nothing was changed"))
+fn refused(about: &str, reason: &str) -> ImportError {
+    ImportError::Rejected(format!("{about}: {reason}; nothing was changed"))
 }
 
-async fn rights(client: &Client, work: &Work) -> Result<(), CliError> {
+async fn rights(client: &Client, work: &Work) -> Result<(), ImportError> {
     let caller = client.get_caller(api::GetCallerRequest {}).await?;
     // What a group may is the group's affair; then the first command tells.
     let is_plain = |right: &api::Right| !matches!(right.over, Some(api::right::Over::SameAsPrincipalId(_)));
@@ -46,7 +46,7 @@ async fn rights(client: &Client, work: &Work) -> Result<(), CliError> {
 }
 
 /// Counts that are to be booked still, each with what there is. What one import has counted, the same does not again.
-pub async fn open_counts<'a>(client: &Client, work: &'a Work) -> Result<Vec<(&'a Step, i64)>, CliError> {
+pub async fn open_counts<'a>(client: &Client, work: &'a Work) -> Result<Vec<(&'a Step, i64)>, ImportError> {
     let there = match work.is_new_plant() {
         true => BTreeMap::new(),
         false => on_hand(client, work.counts.plant_id, work.counts.location_id).await?,
@@ -54,17 +54,17 @@ pub async fn open_counts<'a>(client: &Client, work: &'a Work) -> Result<Vec<(&'a
     // Of a part that is to be created nothing was counted.
     let is_new: BTreeSet<u32> = created(&work.assets).map(|asset| asset.asset_id).collect();
     let ask = async |step: &'a Step| {
-        let Body::CountStock(count) = &step.body else { return Ok::<_, CliError>(None) };
-        let done = !is_new.contains(&count.asset_id)
-            && was_carried_out(client, api::CommandScope::Production, step.id).await?;
+        let Body::CountStock(count) = &step.body else { return Ok::<_, ImportError>(None) };
+        let done =
+            !is_new.contains(&count.asset_id) && was_applied(client, api::CommandScope::Production, step.id).await?;
         Ok((!done).then(|| (step, there.get(&count.asset_id).copied().unwrap_or_default())))
     };
     let open: Vec<Option<(&Step, i64)>> =
-        futures::stream::iter(&work.stock).map(ask).buffered(QUESTIONS_IN_FLIGHT).try_collect().await?;
+        futures::stream::iter(&work.stock).map(ask).buffered(QUERIES_IN_FLIGHT).try_collect().await?;
     Ok(open.into_iter().flatten().collect())
 }
 
-async fn frozen(client: &Client, work: &Work) -> Result<(), CliError> {
+async fn frozen(client: &Client, work: &Work) -> Result<(), ImportError> {
     if work.stock.is_empty() || work.is_new_plant() {
         return Ok(());
     }

@@ -1,0 +1,98 @@
+//! Market calendars: converts local trading hours into the phase changes that the ledger stores.
+
+use chrono::{DateTime, Datelike as _, Days, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, TimeZone, Utc, Weekday};
+use counterfoil_core::command::SetMarketSchedule;
+
+use crate::api::{self, Phase};
+
+/// The number of days to schedule when no last day is given.
+const DEFAULT_DAYS: u64 = 366;
+
+/// A market's recurring trading hours in the time zone `Z`, such as a `chrono_tz::Tz`.
+#[derive(Debug, Clone)]
+pub struct TradingHours<Z> {
+    /// The local time at which continuous trading starts.
+    pub open: NaiveTime,
+    /// The local time at which the market closes, on the same day.
+    pub close: NaiveTime,
+    /// The time zone of `open` and `close`. A local time that occurs twice resolves to its first occurrence.
+    pub zone: Z,
+    /// The length of the auction that ends at `open`; 0 for none.
+    pub opening_auction_minutes: u16,
+    /// The length of the auction that ends at `close`; 0 for none.
+    pub closing_auction_minutes: u16,
+    /// The days of the week on which the market opens.
+    pub weekdays: Vec<Weekday>,
+    /// The dates on which the market stays closed.
+    pub holidays: Vec<NaiveDate>,
+    /// The last day to schedule. Defaults to one year from now.
+    pub last_day: Option<NaiveDate>,
+}
+
+/// The reason why trading hours cannot be converted into a schedule.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum CalendarError {
+    /// No time is left for continuous trading.
+    #[error("the market must close after it opens, with enough time for the closing auction")]
+    ClosesTooEarly,
+    /// A phase change falls into a daylight saving gap.
+    #[error("{0} does not exist in this time zone: clocks skip it")]
+    SkippedTime(NaiveDateTime),
+    /// An opening auction overlaps the previous trading day.
+    #[error("the opening auction starts before the market has closed on the day before")]
+    AuctionOverlaps,
+    /// A phase change cannot be represented as a timestamp.
+    #[error("the date is out of range")]
+    OutOfRange,
+    /// The schedule has more phase changes than the ledger stores.
+    #[error("a schedule holds at most {} phase changes: choose an earlier day", SetMarketSchedule::CHANGES_MAX)]
+    TooManyChanges,
+    /// The schedule has no phase changes.
+    #[error("the market never opens on or before that day")]
+    NeverOpens,
+}
+
+impl<Z: TimeZone> TradingHours<Z> {
+    /// Returns the phase changes after `now`, in order, for a `SetMarketSchedule` command.
+    ///
+    /// # Errors
+    /// Returns a [`CalendarError`] if the hours are inconsistent, or if the schedule would be empty or too long.
+    pub fn phase_changes(&self, now: DateTime<Utc>) -> Result<Vec<api::PhaseChange>, CalendarError> {
+        let [opening_auction, closing_auction] =
+            [self.opening_auction_minutes, self.closing_auction_minutes].map(|it| TimeDelta::minutes(it.into()));
+        if self.close - self.open <= closing_auction {
+            return Err(CalendarError::ClosesTooEarly);
+        }
+        let today = now.with_timezone(&self.zone).date_naive();
+        let last = self.last_day.unwrap_or(today + Days::new(DEFAULT_DAYS));
+        let mut changes = Vec::new();
+        for day in today.iter_days().take_while(|day| *day <= last) {
+            if !self.weekdays.contains(&day.weekday()) || self.holidays.contains(&day) {
+                continue;
+            }
+            let (opens, closes) = (day.and_time(self.open), day.and_time(self.close));
+            let phases = [
+                (self.opening_auction_minutes > 0).then(|| (opens - opening_auction, Phase::Auction)),
+                Some((opens, Phase::Continuous)),
+                (self.closing_auction_minutes > 0).then(|| (closes - closing_auction, Phase::Auction)),
+                Some((closes, Phase::Closed)),
+            ];
+            for (local, phase) in phases.into_iter().flatten() {
+                let at = self.zone.from_local_datetime(&local).earliest().ok_or(CalendarError::SkippedTime(local))?;
+                if at > now {
+                    let time = at.timestamp_nanos_opt().and_then(|time| u64::try_from(time).ok());
+                    changes
+                        .push(api::PhaseChange { time: time.ok_or(CalendarError::OutOfRange)?, phase: phase.into() });
+                }
+            }
+            if changes.len() > SetMarketSchedule::CHANGES_MAX {
+                return Err(CalendarError::TooManyChanges);
+            }
+        }
+        if !changes.is_sorted_by(|one, next| one.time < next.time) {
+            return Err(CalendarError::AuctionOverlaps);
+        }
+        if changes.is_empty() { Err(CalendarError::NeverOpens) } else { Ok(changes) }
+    }
+}

@@ -1,0 +1,55 @@
+//! Converts the quantities of existing items into the stock units that the ledger uses for them.
+
+use std::collections::BTreeMap;
+
+use counterfoil_client::units::to_core;
+use counterfoil_core::production::UnitError;
+
+use crate::catalogue::{Catalogue, PartKey};
+use crate::error::ImportError;
+use crate::identity::Parts;
+use crate::known::LedgerState;
+use crate::units::Converter;
+
+/// Brings the quantities of items that the ledger has into the units that they are kept in there.
+pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) -> Result<(), ImportError> {
+    let mut converters = BTreeMap::<&PartKey, _>::new();
+    let from: Vec<(PartKey, String)> =
+        catalogue.parts.iter().map(|(key, part)| (key.clone(), part.unit.clone())).collect();
+    for (key, from) in from.iter().filter(|(_, from)| !from.is_empty()) {
+        let item = known.items.get(&parts.ids[key]);
+        let Some(details) = item.and_then(|item| item.details.as_ref()) else { continue };
+        let (units, scale) =
+            (to_core(&details.units.clone().unwrap_or_default())?, u8::try_from(parts.scales[key]).unwrap_or(u8::MAX));
+        if units.stock.as_str().is_empty() && units.quantity("1", from, scale) == Err(UnitError::Unknown) {
+            let (name, code) = (&catalogue.parts[key].name, &known.assets[&parts.ids[key]].code);
+            return Err(ImportError::Invalid(format!(
+                "{name} is counted in {from} here, and in pieces or no unit before. `production item describe {code}` says \
+                 which it is: --unit {from} if that is one of it, --conversion {from}=12 if it is twelve; nothing was changed"
+            )));
+        }
+        if !from.eq_ignore_ascii_case(units.stock.as_str()) {
+            converters.insert(key, Converter { from, units, scale });
+        }
+    }
+    let refused = |name: &str, reason| ImportError::Invalid(format!("{name} {reason}; nothing was changed"));
+    for (key, recipe) in &mut catalogue.boms {
+        let Some(to) = converters.get(key) else { continue };
+        recipe.output = to.quantity(recipe.output).map_err(|reason| refused(&catalogue.parts[key].name, reason))?;
+    }
+    for line in catalogue.boms.values_mut().flat_map(|recipe| &mut recipe.lines) {
+        if let Some(to) = converters.get(&line.component) {
+            to.need(&mut line.quantity, &mut line.loss)
+                .map_err(|reason| refused(&catalogue.parts[&line.component].name, reason))?;
+        }
+    }
+    for (key, part) in &mut catalogue.parts {
+        let Some(to) = converters.get(key) else { continue };
+        to.price(part.cost).map_err(|reason| refused(&part.name, reason))?;
+        for value in [&mut part.counted, &mut part.reorder_point].into_iter().flatten() {
+            *value = to.quantity(*value).map_err(|reason| refused(&part.name, reason))?;
+        }
+        part.unit = to.units.stock.to_string();
+    }
+    Ok(())
+}

@@ -1,0 +1,243 @@
+//! `ctl production import`: options and output for [`counterfoil_import`].
+
+use std::io::{BufWriter, Write as _};
+use std::path::PathBuf;
+
+use counterfoil_import::{
+    ColumnMapping, Counts, DEFAULT_PRODUCT, DecimalMark, Encoding, Entry, ImportError, Options, PreparedImport,
+    UnknownParts, encoding_by_name,
+};
+use serde_json::{Value, json};
+
+use super::super::{Context, print};
+use super::day;
+use crate::cli::json::to_json;
+use crate::cli::table::{Column, list, table};
+use crate::cli::{CliError, profiles};
+use crate::client::api::command::Body;
+
+/// The file in the user's configuration directory that stores named column mappings.
+const MAPPINGS_FILE: &str = "columns.toml";
+
+#[derive(Debug, clap::Args)]
+pub struct Import {
+    /// The plant: its name, or the id of one that there is. One that there is not is added, with accounts of
+    /// its own
+    #[arg(long)]
+    plant: String,
+    /// Where stock is counted [default: the plant's first location]
+    #[arg(long)]
+    location: Option<u64>,
+    /// What costs are counted in; added, with two decimal places, where there is no such asset
+    #[arg(long, default_value = "USD")]
+    currency: String,
+    /// A file of bills of materials, again for each: CSV, TSV or XLSX, known by its columns
+    /// (docs/reference/production.md)
+    #[arg(long = "bom", value_name = "FILE")]
+    boms: Vec<PathBuf>,
+    /// A file of stock on hand, again for each
+    #[arg(long = "stock", value_name = "FILE")]
+    stocks: Vec<PathBuf>,
+    /// What the parts of a list make together. Only a priced list can do without
+    #[arg(long, default_value = DEFAULT_PRODUCT, value_name = "NAME")]
+    product: String,
+    /// Show what would be created, changed and left alone, and change nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Which columns say what, as in part=Article,quantity=Pieces, or the name that they are remembered by
+    #[arg(long, value_name = "COLUMNS")]
+    columns: Option<String>,
+    /// Remember --columns under this name
+    #[arg(long, value_name = "NAME", requires = "columns")]
+    remember_columns: Option<String>,
+    /// The worksheet to take, where several have parts
+    #[arg(long, value_name = "NAME")]
+    sheet: Option<String>,
+    /// What decimal places begin with, where the file leaves it open
+    #[arg(long, value_enum, value_name = "MARK")]
+    decimal: Option<Mark>,
+    /// How a text was saved that is not UTF-8, such as windows-1251
+    #[arg(long, value_parser = encoding_by_name, value_name = "NAME")]
+    encoding: Option<&'static Encoding>,
+    /// What to do with stock that no bill of materials and no item knows
+    #[arg(long, value_enum, value_name = "CHOICE")]
+    unknown_parts: Option<Unknown>,
+    /// Working days from order to receipt of what is bought and was not known
+    #[arg(long, default_value_t = 0)]
+    lead_days: u32,
+    /// Follow the units of items that were not known by lot number
+    #[arg(long)]
+    lot_tracked: bool,
+    /// The first day on which new bills of materials are in effect
+    #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
+    from: i32,
+    /// Part of the keys of counts: the same file under another label counts once more
+    #[arg(long, default_value = "", hide_default_value = true)]
+    label: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum Mark {
+    /// Decimal point: 0.25, and 1,234 is 1234
+    Point,
+    /// Decimal comma: 0,25, and 1.234 is 1234
+    Comma,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum Unknown {
+    /// Create them as new parts
+    Add,
+    /// Ignore them
+    Skip,
+}
+
+impl From<ImportError> for CliError {
+    fn from(error: ImportError) -> Self {
+        match error {
+            ImportError::Client(error) => Self::Client(error),
+            ImportError::InvalidOption { option, reason } => Self::Usage { option, reason },
+            ImportError::Rejected(reason) => Self::Rejected(reason),
+            error => Self::Failed(Box::new(error)),
+        }
+    }
+}
+
+pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> {
+    if import.boms.is_empty() && import.stocks.is_empty() {
+        let reason = "specify at least one file with --bom or --stock".to_owned();
+        return Err(CliError::Usage { option: "--bom", reason });
+    }
+    let columns = column_mapping(&import)?;
+    let options = Options {
+        plant: import.plant,
+        location: import.location,
+        currency: import.currency,
+        boms: import.boms,
+        stocks: import.stocks,
+        product: Some(import.product).filter(|name| name != DEFAULT_PRODUCT),
+        columns,
+        sheet: import.sheet,
+        decimal: import.decimal.map(|mark| match mark {
+            Mark::Point => DecimalMark::Point,
+            Mark::Comma => DecimalMark::Comma,
+        }),
+        encoding: import.encoding,
+        unknown_parts: import.unknown_parts.map(|choice| match choice {
+            Unknown::Add => UnknownParts::Add,
+            Unknown::Skip => UnknownParts::Skip,
+        }),
+        lead_days: import.lead_days,
+        lot_tracked: import.lot_tracked,
+        from_day: import.from,
+        label: import.label,
+    };
+    let prepared = PreparedImport::new(&context.client, &options).await?;
+    for note in prepared.notes() {
+        eprintln!("counterfoil: note: {note}");
+    }
+    if import.dry_run {
+        let (counts, entries) = prepared.dry_run(&context.client).await?;
+        return report(context, &counts, Some(entries.as_slice()));
+    }
+    let counts = prepared.execute(&context.client).await?;
+    report(context, &counts, None)
+}
+
+/// Returns the mapping that `--columns` spells out or names, and saves it if `--remember-columns` is given.
+fn column_mapping(import: &Import) -> Result<ColumnMapping, CliError> {
+    let Some(text) = &import.columns else { return Ok(ColumnMapping::default()) };
+    let path = || {
+        let reason = format!("cannot locate {MAPPINGS_FILE}: set HOME or XDG_CONFIG_HOME");
+        profiles::configuration(MAPPINGS_FILE).ok_or(CliError::Usage { option: "--columns", reason })
+    };
+    if !text.contains('=') && import.remember_columns.is_none() {
+        return Ok(ColumnMapping::load(&path()?, text)?);
+    }
+    let mapping = ColumnMapping::parse(text)?;
+    if let Some(name) = &import.remember_columns {
+        mapping.save(&path()?, name)?;
+    }
+    Ok(mapping)
+}
+
+/// The JSON output of a dry run.
+#[derive(serde::Serialize)]
+struct DryRun<'a> {
+    #[serde(flatten)]
+    counts: &'a Value,
+    dry_run: bool,
+    entries: Entries<'a>,
+}
+
+/// Serializes one entry at a time, because the JSON values of a large import would not fit in memory together.
+struct Entries<'a>(&'a [Entry<'a>]);
+
+impl serde::Serialize for Entries<'_> {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(self.0.iter().map(entry_json))
+    }
+}
+
+fn entry_json(entry: &Entry<'_>) -> Value {
+    let mut object = json!({
+        "change": entry.change.as_str(),
+        "what": entry.what,
+        "code": entry.code,
+        "name": entry.name,
+    });
+    for body in &entry.commands {
+        match body {
+            Body::CreateAccount(it) => object["create_account"] = to_json(it),
+            Body::CreateAsset(it) => object["create_asset"] = to_json(it),
+            Body::DefinePlant(it) => object["define_plant"] = to_json(it),
+            Body::DefineItem(it) => object["define_item"] = to_json(it),
+            Body::DescribeItem(it) => object["describe_item"] = to_json(&**it),
+            Body::DefineBom(it) => object["define_bom"] = to_json(it),
+            Body::CountStock(it) => object["count_stock"] = to_json(it),
+            _ => {}
+        }
+    }
+    object
+}
+
+fn entry_row(entry: &Entry<'_>) -> Vec<String> {
+    let cells: [&str; 5] = [entry.change.as_str(), entry.what, &entry.code, &entry.name, &entry.details];
+    cells.map(str::to_owned).to_vec()
+}
+
+fn report(context: &Context, counts: &Counts, preview: Option<&[Entry<'_>]>) -> Result<(), CliError> {
+    let Counts { plant_id, location_id, .. } = *counts;
+    if context.prints_json() {
+        let json = json!({
+            "plant_id": plant_id,
+            "location_id": location_id,
+            "assets_created": counts.assets,
+            "items_defined": counts.items,
+            "boms_defined": counts.boms,
+            "balances_counted": counts.counted,
+            "unchanged": counts.unchanged,
+        });
+        let Some(entries) = preview else { return print(&format!("{json:#}")) };
+        let mut out = BufWriter::new(std::io::stdout().lock());
+        let dry_run = DryRun { counts: &json, dry_run: true, entries: Entries(entries) };
+        serde_json::to_writer_pretty(&mut out, &dry_run).map_err(std::io::Error::from)?;
+        writeln!(out)?;
+        out.flush()?;
+        return Ok(());
+    }
+    if let Some(entries) = preview {
+        let columns = ["", "what", "code", "name", "details"].map(Column::Text);
+        print(&table(&columns, entries.iter().map(entry_row)))?;
+        print("Nothing was changed. The import would report:")?;
+    }
+    print(&list([
+        ("plant", plant_id.to_string()),
+        ("location", location_id.to_string()),
+        ("assets", format!("{} created", counts.assets)),
+        ("items", format!("{} defined", counts.items)),
+        ("bills of materials", format!("{} defined", counts.boms)),
+        ("stock", format!("{} counted", counts.counted)),
+        ("unchanged", counts.unchanged.to_string()),
+    ]))
+}
