@@ -1,4 +1,4 @@
-//! Single calls: every request of the API, retried on other nodes until the deadline.
+//! Unary calls. Each request is retried on other nodes until its deadline.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,30 +16,29 @@ use crate::api::query_service_client::QueryServiceClient;
 use crate::connect::{ClientOptions, MESSAGE_BYTES_MAX, Nodes, retry};
 use crate::error::ClientError;
 use crate::feed::{Feed, Subscription};
-use crate::head::Head;
 use crate::id::id_to_bytes;
+use crate::metadata::RequestMetadata;
 use crate::session::{Session, SessionOptions};
 use crate::watch::Watch;
 use counterfoil_core::types::CommandId;
 use counterfoil_net::{Dial, dial_tcp};
 
-/// A client of one cluster. Cheap to clone; clones share their connections and what they know of
-/// the leader.
+/// A client for one cluster. Cloning is cheap, and clones share their connections and the known leader.
 #[derive(Debug, Clone)]
 pub struct Client {
     pub(crate) nodes: Arc<Nodes>,
     pub(crate) options: ClientOptions,
-    pub(crate) head: Head,
+    pub(crate) metadata: RequestMetadata,
 }
 
-/// A request that tells the node how long it may take, so that it does not work for nobody.
-fn within<T>(message: T, patience: Duration) -> Request<T> {
+/// Wraps a message in a request with a gRPC timeout, so that the node abandons work that the client no longer awaits.
+fn with_timeout<T>(message: T, timeout: Duration) -> Request<T> {
     let mut request = Request::new(message);
-    request.set_timeout(patience);
+    request.set_timeout(timeout);
     request
 }
 
-/// Calls for which one node may take the whole of the deadline: a calculation can take seconds.
+/// Calls for which a single attempt may use the whole deadline, because a calculation can take seconds.
 const LONG_CALLS: &[&str] = &["get_requirements"];
 
 macro_rules! calls {
@@ -48,16 +47,16 @@ macro_rules! calls {
             $(#[$doc])*
             ///
             /// # Errors
-            /// When a node refuses it, or the deadline passes.
+            /// Returns an error if a node returns a non-retryable error or the deadline expires.
             pub async fn $name(&self, request: api::$request) -> Result<api::$response, ClientError> {
                 let options = self.options_of(stringify!($name));
-                retry(&self.nodes, &options, |channel, patience| {
-                    let (request, head) = (within(request.clone(), patience), self.head.clone());
+                retry(&self.nodes, &options, |channel, timeout| {
+                    let (request, metadata) = (with_timeout(request.clone(), timeout), self.metadata.clone());
                     async move {
                         let mut node = $service::new(channel)
                             .max_decoding_message_size(MESSAGE_BYTES_MAX)
                             .max_encoding_message_size(MESSAGE_BYTES_MAX);
-                        node.$name(head.ask(request)).await.map(|response| head.answered(response))
+                        node.$name(metadata.attach(request)).await.map(|response| metadata.receive(response))
                     }
                 })
                 .await
@@ -75,52 +74,53 @@ counterfoil_proto::access_calls!(calls AccessServiceClient);
 
 calls! {
     CommandServiceClient;
-    /// Carries out a batch of commands, each exactly once.
+    /// Executes a batch of commands, each exactly once.
     submit(SubmitRequest) -> SubmitResponse;
 }
 
 impl Client {
-    /// A client of the cluster that has nodes at these endpoints; one is enough to find the others.
-    /// Connects when it is first used.
+    /// Creates a client for the cluster at these endpoints. One endpoint is enough to discover the leader. The client
+    /// connects on first use.
     ///
     /// # Errors
-    /// When one is not an endpoint.
+    /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none.
     pub fn new<S: AsRef<str>>(endpoints: &[S], options: ClientOptions) -> Result<Self, ClientError> {
         Self::over(dial_tcp(), endpoints, options)
     }
 
-    /// A client whose connections are made by `dial`.
+    /// Creates a client that opens its connections with `dial`.
     ///
     /// # Errors
-    /// When one is not an endpoint.
+    /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none.
     pub fn over<S: AsRef<str>>(dial: Dial, endpoints: &[S], options: ClientOptions) -> Result<Self, ClientError> {
-        Ok(Self { nodes: Arc::new(Nodes::new(endpoints, dial)?), options, head: Head::default() })
+        Ok(Self { nodes: Arc::new(Nodes::new(endpoints, dial)?), options, metadata: RequestMetadata::default() })
     }
 
-    /// The same client, which shows a token. It is taken over TLS alone.
+    /// Returns a client that authenticates with a bearer token. Nodes accept tokens only over TLS.
     ///
     /// # Errors
-    /// When it has letters that no token has.
+    /// Returns [`ClientError::BadToken`] if the token contains characters that are not allowed.
     pub fn with_token(self, token: &str) -> Result<Self, ClientError> {
-        let head = self.head.with_token(token).ok_or(ClientError::BadToken)?;
-        Ok(Self { head, ..self })
+        let metadata = self.metadata.with_token(token).ok_or(ClientError::BadToken)?;
+        Ok(Self { metadata, ..self })
     }
 
-    /// Carries out one command, exactly once, and returns what became of it; a rejection is a result.
+    /// Executes one command exactly once and returns its result. A rejection by the ledger is a result, not an error.
     ///
     /// # Errors
-    /// When a node refuses it as malformed, or the deadline passes.
+    /// Returns an error if a node returns a non-retryable error, such as for a malformed command, or the deadline
+    /// expires.
     pub async fn execute(&self, command: api::Command) -> Result<api::CommandResult, ClientError> {
-        let answer = retry(&self.nodes, &self.options, |channel, patience| {
-            let request = within(api::ExecuteRequest { command: Some(command.clone()) }, patience);
-            let head = self.head.clone();
+        let response = retry(&self.nodes, &self.options, |channel, timeout| {
+            let request = with_timeout(api::ExecuteRequest { command: Some(command.clone()) }, timeout);
+            let metadata = self.metadata.clone();
             async move {
-                let answer = CommandServiceClient::new(channel).execute(head.ask(request)).await;
-                answer.map(|response| head.answered(response))
+                let response = CommandServiceClient::new(channel).execute(metadata.attach(request)).await;
+                response.map(|response| metadata.receive(response))
             }
         });
-        let result = answer.await?.result;
-        result.ok_or_else(|| ClientError::Protocol("an answer without a result".to_owned()))
+        let result = response.await?.result;
+        result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
     }
 
     /// Returns the stored result of the command with this id, or `None` if the id is unused in `scope`. `account_id`
@@ -161,7 +161,7 @@ impl Client {
         ClientOptions { attempt, ..self.options }
     }
 
-    /// Asks the node at this endpoint first, from now on. One that leads need not hand commands on to another.
+    /// Sends future requests to this endpoint first. Choosing the leader saves forwarding commands between nodes.
     pub fn follow(&self, endpoint: &str) {
         self.nodes.follow(endpoint);
     }
@@ -169,16 +169,16 @@ impl Client {
     /// Opens a pipelined session.
     #[must_use]
     pub fn session(&self, options: SessionOptions) -> Session {
-        Session::open(Arc::clone(&self.nodes), self.head.clone(), options)
+        Session::open(Arc::clone(&self.nodes), self.metadata.clone(), options)
     }
 
-    /// Every record from a sequence on, in order, over failures of nodes.
+    /// Streams every record from a sequence number onward, in order, and resumes after node failures.
     #[must_use]
     pub fn watch(&self, from_sequence: u64, filter: Option<api::EventFilter>) -> Watch {
         Watch::new(self.clone(), from_sequence, filter)
     }
 
-    /// A stream of market data, over failures of nodes.
+    /// Subscribes to a market data stream that resumes after node failures.
     #[must_use]
     pub fn feed<S: Subscription>(&self, request: S) -> Feed<S> {
         Feed::new(self.clone(), request)

@@ -1,4 +1,4 @@
-//! Connections to the nodes, and which of them to ask.
+//! Node connections, node selection and retries.
 
 use std::future::{Future, poll_fn};
 use std::pin::Pin;
@@ -14,31 +14,31 @@ use crate::error::{ClientError, Refusal};
 use counterfoil_machine::Instant;
 use counterfoil_net::Dial;
 
-/// Where `counterfoil dev` serves clients.
+/// The client endpoints of the cluster that `counterfoil dev` runs.
 pub const DEFAULT_ENDPOINTS: [&str; 3] = ["http://127.0.0.1:7401", "http://127.0.0.1:7402", "http://127.0.0.1:7403"];
 
-/// How long connecting may take.
+/// The timeout for establishing a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
-/// How often a quiet connection is asked whether it lives.
+/// The interval between HTTP/2 keepalive pings.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(5);
-/// How long that answer may take.
+/// The timeout for a keepalive ping.
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(2);
-/// The first pause after a failed try; it doubles with each one.
+/// The delay after the first failed attempt. It doubles after each failure.
 const BACKOFF_FIRST: Duration = Duration::from_millis(10);
-/// The longest pause between two tries: about as long as an election takes.
+/// The maximum delay between attempts, about the duration of an election.
 const BACKOFF_MAX: Duration = Duration::from_millis(160);
-/// How many nodes beyond the given ones a client learns of.
+/// The maximum number of discovered nodes kept in addition to the configured ones.
 const LEARNED_MAX: usize = 16;
-/// The largest message read or written: an order book of one market.
+/// The maximum message size, large enough for one market's whole order book.
 pub(crate) const MESSAGE_BYTES_MAX: usize = 128 << 20;
 
-/// How long a client tries.
+/// Timeouts for calls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClientOptions {
-    /// How long one call is tried, over all nodes.
+    /// The total time allowed for one call, across all nodes.
     pub deadline: Duration,
-    /// How long the first node may take for it before another one is asked beside it; each further one may take twice
-    /// as long.
+    /// The time to wait for the first node before also sending the request to another node. It doubles for each further
+    /// node.
     pub attempt: Duration,
 }
 
@@ -48,7 +48,7 @@ impl Default for ClientOptions {
     }
 }
 
-/// The nodes, one of which is asked first.
+/// The known nodes, and the one to try first.
 pub(crate) struct Nodes {
     inner: Mutex<NodesState>,
     given: usize,
@@ -78,28 +78,28 @@ impl Nodes {
     }
 
     fn lock(&self) -> MutexGuard<'_, NodesState> {
-        // Nothing panics while it holds the lock, and what it guards is whole after every statement.
+        // No code panics while holding the lock, and the state is consistent after every statement.
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The node to ask now.
+    /// Returns the node to try next.
     pub(crate) fn current(&self) -> (String, Channel) {
         let inner = self.lock();
         inner.nodes[inner.current].clone()
     }
 
-    /// The node to ask now that is not among those who were asked already; `None` when all of them were. Where the
-    /// one that was to be asked next was, the first behind it takes its place.
-    fn current_but(&self, is_asked: impl Fn(&str) -> bool) -> Option<(String, Channel)> {
+    /// Returns the first node, starting at the current one, that has no request in flight, and makes it current.
+    /// Returns `None` if every node has one.
+    fn next_idle(&self, is_in_flight: impl Fn(&str) -> bool) -> Option<(String, Channel)> {
         let mut inner = self.lock();
         let count = inner.nodes.len();
-        let places = (0..count).map(|step| (inner.current + step) % count);
-        let place = places.into_iter().find(|place| !is_asked(&inner.nodes[*place].0))?;
-        inner.current = place;
-        Some(inner.nodes[place].clone())
+        let indexes = (0..count).map(|step| (inner.current + step) % count);
+        let index = indexes.into_iter().find(|index| !is_in_flight(&inner.nodes[*index].0))?;
+        inner.current = index;
+        Some(inner.nodes[index].clone())
     }
 
-    /// Asks another node from now on, unless someone has moved on from `failed` before.
+    /// Switches to the next node, unless another caller has already switched away from `failed`.
     pub(crate) fn move_on(&self, failed: &str) {
         let mut inner = self.lock();
         if inner.nodes[inner.current].0 == failed {
@@ -107,12 +107,12 @@ impl Nodes {
         }
     }
 
-    /// Asks the leader from now on. An endpoint that cannot be one is ignored.
+    /// Switches to the leader. An invalid endpoint is ignored.
     pub(crate) fn follow(&self, leader: &str) {
         let url = url(leader);
         let mut inner = self.lock();
-        if let Some(place) = inner.nodes.iter().position(|(endpoint, _)| *endpoint == url) {
-            inner.current = place;
+        if let Some(index) = inner.nodes.iter().position(|(endpoint, _)| *endpoint == url) {
+            inner.current = index;
         } else if let Ok(learned) = node(leader, &self.dial) {
             if inner.nodes.len() >= self.given + LEARNED_MAX {
                 inner.nodes.truncate(self.given);
@@ -122,24 +122,25 @@ impl Nodes {
         }
     }
 
-    /// After a refusal: whom to ask next. Returns whether it is known who may answer.
-    pub(crate) fn learn(&self, asked: &str, refusal: &Refusal) -> bool {
+    /// Chooses the next node after a retryable error. Returns whether that node is expected to succeed, so that no
+    /// backoff is needed.
+    pub(crate) fn learn(&self, endpoint: &str, refusal: &Refusal) -> bool {
         match &refusal.leader {
-            Some(leader) if url(leader) != asked => {
+            Some(leader) if url(leader) != endpoint => {
                 self.follow(leader);
                 true
             }
-            // The node is well: it is the session that can be used no more.
+            // The node is healthy. Only the session is unusable.
             _ if refusal.reason == "SESSION_CLOSED" => true,
             _ => {
-                self.move_on(asked);
+                self.move_on(endpoint);
                 false
             }
         }
     }
 }
 
-/// An endpoint in one form: `127.0.0.1:7401/` is `http://127.0.0.1:7401`.
+/// Normalizes an endpoint: `127.0.0.1:7401/` becomes `http://127.0.0.1:7401`.
 fn url(endpoint: &str) -> String {
     let endpoint = endpoint.trim();
     let url = if endpoint.contains("://") { endpoint.to_owned() } else { format!("http://{endpoint}") };
@@ -153,7 +154,7 @@ fn node(endpoint: &str, dial: &Dial) -> Result<(String, Channel), ClientError> {
     if built.uri().authority().is_none_or(|authority| authority.host().is_empty()) {
         return Err(bad());
     }
-    // Whatever has no port, or more than one, is another thing in the wrong place.
+    // Require exactly one port and no path or query. Anything else is probably a misplaced argument.
     let plain = built.uri().scheme_str() == Some("http") && matches!(built.uri().path(), "" | "/");
     if built.uri().port_u16().is_none_or(|port| port == 0) || !plain || built.uri().query().is_some() {
         return Err(bad());
@@ -167,7 +168,7 @@ fn node(endpoint: &str, dial: &Dial) -> Result<(String, Channel), ClientError> {
     Ok((url, dial(built)))
 }
 
-/// Pauses that grow.
+/// Exponential backoff.
 #[derive(Debug)]
 pub(crate) struct Backoff {
     next: Duration,
@@ -179,62 +180,64 @@ impl Backoff {
     }
 
     pub(crate) async fn pause(&mut self) {
-        tokio::time::sleep(spread(self.next)).await;
+        tokio::time::sleep(jitter(self.next)).await;
         self.next = (self.next * 2).min(BACKOFF_MAX);
     }
 }
 
-/// Between half and all of a pause: clients that failed together, since a node died, must not all come
-/// back together, nor all just before the next leader is there. Multiples of the golden ratio are as
-/// far from one another as can be (Knuth, TAOCP vol. 3, 6.4).
-fn spread(pause: Duration) -> Duration {
+/// Applies jitter, returning 50-100% of `pause`. Without it, clients that lost the same node would all retry together,
+/// possibly just before a new leader is elected. Multiples of the golden ratio are spread as evenly as possible (Knuth,
+/// TAOCP vol. 3, 6.4).
+fn jitter(pause: Duration) -> Duration {
     static NEXT: AtomicU32 = AtomicU32::new(0);
     const GOLDEN: u32 = 0x9E37_79B9;
-    let place = NEXT.fetch_add(GOLDEN, Ordering::Relaxed);
-    pause / 2 + (pause / 2).mul_f64(f64::from(place) / f64::from(u32::MAX))
+    let fraction = NEXT.fetch_add(GOLDEN, Ordering::Relaxed);
+    pause / 2 + (pause / 2).mul_f64(f64::from(fraction) / f64::from(u32::MAX))
 }
 
-/// What is told when the deadline passes. A reason that a node gave says more than that another one was silent, so
-/// that silence does not take its place.
+/// The failure to report when the deadline expires. An error with a reason is more informative than a timeout, so a
+/// later timeout does not replace it.
 #[derive(Debug)]
-struct Last {
+struct LastFailure {
     text: String,
     is_reason: bool,
 }
 
-impl Last {
+impl LastFailure {
     fn note(&mut self, endpoint: &str, refusal: &Refusal) {
         let is_reason = !refusal.reason.is_empty() && refusal.code != Code::DeadlineExceeded;
         if is_reason || !self.is_reason {
-            // That it does not lead itself is not why there was no answer.
+            // The real cause is that there is no leader, not that this node is a follower.
             let leaderless = refusal.reason == "NOT_LEADER" && refusal.leader.is_none();
-            let what = if leaderless { "it knows of no leader [NOT_LEADER]".to_owned() } else { refusal.to_string() };
+            let what =
+                if leaderless { "the node knows of no leader [NOT_LEADER]".to_owned() } else { refusal.to_string() };
             *self = Self { text: format!("{endpoint}: {what}"), is_reason };
         }
     }
 }
 
-/// A node that was asked, and its answer to come.
-struct Asked<F> {
+/// A request in flight to one node.
+struct Attempt<F> {
     endpoint: String,
-    answer: Pin<Box<F>>,
+    response: Pin<Box<F>>,
 }
 
-/// The first answer of those that were asked, who is asked no longer then.
-async fn first<F: Future>(asked: &mut Vec<Asked<F>>) -> (String, F::Output) {
+/// Waits for the first response, and removes its request from the list.
+async fn first<F: Future>(in_flight: &mut Vec<Attempt<F>>) -> (String, F::Output) {
     poll_fn(|context| {
-        let ready = asked.iter_mut().enumerate().find_map(|(place, one)| match one.answer.as_mut().poll(context) {
-            Poll::Ready(answer) => Some((place, answer)),
-            Poll::Pending => None,
-        });
-        ready.map_or(Poll::Pending, |(place, answer)| Poll::Ready((asked.remove(place).endpoint, answer)))
+        let ready =
+            in_flight.iter_mut().enumerate().find_map(|(index, one)| match one.response.as_mut().poll(context) {
+                Poll::Ready(response) => Some((index, response)),
+                Poll::Pending => None,
+            });
+        ready.map_or(Poll::Pending, |(index, response)| Poll::Ready((in_flight.remove(index).endpoint, response)))
     })
     .await
 }
 
-/// Asks node after node until one answers, one refuses for good, or the deadline passes.
+/// Tries nodes in turn until one succeeds, one returns a non-retryable error, or the deadline expires.
 ///
-/// `call` gets the node's channel and how long it may take.
+/// `call` receives the node's channel and the remaining time.
 pub(crate) async fn retry<T, F>(
     nodes: &Nodes,
     options: &ClientOptions,
@@ -243,13 +246,13 @@ pub(crate) async fn retry<T, F>(
 where
     F: Future<Output = Result<T, Status>>,
 {
-    retry_at(nodes, options, call).await.map(|(_, answer)| answer)
+    retry_at(nodes, options, call).await.map(|(_, response)| response)
 }
 
-/// As [`retry`], for who wants to know which node answered.
+/// Like [`retry`], but also returns the endpoint of the node that responded.
 ///
-/// A node that does not answer in time may be gone, or at work on something long. So another one is asked beside it,
-/// and the first answer counts: what takes long gets all the time until the deadline, however often others are asked.
+/// A node that is slow to respond may be down or merely busy, so the request is hedged: it is also sent to another
+/// node, and the first response wins. Earlier attempts keep running until the deadline.
 pub(crate) async fn retry_at<T, F>(
     nodes: &Nodes,
     options: &ClientOptions,
@@ -260,45 +263,46 @@ where
 {
     let started = Instant::now();
     let mut backoff = Backoff::new();
-    let mut last = Last { text: "not asked".to_owned(), is_reason: false };
+    let mut last = LastFailure { text: "no request was sent".to_owned(), is_reason: false };
     let mut attempt = options.attempt;
-    let mut asked = Vec::new();
+    let mut in_flight = Vec::new();
     loop {
         let left = options.deadline.saturating_sub(started.elapsed());
         if left.is_zero() {
             return Err(ClientError::Deadline { waited: options.deadline, last: last.text });
         }
-        let is_asked = |endpoint: &str| asked.iter().any(|one: &Asked<F>| one.endpoint == endpoint);
-        if let Some((endpoint, channel)) = nodes.current_but(is_asked) {
-            asked.push(Asked { endpoint, answer: Box::pin(call(channel, left)) });
+        let is_in_flight = |endpoint: &str| in_flight.iter().any(|one: &Attempt<F>| one.endpoint == endpoint);
+        if let Some((endpoint, channel)) = nodes.next_idle(is_in_flight) {
+            in_flight.push(Attempt { endpoint, response: Box::pin(call(channel, left)) });
         }
-        let patience = attempt.min(left);
-        let Ok((endpoint, answer)) = tokio::time::timeout(patience, first(&mut asked)).await else {
-            for Asked { endpoint, .. } in &asked {
-                last.note(endpoint, &Status::deadline_exceeded(format!("no answer within {patience:.0?}")).into());
+        let timeout = attempt.min(left);
+        let Ok((endpoint, response)) = tokio::time::timeout(timeout, first(&mut in_flight)).await else {
+            for Attempt { endpoint, .. } in &in_flight {
+                last.note(endpoint, &Status::deadline_exceeded(format!("no response within {timeout:.0?}")).into());
                 nodes.move_on(endpoint);
             }
-            // What takes a node longer takes the next one as long.
+            // A request that is slow on one node is probably slow on the next one too.
             attempt *= 2;
             continue;
         };
-        let refusal: Refusal = match answer {
-            Ok(answer) => return Ok((endpoint, answer)),
+        let refusal: Refusal = match response {
+            Ok(response) => return Ok((endpoint, response)),
             Err(status) => status.into(),
         };
         if !refusal.is_retryable() {
             return Err(ClientError::Refused(refusal));
         }
         last.note(&endpoint, &refusal);
-        // One that does not answer may still be taken for the leader by the others: then the next one may know better.
-        let is_silent = |leader: &String| asked.iter().any(|one| one.endpoint == url(leader));
+        // Other nodes may still report an unresponsive node as the leader. Try the next node, which may know the new
+        // leader.
+        let is_silent = |leader: &String| in_flight.iter().any(|one| one.endpoint == url(leader));
         let knows_leader = if refusal.leader.as_ref().is_some_and(is_silent) {
             nodes.move_on(&endpoint);
             false
         } else {
             nodes.learn(&endpoint, &refusal)
         };
-        // Two nodes that name each other must not be asked in a tight loop.
+        // Avoid a tight loop between two nodes that redirect to each other.
         if !knows_leader || started.elapsed() > Duration::from_millis(100) {
             backoff.pause().await;
         }
@@ -319,7 +323,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_endpoint_is_a_url_with_a_host() {
+    async fn an_endpoint_needs_a_host_and_a_port() {
         let bad = [
             "",
             "http://",
@@ -344,7 +348,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn it_follows_the_leader_and_moves_on_from_the_dead() {
+    async fn follows_the_leader_and_skips_failed_nodes() {
         let nodes = Nodes::new(&["http://a:1", "http://b:2"], dial_tcp()).expect("endpoints");
         nodes.move_on("http://a:1");
         nodes.move_on("http://a:1");
@@ -352,56 +356,56 @@ mod tests {
         nodes.follow("c:3");
         assert_eq!(nodes.current().0, "http://c:3", "learns a node it was not given");
         nodes.follow("a:1");
-        assert_eq!(nodes.current().0, "http://a:1", "knows a node by another spelling");
+        assert_eq!(nodes.current().0, "http://a:1", "normalizes endpoints");
         assert_eq!(nodes.lock().nodes.len(), 3);
     }
 
     #[test]
-    fn pauses_are_spread_between_half_and_all() {
-        let pauses: Vec<Duration> = (0..16).map(|_| spread(Duration::from_millis(100))).collect();
+    fn jitter_is_between_half_and_all_of_the_delay() {
+        let pauses: Vec<Duration> = (0..16).map(|_| jitter(Duration::from_millis(100))).collect();
         assert!(pauses.iter().all(|pause| (50..=100).contains(&pause.as_millis())), "{pauses:?}");
         assert!(pauses.iter().any(|pause| pause.as_millis() < 65) && pauses.iter().any(|pause| pause.as_millis() > 85));
     }
 
     #[tokio::test]
-    async fn what_passes_is_tried_again_and_what_does_not_is_told() {
+    async fn only_retryable_errors_are_retried() {
         let nodes = Nodes::new(&["http://a:1", "http://b:2"], dial_tcp()).expect("endpoints");
         let mut tries = 0;
         let options = quick();
-        let answer = retry(&nodes, &options, |_, _| {
+        let response = retry(&nodes, &options, |_, _| {
             tries += 1;
             let this = tries;
             async move { if this < 3 { Err(Status::unavailable("dead")) } else { Ok(this) } }
         });
-        assert_eq!(answer.await, Ok(3));
+        assert_eq!(response.await, Ok(3));
         let refused: Result<(), _> =
             retry(&nodes, &quick(), |_, _| async { Err(Status::invalid_argument("no")) }).await;
         assert!(matches!(refused, Err(ClientError::Refused(refusal)) if refusal.message == "no"));
         let late: Result<(), _> = retry(&nodes, &quick(), |_, _| std::future::pending()).await;
-        assert!(matches!(late, Err(ClientError::Deadline { .. })), "hangs are cut");
+        assert!(matches!(late, Err(ClientError::Deadline { .. })), "a hung request times out");
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_takes_long_gets_the_time_until_the_deadline() {
+    async fn a_slow_attempt_runs_until_the_deadline() {
         let options = ClientOptions { deadline: Duration::from_secs(15), attempt: Duration::from_secs(3) };
         for endpoints in [&["http://a:1"][..], &["http://a:1", "http://b:2"]] {
             let nodes = Nodes::new(endpoints, dial_tcp()).expect("endpoints");
-            let mut asked = 0;
-            let answer = retry(&nodes, &options, |_, _| {
-                asked += 1;
-                let this = asked;
+            let mut in_flight = 0;
+            let response = retry(&nodes, &options, |_, _| {
+                in_flight += 1;
+                let this = in_flight;
                 async move {
                     tokio::time::sleep(Duration::from_secs(14)).await;
                     Ok(this)
                 }
             });
-            assert_eq!(answer.await, Ok(1), "the first one is not given up");
-            assert_eq!(asked, endpoints.len(), "nobody is asked twice while it is at work");
+            assert_eq!(response.await, Ok(1), "the first attempt is not abandoned");
+            assert_eq!(in_flight, endpoints.len(), "each node has at most one request in flight");
         }
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_reason_of_a_node_is_told_whatever_is_silent_behind_it() {
+    async fn a_later_timeout_does_not_hide_an_error_reason() {
         let options = ClientOptions { deadline: Duration::from_secs(5), attempt: Duration::from_secs(1) };
         let nodes = Nodes::new(&["http://a:1"], dial_tcp()).expect("endpoints");
         let mut tries = 0;
@@ -417,7 +421,7 @@ mod tests {
             }
         })
         .await;
-        let told = late.expect_err("nobody answers").to_string();
-        assert!(told.contains("no majority can be reached [NO_MAJORITY]"), "{told}");
+        let message = late.expect_err("no node responds").to_string();
+        assert!(message.contains("no majority can be reached [NO_MAJORITY]"), "{message}");
     }
 }

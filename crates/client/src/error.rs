@@ -1,4 +1,4 @@
-//! Why a call got no answer.
+//! Client errors.
 
 use std::error::Error as _;
 use std::time::Duration;
@@ -8,27 +8,27 @@ use tonic_types::StatusExt as _;
 
 use crate::api;
 
-/// Where a status names the leader (see the service's `ErrorInfo`).
+/// The `ErrorInfo` metadata key that holds the leader's endpoint.
 const LEADER_METADATA: &str = "leader";
 
-/// What a node said instead of an answer: a gRPC status with its details read.
+/// An error response from a node or the transport: a gRPC status with its details decoded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Refusal {
     /// The gRPC status code.
     pub code: Code,
     /// The machine-readable reason, such as `NOT_LEADER`; empty when the status has none.
     pub reason: String,
-    /// The offending field of the request; empty when it is not about one.
+    /// The invalid request field; empty if the error is not about a field.
     pub field: String,
-    /// For people.
+    /// A human-readable description.
     pub message: String,
-    /// The leader's client endpoint, where the node named it.
+    /// The leader's client endpoint, if the node reported it.
     pub leader: Option<String>,
 }
 
 impl Refusal {
-    /// Whether the same request can be answered later or elsewhere. All requests are safe to send
-    /// again, so that what may or may not have been carried out counts too.
+    /// Returns whether the same request may succeed later or on another node. Every request is safe to retry, so this
+    /// includes errors after which the request may already have been applied.
     #[must_use]
     pub fn is_retryable(&self) -> bool {
         matches!(
@@ -55,12 +55,12 @@ impl From<Status> for Refusal {
         let details = status.get_error_details();
         let info = details.error_info();
         let violation = details.bad_request().and_then(|bad| bad.field_violations.first());
-        if is_late(&status) {
+        if is_timeout(&status) {
             return Self {
                 code: Code::DeadlineExceeded,
                 reason: String::new(),
                 field: String::new(),
-                message: "no answer in time".to_owned(),
+                message: "the request timed out".to_owned(),
                 leader: None,
             };
         }
@@ -74,13 +74,13 @@ impl From<Status> for Refusal {
     }
 }
 
-/// Whether a status says that the deadline passed although its code is another: the transport, of the node as of the
-/// client, cancels what is late, and says so in words alone.
-fn is_late(status: &Status) -> bool {
+/// Returns whether a `CANCELLED` status is really a timeout. Both the client's and the node's transport cancel a late
+/// request, and only the message identifies the cause.
+fn is_timeout(status: &Status) -> bool {
     status.code() == Code::Cancelled && status.message() == tonic::TimeoutExpired(()).to_string()
 }
 
-/// What a status says, and what is at the bottom of it: that a connection failed does not say why.
+/// Returns the status message with its root cause, because a transport error's own message omits the reason.
 fn with_cause(status: &Status) -> String {
     let message = status.message();
     let mut cause = status.source();
@@ -115,31 +115,31 @@ impl std::fmt::Display for Refusal {
     }
 }
 
-/// Why a call failed for good.
+/// The reason why a call failed after any retries.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ClientError {
-    /// A node refused it.
+    /// A node returned a non-retryable error.
     #[error("{0}")]
     Refused(Refusal),
-    /// The deadline passed. What was sent may or may not have been carried out; the same command
-    /// sent again gets its answer.
-    #[error("no answer within {waited:?}; last: {last}")]
+    /// The deadline expired. The request may or may not have been applied. Retry a command with the same id to get its
+    /// result.
+    #[error("no response within {waited:?}; last error: {last}")]
     Deadline {
-        /// How long it was tried.
+        /// The time spent on all attempts.
         waited: Duration,
-        /// What the last try met.
+        /// A description of the most informative recent failure.
         last: String,
     },
-    /// An endpoint is not a URL.
+    /// An endpoint is not a valid URL.
     #[error("{0:?} is not an endpoint such as http://127.0.0.1:7401")]
     BadEndpoint(String),
-    /// A token has letters that none has.
-    #[error("the token is none: it has letters that none has")]
+    /// A token contains characters that are not allowed.
+    #[error("invalid token: it contains characters that are not allowed")]
     BadToken,
-    /// An answer that the API does not allow.
-    #[error("the node broke the protocol: {0}")]
+    /// A response violates the API's contract.
+    #[error("invalid response from the node: {0}")]
     Protocol(String),
-    /// The session ended before.
+    /// The session has already ended.
     #[error("the session has ended")]
     SessionEnded,
 }
@@ -161,9 +161,9 @@ mod tests {
     }
 
     #[test]
-    fn a_deadline_that_passed_is_one_however_it_is_told() {
+    fn a_transport_timeout_becomes_deadline_exceeded() {
         let late = Refusal::from(Status::cancelled("Timeout expired"));
-        assert_eq!((late.code, late.to_string().as_str()), (Code::DeadlineExceeded, "no answer in time"));
+        assert_eq!((late.code, late.to_string().as_str()), (Code::DeadlineExceeded, "the request timed out"));
         assert_eq!(Refusal::from(Status::cancelled("by the caller")).code, Code::Cancelled);
     }
 

@@ -1,4 +1,4 @@
-//! The streams of market data, over failures of nodes.
+//! Market data streams that resume after node failures.
 
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status, Streaming};
@@ -9,18 +9,18 @@ use crate::calls::Client;
 use crate::connect::{MESSAGE_BYTES_MAX, retry_at};
 use crate::error::{ClientError, Refusal};
 
-/// The request for a stream of market data.
+/// A request for a market data stream.
 pub trait Subscription: Clone {
-    /// What the stream gives.
+    /// The stream's message type.
     type Message;
 
-    /// Opens the stream at a node.
+    /// Opens the stream on a node.
     fn open(
         node: MarketDataServiceClient<Channel>,
         request: Request<Self>,
     ) -> impl Future<Output = Result<Response<Streaming<Self::Message>>, Status>> + Send;
 
-    /// Makes this the request that goes on behind a message.
+    /// Updates the request so that a reopened stream resumes after `message`.
     fn resume_after(&mut self, message: &Self::Message);
 }
 
@@ -55,8 +55,8 @@ subscriptions! {
     };
 }
 
-/// A stream of market data that goes on with another node by itself: trades without gap or repetition, candles with the one
-/// that was told last, a book and statistics with a new snapshot.
+/// A market data stream that fails over to another node automatically. Trades resume without gaps or duplicates,
+/// candles resume with the last candle delivered, and books and statistics resume with a new snapshot.
 #[derive(Debug)]
 pub struct Feed<S: Subscription> {
     client: Client,
@@ -69,10 +69,10 @@ impl<S: Subscription> Feed<S> {
         Self { client, request, stream: None }
     }
 
-    /// The next message. Waits as long as it takes. Dropping the future loses nothing.
+    /// Waits for the next message, without a timeout. This method is cancel safe.
     ///
     /// # Errors
-    /// When the request is refused for good, or no node can be reached until the deadline.
+    /// Returns an error if a node returns a non-retryable error, or no node is reachable before the deadline.
     pub async fn next(&mut self) -> Result<S::Message, ClientError> {
         loop {
             if self.stream.is_none() {
@@ -94,8 +94,8 @@ impl<S: Subscription> Feed<S> {
     async fn open(&self) -> Result<(String, Streaming<S::Message>), ClientError> {
         retry_at(&self.client.nodes, &self.client.options, |channel, _| {
             let node = MarketDataServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
-            let (request, head) = (Request::new(self.request.clone()), self.client.head.clone());
-            async move { S::open(node, head.ask(request)).await.map(|response| head.answered(response)) }
+            let (request, metadata) = (Request::new(self.request.clone()), self.client.metadata.clone());
+            async move { S::open(node, metadata.attach(request)).await.map(|response| metadata.receive(response)) }
         })
         .await
     }

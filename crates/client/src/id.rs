@@ -1,4 +1,4 @@
-//! Command ids: 128 bits that the client chooses, its idempotency keys.
+//! Command ids: 128-bit idempotency keys that the client chooses.
 
 use std::hash::{BuildHasher as _, RandomState};
 
@@ -6,29 +6,28 @@ use bytes::Bytes;
 
 use counterfoil_core::types::CommandId;
 
-/// A random id, for commands that a person or a program sends once. Never zero.
+/// Returns a random, non-zero id.
 ///
-/// The standard library's hash keys are the process's source of randomness: they come from the
-/// operating system, and no two are alike.
+/// The randomness comes from the standard library's hash keys, which are seeded by the operating system and differ for
+/// each `RandomState`.
 #[must_use]
 pub fn random_id() -> CommandId {
     let half = || u128::from(RandomState::new().hash_one(std::process::id()));
     CommandId(((half() << 64) | half()).max(1))
 }
 
-/// The id that follows from `parts`: the same ones give the same id, for what may be sent again by
-/// another process. Never zero.
+/// Returns a non-zero id derived deterministically from `parts`. Use it for commands that another process may retry.
 #[must_use]
 pub fn derived_id(parts: &[&[u8]]) -> CommandId {
     DerivedIds::after(parts).id(&[])
 }
 
-/// Ids that follow from the same first parts, which are hashed once, and some more.
+/// A generator of derived ids that share a prefix, which is hashed only once.
 #[derive(Debug, Clone)]
 pub struct DerivedIds(blake3::Hasher);
 
 impl DerivedIds {
-    /// Ids whose first parts are these.
+    /// Creates a generator whose prefix is `parts`.
     #[must_use]
     pub fn after(parts: &[&[u8]]) -> Self {
         let mut ids = Self(blake3::Hasher::new());
@@ -36,7 +35,7 @@ impl DerivedIds {
         ids
     }
 
-    /// What [`derived_id`] gives for all parts, of which these are the last.
+    /// Returns the [`derived_id`] of the prefix followed by `parts`.
     #[must_use]
     pub fn id(&self, parts: &[&[u8]]) -> CommandId {
         let mut ids = self.clone();
@@ -48,32 +47,32 @@ impl DerivedIds {
 
     fn add(&mut self, parts: &[&[u8]]) {
         for part in parts {
-            // With its length, so that no two lists of parts run together.
+            // The length prefix keeps different lists of parts from hashing the same bytes.
             self.0.update(&(part.len() as u64).to_le_bytes());
             self.0.update(part);
         }
     }
 }
 
-/// The id as the API carries it.
+/// Encodes an id as the 16 big-endian bytes that the API uses.
 #[must_use]
 pub fn id_to_bytes(id: CommandId) -> Bytes {
     Bytes::copy_from_slice(&id.0.to_be_bytes())
 }
 
-/// The 16 bytes of an id, or any other bytes, in hexadecimal, as people read it.
+/// Formats an id's bytes, or any other bytes, as lower-case hexadecimal.
 #[must_use]
 pub fn id_to_hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Where the dashes of a UUID stand (RFC 9562, section 4).
+/// The offsets of the dashes in a UUID (RFC 9562, section 4).
 const UUID_DASHES: [usize; 4] = [8, 13, 18, 23];
-/// How long it is with them.
+/// The length of a UUID, including dashes.
 const UUID_LENGTH: usize = 36;
 
-/// The id that `text` writes in up to 32 hexadecimal digits, or as a UUID with its dashes; `None` when it is none, or
-/// zero.
+/// Parses an id given as up to 32 hexadecimal digits or as a UUID with dashes. Returns `None` if the text is invalid or
+/// the id is zero.
 #[must_use]
 pub fn id_from_hex(text: &str) -> Option<CommandId> {
     let text = text.trim();
@@ -97,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn an_id_is_read_as_it_is_written() {
+    fn ids_round_trip_through_hex() {
         let id = derived_id(&[b"order"]);
         assert_eq!(id_from_hex(&id_to_hex(&id_to_bytes(id))), Some(id));
         assert_eq!(id_from_hex("1f"), Some(CommandId(31)));

@@ -1,12 +1,21 @@
-//! The Rust client: follows the leader, retries safely, keeps deadlines.
+//! The Rust client for Counterfoil, with leader discovery, idempotent retries and deadlines.
 //!
-//! Every command takes effect exactly once, so that the client may send it as often as it must: when
-//! an answer is lost, or a node dies, it sends the same command with the same id to another node and
-//! gets the first answer. [`Client`] does so for single calls, [`Session`] for a pipeline of
-//! commands, [`Watch`] for the stream of events, [`Feed`] for those of market data. May call `core` (for
-//! its types) and nothing else of the tree.
+//! Every command takes effect exactly once, so retries are safe. If a response is lost or a node fails, the client
+//! sends the same command with the same id to another node and receives the original result. [`Client`] makes unary
+//! calls, [`Session`] pipelines commands, [`Watch`] streams events and [`Feed`] streams market data. Errors are retried
+//! if [`Refusal::is_retryable`] returns true.
 //!
-//! This buys four shares of the cluster that `counterfoil dev` runs:
+//! The public modules help to build user-facing tools:
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | [`names`] | resolves assets, markets, plants and plans by name or id |
+//! | [`amounts`], [`units`], [`dates`] | parse and format decimal amounts, quantities with units, dates and timestamps |
+//! | [`calendar`] | converts trading hours into a market schedule |
+//! | [`firming`], [`bom`] | firm a production plan; expand a bill of materials |
+//! | [`health`], [`mod@format`] | evaluate cluster health; format durations and sizes |
+//!
+//! This example buys four shares on the cluster that `counterfoil dev` runs:
 //!
 //! ```no_run
 //! use counterfoil_client::api::{Command, NewOrder, Side, command::Body, new_order::Pricing};
@@ -43,9 +52,9 @@ mod error;
 mod feed;
 pub mod firming;
 pub mod format;
-mod head;
 pub mod health;
 mod id;
+mod metadata;
 pub mod names;
 mod session;
 pub mod units;

@@ -1,8 +1,8 @@
-//! Assets, markets, plants and plans by the names that people use, and numbers by their scale.
+//! Resolves assets, markets, plants and plans by name or id, and caches the results.
 //!
-//! A name may be a number: shares are listed as `7203`, parts are called `24059601`. So a number is a name first, and an
-//! id only where nothing has that name; `id:7203` is the id whatever there is. What the program looks up itself it
-//! knows by id, and never asks by name.
+//! A name can be numeric, such as the ticker `7203` or the part number `24059601`. A number is therefore tried as a
+//! name first, and as an id only if nothing has that name. `id:7203` always means the id. Code that already has an id
+//! should use the `_by_id` methods.
 
 use std::collections::HashMap;
 
@@ -10,15 +10,15 @@ use tonic::Code;
 
 use crate::{Client, ClientError, amounts, api, units};
 
-/// What says on the command line that an id follows.
+/// The prefix that marks a key as an id.
 const ID_PREFIX: &str = "id:";
-/// How many things are asked for one by one before whole pages of them are.
+/// The number of individual lookups after which a cache starts to fetch whole pages.
 const SINGLE_LOOKUPS_MAX: usize = 8;
-/// Entries of a page, the most that the API gives.
+/// The API's maximum page size.
 const PAGE_SIZE: u32 = 1_000;
-/// Pages that are looked through for what may have been meant.
+/// The maximum number of pages searched for suggestions.
 const PAGES_SEARCHED: usize = 10;
-/// How many names are proposed.
+/// The maximum number of suggestions.
 const SUGGESTIONS_MAX: usize = 3;
 
 /// The reason why a name or id could not be resolved.
@@ -46,17 +46,17 @@ pub enum LookupError {
     },
 }
 
-/// What a text of the command line can name: something by its name, something by its id, or either.
+/// A lookup key, interpreted as a name, an id, or both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NameOrId<'a> {
-    /// The name, unless it says that it is an id.
+    /// The key as a name; `None` if it has the `id:` prefix.
     pub name: Option<&'a str>,
-    /// The id, if it can be one.
+    /// The key as an id, if it is numeric.
     pub id: Option<u64>,
 }
 
 impl<'a> NameOrId<'a> {
-    /// What `text` can name.
+    /// Interprets `text`, ignoring surrounding whitespace.
     pub fn new(text: &'a str) -> Self {
         let text = text.trim();
         match text.strip_prefix(ID_PREFIX).and_then(|id| id.parse().ok()) {
@@ -65,19 +65,19 @@ impl<'a> NameOrId<'a> {
         }
     }
 
-    /// The id, if it can be one of 32 bits that something has.
+    /// Returns the id if it is a valid 32-bit id.
     fn short_id(self) -> Option<u32> {
         self.id.and_then(|id| u32::try_from(id).ok()).filter(|&id| id > 0)
     }
 }
 
-/// What is known of a list: its entries by id, and from where on they were not looked at.
+/// A cache of a paginated list.
 #[derive(Debug)]
 struct Cache<T> {
     by_id: HashMap<u32, T>,
-    /// Entries that were asked for one by one.
+    /// The number of cache misses so far.
     lookups: usize,
-    /// The token of the next page; `None` when all were seen.
+    /// The token of the next page; `None` after the last page.
     next_page: Option<String>,
 }
 
@@ -86,8 +86,8 @@ impl<T> Cache<T> {
         Self { by_id: HashMap::new(), lookups: 0, next_page: Some(String::new()) }
     }
 
-    /// The page to look at before one more is asked for by itself. A table of thousands would be as many calls; one
-    /// of a few rows need not see all that there is.
+    /// Records a cache miss, and returns the page to fetch before falling back to an individual lookup. Paging saves
+    /// thousands of calls for a large table, and individual lookups avoid loading everything for a small one.
     fn page(&mut self) -> Option<api::Page> {
         self.lookups += 1;
         let token = self.next_page.as_ref().filter(|_| self.lookups > SINGLE_LOOKUPS_MAX)?.clone();
@@ -100,18 +100,20 @@ impl<T> Cache<T> {
     }
 }
 
-/// What is known of the cluster's assets, markets and plants; asks for what it does not know.
+/// A caching resolver for the names and ids of assets, markets, plants, plans and principals. Unless noted otherwise,
+/// its methods return a [`LookupError`] if nothing matches or a request fails.
 #[derive(Debug)]
 pub struct Names {
     client: Client,
     assets: Cache<api::Asset>,
     markets: Cache<api::Market>,
     plants: Vec<api::Plant>,
-    /// Who may do what, once it was asked for.
+    /// All principals, once loaded.
     principals: Option<Vec<api::Principal>>,
 }
 
-/// Good for what never changes once it is there, and is needed by its id: whatever node has it says the same.
+/// A stale read is sufficient for immutable data that is looked up by id: every node that has it returns the same
+/// value.
 const STALE: Option<api::Consistency> = Some(api::Consistency { level: Some(api::consistency::Level::Stale(true)) });
 
 fn is_not_found(error: &ClientError) -> bool {
@@ -119,12 +121,12 @@ fn is_not_found(error: &ClientError) -> bool {
 }
 
 impl Names {
-    /// Knows nothing yet.
+    /// Creates a resolver with an empty cache.
     pub fn new(client: Client) -> Self {
         Self { client, assets: Cache::new(), markets: Cache::new(), plants: Vec::new(), principals: None }
     }
 
-    /// The asset that `key` names, by code or by id.
+    /// Returns the asset with this code or id.
     pub async fn asset(&mut self, key: &str) -> Result<api::Asset, LookupError> {
         let code = NameOrId::new(key).name;
         if let Some(asset) = self.assets.by_id.values().find(|asset| code == Some(&asset.code)) {
@@ -135,7 +137,7 @@ impl Names {
         Ok(asset)
     }
 
-    /// As [`Self::asset`], with the node's response.
+    /// Like [`Self::asset`], but bypasses the cache and returns the node's whole response.
     pub async fn get_asset(
         &self,
         key: &str,
@@ -160,7 +162,7 @@ impl Names {
         }
     }
 
-    /// The first thousands of assets.
+    /// Returns up to `PAGES_SEARCHED` pages of assets.
     async fn every_asset(&self) -> Result<Vec<api::Asset>, LookupError> {
         let (mut assets, mut token) = (Vec::new(), String::new());
         for _ in 0..PAGES_SEARCHED {
@@ -175,7 +177,7 @@ impl Names {
         Ok(assets)
     }
 
-    /// The asset with this id.
+    /// Returns the asset with this id.
     pub async fn asset_by_id(&mut self, id: u32) -> Result<api::Asset, LookupError> {
         use api::get_asset_request::Key;
         if let Some(asset) = self.assets.by_id.get(&id) {
@@ -199,7 +201,7 @@ impl Names {
         Ok(asset)
     }
 
-    /// The item of an asset, as it is now.
+    /// Fetches the current item definition of an asset.
     pub async fn item(&self, asset_id: u32) -> Result<api::Item, LookupError> {
         let response = self.client.get_item(api::GetItemRequest { asset_id, consistency: None }).await?;
         response.item.ok_or_else(|| missing("item"))
@@ -218,13 +220,13 @@ impl Names {
         Ok(self.item(asset.asset_id).await?.details.and_then(|details| details.units).unwrap_or_default())
     }
 
-    /// What an item's costs are counted in.
+    /// Returns the currency in which an item is costed.
     pub async fn currency_of(&mut self, asset_id: u32) -> Result<api::Asset, LookupError> {
         let currency = self.item(asset_id).await?.currency_asset_id;
         self.asset_by_id(currency).await
     }
 
-    /// Everybody who ever had a role; nobody for who may not see them.
+    /// Returns every principal that has ever had a role. A caller without permission to list them gets only itself.
     pub async fn principals(&mut self) -> Result<&[api::Principal], LookupError> {
         let mut token = self.principals.is_none().then(String::new);
         while let Some(next) = token.take() {
@@ -235,11 +237,11 @@ impl Names {
                     known.append(&mut response.principals);
                     token = Some(response.next_page_token).filter(|token| !token.is_empty());
                 }
-                // Nodes of the first release know none.
+                // Nodes of the first release do not implement principals.
                 Err(ClientError::Refused(refusal))
                     if [Code::PermissionDenied, Code::Unimplemented].contains(&refusal.code) =>
                 {
-                    // Everybody may know who they are themselves.
+                    // Every caller may query its own identity.
                     if let Ok(api::GetCallerResponse { principal: name, principal_id, .. }) =
                         self.client.get_caller(api::GetCallerRequest {}).await
                     {
@@ -252,7 +254,7 @@ impl Names {
         Ok(self.principals.as_deref().unwrap_or_default())
     }
 
-    /// What somebody is called, as far as one may know; empty for nobody in particular.
+    /// Returns a principal's name, or `principal ID` if the caller cannot see it. Returns an empty string for id 0.
     pub async fn principal_name(&mut self, id: u32) -> String {
         if id == 0 {
             return String::new();
@@ -261,14 +263,14 @@ impl Names {
         known.map_or_else(|| format!("principal {id}"), |known| known.name.clone())
     }
 
-    /// The market that `key` names, by symbol or by id.
+    /// Returns the market with this symbol or id.
     pub async fn market(&mut self, key: &str) -> Result<Market, LookupError> {
         let market = self.get_market(key, None).await?.market.ok_or_else(|| missing("market"))?;
         self.markets.by_id.insert(market.market_id, market.clone());
         self.with_assets(market).await
     }
 
-    /// As [`Self::market`], with the node's response.
+    /// Like [`Self::market`], but returns the node's whole response.
     pub async fn get_market(
         &self,
         key: &str,
@@ -294,7 +296,7 @@ impl Names {
         }
     }
 
-    /// The market with this id.
+    /// Returns the market with this id.
     pub async fn market_by_id(&mut self, id: u32) -> Result<Market, LookupError> {
         use api::get_market_request::Key;
         if !self.markets.by_id.contains_key(&id)
@@ -316,14 +318,14 @@ impl Names {
         self.with_assets(market).await
     }
 
-    /// The plant that `key` names, by name or by id.
+    /// Returns the plant with this name or id.
     pub async fn plant(&mut self, key: &str) -> Result<api::Plant, LookupError> {
         let named = NameOrId::new(key);
         let find = |plants: &[api::Plant]| {
             let by_name = plants.iter().find(|plant| named.name == Some(&plant.name));
             by_name.or_else(|| plants.iter().find(|plant| named.short_id() == Some(plant.plant_id))).cloned()
         };
-        // A plant that is not known yet may have as its name what is another one's id.
+        // Reload unless the name is cached: a new plant's name may equal another plant's id.
         if self.plants.iter().all(|plant| named.name != Some(&plant.name)) {
             self.plants = self.all_plants().await?;
         }
@@ -331,7 +333,7 @@ impl Names {
         find(&self.plants).ok_or_else(|| not_found(format!("no such plant: {key}"), key, names))
     }
 
-    /// The plant with this id.
+    /// Returns the plant with this id.
     pub async fn plant_by_id(&mut self, id: u32) -> Result<api::Plant, LookupError> {
         if self.plants.iter().all(|plant| plant.plant_id != id) {
             self.plants = self.all_plants().await?;
@@ -354,7 +356,7 @@ impl Names {
         }
     }
 
-    /// The plan that `key` names, by name where one open plan alone has it, or by id.
+    /// Returns the plan with this id, or the only open plan with this name.
     pub async fn plan(&mut self, key: &str) -> Result<api::ProductionPlan, LookupError> {
         match self.plan_named(key).await? {
             Ok(plan) => Ok(plan),
@@ -365,12 +367,13 @@ impl Names {
         }
     }
 
-    /// The id of the plan that `key` names. One that is closed has only its id, and nobody is asked for it.
+    /// Returns the id of the plan with this name or id. A closed plan can be given only by id. The id is not checked
+    /// for existence.
     pub async fn plan_id(&mut self, key: &str) -> Result<u64, LookupError> {
         Ok(self.plan_named(key).await?.map_or_else(|id| id, |plan| plan.plan_id))
     }
 
-    /// The open plan that has this name, or else the id that it is.
+    /// Returns `Ok(plan)` if `key` is the name of an open plan, or `Err(id)` if it is an id.
     async fn plan_named(&mut self, key: &str) -> Result<Result<api::ProductionPlan, u64>, LookupError> {
         let NameOrId { name: Some(name), id } = NameOrId::new(key) else {
             return Ok(Err(NameOrId::new(key).id.unwrap_or_default()));
@@ -391,7 +394,7 @@ impl Names {
         }
     }
 
-    /// The plans of a plant that are not closed; of every plant for 0.
+    /// Returns the open plans of a plant, or of all plants if `plant_id` is 0.
     pub async fn plans(&self, plant_id: u32) -> Result<Vec<api::ProductionPlan>, LookupError> {
         let mut plans = Vec::new();
         let mut token = String::new();
@@ -407,7 +410,7 @@ impl Names {
         }
     }
 
-    /// A market with its two assets.
+    /// Looks up a market's base and quote assets.
     pub async fn with_assets(&mut self, market: api::Market) -> Result<Market, LookupError> {
         let base = self.asset_by_id(market.base_asset_id).await?;
         let quote = self.asset_by_id(market.quote_asset_id).await?;
@@ -419,29 +422,29 @@ fn missing(what: &str) -> LookupError {
     ClientError::Protocol(format!("the response has no {what}")).into()
 }
 
-/// A market with its two assets: enough to read and write its numbers.
+/// A market with its base and quote assets, whose scales are needed to format and parse its numbers.
 #[derive(Debug, Clone)]
 pub struct Market {
     /// The market.
     pub market: api::Market,
-    /// What is traded.
+    /// The traded asset.
     pub base: api::Asset,
-    /// What it is traded for.
+    /// The asset in which prices are quoted.
     pub quote: api::Asset,
 }
 
 impl Market {
-    /// A price, which is in quote units for one whole base unit.
+    /// Formats a price, which is in quote units per whole base unit.
     pub fn price(&self, price: u64) -> String {
         amounts::format(price, self.quote.scale)
     }
 
-    /// A quantity of the base asset.
+    /// Formats a quantity of the base asset.
     pub fn quantity(&self, quantity: u64) -> String {
         amounts::format(quantity, self.base.scale)
     }
 
-    /// Money: a notional, a fee.
+    /// Formats an amount of the quote asset, such as a notional or a fee.
     pub fn money(&self, number: impl Into<i128>) -> String {
         amounts::format(number, self.quote.scale)
     }
@@ -460,7 +463,7 @@ fn id_list(ids: &[u64]) -> String {
     ids.iter().map(|id| format!("{ID_PREFIX}{id}")).collect::<Vec<_>>().join(", ")
 }
 
-/// The names that differ from `key` in case and signs alone; without any, those that begin with it.
+/// Returns the names that equal `key` when case and punctuation are ignored, or else the names that start with it.
 fn similar(key: &str, names: impl Iterator<Item = String>) -> Vec<String> {
     let letters = |text: &str| -> String {
         let letters = text.chars().filter(char::is_ascii_alphanumeric);
@@ -474,7 +477,7 @@ fn similar(key: &str, names: impl Iterator<Item = String>) -> Vec<String> {
     for name in names {
         let letters = letters(&name);
         let list = if letters == wanted { &mut same } else { &mut longer };
-        // Several plans can have one name.
+        // Several plans can have the same name.
         if letters.starts_with(&wanted) && !list.contains(&name) {
             list.push(name);
         }

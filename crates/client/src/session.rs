@@ -1,9 +1,9 @@
-//! A pipelined session: requests are sent without waiting, answers come in their order, each once.
+//! Pipelined sessions. Requests are sent without waiting, and each gets exactly one response, in order.
 //!
-//! When the stream breaks or stalls, or the node stops leading, the session opens another one and
-//! sends everything that is unanswered again, in order. The commands keep their ids, so that those
-//! that had been carried out give their first answer, and the others are carried out now. What
-//! was asked for `while_connected` lasts as long as a stream, so it is asked for again on the next one.
+//! If the stream breaks or stalls, or the node loses leadership, the session opens a new stream and retries all pending
+//! requests in order. Commands keep their ids, so applied commands return their original results and the rest are
+//! executed. Cancel on disconnect (`while_connected`) lasts only as long as a stream, so the session registers it again
+//! on each new stream.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
@@ -19,23 +19,23 @@ use crate::api;
 use crate::api::command_service_client::CommandServiceClient;
 use crate::connect::{Backoff, MESSAGE_BYTES_MAX, Nodes};
 use crate::error::{ClientError, Refusal};
-use crate::head::Head;
 use crate::id::{id_to_bytes, random_id};
+use crate::metadata::RequestMetadata;
 use counterfoil_machine::Instant;
 
-/// The number of the requests that the session makes itself. The user's begin with 1.
-const OWN_REQUEST: u64 = 0;
-/// Commands of one such request.
-const OWN_COMMANDS_MAX: usize = 1_000;
+/// The request number of the session's internal requests. The user's requests start at 1.
+const INTERNAL_REQUEST: u64 = 0;
+/// The maximum number of commands in an internal request.
+const INTERNAL_COMMANDS_MAX: usize = 1_000;
 
-/// How a session is driven.
+/// The limits and timeouts of a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionOptions {
-    /// Requests that may be unanswered; [`SessionSender::send`] waits while there are so many.
+    /// The maximum number of requests in flight. [`SessionSender::send`] applies backpressure beyond it.
     pub in_flight: usize,
-    /// How long a node may give no answer before another one is asked.
+    /// The time without a response after which the session switches to another node.
     pub stall: Duration,
-    /// How long no node may give an answer before the session ends.
+    /// The time without a response from any node after which the session fails.
     pub deadline: Duration,
 }
 
@@ -45,25 +45,25 @@ impl Default for SessionOptions {
     }
 }
 
-/// The answer to one request of a session.
+/// The response to one request of a session.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Answer {
-    /// The request: 1, 2, 3 … in the order of [`SessionSender::send`].
+    /// The request's number: 1, 2, 3 … in the order of [`SessionSender::send`].
     pub request_number: u64,
-    /// One result per command, or why the request as a whole was refused.
+    /// One result per command, or the error for the whole request.
     pub results: Result<Vec<api::CommandResult>, Refusal>,
 }
 
-/// A session. Split it to send and receive from two places.
+/// A pipelined session. Its two halves can be used from different tasks.
 #[derive(Debug)]
 pub struct Session {
-    /// Sends.
+    /// The sending half.
     pub sender: SessionSender,
-    /// Receives.
+    /// The receiving half.
     pub receiver: SessionReceiver,
 }
 
-/// The sending half. The session ends when it is dropped and everything is answered.
+/// The sending half. After it is dropped, the session ends once every request has a response.
 #[derive(Debug)]
 pub struct SessionSender {
     requests: mpsc::Sender<Vec<api::Command>>,
@@ -73,38 +73,38 @@ pub struct SessionSender {
 /// The receiving half. Dropping it ends the session.
 #[derive(Debug)]
 pub struct SessionReceiver {
-    answers: mpsc::Receiver<Result<Answer, ClientError>>,
+    responses: mpsc::Receiver<Result<Answer, ClientError>>,
     driver: JoinHandle<()>,
 }
 
 impl Session {
-    pub(crate) fn open(nodes: Arc<Nodes>, head: Head, options: SessionOptions) -> Self {
+    pub(crate) fn open(nodes: Arc<Nodes>, metadata: RequestMetadata, options: SessionOptions) -> Self {
         let in_flight = options.in_flight.max(1);
         let (requests, from_user) = mpsc::channel(in_flight);
-        let (to_user, answers) = mpsc::channel(in_flight);
+        let (to_user, responses) = mpsc::channel(in_flight);
         let driver = Driver {
             nodes,
-            head,
+            metadata,
             options: SessionOptions { in_flight, ..options },
             from_user,
             to_user,
-            unanswered: VecDeque::new(),
-            calls: BTreeMap::new(),
-            taken: 0,
+            pending: VecDeque::new(),
+            registrations: BTreeMap::new(),
+            accepted: 0,
             ended: false,
             progress: Instant::now(),
             reopened: 0,
         };
         let driver = tokio::spawn(driver.run());
-        Self { sender: SessionSender { requests, sent: 0 }, receiver: SessionReceiver { answers, driver } }
+        Self { sender: SessionSender { requests, sent: 0 }, receiver: SessionReceiver { responses, driver } }
     }
 }
 
 impl SessionSender {
-    /// Sends commands as one request, and returns its number. Waits while the session is full.
+    /// Sends commands as one request and returns the request's number. Waits while the session's queue is full.
     ///
     /// # Errors
-    /// When the session has ended; the receiving half says why.
+    /// Returns [`ClientError::SessionEnded`] if the session has ended. The receiving half reports the cause.
     pub async fn send(&mut self, commands: Vec<api::Command>) -> Result<u64, ClientError> {
         self.requests.send(commands).await.map_err(|_| ClientError::SessionEnded)?;
         self.sent += 1;
@@ -113,13 +113,13 @@ impl SessionSender {
 }
 
 impl SessionReceiver {
-    /// The next answer, in the order of the requests; `None` when all is answered and the sending
-    /// half is gone. Dropping the future loses nothing.
+    /// Returns the next response, in request order. Returns `None` once the sender is dropped and all responses are
+    /// delivered. This method is cancel safe.
     ///
     /// # Errors
-    /// When no node answered until the deadline.
+    /// Returns an error if no node responds before the deadline, or the stream fails with a non-retryable error.
     pub async fn next(&mut self) -> Result<Option<Answer>, ClientError> {
-        self.answers.recv().await.transpose()
+        self.responses.recv().await.transpose()
     }
 }
 
@@ -131,37 +131,37 @@ impl Drop for SessionReceiver {
 
 struct Driver {
     nodes: Arc<Nodes>,
-    head: Head,
+    metadata: RequestMetadata,
     options: SessionOptions,
     from_user: mpsc::Receiver<Vec<api::Command>>,
     to_user: mpsc::Sender<Result<Answer, ClientError>>,
-    unanswered: VecDeque<api::SessionRequest>,
-    /// What the node has to call for as long as the session lasts, by account.
-    calls: BTreeMap<u64, api::CancelAllAfter>,
-    /// Requests taken from the user.
-    taken: u64,
-    /// The user sends no more.
+    pending: VecDeque<api::SessionRequest>,
+    /// The active cancel-on-disconnect registrations, by account.
+    registrations: BTreeMap<u64, api::CancelAllAfter>,
+    /// The number of requests accepted from the user.
+    accepted: u64,
+    /// Whether the sender has been dropped.
     ended: bool,
-    /// When there was an answer last, or nothing to answer.
+    /// The last time a response arrived or no request was pending.
     progress: Instant,
-    /// Streams opened without an answer between.
+    /// The number of streams opened since the last response.
     reopened: u32,
 }
 
-/// Why a stream is given up.
-enum Break {
-    /// Everything is answered and no more comes, or nobody listens any more.
+/// The reason why a stream ended.
+enum StreamEnd {
+    /// The sender is dropped and no request is pending, or the receiver is dropped.
     Done,
-    /// The node cannot go on; another one may.
-    Moved(Refusal),
-    /// What the node sent makes no sense.
+    /// The node cannot continue, but another node may.
+    Retry(Refusal),
+    /// A non-retryable error or a protocol violation.
     Fatal(ClientError),
 }
 
-impl From<Status> for Break {
+impl From<Status> for StreamEnd {
     fn from(status: Status) -> Self {
         let refusal = Refusal::from(status);
-        if refusal.is_retryable() { Self::Moved(refusal) } else { Self::Fatal(ClientError::Refused(refusal)) }
+        if refusal.is_retryable() { Self::Retry(refusal) } else { Self::Fatal(ClientError::Refused(refusal)) }
     }
 }
 
@@ -173,16 +173,16 @@ impl Driver {
             let node = CommandServiceClient::new(channel)
                 .max_decoding_message_size(MESSAGE_BYTES_MAX)
                 .max_encoding_message_size(MESSAGE_BYTES_MAX);
-            self.ask_again();
-            let gone = self.stream(node).await;
-            // The time in which there was nothing to answer counts against no node.
-            if self.unanswered.is_empty() {
+            self.restore_cancel_on_disconnect();
+            let end = self.stream(node).await;
+            // Idle time does not count toward the deadline.
+            if self.pending.is_empty() {
                 self.progress = Instant::now();
             }
-            let error = match gone {
-                Break::Done => return,
-                Break::Fatal(error) => error,
-                Break::Moved(refusal) if self.progress.elapsed() < self.options.deadline => {
+            let error = match end {
+                StreamEnd::Done => return,
+                StreamEnd::Fatal(error) => error,
+                StreamEnd::Retry(refusal) if self.progress.elapsed() < self.options.deadline => {
                     let knows_leader = self.nodes.learn(&endpoint, &refusal);
                     self.reopened += 1;
                     if self.reopened == 1 {
@@ -193,158 +193,165 @@ impl Driver {
                     }
                     continue;
                 }
-                Break::Moved(refusal) => {
+                StreamEnd::Retry(refusal) => {
                     ClientError::Deadline { waited: self.options.deadline, last: format!("{endpoint}: {refusal}") }
                 }
             };
-            // A receiver that is gone needs no error.
+            // Ignore the failure if the receiver has been dropped.
             let _ = self.to_user.send(Err(error)).await;
             return;
         }
     }
 
-    /// Puts in front of what a new stream begins with the calls that the last one made (cancel on disconnect).
-    fn ask_again(&mut self) {
-        self.unanswered.retain(|request| request.request_number != OWN_REQUEST);
-        let mut calls = self.calls.clone();
-        // What the user has asked for since may have been carried out, and must not be undone.
-        for call in self.unanswered.iter().flat_map(|request| &request.commands).filter_map(call_of) {
-            calls.remove(&call.account_id);
+    /// Queues the cancel-on-disconnect registrations ahead of the pending requests for a new stream.
+    fn restore_cancel_on_disconnect(&mut self) {
+        self.pending.retain(|request| request.request_number != INTERNAL_REQUEST);
+        let mut registrations = self.registrations.clone();
+        // A pending request for the same account may already have been applied, and must not be overridden.
+        for call in self.pending.iter().flat_map(|request| &request.commands).filter_map(cancel_all_after) {
+            registrations.remove(&call.account_id);
         }
         let command = |call| api::Command {
             id: id_to_bytes(random_id()),
             linked: false,
             body: Some(api::command::Body::CancelAllAfter(call)),
         };
-        let commands: Vec<_> = calls.into_values().map(command).collect();
-        for commands in commands.chunks(OWN_COMMANDS_MAX) {
-            self.unanswered
-                .push_front(api::SessionRequest { request_number: OWN_REQUEST, commands: commands.to_vec() });
+        let commands: Vec<_> = registrations.into_values().map(command).collect();
+        for commands in commands.chunks(INTERNAL_COMMANDS_MAX) {
+            self.pending
+                .push_front(api::SessionRequest { request_number: INTERNAL_REQUEST, commands: commands.to_vec() });
         }
     }
 
-    /// One stream, from its first request to its end.
-    async fn stream(&mut self, mut node: CommandServiceClient<tonic::transport::Channel>) -> Break {
+    /// Runs one stream until it ends.
+    async fn stream(&mut self, mut node: CommandServiceClient<tonic::transport::Channel>) -> StreamEnd {
         let (to_node, requests) = mpsc::channel(self.options.in_flight);
-        let mut opening = pin!(node.session(self.head.ask(Request::new(ReceiverStream::new(requests)))));
-        let mut answers: Option<Streaming<api::SessionResponse>> = None;
-        // How many of the unanswered requests this stream has.
+        let mut opening = pin!(node.session(self.metadata.attach(Request::new(ReceiverStream::new(requests)))));
+        let mut responses: Option<Streaming<api::SessionResponse>> = None;
+        // The number of pending requests already sent on this stream.
         let mut sent = 0;
-        let mut heard = Instant::now();
-        // It is set anew when it ends, not with every answer.
-        let mut look = pin!(tokio::time::sleep(self.options.stall));
+        let mut last_response = Instant::now();
+        // The timer is reset when it fires, not on every response.
+        let mut stall_timer = pin!(tokio::time::sleep(self.options.stall));
         loop {
-            if self.ended && self.unanswered.is_empty() {
-                return Break::Done;
+            if self.ended && self.pending.is_empty() {
+                return StreamEnd::Done;
             }
             let step = tokio::select! {
-                // Whatever is first in this list comes to its end: what is unanswered is bounded.
+                // The earlier branches cannot starve the later ones, because the number of pending requests is bounded.
                 biased;
-                permit = to_node.reserve(), if sent < self.unanswered.len() => match permit {
+                permit = to_node.reserve(), if sent < self.pending.len() => match permit {
                     Ok(permit) => {
-                        permit.send(self.unanswered[sent].clone());
+                        permit.send(self.pending[sent].clone());
                         sent += 1;
                         continue;
                     }
                     Err(_) => Err(Status::unavailable("the stream was closed").into()),
                 },
-                request = self.from_user.recv(), if !self.ended && self.unanswered.len() < self.options.in_flight => {
-                    if self.unanswered.is_empty() {
-                        (self.progress, heard) = (Instant::now(), Instant::now());
+                request = self.from_user.recv(), if !self.ended && self.pending.len() < self.options.in_flight => {
+                    if self.pending.is_empty() {
+                        (self.progress, last_response) = (Instant::now(), Instant::now());
                     }
                     self.take(request);
                     continue;
                 }
-                opened = &mut opening, if answers.is_none() => match opened {
+                opened = &mut opening, if responses.is_none() => match opened {
                     Ok(opened) => {
-                        answers = Some(self.head.answered(opened));
+                        responses = Some(self.metadata.receive(opened));
                         continue;
                     }
                     Err(status) => Err(status.into()),
                 },
-                answer = next(&mut answers), if answers.is_some() => match answer {
+                answer = next(&mut responses), if responses.is_some() => match answer {
                     Ok(Some(answer)) => Ok(answer),
                     Ok(None) => Err(Status::unavailable("the node closed the session").into()),
                     Err(status) => Err(status.into()),
                 },
-                () = &mut look, if !self.unanswered.is_empty() => {
-                    let until = heard + self.options.stall;
+                () = &mut stall_timer, if !self.pending.is_empty() => {
+                    let until = last_response + self.options.stall;
                     if Instant::now() < until {
-                        look.as_mut().reset(until);
+                        stall_timer.as_mut().reset(until);
                         continue;
                     }
-                    Err(Status::unavailable(format!("no answer within {:?}", self.options.stall)).into())
+                    Err(Status::unavailable(format!("no response within {:?}", self.options.stall)).into())
                 }
             };
             let done = match step {
                 Ok(answer) => self.deliver(answer).await,
-                Err(gone) => Err(gone),
+                Err(end) => Err(end),
             };
-            if let Err(gone) = done {
-                return gone;
+            if let Err(end) = done {
+                return end;
             }
             sent -= 1;
-            heard = Instant::now();
+            last_response = Instant::now();
         }
     }
 
     fn take(&mut self, request: Option<Vec<api::Command>>) {
         match request {
             Some(commands) => {
-                self.taken += 1;
-                self.unanswered.push_back(api::SessionRequest { request_number: self.taken, commands });
+                self.accepted += 1;
+                self.pending.push_back(api::SessionRequest { request_number: self.accepted, commands });
             }
             None => self.ended = true,
         }
     }
 
-    /// Hands an answer to the user, who may take its time; the node's patience is bounded by its own
-    /// window, and this one by the session's.
-    async fn deliver(&mut self, response: api::SessionResponse) -> Result<(), Break> {
-        let broken = |what: String| Err(Break::Fatal(ClientError::Protocol(what)));
-        let Some(request) = self.unanswered.front() else {
-            return broken(format!("an answer to request {}, which was not sent", response.request_number));
+    /// Delivers a response to the user, and waits if the user is slow. Buffering is bounded by the flow control window
+    /// on the node, and by `in_flight` here.
+    async fn deliver(&mut self, response: api::SessionResponse) -> Result<(), StreamEnd> {
+        let broken = |what: String| Err(StreamEnd::Fatal(ClientError::Protocol(what)));
+        let Some(request) = self.pending.front() else {
+            return broken(format!("received a response to request {}, which was not sent", response.request_number));
         };
         if response.request_number != request.request_number {
-            return broken(format!("answer {} instead of {}", response.request_number, request.request_number));
+            return broken(format!(
+                "received response {}, expected {}",
+                response.request_number, request.request_number
+            ));
         }
         let results = match response.error.map(Refusal::from) {
-            // What follows must not overtake it: all of it is sent again, on another stream.
-            Some(refusal) if refusal.is_retryable() => return Err(Break::Moved(refusal)),
+            // Later requests must not overtake this one, so retry all of them on a new stream.
+            Some(refusal) if refusal.is_retryable() => return Err(StreamEnd::Retry(refusal)),
             Some(refusal) => Err(refusal),
             None if response.results.len() == request.commands.len() => Ok(response.results),
             None => {
-                return broken(format!("{} results for {} commands", response.results.len(), request.commands.len()));
+                return broken(format!(
+                    "received {} results for {} commands",
+                    response.results.len(),
+                    request.commands.len()
+                ));
             }
         };
         for (command, result) in request.commands.iter().zip(results.iter().flatten()) {
-            let Some(call) = call_of(command) else { continue };
-            self.calls.remove(&call.account_id);
+            let Some(call) = cancel_all_after(command) else { continue };
+            self.registrations.remove(&call.account_id);
             if call.while_connected && call.seconds > 0 && result.rejection == 0 {
-                self.calls.insert(call.account_id, call);
+                self.registrations.insert(call.account_id, call);
             }
         }
-        self.unanswered.pop_front();
+        self.pending.pop_front();
         (self.progress, self.reopened) = (Instant::now(), 0);
-        if response.request_number == OWN_REQUEST {
-            return results.map(drop).map_err(|refusal| Break::Fatal(ClientError::Refused(refusal)));
+        if response.request_number == INTERNAL_REQUEST {
+            return results.map(drop).map_err(|refusal| StreamEnd::Fatal(ClientError::Refused(refusal)));
         }
         let answer = Answer { request_number: response.request_number, results };
-        self.to_user.send(Ok(answer)).await.map_err(|_| Break::Done)
+        self.to_user.send(Ok(answer)).await.map_err(|_| StreamEnd::Done)
     }
 }
 
-fn call_of(command: &api::Command) -> Option<api::CancelAllAfter> {
+fn cancel_all_after(command: &api::Command) -> Option<api::CancelAllAfter> {
     match command.body {
         Some(api::command::Body::CancelAllAfter(call)) => Some(call),
         _ => None,
     }
 }
 
-/// The next answer of an open stream.
-async fn next(answers: &mut Option<Streaming<api::SessionResponse>>) -> Result<Option<api::SessionResponse>, Status> {
-    match answers {
-        Some(answers) => answers.message().await,
+/// Returns the next response, or waits indefinitely if the stream is not open yet.
+async fn next(responses: &mut Option<Streaming<api::SessionResponse>>) -> Result<Option<api::SessionResponse>, Status> {
+    match responses {
+        Some(responses) => responses.message().await,
         None => std::future::pending().await,
     }
 }

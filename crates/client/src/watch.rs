@@ -1,4 +1,4 @@
-//! Every record of the ledger, from any sequence, over failures of nodes.
+//! Streams the ledger's records from any sequence number, and resumes after node failures.
 
 use tonic::{Request, Streaming};
 
@@ -8,32 +8,33 @@ use crate::calls::Client;
 use crate::connect::{MESSAGE_BYTES_MAX, retry_at};
 use crate::error::{ClientError, Refusal};
 
-/// A stream of records that resumes by itself, without gap or repetition.
+/// A stream of records that resumes automatically, without gaps or duplicates.
 #[derive(Debug)]
 pub struct Watch {
     client: Client,
-    /// The next event; 0 until it is known which one that is.
+    /// The sequence number of the next event; 0 until the current end of the journal is known.
     from_sequence: u64,
     filter: Option<api::EventFilter>,
     stream: Option<(String, Streaming<api::WatchResponse>)>,
-    /// A record of which more is to come.
-    begun: Option<api::Record>,
+    /// A partly received record.
+    partial: Option<api::Record>,
 }
 
 impl Watch {
     pub(crate) fn new(client: Client, from_sequence: u64, filter: Option<api::EventFilter>) -> Self {
-        Self { client, from_sequence, filter, stream: None, begun: None }
+        Self { client, from_sequence, filter, stream: None, partial: None }
     }
 
-    /// The next records, whole, once there are some, or how far the ledger has been looked at. Waits as
-    /// long as it takes. Dropping the future loses nothing.
+    /// Waits, without a timeout, for the next complete records or for a progress update in `through_sequence`. This
+    /// method is cancel safe.
     ///
     /// # Errors
-    /// When the request is refused for good, or no node can be reached until the deadline.
+    /// Returns an error if a node returns a non-retryable error, or no node is reachable before the deadline.
     pub async fn next(&mut self) -> Result<api::WatchResponse, ClientError> {
         loop {
             if self.from_sequence == 0 {
-                // Were the node to choose, what happens while the stream breaks would be lost until its first message.
+                // Fix the start position here. If the node chose it, events would be lost when the stream broke before
+                // its first message.
                 self.from_sequence = self.next_sequence().await?;
             }
             if self.stream.is_none() {
@@ -43,7 +44,7 @@ impl Watch {
             match stream.message().await {
                 Ok(Some(response)) => {
                     self.from_sequence = response.through_sequence.saturating_add(1);
-                    return Ok(whole(&mut self.begun, response));
+                    return Ok(reassemble(&mut self.partial, response));
                 }
                 Ok(None) => self.client.nodes.move_on(endpoint),
                 Err(status) => {
@@ -58,7 +59,7 @@ impl Watch {
         }
     }
 
-    /// The event that happens next.
+    /// Returns the sequence number that the next event will have.
     async fn next_sequence(&self) -> Result<u64, ClientError> {
         let page = Some(api::Page { size: 1, ..api::Page::default() });
         let last = self.client.list_assets(api::ListAssetsRequest { page, consistency: None }).await?.position;
@@ -68,29 +69,31 @@ impl Watch {
     async fn open(&self) -> Result<(String, Streaming<api::WatchResponse>), ClientError> {
         retry_at(&self.client.nodes, &self.client.options, |channel, _| {
             let mut node = EventServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
-            // Without a time to end at: it is to go on.
+            // The request has no timeout, because the stream is open-ended.
             let request = api::WatchRequest { from_sequence: self.from_sequence, filter: self.filter.clone() };
-            let head = self.client.head.clone();
-            async move { node.watch(head.ask(Request::new(request))).await.map(|response| head.answered(response)) }
+            let metadata = self.client.metadata.clone();
+            async move {
+                node.watch(metadata.attach(Request::new(request))).await.map(|response| metadata.receive(response))
+            }
         })
         .await
     }
 }
 
-/// Puts the parts of a record together that is too large for one message: it is given when it is whole, and
-/// until then the looking has not come to it.
-fn whole(begun: &mut Option<api::Record>, mut response: api::WatchResponse) -> api::WatchResponse {
+/// Reassembles a record that was split across messages. The record is returned only when it is complete, and until then
+/// `through_sequence` stops just before it.
+fn reassemble(partial: &mut Option<api::Record>, mut response: api::WatchResponse) -> api::WatchResponse {
     if let Some(first) = response.records.first_mut()
-        && let Some(mut known) = begun.take_if(|known| known.position == first.position)
+        && let Some(mut record) = partial.take_if(|record| record.position == first.position)
     {
-        known.events.append(&mut first.events);
-        known.continues = first.continues;
-        *first = known;
+        record.events.append(&mut first.events);
+        record.continues = first.continues;
+        *first = record;
     }
     if let Some(last) = response.records.pop_if(|last| last.continues) {
-        *begun = Some(last);
+        *partial = Some(last);
     }
-    if let Some(first) = begun.as_ref().and_then(|known| known.events.first()) {
+    if let Some(first) = partial.as_ref().and_then(|record| record.events.first()) {
         response.through_sequence = first.sequence.saturating_sub(1);
     }
     response
@@ -107,17 +110,17 @@ mod tests {
     }
 
     #[test]
-    fn a_record_in_parts_is_given_once_and_whole() {
-        let mut begun = None;
+    fn a_split_record_is_delivered_once_and_complete() {
+        let mut partial = None;
         let before = api::Record { position: Some(api::Position::default()), ..record(&[3], false) };
         let first = api::WatchResponse { records: vec![before.clone(), record(&[4, 5], true)], through_sequence: 5 };
-        let told = whole(&mut begun, first);
-        assert_eq!((told.records, told.through_sequence), (vec![before], 3));
+        let delivered = reassemble(&mut partial, first);
+        assert_eq!((delivered.records, delivered.through_sequence), (vec![before], 3));
         let more = api::WatchResponse { records: vec![record(&[6], true)], through_sequence: 6 };
-        assert_eq!(whole(&mut begun, more), api::WatchResponse { records: Vec::new(), through_sequence: 3 });
+        assert_eq!(reassemble(&mut partial, more), api::WatchResponse { records: Vec::new(), through_sequence: 3 });
         let last = api::WatchResponse { records: vec![record(&[7], false)], through_sequence: 9 };
-        let told = whole(&mut begun, last);
-        assert_eq!((told.records, told.through_sequence), (vec![record(&[4, 5, 6, 7], false)], 9));
-        assert_eq!(begun, None);
+        let delivered = reassemble(&mut partial, last);
+        assert_eq!((delivered.records, delivered.through_sequence), (vec![record(&[4, 5, 6, 7], false)], 9));
+        assert_eq!(partial, None);
     }
 }

@@ -1,36 +1,37 @@
-//! What a client puts at the head of each request: which ledger it speaks to, and who it is.
+//! The metadata that the client attaches to every request: the ledger id and the bearer token.
 //!
-//! Clusters that were formed apart under one name look alike, and a client may be given nodes of several by mistake. The first
-//! node that answers says which ledger it has; each later request names that, and a node of another one refuses it.
+//! Clusters that were formed separately under the same name look identical, and a client may be given nodes of several
+//! by mistake. The first response therefore pins the ledger id. Later requests carry that id, and a node with a
+//! different ledger returns an error.
 
 use std::sync::{Arc, OnceLock};
 
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::{Request, Response};
 
-/// The metadata that names the ledger, of requests and of answers.
+/// The metadata key of the ledger id, in requests and responses.
 const LEDGER_METADATA: &str = "counterfoil-ledger-id";
 
-/// The metadata with a token.
+/// The metadata key of the bearer token.
 const TOKEN_METADATA: &str = "authorization";
 
-/// The head of requests. Clones share the ledger, which a node of the first release does not say.
+/// Request metadata. Clones share the pinned ledger id. Nodes of the first release do not report a ledger id.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Head {
+pub(crate) struct RequestMetadata {
     ledger: Arc<OnceLock<MetadataValue<Ascii>>>,
     token: Option<MetadataValue<Ascii>>,
 }
 
-impl Head {
-    /// The same, with a token; `None` when it is none.
+impl RequestMetadata {
+    /// Adds a token. Returns `None` if it contains characters that are not allowed.
     pub fn with_token(self, token: &str) -> Option<Self> {
         let mut token: MetadataValue<Ascii> = format!("Bearer {token}").parse().ok()?;
         token.set_sensitive(true);
         Some(Self { token: Some(token), ..self })
     }
 
-    /// The request, for this ledger alone.
-    pub fn ask<T>(&self, mut request: Request<T>) -> Request<T> {
+    /// Adds the ledger id and the token to a request.
+    pub fn attach<T>(&self, mut request: Request<T>) -> Request<T> {
         let (ledger, token) = (self.ledger.get().cloned(), self.token.clone());
         for (name, value) in [(LEDGER_METADATA, ledger), (TOKEN_METADATA, token)] {
             value.map(|value| request.metadata_mut().insert(name, value));
@@ -38,10 +39,10 @@ impl Head {
         request
     }
 
-    /// What a node answered.
-    pub fn answered<T>(&self, response: Response<T>) -> T {
+    /// Pins the response's ledger id and returns its message.
+    pub fn receive<T>(&self, response: Response<T>) -> T {
         if let Some(id) = response.metadata().get(LEDGER_METADATA) {
-            // The first one counts.
+            // Only the first id is kept.
             let _ = self.ledger.set(id.clone());
         }
         response.into_inner()
