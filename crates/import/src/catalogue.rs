@@ -1,7 +1,7 @@
-//! What all files say together: parts, what they are made of, and how many there are.
+//! The merged contents of all files: parts, bills of materials and stock counts.
 //!
-//! A part is its number in an `InvenTree`, or its part number, or its name where it has none. An assembly and a row of
-//! stock can name a part by any of these. Numbers stay decimals until the scale of each part is known.
+//! A part is identified by its `InvenTree` id, or else its part number, or else its name. Assemblies and stock rows can
+//! refer to a part by any of these. Quantities remain decimals until each part's scale is known.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,78 +11,78 @@ use crate::naming::{self, PartName};
 use crate::numbers::Decimal;
 use crate::units::Converter;
 
-/// What one part is known by, in all files of a kind: its kind, and its number or name.
+/// A part's identity: the kind of identifier and its value. Both are inputs to derived ids.
 pub type PartKey = (&'static str, String);
 
-/// Known by its number in an `InvenTree`.
+/// The key kind of a part identified by its `InvenTree` id.
 pub const INVENTREE: &str = "inventree";
-/// Known by its part number.
+/// The key kind of a part identified by its part number.
 pub const BY_NUMBER: &str = "part number";
-/// Known by its name.
+/// The key kind of a part identified by its name.
 pub const BY_NAME: &str = "name";
 
 /// A material or product.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Part {
-    /// As people call it, in full.
+    /// The full name.
     pub name: String,
-    /// What else is said of it.
+    /// The description, or empty.
     pub description: String,
-    /// Its part number, where it has one.
+    /// The part number, or empty.
     pub number: String,
-    /// What one costs.
+    /// The unit cost.
     pub cost: Option<Decimal>,
-    /// When it is to be reordered.
+    /// The stock level at which the part is reordered.
     pub reorder_point: Option<Decimal>,
-    /// How much there is.
+    /// The quantity on hand.
     pub counted: Option<Decimal>,
-    /// The unit that it is counted in; empty for pieces, and when nobody says.
+    /// The unit of measure; empty for pieces or if unspecified.
     pub unit: String,
-    /// Decimal places that its quantities need.
+    /// The number of decimal places that its quantities require.
     pub places: u32,
-    /// Whether it is never stocked as such.
+    /// Whether the part is a kit (phantom), which is never stocked.
     pub kit: bool,
-    /// The line of a list of stock on which it stands, when no bill of materials of the files has it.
+    /// The part's line in a stock list, if no imported bill of materials mentions it.
     pub only_in_stock: Option<usize>,
 }
 
-/// What goes into an assembly.
+/// A component line of an assembly.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Line {
     /// The component.
     pub component: PartKey,
-    /// How much of it.
+    /// The quantity required.
     pub quantity: Decimal,
-    /// Whether it need not.
+    /// Whether the component is optional.
     pub optional: bool,
-    /// What is lost of it; `None` when no file says.
+    /// The component's losses; `None` if no file specifies them.
     pub loss: Option<Loss>,
 }
 
-/// What an assembly is made of.
+/// An assembly's bill of materials, as read from the files.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recipe {
-    /// How many units the quantities are for.
+    /// The number of units that the lines' quantities produce.
     pub output: Decimal,
-    /// In the order of the files, each part once.
+    /// The lines in file order, with rows for the same part merged.
     pub lines: Vec<Line>,
 }
 
-/// All that the files say.
+/// The merged contents of all files.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Catalogue {
-    /// By what they are known by.
+    /// The parts, by key.
     pub parts: BTreeMap<PartKey, Part>,
-    /// What each assembly needs.
+    /// The bills of materials, by assembly.
     pub boms: BTreeMap<PartKey, Recipe>,
-    /// What people should know.
+    /// Notes for the user.
     pub notes: Vec<String>,
-    /// Parts by their part numbers and by their names, once all bills of materials are there.
+    /// Indexes of the parts by part number and by name. Complete once all bills of materials are added.
     numbers: BTreeMap<String, Vec<PartKey>>,
     names: BTreeMap<String, Vec<PartKey>>,
 }
 
-/// What a part is known by when nothing else is known of it.
+/// Returns the key for `naming` without matching it against other parts.
 fn own_key(naming: &PartName) -> PartKey {
     match (naming.id.as_str(), naming.number.as_str()) {
         ("", "") => (BY_NAME, naming.name.clone()),
@@ -91,7 +91,8 @@ fn own_key(naming: &PartName) -> PartKey {
     }
 }
 
-/// A name as people compare it: in any case, and with any number of spaces, hyphens or underlines between its words.
+/// Normalizes a name for approximate matching: ignores case, and treats any run of spaces, hyphens and underscores as
+/// one space.
 pub fn alike(name: &str) -> String {
     let words =
         name.split(|letter: char| letter.is_whitespace() || "-_".contains(letter)).filter(|word| !word.is_empty());
@@ -102,9 +103,9 @@ fn differs(line: usize, part: &str, reason: String) -> FileError {
     FileError::Part { line, part: part.to_owned(), reason }
 }
 
-/// The one part that is called nearly so.
+/// Returns the part whose normalized name or number matches, if there is exactly one.
 fn called_nearly(nearly: &BTreeMap<String, BTreeSet<PartKey>>, naming: &PartName) -> Option<PartKey> {
-    // A number in an InvenTree is one part, whatever else is called so.
+    // An InvenTree id identifies a part exactly, so names are not matched.
     if !naming.id.is_empty() {
         return None;
     }
@@ -115,13 +116,13 @@ fn called_nearly(nearly: &BTreeMap<String, BTreeSet<PartKey>>, naming: &PartName
 }
 
 impl Catalogue {
-    /// These parts and bills of materials.
+    /// Creates a catalogue for tests.
     #[cfg(test)]
     pub fn of(parts: impl IntoIterator<Item = (PartKey, Part)>, boms: BTreeMap<PartKey, Recipe>) -> Self {
         Self { parts: parts.into_iter().collect(), boms, ..Self::default() }
     }
 
-    /// Takes in the parts of a file's bills of materials.
+    /// Adds the parts of a file's bills of materials.
     pub fn add_parts(&mut self, list: &List) -> Result<(), FileError> {
         for fact in list.facts.iter().filter(|fact| fact.counted.is_none()) {
             let key = own_key(&fact.part);
@@ -131,8 +132,8 @@ impl Catalogue {
         Ok(())
     }
 
-    /// Takes in what is made of them. All parts have to be there, since an assembly is often named in one file and made in
-    /// another.
+    /// Adds bills of materials. Add the parts of all files first, because an assembly is often used in one file and
+    /// defined in another.
     pub fn add_bills(&mut self, bills: Vec<Bill>) -> Result<(), FileError> {
         for Bill { product, output, kit, needs } in bills {
             let key = match self.find(&product)? {
@@ -153,7 +154,7 @@ impl Catalogue {
                 None => {
                     self.boms.insert(key, new);
                 }
-                // An assembly that several products need stands in the file of each.
+                // An assembly shared by several products is repeated in each product's file.
                 Some(known) if known.output == new.output && known.lines == new.lines => {}
                 Some(known) => {
                     let there: BTreeSet<&PartKey> = known.lines.iter().map(|line| &line.component).collect();
@@ -168,14 +169,14 @@ impl Catalogue {
         Ok(())
     }
 
-    /// The lines of a bill of materials: rows of one part are added up.
+    /// Builds the lines of a bill of materials, summing rows for the same part.
     fn lines(&mut self, needs: Vec<Usage>) -> Result<Vec<Line>, FileError> {
         let mut lines: Vec<Line> = Vec::with_capacity(needs.len());
         let mut places: BTreeMap<(PartKey, bool), usize> = BTreeMap::new();
         for Usage { line, part, mut quantity, unit, optional, mut loss } in needs {
             let component = match self.parts.contains_key(&own_key(&part)) {
                 true => own_key(&part),
-                // Only the assemblies of a list that says how many of each there are.
+                // This occurs only for the assemblies of a list that has an assembly multiplier column.
                 false => self.find(&part)?.unwrap_or_else(|| own_key(&part)),
             };
             self.part(&component, &part, 0)?;
@@ -186,8 +187,8 @@ impl Catalogue {
             if let Some(part) = self.parts.get_mut(&component) {
                 part.places = part.places.max(quantity.places()).max(set_up);
             }
-            let place = places.get(&(component.clone(), optional)).copied();
-            match place.map(|place| &mut lines[place]) {
+            let index = places.get(&(component.clone(), optional)).copied();
+            match index.map(|index| &mut lines[index]) {
                 Some(line) if line.loss == loss => {
                     let too_many = || FileError::TooMany(part.name.clone());
                     line.quantity = line.quantity.plus(quantity).ok_or_else(too_many)?;
@@ -201,7 +202,7 @@ impl Catalogue {
         Ok(lines)
     }
 
-    /// Takes in what is in stock. A row can call a part by anything that a bill of materials calls it.
+    /// Adds stock counts. A row can refer to a part by any identifier that a bill of materials uses for it.
     pub fn add_stock(&mut self, list: &List) -> Result<(), FileError> {
         let mut nearly: BTreeMap<String, BTreeSet<PartKey>> = BTreeMap::new();
         for (key, part) in self.parts.iter().filter(|(_, part)| part.only_in_stock.is_none()) {
@@ -218,7 +219,7 @@ impl Catalogue {
                 None => match called_nearly(&nearly, &fact.part) {
                     Some(key) => {
                         let (written, name) = (&fact.part.name, &self.parts[&key].name);
-                        self.notes.push(format!("line {}: {written} was taken for {name}", fact.line));
+                        self.notes.push(format!("line {}: {written} was matched to {name}", fact.line));
                         key
                     }
                     None => own_key(&fact.part),
@@ -234,15 +235,17 @@ impl Catalogue {
         Ok(())
     }
 
-    /// The part known by `key`, under the name that every file gives it.
+    /// Adds the part if it is new. Otherwise completes its name, and checks that an `InvenTree` id is named
+    /// consistently.
     fn part(&mut self, key: &PartKey, naming: &PartName, line: usize) -> Result<(), FileError> {
         if let Some(part) = self.parts.get_mut(key) {
             if part.name.is_empty() || part.name == part.number && !naming.name.is_empty() {
                 part.name.clone_from(&naming.name);
             }
-            // InvenTree writes a part's number before its name in some lists.
+            // Some InvenTree exports prefix the name with the part number.
             let same = part.name.contains(&naming.name) || naming.name.contains(&part.name);
-            let other = || differs(line, &naming.name, format!("{} is called {} elsewhere", key.1, part.name));
+            let other =
+                || differs(line, &naming.name, format!("has id {}, which is named {} elsewhere", key.1, part.name));
             return if key.0 != INVENTREE || same { Ok(()) } else { Err(other()) };
         }
         let (mut name, number) = (naming.name.clone(), naming.number.clone());
@@ -258,14 +261,14 @@ impl Catalogue {
         Ok(())
     }
 
-    /// The part that is meant, if there is one.
+    /// Finds the part that `naming` refers to. Fails if several parts match.
     fn find(&self, naming: &PartName) -> Result<Option<PartKey>, FileError> {
         let own = own_key(naming);
         if self.parts.contains_key(&own) || own.0 == INVENTREE {
             return Ok(Some(own).filter(|own| self.parts.contains_key(own)));
         }
         let text = &own.1;
-        // What has a number of its own is no part that has another.
+        // Two parts with different part numbers are different, even if their names match.
         let unnumbered = |key: &&PartKey| naming.number.is_empty() || self.parts[*key].number.is_empty();
         let by_name = || self.names.get(&naming.name).into_iter().flatten().filter(unnumbered);
         let found: Vec<&PartKey> = match self.numbers.get(text).or_else(|| self.names.get(text)) {
@@ -279,13 +282,13 @@ impl Catalogue {
         }
     }
 
-    /// Takes in what a row says of a part besides.
+    /// Records a row's price, reorder point, description, unit and count for a part.
     fn learn(&mut self, key: &PartKey, fact: &PartRow) -> Result<(), FileError> {
         let Some(part) = self.parts.get_mut(key) else { return Ok(()) };
         let differs = |reason: String| differs(fact.line, &part.name, reason);
         let (mut counted, mut minimum) = (fact.counted, fact.minimum);
         if let Some(to) = Converter::to_first(&fact.unit, &part.unit) {
-            // Whether the units fit is asked of a row without quantities too.
+            // Convert a zero too, so that incompatible units are detected in a row without quantities.
             for value in [&mut Some(Decimal::default()), &mut counted, &mut minimum].into_iter().flatten() {
                 *value = to.quantity(*value).map_err(differs)?;
             }
@@ -293,13 +296,13 @@ impl Catalogue {
         }
         match (part.cost, fact.price) {
             (Some(known), Some(price)) if known != price => {
-                return Err(differs(format!("costs {price} here, and {known} before")));
+                return Err(differs(format!("costs {price} here but {known} in an earlier row")));
             }
             (known, price) => part.cost = known.or(price),
         }
         match (part.reorder_point, minimum) {
             (Some(known), Some(minimum)) if known != minimum => {
-                return Err(differs(format!("is reordered at {minimum} here, and at {known} before")));
+                return Err(differs(format!("has reorder point {minimum} here but {known} in an earlier row")));
             }
             (known, minimum) => part.reorder_point = known.or(minimum),
         }
@@ -318,7 +321,7 @@ impl Catalogue {
         Ok(())
     }
 
-    /// Names what no file names: InvenTree lists an assembly by its number alone.
+    /// Names the parts that have no name: InvenTree identifies an assembly only by its id.
     pub fn name_the_rest(&mut self, product: Option<&str>) {
         let mut unnamed: Vec<(&PartKey, &mut Part)> =
             self.parts.iter_mut().filter(|(_, part)| part.name.is_empty()).collect();

@@ -1,4 +1,4 @@
-//! What can be known to be wrong of an import before anything of it is sent.
+//! Validates bills of materials and currencies before any command is sent.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,8 +10,8 @@ use crate::error::ImportError;
 use crate::identity::Parts;
 use crate::known::LedgerState;
 
-/// Refuses bills of materials that have more lines or levels than there can be, or need themselves, with what the
-/// ledger has of other products and versions.
+/// Checks the new bills of materials for too many lines, too many levels and cycles, taking the ledger's existing
+/// products and versions into account.
 pub fn bills(
     catalogue: &Catalogue,
     parts: &Parts,
@@ -19,7 +19,7 @@ pub fn bills(
     new: &[(String, api::DefineBom)],
 ) -> Result<(), ImportError> {
     if let Some((name, bom)) = new.iter().find(|(_, bom)| bom.lines.len() > DefineBom::LINES_MAX) {
-        let reason = format!("{} lines, and there can be {}", bom.lines.len(), DefineBom::LINES_MAX);
+        let reason = format!("{} lines; the maximum is {}", bom.lines.len(), DefineBom::LINES_MAX);
         return Err(ImportError::Invalid(format!("the bill of materials of {name} has {reason}")));
     }
     let names = catalogue.parts.iter().map(|(key, part)| (parts.ids[key], part.name.as_str()));
@@ -31,19 +31,20 @@ pub fn bills(
         let levels = walk.levels_below(bom.product_id, &mut Vec::new())?;
         if levels > DefineBom::LEVELS_MAX {
             let most = DefineBom::LEVELS_MAX;
-            let reason = format!("{} has {levels} levels below it, and there can be {most}", walk.name(bom.product_id));
+            let reason =
+                format!("{} has {levels} levels of components; the maximum is {most}", walk.name(bom.product_id));
             return Err(ImportError::Invalid(reason));
         }
     }
     Ok(())
 }
 
-/// A way down through all that products need, by any version.
+/// A depth-first traversal of the components of every version of a product's bill of materials.
 struct Walk<'a> {
     known: &'a LedgerState,
     new: BTreeMap<u32, &'a api::DefineBom>,
     names: BTreeMap<u32, &'a str>,
-    /// Of what was walked through.
+    /// The memoized depth of each visited item.
     levels: BTreeMap<u32, u32>,
 }
 
@@ -53,15 +54,19 @@ impl Walk<'_> {
         self.names.get(&id).copied().or_else(code).unwrap_or_default()
     }
 
-    /// How many levels lie below an item. `above` is the way from the top to it.
+    /// Returns the number of levels below an item. `above` is the path from the root to the item.
     fn levels_below(&mut self, id: u32, above: &mut Vec<u32>) -> Result<u32, ImportError> {
-        if let Some(place) = above.iter().position(|other| *other == id) {
-            let names: Vec<&str> = above[place..].iter().chain([&id]).map(|id| self.name(*id)).collect();
-            return Err(ImportError::Invalid(format!("{} would need itself: {}", self.name(id), names.join(" ← "))));
+        if let Some(index) = above.iter().position(|other| *other == id) {
+            let names: Vec<&str> = above[index..].iter().chain([&id]).map(|id| self.name(*id)).collect();
+            return Err(ImportError::Invalid(format!(
+                "the bill of materials of {} contains a cycle: {}",
+                self.name(id),
+                names.join(" ← ")
+            )));
         }
         if above.len() > DefineBom::LEVELS_MAX as usize {
             let (top, most) = (self.name(above[0]), DefineBom::LEVELS_MAX);
-            return Err(ImportError::Invalid(format!("{top} has more than {most} levels below it")));
+            return Err(ImportError::Invalid(format!("{top} has more than {most} levels of components")));
         }
         if let Some(levels) = self.levels.get(&id) {
             return Ok(*levels);
@@ -80,8 +85,8 @@ impl Walk<'_> {
     }
 }
 
-/// Refuses a part that is costed in another currency than the one that costs are brought in, or than what it
-/// goes into: an item keeps its currency.
+/// Checks that existing items which the files price, or use in a bill of materials, are costed in the import's
+/// currency. An item's currency cannot change.
 pub fn currencies(
     catalogue: &Catalogue,
     parts: &Parts,
@@ -96,7 +101,7 @@ pub fn currencies(
         let other = item.currency_asset_id != currency.asset_id;
         if other && (part.cost.is_some() || needed(key)) {
             let own = known.assets.get(&item.currency_asset_id).map_or("another asset", |asset| asset.code.as_str());
-            let reason = format!("{} is costed in {own}, and not in {}", part.name, currency.code);
+            let reason = format!("{} is costed in {own}, not in {}", part.name, currency.code);
             return Err(ImportError::InvalidOption { option: "--currency", reason });
         }
     }

@@ -1,5 +1,5 @@
-//! Codes for parts. The ledger knows an asset by 1 to 24 printable ASCII characters and has no place for its name, so
-//! that a code has to say as much of the name as it can.
+//! Generates asset codes for parts. An asset has a code of 1 to 24 printable ASCII characters and no name, so the code
+//! preserves as much of the part's name as possible.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,19 +9,19 @@ use deunicode::deunicode_with_tofu;
 use crate::catalogue::{BY_NAME, Part, PartKey};
 use crate::ids::number;
 
-/// Letters of what makes a code the part's own when nothing else does.
+/// The length of the hash suffix that makes a code unique as a last resort.
 const OWN_LETTERS: usize = 6;
-/// What stands between the beginning and the end of a name that is too long.
+/// The character that replaces the middle of a name that is too long.
 const CUT: char = '~';
 
-/// A text as a code has it: printable ASCII, no spaces; other scripts in Latin letters.
+/// Converts text to the characters allowed in a code: printable ASCII without spaces. Other scripts are transliterated.
 pub fn written(text: &str) -> String {
     let text =
         if text.is_ascii() { text.trim().to_owned() } else { deunicode_with_tofu(text.trim(), "_").trim().to_owned() };
     ascii(&text)
 }
 
-/// As the first release wrote it: every other letter is one line.
+/// Converts text as the first release did, which replaced each non-ASCII character with an underscore.
 fn written_before(text: &str) -> String {
     ascii(text.trim())
 }
@@ -35,14 +35,14 @@ fn ascii(text: &str) -> String {
     text.chars().map(letter).collect()
 }
 
-/// As much of a name as fits in front of a number.
+/// Returns `name.number`, with the name truncated to fit.
 pub fn with_number(name: &str, number: &str) -> String {
     let number: String = number.chars().take(Code::LEN_MAX - 2).collect();
     let room = Code::LEN_MAX - 1 - number.len();
     format!("{}.{number}", name.chars().take(room).collect::<String>())
 }
 
-/// The beginning and the end of a name: parts that differ in their size alone say so at the end.
+/// Shortens a name by removing its middle, because similar parts often differ only in a size at the end.
 fn cut(name: &str) -> String {
     let room = Code::LEN_MAX - 1;
     let end = room.div_ceil(2);
@@ -53,25 +53,25 @@ fn cut(name: &str) -> String {
     }
 }
 
-/// A few letters that follow from what the part is known by.
+/// Returns a short suffix derived from the part's key.
 fn own_letters(key: &PartKey) -> String {
     const LETTERS: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
     let number = number(&["code", key.0, &key.1]);
-    (0..OWN_LETTERS as u32).map(|place| char::from(LETTERS[(number >> (5 * place)) as usize % LETTERS.len()])).collect()
+    (0..OWN_LETTERS as u32).map(|index| char::from(LETTERS[(number >> (5 * index)) as usize % LETTERS.len()])).collect()
 }
 
-/// What a part's code can be, the best first.
+/// Returns the possible codes for a part, in order of preference.
 fn candidates(key: &PartKey, part: &Part) -> [String; 4] {
     let name = written(&part.name);
     let own = if part.number.is_empty() { &key.1 } else { &part.number };
     let numbered = with_number(&name, &written(own));
-    // What is known by its name has no number to put behind it.
+    // A part identified by name has no number to append.
     let second = if key.0 == BY_NAME { cut(&name) } else { numbered.clone() };
     let last = with_number(&name, &own_letters(key));
     [name, second, last, numbered]
 }
 
-/// Whether an import gives this code to the part, or did in the first release.
+/// Returns whether an import, including one by the first release, could have given this code to the part.
 pub fn is_of(code: &str, key: &PartKey, part: &Part) -> bool {
     let (name, number) = (written_before(&part.name), written_before(&key.1));
     let renamed = code.strip_suffix(&number).is_some_and(|before| before.ends_with('.'));
@@ -81,7 +81,7 @@ pub fn is_of(code: &str, key: &PartKey, part: &Part) -> bool {
         || candidates(key, part).iter().any(|other| other == code)
 }
 
-/// A code for each part that has none yet, which no other part and none of `taken` has.
+/// Assigns a code to each part that is not in `known`. The codes are distinct and not in `taken`.
 pub fn codes(
     parts: &BTreeMap<PartKey, Part>,
     known: &BTreeSet<PartKey>,
@@ -95,7 +95,7 @@ pub fn codes(
     let mut codes = BTreeMap::new();
     for (key, part) in parts.iter().filter(|(key, _)| !known.contains(*key)) {
         let [name, second, last, _] = candidates(key, part);
-        // A name of two is none's.
+        // If two parts share a name, neither gets the plain name as its code.
         let name = Some(name).filter(|name| names.get(name) == Some(&1));
         let numbered =
             (0..).map(|attempt: u32| with_number(&written(&part.name), &format!("{}{attempt}", own_letters(key))));
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn a_code_says_what_it_can_of_a_name() {
+    fn codes_preserve_as_much_of_the_name_as_fits() {
         let long = ["Aluminum profile 2020 length 370 mm", "Aluminum profile 2020 length 500 mm"];
         let parts = long.map(|name| (BY_NAME, name, name));
         assert_eq!(given(&parts, &[]), ["Aluminum-pr~ength-370-mm", "Aluminum-pr~ength-500-mm"]);
@@ -132,14 +132,14 @@ mod tests {
     }
 
     #[test]
-    fn a_name_of_two_or_of_another_is_none_s() {
+    fn shared_or_taken_names_get_a_suffix() {
         let parts =
             [(INVENTREE, "1", "Table"), (INVENTREE, "2", "Leg"), (INVENTREE, "3", "Paint"), (INVENTREE, "4", "Leg")];
         assert_eq!(given(&parts, &["Table"]), ["Table.1", "Leg.2", "Paint", "Leg.4"]);
     }
 
     #[test]
-    fn every_code_is_known_again() {
+    fn generated_codes_are_recognized() {
         let part = |name: &str| Part { name: name.to_owned(), ..Part::default() };
         let key = (INVENTREE, "7".to_owned());
         for code in ["M3-screw", "M3-screw.7", "Old-name.7"] {

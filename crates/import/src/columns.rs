@@ -1,4 +1,4 @@
-//! Finds the row that names the columns, and which column says what.
+//! Finds the header row and maps its columns to fields.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,14 +6,14 @@ use crate::error::FileError;
 use crate::headings::{self, Field, Kind, plain};
 use crate::table::{Cell, Row, Table};
 
-/// Rows among which the header is looked for: titles stand above it.
+/// The number of rows searched for the header, which may be preceded by titles.
 const ROWS_BEFORE: usize = 100;
-/// A script of `KiCad` lists each part by itself first, and then all again below this title.
+/// A `KiCad` script lists every part individually, then lists them again, grouped, below this title.
 const LISTED_AGAIN: &str = "Collated Components";
-/// Columns of a header that are named in a message.
+/// The maximum number of column names in an error message.
 const COLUMNS_LISTED_MAX: usize = 20;
 
-/// Fields of which only one column can be taken, so that a second one has to be asked about.
+/// Fields that use a single column. Two equally good candidates are an error that the user must resolve.
 const ONE_ONLY: &[Field] = &[
     Field::ParentNumber,
     Field::ParentName,
@@ -23,7 +23,7 @@ const ONE_ONLY: &[Field] = &[
     Field::Price,
     Field::Minimum,
 ];
-/// Fields that tell what part a row is about.
+/// Fields that identify a row's part.
 const IDENTITY: &[Field] = &[
     Field::PartId,
     Field::Number,
@@ -35,40 +35,42 @@ const IDENTITY: &[Field] = &[
     Field::Description,
 ];
 
-/// What `--columns` says: a field, and the name of its column.
+/// Explicit column assignments: pairs of a field and its column heading.
 pub type ColumnChoices = Vec<(Field, String)>;
 
-/// Which column says what.
+/// The mapping from a table's columns to fields.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Columns {
-    /// The place of the header among the rows.
+    /// The index of the header row.
     pub header: usize,
-    /// What kind of list it is.
+    /// The kind of list.
     pub kind: Kind,
-    /// Whether a row without an assembly belongs to the one above.
+    /// Whether a row without an assembly belongs to the assembly of the previous row.
     pub continues: bool,
-    /// The names as they are written.
+    /// The headings as written in the file.
     names: Vec<String>,
-    /// A field can have several columns.
+    /// Pairs of a field and a column index. A field can have several columns.
     fields: Vec<(Field, usize)>,
 }
 
 impl Columns {
-    /// Finds the header, and how many of its columns are known. `kind` is what the user takes the file for.
+    /// Finds the header. Returns the number of recognized columns and the mapping. `kind` is the kind that the user
+    /// specified for the file.
     pub fn find(table: &Table, kind: Kind, chosen: &ColumnChoices) -> Result<(usize, Self), FileError> {
         if table.rows.is_empty() {
             return Err(FileError::Empty);
         }
         let is_again = |row: &Row| row.cell(0).text.starts_with(LISTED_AGAIN);
         let begin = table.rows.iter().position(is_again).unwrap_or_default();
-        for (place, row) in table.rows.iter().enumerate().skip(begin).take(ROWS_BEFORE) {
-            if let Some(columns) = Self::named_by(row, place, &table.rows[place + 1..], kind, chosen)? {
+        for (index, row) in table.rows.iter().enumerate().skip(begin).take(ROWS_BEFORE) {
+            if let Some(columns) = Self::named_by(row, index, &table.rows[index + 1..], kind, chosen)? {
                 return Ok((columns.fields.len(), columns));
             }
         }
         let filled = |row: &&Row| row.cells.iter().filter(|cell| !cell.is_blank()).count();
-        // Of rows as long the first, which is above the data.
-        let header = table.rows.iter().take(ROWS_BEFORE).rev().max_by_key(filled).map(told).unwrap_or_default();
+        // Among equally full rows, report the first, because the header precedes the data.
+        let header =
+            table.rows.iter().take(ROWS_BEFORE).rev().max_by_key(filled).map(list_headings).unwrap_or_default();
         let missing = |(_, wanted): &&(Field, String)| {
             let is_it = |row: &Row| row.cells.iter().any(|cell| plain(&cell.text) == plain(wanted));
             !table.rows.iter().take(ROWS_BEFORE).any(is_it)
@@ -79,7 +81,7 @@ impl Columns {
         }
     }
 
-    /// The columns that a row names, if it is a header.
+    /// Returns the mapping for `row`, or `None` if the row is not a header.
     fn named_by(
         row: &Row,
         header: usize,
@@ -135,7 +137,8 @@ impl Columns {
             fields.extend(columns.into_iter().take(count).map(|column| (field, column)));
         }
         let has = |any: &[Field]| fields.iter().any(|(field, _)| any.contains(field));
-        // A list with minimum stock is no bill of materials, and one with assemblies is no stock, whatever it is taken for.
+        // Override the specified kind: a minimum stock column indicates a stock list, and assembly columns indicate a
+        // bill of materials.
         let has_parents = has(&[Field::ParentId, Field::ParentNumber, Field::ParentName]);
         let kind = match kind {
             Kind::Bill if has(&[Field::Minimum]) && !has_parents => Kind::Stock,
@@ -150,28 +153,28 @@ impl Columns {
         self.fields.iter().any(|(other, _)| *other == field)
     }
 
-    /// The cell of a field; an empty one where the file has no such column.
+    /// Returns a field's cell, or a blank cell if the file has no such column.
     pub fn cell<'a>(&self, row: &'a Row, field: Field) -> &'a Cell {
         self.cells(row, field).next().unwrap_or_else(|| row.cell(usize::MAX))
     }
 
-    /// The cells of a field that has several columns.
+    /// Returns the cells of all columns mapped to a field.
     pub fn cells<'a>(&self, row: &'a Row, field: Field) -> impl Iterator<Item = &'a Cell> {
         self.fields.iter().filter(move |(other, _)| *other == field).map(|(_, column)| row.cell(*column))
     }
 
-    /// Whether no cell of a row says what it is about.
+    /// Returns whether the row identifies no part, assembly or designator.
     pub fn names_nothing(&self, row: &Row) -> bool {
         let parents = [Field::ParentId, Field::ParentNumber, Field::ParentName, Field::Designators];
         IDENTITY.iter().chain(&parents).all(|field| self.cells(row, *field).all(Cell::is_blank))
     }
 
-    /// The cells that say something of a part.
+    /// Returns the row's cells in mapped columns.
     pub fn used<'a>(&self, row: &'a Row) -> impl Iterator<Item = &'a Cell> {
         self.fields.iter().map(|(_, column)| row.cell(*column))
     }
 
-    /// What a field's column is called.
+    /// Returns the heading of a field's column.
     pub fn name(&self, field: Field) -> String {
         let column = self.fields.iter().find(|(other, _)| *other == field).map(|(_, column)| *column);
         column.map_or_else(|| headings::named(field).to_owned(), |column| self.names[column].clone())
@@ -182,24 +185,24 @@ impl Columns {
         FileError::Value { line: row.line, column: self.name(field), reason: reason.into() }
     }
 
-    /// How many columns the header has.
+    /// Returns the number of columns in the header.
     pub fn width(&self) -> usize {
         self.names.len()
     }
 
-    /// Whether a row is the header again, as at the top of each page.
+    /// Returns whether the row repeats the header, as happens at the top of each printed page.
     pub fn is_header(&self, row: &Row) -> bool {
         row.cells.iter().map(|cell| &cell.text).eq(&self.names)
     }
 }
 
-fn told(row: &Row) -> String {
+fn list_headings(row: &Row) -> String {
     let names = row.cells.iter().filter(|cell| !cell.is_blank()).take(COLUMNS_LISTED_MAX);
     names.map(|cell| cell.text.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-/// Settles by what stands below them what names alone leave open: an item is a part, or the number of a line; an assembly
-/// is a product, or whether the part is one.
+/// Resolves ambiguous headings from the values below them. `Item` can be a part or a line number, and `Assembly` can be
+/// a product or a boolean flag.
 fn settle_by_values(
     candidates: &mut Vec<(Field, usize, usize)>,
     fields: &[(Field, usize)],
@@ -232,14 +235,14 @@ fn settle_by_values(
         let named_besides = |row: &Row| others.iter().any(|other| !row.cell(*other).is_blank());
         let rows = || below.iter().filter(|row| !row.cell(column).is_blank());
         let is_numbering = !found && numbers_lines(filled(column)) && rows().all(named_besides);
-        // A column that numbers lines names no part, and the other way round.
+        // A column holds either line numbers or parts, never both.
         candidates.retain(|(field, _, other)| *other != column || (*field == Field::ItemNumber) == is_numbering);
         found |= is_numbering;
     }
 }
 
-/// Where a part has a name and something shorter beside it, `Item` and `Item name`, the shorter one is its number, if it
-/// tells parts apart as names do.
+/// Given both `Item` and `Item name`, treats `Item` as the part number, provided that each of its values has only one
+/// name.
 fn take_codes(candidates: &mut [(Field, usize, usize)], below: &[Row]) {
     let column = |wanted: usize| {
         candidates.iter().find(|(field, rank, _)| *field == Field::Name && *rank == wanted).map(|it| it.2)
@@ -258,7 +261,8 @@ fn take_codes(candidates: &mut [(Field, usize, usize)], below: &[Row]) {
     candidates.iter_mut().filter(|(.., column)| *column == code).for_each(|candidate| candidate.0 = Field::Number);
 }
 
-/// Whether texts number the lines of a list: 1, 2, 3 or 1, 1.1, 1.2, 2. Part numbers begin elsewhere.
+/// Returns whether the values are line numbers, such as 1, 2, 3 or 1, 1.1, 1.2, 2. Part numbers rarely start with the
+/// same first value.
 fn numbers_lines<'a>(mut texts: impl Iterator<Item = &'a String>) -> bool {
     let is_number =
         |text: &str| text.split('.').all(|part| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit()));
@@ -276,7 +280,7 @@ mod tests {
         Columns::find(&table, kind, &Vec::new()).map(|(_, columns)| columns)
     }
 
-    /// What the columns of a header mean, in the order of the file.
+    /// Returns the fields of a header's columns, in file order.
     fn fields(header: &str, row: &str) -> Vec<Field> {
         let columns = find(&format!("{header}\n{row}\n"), Kind::Bill).expect(header);
         let mut fields = columns.fields;
@@ -285,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn programs_are_known_by_their_columns() {
+    fn export_formats_are_recognized_by_their_headings() {
         use Field::*;
         for (header, row, expected) in [
             (
@@ -353,13 +357,15 @@ mod tests {
     }
 
     #[test]
-    fn a_header_stands_below_titles_and_what_is_unclear_is_asked() {
+    fn titles_are_skipped_and_ambiguous_headers_are_errors() {
         let columns = find("Bill of materials\n\nBoard,Rev 2\nPart,Qty\nBolt,4\n", Kind::Bill).expect("columns");
         assert_eq!((columns.header, columns.kind), (2, Kind::Bill));
         assert_eq!(find("item,qty,minimum_stock\nBolt,4,1\n", Kind::Bill).map(|it| it.kind), Ok(Kind::Stock));
-        let refused = |text: &str| find(text, Kind::Bill).expect_err(text).to_string();
-        assert!(refused("Part,Qty,Quantity\nBolt,4,5\n").contains("Qty, Quantity: --columns quantity=… says which"));
-        assert!(refused("Foo,Bar\nBolt,4\n").contains("has the columns Foo, Bar, and none is known"));
+        let error = |text: &str| find(text, Kind::Bill).expect_err(text).to_string();
+        assert!(
+            error("Part,Qty,Quantity\nBolt,4,5\n").contains("(Qty, Quantity): choose one with --columns quantity=")
+        );
+        assert!(error("Foo,Bar\nBolt,4\n").contains("no recognized part or quantity column among Foo, Bar"));
         assert_eq!(find("", Kind::Bill), Err(FileError::Empty));
     }
 }

@@ -1,35 +1,35 @@
-//! Text with separators as RFC 4180 describes it, and as programs write it besides: with semicolons or tabs, with an
-//! inch mark in the middle of a name, with Excel's line that names the separator.
+//! Parses delimited text (RFC 4180) and its common variants: semicolon or tab separators, an inch mark inside an
+//! unquoted field, and Excel's `sep=` line.
 
 use crate::error::FileError;
 use crate::limits::{CELLS_MAX, COLUMNS_MAX, ROWS_MAX};
 use crate::table::{Cell, Row, Table};
 
-/// What stands between fields, the usual first.
+/// The supported field separators, most common first.
 const SEPARATORS: [char; 4] = [',', ';', '\t', '|'];
-/// As much of a text as says which separator it has.
+/// The number of bytes examined to detect the separator.
 const SAMPLE_BYTES: usize = 64 << 10;
-/// Excel reads the separator from a first line that begins with this.
+/// The prefix of a first line that declares the separator, as in Excel.
 const NAMED_BY: &str = "sep=";
 
-/// The separator by which a text can be used best.
+/// Returns the separator for which `fits` recognizes the most columns.
 pub fn separator(text: &str, fits: impl Fn(&Table) -> Result<usize, FileError>) -> char {
     if let Some(named) = text.strip_prefix(NAMED_BY).and_then(|text| text.chars().next()) {
         return named;
     }
     let sample = &text[..text.floor_char_boundary(SAMPLE_BYTES)];
     let columns = |separator| {
-        // What is wrong further down is told when all of it is read.
+        // Ignore syntax errors here. They are reported when the whole text is parsed.
         let table = Table { sheet: String::new(), separator: Some(separator), rows: rows(sample, separator).0 };
         let widest = table.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
         (fits(&table).unwrap_or(0), widest)
     };
     let widths = SEPARATORS.map(|separator| (columns(separator), separator));
-    // Of equals the first.
+    // Ties go to the earlier separator.
     widths.into_iter().rev().max_by_key(|(columns, _)| *columns).map_or(SEPARATORS[0], |(_, separator)| separator)
 }
 
-/// All rows of a text.
+/// Parses the whole text into a table.
 pub fn table(text: &str, separator: char) -> Result<Table, FileError> {
     match rows(text, separator) {
         (_, Some(error)) => Err(error),
@@ -37,20 +37,20 @@ pub fn table(text: &str, separator: char) -> Result<Table, FileError> {
     }
 }
 
-/// Where the reader is within a field.
+/// The parser's state within a field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum FieldState {
-    /// At its beginning.
+    /// At the start of a field.
     Start,
-    /// In a field without quotes.
+    /// Inside an unquoted field.
     Plain,
-    /// Behind the opening quote.
+    /// After the opening quote.
     Quoted,
-    /// Behind a quote that closes the field, or is the first of two that stand for one.
+    /// After a quote that either closes the field or starts an escaped quote.
     Closed,
 }
 
-/// The rows that are not blank, up to what is wrong.
+/// Returns the non-blank rows up to the first error, and that error.
 fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
     let mut rows = Vec::new();
     let mut cells = Vec::new();
@@ -62,7 +62,7 @@ fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
         (line, begun) = (2, 2);
     }
     loop {
-        // A last line needs no break behind it.
+        // The last line needs no line break.
         let letter = match letters.next() {
             Some('\r') if letters.peek() == Some(&'\n') => continue,
             Some('\r') => '\n',
@@ -97,7 +97,7 @@ fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
                 field.clear();
                 within = FieldState::Quoted;
             }
-            // Some write a space between separator and quote.
+            // Some programs write a space between the separator and the quote.
             (FieldState::Start | FieldState::Closed, ' ') => {}
             (FieldState::Closed, _) => return (rows, Some(FileError::Quote { line: begun })),
             (_, letter) => {
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_are_told_apart_quoted_or_not() {
+    fn quoted_and_unquoted_fields_are_split() {
         assert_eq!(fields("a,b\r\n1,\"2, 3\"\n"), [["a", "b"], ["1", "2, 3"]]);
         assert_eq!(fields("\"say \"\"so\"\"\",\n\n,x"), [["say \"so\"", ""], ["", "x"]]);
         assert_eq!(fields("a, \"b, c\" ,d"), [["a", "b, c", "d"]]);
@@ -127,20 +127,20 @@ mod tests {
     }
 
     #[test]
-    fn rows_know_their_lines() {
+    fn rows_record_their_line_numbers() {
         let rows = table("a\n\"b\nc\"\n\n;;\n,,\nd\n", ',').expect("rows").rows;
         assert_eq!(rows.iter().map(|row| row.line).collect::<Vec<_>>(), [1, 2, 5, 7]);
     }
 
     #[test]
-    fn what_is_no_table_is_refused_by_line() {
+    fn quote_errors_report_their_line() {
         for (bad, line) in [("a\n\"b", 2), ("\"a\"b\n", 1), ("a\n\"b\",\"c\n\nd,e\n", 2)] {
             assert_eq!(table(bad, ','), Err(FileError::Quote { line }), "{bad:?}");
         }
     }
 
     #[test]
-    fn the_separator_is_the_one_by_which_the_text_can_be_used() {
+    fn the_best_fitting_separator_is_chosen() {
         let columns = |table: &Table| {
             let header = table.rows.first().ok_or(FileError::Empty)?;
             Ok(header.cells.iter().filter(|cell| ["part", "qty"].contains(&cell.text.as_str())).count())

@@ -1,5 +1,4 @@
-//! What the files say of an item besides its definition: its name, description and unit, and a price that is finer than its
-//! currency.
+//! Item details beyond the item's definition: name, description, unit, and a price finer than the currency's scale.
 
 use counterfoil_client::amounts::FINE_PLACES;
 use counterfoil_client::api;
@@ -8,25 +7,26 @@ use counterfoil_core::types::{Line, LongText, UnitName};
 use crate::catalogue::Part;
 use crate::error::ImportError;
 
-/// A part's cost in millionths of the currency's smallest unit, where that is no whole number of those; as before, where no file
-/// has a price.
+/// Returns a part's cost in millionths of the currency's smallest unit, or `None` if the cost is a whole number of
+/// smallest units. Keeps the existing cost if no file has a price.
 pub fn fine_cost(part: &Part, before: Option<&api::Item>, currency: &api::Asset) -> Result<Option<u64>, ImportError> {
     let fine = match part.cost {
         None => before.map_or(0, |item| item.fine_cost),
         Some(cost) if cost.places() <= currency.scale => 0,
         Some(cost) => {
-            let too_large = |error| ImportError::Invalid(format!("the price of {}: {error}", part.name));
+            let too_large = |error| ImportError::Invalid(format!("invalid price for {}: {error}", part.name));
             cost.rounded(currency.scale + FINE_PLACES).map_err(too_large)?
         }
     };
     Ok(Some(fine).filter(|fine| !fine.is_multiple_of(10_u64.pow(FINE_PLACES))))
 }
 
-/// What the ledger does not know of a part yet. What it knows stays: another file may call the part by its number alone.
+/// Returns the details that the ledger does not have yet. Existing details are kept, because a later file may refer to
+/// the part only by its number.
 pub fn unknown(part: &Part, asset_id: u32, before: Option<&api::Item>) -> api::DescribeItem {
-    fn new<const MAX: usize>(known: &str, said: &str) -> Option<Line<MAX>> {
-        // A cell can have several lines.
-        (known.is_empty() && !said.is_empty()).then(|| Line::cut(&said.replace(char::is_control, " ")))
+    fn new<const MAX: usize>(known: &str, imported: &str) -> Option<Line<MAX>> {
+        // A cell can contain line breaks.
+        (known.is_empty() && !imported.is_empty()).then(|| Line::cut(&imported.replace(char::is_control, " ")))
     }
     let known = before.and_then(|item| item.details.clone()).unwrap_or_default();
     let units = known.units.unwrap_or_default();

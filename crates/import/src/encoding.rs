@@ -1,5 +1,5 @@
-//! The text of a file's bytes. Windows programs save UTF-16 and the code page of their country besides UTF-8, and
-//! nothing in such a file says which page that is.
+//! Decodes a file's bytes into text. Besides UTF-8, Windows programs write UTF-16 and legacy code pages, and a file
+//! does not declare its code page.
 
 use std::borrow::Cow;
 
@@ -8,18 +8,17 @@ use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
 use crate::error::FileError;
 
-/// Letters behind and before a difference that are shown of it.
+/// The number of characters shown around the first difference between two decodings.
 const SAMPLE_CHARS: usize = 12;
 
-/// The encoding of this name, for the command line.
+/// Looks up an encoding by its label, such as `windows-1251`. The error for an unknown label lists common ones.
 pub fn by_name(name: &str) -> Result<&'static Encoding, String> {
-    let known =
-        || "no encoding has that name; usual ones are utf-8, utf-16le, windows-1252, windows-1251, gbk".to_owned();
+    let known = || "unknown encoding; common ones are utf-8, utf-16le, windows-1252, windows-1251, gbk".to_owned();
     Encoding::for_label(name.as_bytes()).ok_or_else(known)
 }
 
-/// The text. Its encoding follows from the first bytes, or is UTF-8, or an old code page: that of Western Europe, unless
-/// the letters speak for another.
+/// Decodes the bytes. The encoding is taken from the byte order mark or from `named`, or else detected as UTF-16, UTF-8
+/// or windows-1252. Fails if the text appears to use another code page.
 pub fn text<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Cow<'a, str>, FileError> {
     let known = Encoding::for_bom(bytes).map(|(encoding, _)| encoding).or(named).or_else(|| without_mark(bytes));
     if let Some(encoding) = known {
@@ -34,7 +33,7 @@ pub fn text<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Cow
     let guess = detector.guess(None, Utf8Detection::Deny);
     let (western, _) = WINDOWS_1252.decode_without_bom_handling(bytes);
     let (guessed, _) = guess.decode_without_bom_handling(bytes);
-    // Most signs stand at one place in all of these pages. Then it does not matter which it is.
+    // Many characters are the same in all these code pages. If both decodings agree, the choice does not matter.
     if guess == WINDOWS_1252 || western == guessed {
         return Ok(western);
     }
@@ -47,7 +46,7 @@ pub fn text<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Cow
     Err(FileError::Encoding(format!("{name} ({:?}) or windows-1252 ({:?})", around(&guessed), around(&western))))
 }
 
-/// UTF-16 that does not begin with its mark: every other byte of Latin text is zero.
+/// Detects UTF-16 without a byte order mark: in Latin text, every second byte is zero.
 fn without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
     match bytes {
         [0, letter, 0, other, ..] if *letter > 0 && *other > 0 => Some(UTF_16BE),
@@ -61,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_read_as_it_was_saved() {
+    fn common_encodings_are_detected() {
         let wanted = "Größe;Stück\n5 µm;1";
         let utf_16 = |mark: &[u8], bytes: fn(u16) -> [u8; 2]| {
             [mark, &wanted.encode_utf16().flat_map(bytes).collect::<Vec<_>>()].concat()
@@ -80,10 +79,10 @@ mod tests {
     }
 
     #[test]
-    fn letters_that_could_be_others_are_asked_about() {
+    fn an_ambiguous_code_page_is_an_error() {
         let (bearing, _, _) = encoding_rs::WINDOWS_1251.encode("часть;штук\nПодшипник опорный;4\nШайба пружинная;2\n");
-        let asked = text(&bearing, None).expect_err("not Western").to_string();
-        assert!(asked.contains("windows-1251") && asked.contains("--encoding"), "{asked}");
+        let error = text(&bearing, None).expect_err("not Western").to_string();
+        assert!(error.contains("windows-1251") && error.contains("--encoding"), "{error}");
         let named = text(&bearing, Some(encoding_rs::WINDOWS_1251)).expect("a text");
         assert!(named.contains("Подшипник"));
         assert_eq!(text(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\xff\xd8", Some(encoding_rs::UTF_8)), Err(FileError::NotText));

@@ -1,4 +1,4 @@
-//! Why a file of parts or stock cannot be used, in words that name the place, the cause and what settles it.
+//! Import errors. Messages give the location, the cause and, where possible, the fix.
 
 use std::path::PathBuf;
 
@@ -47,108 +47,106 @@ pub enum ImportError {
     Interrupted(String),
 }
 
-/// What is wrong with a file. Lines count from 1.
+/// A problem with a file's contents. Line numbers start at 1.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FileError {
-    /// More than is read into memory.
+    /// The file exceeds the size limit.
     #[error("is larger than {} MB", FILE_BYTES_MAX >> 20)]
     TooLarge,
-    /// More rows or columns than a worksheet has.
+    /// The file has too many rows, columns or cells.
     #[error("has more than {ROWS_MAX} rows, {COLUMNS_MAX} columns or {CELLS_MAX} cells")]
     TooManyCells,
-    /// An old code page, and it is not clear which.
-    #[error("is not UTF-8, and may be {0}: save it as UTF-8, or say by --encoding how it was saved")]
+    /// The file uses a legacy code page that cannot be determined.
+    #[error("is not UTF-8 and could be {0}: save it as UTF-8, or specify --encoding")]
     Encoding(String),
-    /// Neither text nor a workbook.
+    /// The file is neither text nor a workbook.
     #[error("is neither text nor a workbook: save it as CSV or XLSX")]
     NotText,
-    /// A workbook that cannot be read.
+    /// The workbook cannot be parsed.
     #[error("cannot be read as a workbook: {0}")]
     Workbook(String),
-    /// Several worksheets have such a table.
-    #[error("has parts on several worksheets, {0}: --sheet says which to take")]
+    /// Several worksheets contain a parts table.
+    #[error("has parts on several worksheets ({0}): choose one with --sheet")]
     Sheets(String),
-    /// No worksheet has the name that was asked for.
-    #[error("has no worksheet {wanted:?}, it has {known}")]
+    /// The requested worksheet does not exist.
+    #[error("has no worksheet {wanted:?}; its worksheets are {known}")]
     NoSuchSheet {
-        /// What `--sheet` says.
+        /// The requested name.
         wanted: String,
-        /// What there is.
+        /// The names of the existing worksheets.
         known: String,
     },
-    /// Not even a header.
+    /// The file has no rows.
     #[error("is empty")]
     Empty,
-    /// A quote that never closes, or closes in the middle of a field.
-    #[error("line {line}: a quote that does not belong there")]
+    /// A quote is never closed, or is closed in the middle of a field.
+    #[error("line {line}: unclosed or misplaced quote")]
     Quote {
         /// The line on which the row begins.
         line: usize,
     },
-    /// More fields than the header has.
-    #[error("line {line}: {found} fields, and the header has {expected}: is a separator within a name or a number?")]
+    /// A row has more fields than the header.
+    #[error("line {line}: found {found} fields but the header has {expected}: check for an unquoted separator")]
     Fields {
         /// The line on which the row begins.
         line: usize,
-        /// What it has.
+        /// The number of fields in the row.
         found: usize,
-        /// What the header has.
+        /// The number of fields in the header.
         expected: usize,
     },
-    /// No row names the columns that are needed.
+    /// No row contains the required headings.
     #[error(
-        "has the columns {0}, and none is known for the part or its quantity: name them, \
+        "has no recognized part or quantity column among {0}: specify them, \
          as in --columns part=Article,quantity=Pieces"
     )]
     UnknownColumns(String),
-    /// `--columns` names one that is not there.
-    #[error("has no column {wanted:?}, which --columns names; it has {known}")]
+    /// The column mapping refers to a column that does not exist.
+    #[error("has no column {wanted:?} (from --columns); its columns are {known}")]
     NoSuchColumn {
-        /// What was named.
+        /// The requested heading.
         wanted: String,
-        /// What there is.
+        /// The file's headings.
         known: String,
     },
-    /// Two columns that mean the same.
-    #[error("has two columns for the {field}, {columns}: --columns {field}=… says which to take")]
+    /// Several columns match the same field.
+    #[error("has several {field} columns ({columns}): choose one with --columns {field}=…")]
     TwoColumns {
-        /// What both could be, as `--columns` names it.
+        /// The field's name in a column mapping.
         field: &'static str,
-        /// Their names.
+        /// The headings of the matching columns.
         columns: String,
     },
-    /// A list of one product's parts, and nobody says which product.
-    #[error("lists the parts of one product: --product says what they make")]
+    /// The file lists the parts of one product, and no product name was given.
+    #[error("does not name the product that its parts belong to: specify --product")]
     NoProduct,
-    /// A field that cannot be used.
+    /// A cell has an invalid value.
     #[error("line {line}, {column}: {reason}")]
     Value {
         /// The line on which the row begins.
         line: usize,
-        /// The column's name.
+        /// The column's heading.
         column: String,
-        /// What is wrong.
+        /// The cause.
         reason: String,
     },
-    /// A part of which rows say different things.
+    /// Rows contain conflicting data for a part.
     #[error("line {line}: {part} {reason}")]
     Part {
         /// The line on which the row begins.
         line: usize,
-        /// Its name.
+        /// The part's name.
         part: String,
-        /// What differs.
+        /// The conflict.
         reason: String,
     },
-    /// Two bills of materials of one product.
-    #[error(
-        "has another bill of materials of {0} than a list before: import each product by itself, with its --product"
-    )]
+    /// The files contain conflicting bills of materials for one product.
+    #[error("has a conflicting bill of materials for {0}: import each product separately, with its own --product")]
     TwoBills(String),
-    /// Several parts have the name by which one is meant.
-    #[error("names {0:?}, and several parts are called so: name it by its part number")]
+    /// A name matches several parts.
+    #[error("refers to {0:?}, which matches several parts: use the part number")]
     SeveralParts(String),
-    /// More of a part than can be counted.
-    #[error("has more of {0} than can be counted")]
+    /// A part's total quantity overflows.
+    #[error("has a total quantity of {0} that is too large")]
     TooMany(String),
 }

@@ -10,15 +10,15 @@ use crate::lists::{self, List, ListOptions};
 use crate::options::Options;
 use crate::source::{self, ReadOptions};
 
-/// What each file says, with its path.
+/// The contents of each file, with its path.
 pub type Lists<'a> = Vec<(&'a Path, List)>;
 
-/// Reads all files. `key` takes in the bytes of what counts stock.
+/// Reads all files, and appends the bytes of the stock files to `key`.
 pub fn read<'a>(options: &'a Options, key: &mut Vec<u8>) -> Result<Lists<'a>, ImportError> {
     let chosen = &options.columns.0;
     let reading = ReadOptions { encoding: options.encoding, sheet: options.sheet.as_deref() };
     let product = options.product.clone();
-    let said = ListOptions { product, decimal: options.decimal, currency: options.currency.clone() };
+    let list_options = ListOptions { product, decimal: options.decimal, currency: options.currency.clone() };
     let files =
         options.boms.iter().map(|path| (path, Kind::Bill)).chain(options.stocks.iter().map(|path| (path, Kind::Stock)));
     let mut lists = Vec::new();
@@ -28,7 +28,7 @@ pub fn read<'a>(options: &'a Options, key: &mut Vec<u8>) -> Result<Lists<'a>, Im
         let bytes = source::bytes(path)?;
         let by = |chosen: &ColumnChoices| source::read(&bytes, &reading, |table| Columns::find(table, kind, chosen));
         let found = match by(chosen) {
-            // The columns that are named can be those of another file.
+            // The column mapping may be intended for another file, so fall back to detection.
             Err(error @ FileError::NoSuchColumn { .. }) => {
                 missing = missing.or(Some(wrong(error)));
                 by(&Vec::new())
@@ -38,7 +38,7 @@ pub fn read<'a>(options: &'a Options, key: &mut Vec<u8>) -> Result<Lists<'a>, Im
                 found
             }
         };
-        let list = found.and_then(|(table, columns)| lists::read(&table, &columns, &said)).map_err(wrong)?;
+        let list = found.and_then(|(table, columns)| lists::read(&table, &columns, &list_options)).map_err(wrong)?;
         lists.push((path.as_path(), list));
         if options.stocks.contains(path) {
             key.extend_from_slice(&bytes);
@@ -50,8 +50,8 @@ pub fn read<'a>(options: &'a Options, key: &mut Vec<u8>) -> Result<Lists<'a>, Im
     }
 }
 
-/// What the files say together. Parts come first, then what is made of them, then what there is: each can name what stands
-/// in another file.
+/// Merges the files in three passes (parts, bills of materials, stock), because each file can refer to parts in
+/// another.
 pub fn merge(mut lists: Lists<'_>, product: Option<&str>) -> Result<Catalogue, ImportError> {
     let mut catalogue = Catalogue::default();
     let wrong = |path: &Path| {

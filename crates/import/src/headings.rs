@@ -1,61 +1,62 @@
-//! What columns are called in files of parts, by the programs that write them and by people.
+//! The column headings that programs and people use in parts lists.
 //!
-//! Names are compared by their letters and digits alone: `QTY.`, `Qty` and `qty` are one.
+//! Headings are compared by letters and digits only, ignoring case: `QTY.`, `Qty` and `qty` are equal.
 
-/// What a column says.
+/// The meaning of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Field {
-    /// The assembly that a row belongs to: its number in an `InvenTree`, its part number, its name.
+    /// The row's assembly, by `InvenTree` id, part number or name.
     ParentId,
     ParentNumber,
     ParentName,
-    /// How many of the assembly the product needs.
+    /// The quantity of the assembly in the product.
     Times,
-    /// How many units the quantities are for.
+    /// The number of units that the quantities produce.
     Output,
-    /// The part, in the same three ways, and by the numbers of others.
+    /// The part, by `InvenTree` id, part number, manufacturer's or supplier's number, or name.
     PartId,
     Number,
     MakerNumber,
     SupplierNumber,
     Name,
-    /// What tells parts apart that have no name of their own: 100n, C_0805, C-EUC0805K.
+    /// Attributes that distinguish parts without a name, such as `100n`, `C_0805` and `C-EUC0805K`.
     Value,
     Footprint,
     Device,
     Description,
     Quantity,
-    /// C1, C2: where the parts are placed, one each.
+    /// Reference designators such as `C1, C2`, one per placed part.
     Designators,
-    /// 1, 1.1, 1.2: the place in the tree of parts.
+    /// The position in the parts tree, such as 1, 1.1 or 1.2.
     ItemNumber,
     Level,
-    /// A row's own number, by which one that stands twice is known.
+    /// A row's id, used to recognize repeated rows.
     RowId,
     Price,
     Minimum,
     Unit,
     Optional,
-    /// Says that a part is not placed; or that it is.
+    /// Flags that mark a part as not placed, or as placed.
     NotPlaced,
     Placed,
-    /// Whether the product is a kit: never stocked as such.
+    /// Whether the product is a kit (phantom), which is never stocked.
     Kit,
-    /// What is needed besides: per cent; per cent, or units of an order; units of an order; whole packs.
+    /// Extra quantities. `Loss` is a percentage, `Overage` a percentage or units per order, `SetUp` units per order,
+    /// and `Multiple` a pack size.
     Loss,
     Overage,
     SetUp,
     Multiple,
 }
 
-/// Whether a file lists what products are made of, or what there is.
+/// Whether a file contains bills of materials or stock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     Bill,
     Stock,
 }
 
-/// The names that `--columns` has for fields.
+/// The field names used in a column mapping.
 pub const NAMED: &[(&str, Field)] = &[
     ("part", Field::Name),
     ("number", Field::Number),
@@ -79,22 +80,22 @@ pub const NAMED: &[(&str, Field)] = &[
     ("multiple", Field::Multiple),
 ];
 
-/// The name of a field on the command line.
+/// Returns a field's name in a column mapping.
 pub fn named(field: Field) -> &'static str {
     NAMED.iter().find(|(_, other)| *other == field).map_or("part", |(name, _)| name)
 }
 
-/// A program whose columns mean something else than the same words mean elsewhere.
+/// The export format of a program whose headings differ from their usual meaning.
 pub struct Program {
-    /// Of each of these one has to be there.
+    /// Groups of headings. The format matches if the header has a heading from every group.
     needs: &'static [&'static [&'static str]],
-    /// Its columns, and of those that say the same the best first. Others are not looked at.
+    /// The format's headings, in order of preference within a field. Other columns are ignored.
     pub columns: &'static [(&'static str, Field)],
-    /// Whether a row without an assembly belongs to the one above.
+    /// Whether a row without an assembly belongs to the assembly of the previous row.
     pub continues: bool,
 }
 
-/// Odoo writes names of fields, or what its forms call them.
+/// Odoo exports use either technical field names or form labels.
 const ODOO: Program = Program {
     needs: &[
         &["producttmplid", "producttmplidname", "productid", "product"],
@@ -126,7 +127,7 @@ const ODOO: Program = Program {
     continues: true,
 };
 
-/// Those that are known, the most particular first.
+/// The known formats, most specific first.
 const PROGRAMS: &[Program] = &[
     // InvenTree since 0.17.
     Program {
@@ -146,7 +147,7 @@ const PROGRAMS: &[Program] = &[
         ],
         continues: false,
     },
-    // Its stock items, new and old. Their parents are stock items too, and no assemblies.
+    // InvenTree stock items, new and old format. Their parents are stock items, not assemblies.
     Program {
         needs: &[&["part"], &["partname"], &["partipn", "partdescription"], &["quantity"]],
         columns: &[
@@ -162,7 +163,7 @@ const PROGRAMS: &[Program] = &[
         columns: &[("partid", Field::PartId), ("partname", Field::Name), ("quantity", Field::Quantity)],
         continues: false,
     },
-    // InvenTree before.
+    // InvenTree before 0.17.
     Program {
         needs: &[&["parentid"], &["partid", "childid"], &["quantity", "qty"]],
         columns: &[
@@ -187,7 +188,7 @@ const PROGRAMS: &[Program] = &[
         ],
         continues: false,
     },
-    // InvenTree's parts, old and new.
+    // InvenTree parts, old and new format.
     Program {
         needs: &[&["partid"], &["partname", "part"], &["instock", "quantity", "qty"]],
         columns: &[
@@ -231,7 +232,7 @@ const PROGRAMS: &[Program] = &[
         ],
         continues: true,
     },
-    // Eagle: a part is what is placed, and the device what it is.
+    // Eagle: `Part` is the reference designator, and `Device` is the kind of part.
     Program {
         needs: &[&["part", "parts"], &["device"], &["package"]],
         columns: &[
@@ -248,8 +249,7 @@ const PROGRAMS: &[Program] = &[
     },
 ];
 
-/// What columns are called elsewhere. Of two that are there the one in the earlier group counts, and of two in one group
-/// nobody knows which.
+/// The generic headings of each field, in groups of decreasing preference. Two matches in the same group are ambiguous.
 const USUAL: &[(Field, &[&[&str]])] = &[
     (
         Field::ParentNumber,
@@ -415,7 +415,8 @@ const USUAL: &[(Field, &[&[&str]])] = &[
     (Field::Multiple, &[&["roundingmultiple"]]),
 ];
 
-/// What the quantity is called in lists of stock besides; before `quantity`, which may be something else there.
+/// Additional headings for the quantity in stock lists. They take precedence over `quantity`, which may mean something
+/// else there.
 const IN_STOCK: &[&str] = &[
     "instock",
     "onhand",
@@ -430,22 +431,22 @@ const IN_STOCK: &[&str] = &[
     "lagerbestand",
 ];
 
-/// Currencies that a price's column is named after.
+/// Currency codes that can end the heading of a price column.
 const CURRENCIES: &[&str] =
     &["usd", "eur", "gbp", "chf", "jpy", "cny", "inr", "cad", "aud", "sek", "nok", "dkk", "pln", "czk"];
 
-/// A column's name by its letters and digits.
+/// Normalizes a heading to lower-case letters and digits.
 pub fn plain(name: &str) -> String {
     name.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
-/// The program that writes these columns, if its words have a meaning of their own.
+/// Returns the known export format that matches these normalized headings.
 pub fn program(names: &[String]) -> Option<&'static Program> {
     let has = |any: &&[&str]| any.iter().any(|name| names.iter().any(|other| other == name));
     PROGRAMS.iter().find(|program| program.needs.iter().all(has))
 }
 
-/// What a column can be, by its usual names: the field, and how good a name for it this is, from 0 on.
+/// Returns the fields that a generic heading can mean, each with a rank. Rank 0 is the best match.
 pub fn usual(name: &str, kind: Kind) -> impl Iterator<Item = (Field, usize)> + '_ {
     let currency = CURRENCIES.iter().find_map(|currency| name.strip_suffix(currency));
     let groups = USUAL
@@ -462,7 +463,7 @@ pub fn usual(name: &str, kind: Kind) -> impl Iterator<Item = (Field, usize)> + '
         .chain(in_stock)
 }
 
-/// The currency that the name of a price's column ends with.
+/// Returns the currency code at the end of a price column's heading.
 pub fn currency(name: &str) -> Option<String> {
     CURRENCIES.iter().find(|currency| name.ends_with(*currency)).map(|currency| currency.to_uppercase())
 }

@@ -1,12 +1,12 @@
-//! Which asset each part of the files is.
+//! Matches the parts in the files to assets in the ledger.
 //!
-//! An import gives a new part an id that follows from what the part is known by, so that the next import finds it. Two
-//! parts can lead to one id, and somebody else may have taken it: an asset is a part only where its code says so, or
-//! the command that created it, whose id follows from the part too. A part whose id is taken by something else gets
-//! the next one that follows from it.
+//! A new part gets an asset id derived from its key, so that the next import finds it. Derived ids can collide with
+//! each other or with existing assets. An asset therefore counts as the part only if its code matches, or if it was
+//! created by the command whose id is derived from the part. If a part's id is taken, the part gets the next id in its
+//! derived sequence.
 //!
-//! Imports of the first release created assets by commands of random ids. Of theirs that have another name than the
-//! part, the numbers are tried that could have led there.
+//! The first release created assets with random command ids. If such an asset's code does not match the part's name,
+//! the import searches for other part numbers that derive the same asset id.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,28 +20,28 @@ use crate::error::ImportError;
 use crate::ids::{DERIVED, number, retry_id};
 use crate::known::{LedgerState, QUERIES_IN_FLIGHT};
 
-/// Ids of one part among which it is looked for. Hardly one in 10,000 needs its second.
+/// The number of derived ids probed for each part. Fewer than about 1 in 10,000 parts needs its second id.
 const IDS_PROBED: u32 = 8;
-/// Part numbers that are tried at least, and at most.
+/// The minimum and maximum number of part numbers tried in the collision search.
 const NUMBERS_TRIED: std::ops::RangeInclusive<u64> = 1 << 16..=1 << 23;
-/// How far above the highest number of the files others are expected.
+/// The collision search covers this multiple of the highest part number in question.
 const NUMBERS_ABOVE: u64 = 4;
-/// Letters that two names have to share to be taken for names of one part.
+/// The number of consecutive characters that two names must share to be treated as the same part.
 const LETTERS_SHARED: usize = 3;
 
-/// What the parts of the files are in the ledger.
+/// The assets that correspond to the parts in the files.
 #[derive(Debug)]
 pub struct Parts {
-    /// The asset of each.
+    /// The asset id of each part.
     pub ids: BTreeMap<PartKey, u32>,
-    /// Its decimal places.
+    /// The scale of each part's asset.
     pub scales: BTreeMap<PartKey, u32>,
 }
 
-/// An asset that has an id of a part, and another name.
+/// A part, and an asset that has one of the part's derived ids but a different code.
 type Candidate = (PartKey, u32);
 
-/// The number that follows from a name, or a later one when those before are taken.
+/// Returns the id derived from a name on the given attempt. Later attempts resolve collisions.
 fn nth_number(parts: &[&str], attempt: u32) -> u32 {
     match attempt {
         0 => number(parts),
@@ -49,68 +49,68 @@ fn nth_number(parts: &[&str], attempt: u32) -> u32 {
     }
 }
 
-/// The first number that follows from a name and is free.
+/// Returns the first free id derived from a name.
 pub fn free_number(parts: &[&str], is_free: impl Fn(&u32) -> bool) -> u32 {
-    (0..).map(|attempt| nth_number(parts, attempt)).find(is_free).expect("there are more numbers than anything")
+    (0..).map(|attempt| nth_number(parts, attempt)).find(is_free).expect("the id space is never exhausted")
 }
 
-/// The asset id that a part leads to.
+/// Returns the asset id derived from a part's key on the given attempt.
 fn asset_id(key: &PartKey, attempt: u32) -> u32 {
     nth_number(&["asset", key.0, &key.1], attempt)
 }
 
-/// The id of the command that creates the asset of a part.
+/// Returns the id of the command that creates a part's asset.
 pub fn creation(key: &PartKey, asset_id: u32) -> CommandId {
     derived_id(&[b"import asset", key.0.as_bytes(), key.1.as_bytes(), &asset_id.to_le_bytes()])
 }
 
-/// Whether an asset has a code that an import gives to the part.
+/// Returns whether an import could have given the asset's code to the part.
 fn is_named_after(asset: &api::Asset, key: &PartKey, part: &Part) -> bool {
     is_made(asset) && codes::is_of(&asset.code, key, part)
 }
 
-/// Whether an asset can be a part at all.
+/// Returns whether the asset is a material or product, and so can be a part.
 pub fn is_made(asset: &api::Asset) -> bool {
     matches!(asset.kind(), api::AssetKind::Material | api::AssetKind::Product)
 }
 
-/// The decimal places of a new part's asset. They are for good, and a later file may well have grams of what is kept in
-/// kilograms.
+/// Returns the scale of a new part's asset. Parts in kg, m or l get at least 3 places, because the scale is permanent
+/// and a later file may use grams, for example.
 fn new_scale(part: &Part) -> u32 {
     let has_thousandths = ["kg", "m", "l"].iter().any(|unit| part.unit.eq_ignore_ascii_case(unit));
     part.places.max(if has_thousandths { 3 } else { 0 })
 }
 
-/// The search for the assets of all parts.
+/// The state of matching parts to assets.
 struct Search<'a> {
     catalogue: &'a Catalogue,
     known: &'a LedgerState,
     found: BTreeMap<PartKey, u32>,
-    /// The same, by asset.
+    /// The asset ids that are already assigned to a part.
     taken: BTreeSet<u32>,
 }
 
-/// Finds the assets of all parts, and ids for those that have none.
+/// Finds the asset of every existing part, and allocates asset ids for new parts.
 pub async fn find(client: &Client, catalogue: &Catalogue, known: &LedgerState) -> Result<Parts, ImportError> {
     let mut search = Search::by_codes(catalogue, known);
-    let questions = futures::stream::iter(search.candidates()).map(async |(key, asset_id)| {
+    let queries = futures::stream::iter(search.candidates()).map(async |(key, asset_id)| {
         let created = was_applied(client, api::CommandScope::Admin, creation(&key, asset_id)).await?;
         Ok::<_, ImportError>(created.then_some((key, asset_id)))
     });
-    let created: Vec<Option<Candidate>> = questions.buffered(QUERIES_IN_FLIGHT).try_collect().await?;
+    let created: Vec<Option<Candidate>> = queries.buffered(QUERIES_IN_FLIGHT).try_collect().await?;
     for (key, asset_id) in created.into_iter().flatten() {
         search.take(key, asset_id);
     }
     search.finish()
 }
 
-/// The id of the command that creates an account of a plant. Each has one of its own, so that an import which ended
-/// between them can go on.
+/// Returns the id of the command that creates a plant's account. Each account has its own id, so that an interrupted
+/// import can resume.
 pub fn account_creation(account_id: u64) -> CommandId {
     derived_id(&[b"import account", &account_id.to_le_bytes()])
 }
 
-/// The ids of a new plant's accounts: those that an unfinished import made for it, or nobody has.
+/// Returns account ids for a new plant. Each id is either unused or was created by an interrupted import of that plant.
 pub async fn plant_accounts<const COUNT: usize>(
     client: &Client,
     known: &LedgerState,
@@ -144,12 +144,12 @@ async fn is_free_account(client: &Client, account_id: u64) -> Result<bool, Impor
     }
 }
 
-/// Whether the command with this id, or one that was sent in its stead, was carried out.
+/// Returns whether the command with this id, or one of its retries, was applied successfully.
 pub async fn was_applied(client: &Client, scope: api::CommandScope, mut id: CommandId) -> Result<bool, ImportError> {
     loop {
-        let asked = api::GetCommandResultRequest { scope: scope.into(), id: id_to_bytes(id), ..Default::default() };
-        match client.get_command_result(asked).await {
-            Ok(answer) if answer.result.as_ref().is_some_and(|result| result.rejection == 0) => return Ok(true),
+        let request = api::GetCommandResultRequest { scope: scope.into(), id: id_to_bytes(id), ..Default::default() };
+        match client.get_command_result(request).await {
+            Ok(response) if response.result.as_ref().is_some_and(|result| result.rejection == 0) => return Ok(true),
             Ok(_) => id = retry_id(id),
             Err(ClientError::Refused(refusal)) if refusal.reason == "NOT_FOUND" => return Ok(false),
             Err(error) => return Err(error.into()),
@@ -158,7 +158,7 @@ pub async fn was_applied(client: &Client, scope: api::CommandScope, mut id: Comm
 }
 
 impl<'a> Search<'a> {
-    /// Finds the parts whose assets have their names.
+    /// Starts the search by matching the parts whose asset has the expected code.
     fn by_codes(catalogue: &'a Catalogue, known: &'a LedgerState) -> Self {
         let mut search = Self { catalogue, known, found: BTreeMap::new(), taken: BTreeSet::new() };
         for (key, part) in &catalogue.parts {
@@ -177,7 +177,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// The assets that could be parts that were not found, and are no others of the files.
+    /// Returns the unassigned assets that have a derived id of an unmatched part.
     fn candidates(&self) -> Vec<Candidate> {
         let lost = self.catalogue.parts.keys().filter(|key| !self.found.contains_key(*key));
         let ids = lost.flat_map(|key| (0..IDS_PROBED).map(move |attempt| (key, asset_id(key, attempt))));
@@ -185,16 +185,18 @@ impl<'a> Search<'a> {
         ids.filter(|(_, id)| could_be(id)).map(|(key, id)| (key.clone(), id)).collect()
     }
 
-    /// Of what is still in doubt the first release may have created the first.
+    /// Completes the matching. An unresolved candidate at a part's first derived id may have been created by the first
+    /// release.
     fn finish(mut self) -> Result<Parts, ImportError> {
-        // What is known by its name has had no other.
+        // A part identified by name cannot have been renamed.
         let could_be = |(key, id): &Candidate| key.0 != BY_NAME && *id == asset_id(key, 0);
         let candidates: Vec<Candidate> = self.candidates().into_iter().filter(could_be).collect();
         let others = led_to_by_others(&candidates);
         let mut unmatched = BTreeMap::new();
         for (key, id) in candidates.into_iter().filter(|(_, id)| !others.contains(id)) {
             let code = &self.known.assets[&id].code;
-            // A number of InvenTree has one name at a time, and a part number any: a new name for it proves nothing.
+            // An InvenTree id stays the same part after a rename. A part number can have any name, so require similar
+            // names.
             if key.0 == INVENTREE || share_a_word(code, &self.catalogue.parts[&key].name) {
                 self.take(key, id);
             } else {
@@ -222,8 +224,8 @@ impl<'a> Search<'a> {
         Ok(parts)
     }
 
-    /// The asset that has a part's name already: one that somebody made by hand, or, where the files know the part by its
-    /// name alone, any.
+    /// Returns the existing asset whose code is the part's name. The asset must have been created manually, unless the
+    /// files identify the part only by name.
     fn of_its_name(
         &self,
         key: &PartKey,
@@ -238,23 +240,23 @@ impl<'a> Search<'a> {
             return Ok(Some(asset).filter(|asset| key.0 == BY_NAME && is_free && is_made(asset)));
         }
         if same > 1 {
-            let reason = format!("{same} parts of the files are called {name}, and there is one asset {name}");
-            return Err(ImportError::Invalid(format!("{reason}: give them names of their own")));
+            let reason = format!("{same} parts in the files are named {name}, which matches one existing asset");
+            return Err(ImportError::Invalid(format!("{reason}: give them distinct names")));
         }
         if asset.kind() == api::AssetKind::Currency {
-            return Err(ImportError::Invalid(format!("{name} is a currency, and a part of the files")));
+            return Err(ImportError::Invalid(format!("{name} is a currency and cannot be imported as a part")));
         }
         Ok(Some(asset))
     }
 
-    /// The first id of a part that nobody has.
+    /// Returns the part's first derived asset id that is free.
     fn free_id(&self, key: &PartKey) -> u32 {
         let is_free = |id: &u32| !self.known.assets.contains_key(id) && !self.taken.contains(id);
         free_number(&["asset", key.0, &key.1], is_free)
     }
 }
 
-/// Those of the assets in doubt that another number than the part's own leads to.
+/// Returns the candidate asset ids that a different part number also derives.
 fn led_to_by_others(candidates: &[Candidate]) -> BTreeSet<u32> {
     let Some(highest) = candidates.iter().map(|((_, text), _)| text.parse().unwrap_or(0)).max() else {
         return BTreeSet::new();
@@ -269,7 +271,7 @@ fn led_to_by_others(candidates: &[Candidate]) -> BTreeSet<u32> {
     keys.filter_map(leads).collect()
 }
 
-/// Whether two names have some letters in a row in common, whatever stands between them.
+/// Returns whether two names share a run of letters or digits, ignoring case and punctuation.
 fn share_a_word(one: &str, other: &str) -> bool {
     let letters = |name: &str| -> Vec<u8> {
         name.bytes().filter(u8::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase()).collect()
@@ -281,8 +283,9 @@ fn share_a_word(one: &str, other: &str) -> bool {
 fn ambiguous_part_message(key: &PartKey, part: &Part, code: &str) -> String {
     let (number, name) = (&key.1, &part.name);
     format!(
-        "part number {number} is called {name} here, and an import before may have called it {code}. If that is one part, \
-         give it the name {code} in the file; if not, create the asset of {name} first (ctl asset create)"
+        "part number {number} is named {name} here, but an earlier import may have named it {code}. If they are \
+         the same part, name it {code} in the file; otherwise create the asset for {name} first \
+         (ctl asset create)"
     )
 }
 
@@ -290,7 +293,7 @@ fn ambiguous_part_message(key: &PartKey, part: &Part, code: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Two numbers of InvenTree that lead to one id.
+    /// Two InvenTree ids that derive the same asset id.
     const LEG: &str = "9811";
     const BELL: &str = "63919";
 
@@ -320,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn two_parts_that_lead_to_one_id_are_two_assets_and_stay_so() {
+    fn colliding_parts_get_distinct_and_stable_ids() {
         assert_eq!(first(LEG), first(BELL));
         let leg = known(&[(first(LEG), "TABLE-LEG")]);
         let bell = catalogue(INVENTREE, &[(BELL, "BIKE-BELL")]);
@@ -334,22 +337,22 @@ mod tests {
     }
 
     #[test]
-    fn what_the_first_release_made_is_found_under_any_name_that_it_had() {
+    fn renamed_assets_from_the_first_release_are_found() {
         let (screw, other) = (first("7"), first("8"));
         let made = known(&[(screw, "Screw.7"), (other, "Old-name")]);
         let parts = catalogue(INVENTREE, &[("7", "M3 screw"), ("8", "New name")]);
         assert_eq!(ids(&parts, &made), [screw, other]);
-        // A list that names the part otherwise; and something else that has the id of the part.
+        // First the same part under a similar name, then an unrelated part whose derived id is taken.
         let number = (BY_NUMBER, "B-11/20".to_owned());
         let channel = known(&[(asset_id(&number, 0), "2-Hole-U-channel")]);
         assert_eq!(ids(&catalogue(BY_NUMBER, &[("B-11/20", "Uchannel")]), &channel), [asset_id(&number, 0)]);
         let bolt = catalogue(BY_NUMBER, &[("B-11/20", "Bolt")]);
-        let refused = Search::by_codes(&bolt, &channel).finish().expect_err("nobody knows").to_string();
-        assert!(refused.contains("B-11/20") && refused.contains("2-Hole-U-channel"), "{refused}");
+        let error = Search::by_codes(&bolt, &channel).finish().expect_err("the match is ambiguous").to_string();
+        assert!(error.contains("B-11/20") && error.contains("2-Hole-U-channel"), "{error}");
     }
 
     #[test]
-    fn an_asset_that_somebody_made_is_the_part_of_its_name_and_a_currency_is_none() {
+    fn manual_assets_match_by_name_but_currencies_do_not() {
         let parts = catalogue(BY_NAME, &[("bolt", "bolt")]);
         let own = asset_id(&(BY_NAME, "bolt".to_owned()), 0);
         assert_eq!(ids(&parts, &known(&[(12, "bolt"), (own, "something-else")])), [12]);

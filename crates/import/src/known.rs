@@ -1,4 +1,4 @@
-//! What the ledger has of parts, looked at before anything is sent.
+//! The ledger's assets, items, plants and bills of materials, loaded before any command is sent.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,27 +8,27 @@ use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::error::ImportError;
 
-/// Questions to the ledger under way at the same time.
+/// The maximum number of concurrent queries.
 pub const QUERIES_IN_FLIGHT: usize = 32;
 
-/// What there is.
+/// The parts of the ledger's state that an import depends on.
 #[derive(Debug, Default)]
 pub struct LedgerState {
     /// Assets, by id.
     pub assets: BTreeMap<u32, api::Asset>,
-    /// Their ids, by code.
+    /// Asset ids, by code.
     codes: BTreeMap<String, u32>,
     /// Items, by asset.
     pub items: BTreeMap<u32, api::Item>,
     /// Plants.
     pub plants: Vec<api::Plant>,
-    /// Whether the cluster's feature level has the details of items.
+    /// Whether the cluster's feature level supports item details.
     pub supports_details: bool,
-    /// Versions of bills of materials, by product, of what is made and was looked at.
+    /// All versions of the loaded bills of materials, by product.
     boms: BTreeMap<u32, Vec<api::Bom>>,
 }
 
-/// Every entry of a list, page by page.
+/// Fetches every page of a list.
 macro_rules! every {
     ($client:expr, $call:ident, $items:ident, $request:ident { $($field:ident),* }) => {{
         let mut all = Vec::new();
@@ -36,9 +36,9 @@ macro_rules! every {
         loop {
             let page = Some(api::Page { size: 1_000, token, descending: false });
             let request = api::$request { $($field,)* page, ..api::$request::default() };
-            let mut answer = $client.$call(request).await?;
-            all.append(&mut answer.$items);
-            token = answer.next_page_token;
+            let mut response = $client.$call(request).await?;
+            all.append(&mut response.$items);
+            token = response.next_page_token;
             if token.is_empty() {
                 break all;
             }
@@ -63,14 +63,14 @@ async fn every_bom(client: &Client, product_id: u32) -> Result<Vec<api::Bom>, Im
     Ok(every!(client, list_boms, boms, ListBomsRequest { product_id }))
 }
 
-/// What a location has of each item.
+/// Returns the quantity on hand of each item at a location.
 pub async fn on_hand(client: &Client, plant_id: u32, location_id: u64) -> Result<BTreeMap<u32, i64>, ImportError> {
     let all = every!(client, list_stock, stock, ListStockRequest { plant_id, location_id });
     Ok(all.into_iter().map(|level| (level.asset_id, level.on_hand)).collect())
 }
 
 impl LedgerState {
-    /// Looks at everything but bills of materials.
+    /// Loads everything except bills of materials.
     pub async fn look(client: &Client) -> Result<Self, ImportError> {
         let (items, plants) = (every_item(client).await?, every_plant(client).await?);
         let level = client.get_status(api::GetStatusRequest::default()).await?.feature_level;
@@ -78,14 +78,15 @@ impl LedgerState {
         Ok(Self { items, plants, supports_details, ..Self::of_assets(every_asset(client).await?) })
     }
 
-    /// Assets, and nothing else.
+    /// Creates a state that contains only assets.
     pub fn of_assets(assets: impl IntoIterator<Item = api::Asset>) -> Self {
         let assets: BTreeMap<u32, api::Asset> = assets.into_iter().map(|asset| (asset.asset_id, asset)).collect();
         let codes = assets.values().map(|asset| (asset.code.clone(), asset.asset_id)).collect();
         Self { assets, codes, ..Self::default() }
     }
 
-    /// Looks at the bills of materials of `products`, and of what else of `items` and below them is made.
+    /// Loads the bills of materials of those `items` that are made, are phantoms or are in `products`, and recursively
+    /// those of their components.
     pub async fn load_boms(
         &mut self,
         client: &Client,
@@ -97,9 +98,9 @@ impl LedgerState {
             let is_made = |item: &api::Item| item.source() == api::Source::Make || item.phantom;
             let wanted = |id: &u32| self.items.get(id).is_some_and(|item| is_made(item) || products.contains(id));
             open.retain(|id| wanted(id) && !self.boms.contains_key(id));
-            let ask = async |product_id| Ok::<_, ImportError>((product_id, every_bom(client, product_id).await?));
-            let asked = futures::stream::iter(open).map(ask).buffered(QUERIES_IN_FLIGHT);
-            let found: Vec<(u32, Vec<api::Bom>)> = asked.try_collect().await?;
+            let fetch = async |product_id| Ok::<_, ImportError>((product_id, every_bom(client, product_id).await?));
+            let responses = futures::stream::iter(open).map(fetch).buffered(QUERIES_IN_FLIGHT);
+            let found: Vec<(u32, Vec<api::Bom>)> = responses.try_collect().await?;
             let lines = found.iter().flat_map(|(_, boms)| boms).flat_map(|bom| &bom.lines);
             open = lines.map(|line| line.component_id).collect();
             self.boms.extend(found);
@@ -107,12 +108,12 @@ impl LedgerState {
         Ok(())
     }
 
-    /// The versions of a product's bill of materials.
+    /// Returns the loaded versions of a product's bill of materials.
     pub fn boms_of(&self, product_id: u32) -> &[api::Bom] {
         self.boms.get(&product_id).map_or(&[], Vec::as_slice)
     }
 
-    /// The asset with this code.
+    /// Returns the asset with this code.
     pub fn asset_of_code(&self, code: &str) -> Option<&api::Asset> {
         self.codes.get(code).and_then(|id| self.assets.get(id))
     }

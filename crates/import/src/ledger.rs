@@ -1,8 +1,7 @@
-//! Brings a catalogue into the ledger: what it has is looked at, what is missing or differs is sent.
+//! Compares a catalogue with the ledger, and sends commands for whatever is missing or different.
 //!
-//! Nothing is sent before everything is checked that can be ([`check`](super::check), [`preflight`](super::preflight)).
-//! What the ledger refuses all the same is told with what was done until then; the same files again take up where it
-//! ended.
+//! Nothing is sent until [`check`] and [`preflight`](crate::preflight) have passed. If the ledger still rejects a
+//! command, the error reports the progress so far, and importing the same files again resumes from there.
 
 use std::collections::BTreeSet;
 
@@ -22,51 +21,51 @@ use crate::numbers::Decimal;
 use crate::unknown::{self, UnknownParts};
 use crate::{check, details, recipe, stock_units};
 
-/// Commands of one request.
+/// The number of commands per request.
 const BATCH: usize = 500;
-/// Decimal places of a currency that is added.
+/// The scale of a currency that the import creates.
 const CURRENCY_SCALE: u32 = 2;
 
-/// The accounts that a plant needs: three issuers and a location.
+/// The accounts that a plant requires: three issuers and a location.
 const PLANT_ACCOUNTS: [&str; 4] = ["production", "scrap", "adjustment", "location"];
 
-/// What is wanted besides what the files say.
+/// Builds an import's commands from the catalogue and these settings.
 #[derive(Debug)]
 pub struct Planner {
     /// The plant's name or id.
     pub plant: String,
-    /// Where stock is counted.
+    /// The location at which stock is counted.
     pub location: Option<u64>,
-    /// What costs are counted in.
+    /// The currency for costs.
     pub currency: String,
-    /// Of what is bought and was not known.
+    /// The lead time of new purchased items.
     pub lead_days: u32,
-    /// Of items that were not known.
+    /// Whether new items are lot-tracked.
     pub lot_tracked: bool,
-    /// Of new bills of materials.
+    /// The first day on which new bills of materials are in effect.
     pub from_day: i32,
-    /// What the keys of counts are made of.
+    /// The input from which the idempotency keys of stock counts are derived.
     pub counts_key: Vec<u8>,
-    /// What to do with stock that nothing is made of.
+    /// How to handle stock rows that match no known part.
     pub unknown: Option<UnknownParts>,
 }
 
-/// What was done, or is to be done.
+/// A summary of what an import did, or would do.
 #[derive(Debug, Default, Clone, Copy)]
 pub struct Counts {
-    /// The plant.
+    /// The plant's id.
     pub plant_id: u32,
-    /// Where stock is counted.
+    /// The location at which stock is counted.
     pub location_id: u64,
-    /// Assets created.
+    /// The number of assets created.
     pub assets: usize,
-    /// Items defined, or defined anew.
+    /// The number of items defined or redefined.
     pub items: usize,
-    /// Versions of bills of materials defined.
+    /// The number of bill of materials versions defined.
     pub boms: usize,
-    /// Balances counted.
+    /// The number of balances counted.
     pub counted: usize,
-    /// What there was already.
+    /// The number of items, bills of materials and counts that were already up to date.
     pub unchanged: usize,
 }
 
@@ -79,7 +78,7 @@ impl Counts {
     }
 }
 
-/// A command and what it is about, for people.
+/// A command, with a description of its subject for error messages.
 #[derive(Debug)]
 pub struct Step {
     pub about: String,
@@ -87,22 +86,22 @@ pub struct Step {
     pub body: Body,
 }
 
-/// All that is to be sent, in this order.
+/// The commands to send, in the order of these fields.
 #[derive(Debug)]
 pub struct Work {
-    /// The currency and the plant with its accounts, where there are none.
+    /// Commands that create the currency, the plant and its accounts, if they are missing.
     pub basics: Vec<Step>,
     pub assets: Vec<Step>,
     pub items: Vec<Step>,
-    /// Of items that are among those before.
+    /// Commands that describe the items defined by `items`.
     pub details: Vec<Step>,
     pub boms: Vec<Step>,
     pub stock: Vec<Step>,
-    /// What there is already, and where.
+    /// The plant, the location and the number of unchanged objects.
     pub counts: Counts,
-    /// The account that differences of counts are booked against.
+    /// The account against which count differences are booked.
     pub adjustment_id: u64,
-    /// What costs are counted in.
+    /// The currency for costs.
     pub currency_id: u32,
 }
 
@@ -111,7 +110,7 @@ impl Step {
         Self { about: about.into(), id: random_id(), body }
     }
 
-    /// The same under the next key: each key has one answer for ever.
+    /// Returns the same command under its retry id, because an id permanently keeps its first result.
     fn with_retry_id(&self) -> Self {
         Self { about: self.about.clone(), id: retry_id(self.id), body: self.body.clone() }
     }
@@ -123,7 +122,7 @@ fn decimal(about: &str, number: Decimal, scale: u32) -> Result<u64, ImportError>
 }
 
 impl Planner {
-    /// Looks at what the ledger has, and says what there is to be done.
+    /// Loads the ledger's state and builds the commands.
     pub async fn plan(
         &self,
         client: &Client,
@@ -143,7 +142,7 @@ impl Planner {
         Ok((work, parts, known))
     }
 
-    /// What there is to be done, checked.
+    /// Builds and validates the commands.
     fn prepare(
         &self,
         catalogue: &mut Catalogue,
@@ -158,7 +157,7 @@ impl Planner {
             None => plant.location_ids.first().copied().unwrap_or_default(),
             Some(location) if plant.location_ids.contains(&location) => location,
             Some(location) => {
-                let reason = format!("account {location} is no location of plant {}", plant.name);
+                let reason = format!("account {location} is not a location of plant {}", plant.name);
                 return Err(ImportError::InvalidOption { option: "--location", reason });
             }
         };
@@ -177,7 +176,7 @@ impl Planner {
         Ok(Work { basics, assets, items, details, boms, stock, counts, adjustment_id, currency_id: currency.asset_id })
     }
 
-    /// The currency, added where there is none.
+    /// Returns the currency, and adds a command to create it if it is missing.
     fn currency(&self, known: &LedgerState, parts: &Parts, basics: &mut Vec<Step>) -> api::Asset {
         let id: Option<u32> = self.currency.parse().ok();
         let named = |asset: &&api::Asset| id.map_or(asset.code == self.currency, |id| asset.asset_id == id);
@@ -197,7 +196,7 @@ impl Planner {
         known.plants.iter().find(|plant| id.map_or(plant.name == self.plant, |id| plant.plant_id == id))
     }
 
-    /// The plant, added with accounts of its own where there is none.
+    /// Returns the plant, and adds commands to create it and its accounts if it is missing.
     fn plant(
         &self,
         known: &LedgerState,
@@ -209,7 +208,7 @@ impl Planner {
         }
         let name = self.plant.as_str();
         if name.parse::<u32>().is_ok() || Code::new(name).is_none() {
-            let reason = format!("there is no plant {name}, and none can have that name");
+            let reason = format!("plant {name} does not exist, and that is not a valid name for a new plant");
             return Err(ImportError::InvalidOption { option: "--plant", reason });
         }
         let [production, scrap, adjustment, location] = accounts;
@@ -233,7 +232,7 @@ impl Planner {
         Ok(api::Plant { plant_id, name: name.to_owned(), location_ids, ..api::Plant::default() })
     }
 
-    /// The items that are not as the files say, and what is to be said of them behind their definition.
+    /// Returns the commands that define new or changed items, and the commands that then set their details.
     fn items(
         &self,
         catalogue: &Catalogue,
@@ -246,24 +245,27 @@ impl Planner {
             let before = known.items.get(&parts.ids[key]);
             let item = self.item(key, part, catalogue, before, parts, currency)?;
             let nothing = api::DescribeItem { asset_id: item.asset_id, ..api::DescribeItem::default() };
-            let (said, fine_cost) = match known.supports_details {
+            let (description, fine_cost) = match known.supports_details {
                 true => (details::unknown(part, item.asset_id, before), details::fine_cost(part, before, currency)?),
                 false => (nothing.clone(), None),
             };
             let is_as_before =
                 |before: &api::Item| definition(before) == item && before.fine_cost == fine_cost.unwrap_or(0);
-            if said == nothing && before.is_some_and(is_as_before) {
+            if description == nothing && before.is_some_and(is_as_before) {
                 continue;
             }
             steps.push(Step::new(&part.name, Body::DefineItem(item)));
-            // A definition ends the fine cost.
-            let said = Some(api::DescribeItem { fine_cost, ..said }).filter(|said| *said != nothing);
-            described.extend(said.map(|said| Step::new(&part.name, Body::DescribeItem(Box::new(said)))));
+            // Defining an item clears its fine cost, so set the fine cost again.
+            let description =
+                Some(api::DescribeItem { fine_cost, ..description }).filter(|description| *description != nothing);
+            described.extend(
+                description.map(|description| Step::new(&part.name, Body::DescribeItem(Box::new(description)))),
+            );
         }
         Ok((steps, described))
     }
 
-    /// An item as it is to be: what no file says stays as it was.
+    /// Returns an item's new definition. Settings that no file specifies are kept.
     fn item(
         &self,
         key: &PartKey,
@@ -287,7 +289,8 @@ impl Planner {
             item.source = api::Source::Make.into();
         }
         if let Some(cost) = part.cost {
-            let too_large = |error: DecimalError| ImportError::Invalid(format!("the price of {}: {error}", part.name));
+            let too_large =
+                |error: DecimalError| ImportError::Invalid(format!("invalid price for {}: {error}", part.name));
             item.standard_cost = cost.rounded(currency.scale).map_err(too_large)?;
         }
         if let Some(reorder_point) = part.reorder_point {
@@ -297,7 +300,7 @@ impl Planner {
         Ok(item)
     }
 
-    /// A version for every bill of materials that is not as the files say, with its product's name.
+    /// Returns a new version, with the product's name, for each bill of materials that differs from the files.
     fn boms(
         &self,
         catalogue: &Catalogue,
@@ -310,7 +313,7 @@ impl Planner {
             let (name, product_id) = (&catalogue.parts[key].name, parts.ids[key]);
             let before = known.boms_of(product_id);
             let in_effect = before.iter().filter(|bom| bom.from_day <= self.from_day).max_by_key(|bom| bom.from_day);
-            // Where none has begun the first of all is in effect.
+            // If no version has started yet, the earliest one applies.
             let follows = in_effect.or_else(|| before.iter().min_by_key(|bom| bom.from_day));
             let wanted = recipe::version(catalogue, key, parts, follows)?;
             if in_effect.is_some_and(|bom| recipe::is_the_same(&wanted, bom)) {
@@ -319,7 +322,8 @@ impl Planner {
             }
             if before.iter().any(|bom| bom.from_day == self.from_day) {
                 let day = dates::format(self.from_day);
-                let reason = format!("a version of the bill of materials of {name} begins on {day}: name another day");
+                let reason =
+                    format!("a version of the bill of materials of {name} already starts on {day}: choose another day");
                 return Err(ImportError::InvalidOption { option: "--from", reason });
             }
             let version = before.iter().map(|bom| bom.version).max().map_or(1, |last| last + 1);
@@ -328,10 +332,10 @@ impl Planner {
         Ok(boms)
     }
 
-    /// Counts what the files say is there.
+    /// Returns the commands that record the stock counts.
     fn count(&self, catalogue: &Catalogue, parts: &Parts, location_id: u64) -> Result<Vec<Step>, ImportError> {
         let mut steps = Vec::new();
-        // The files are hashed once, not for each part.
+        // Hash the files once, not once per part.
         let ids = DerivedIds::after(&[b"count", &self.counts_key]);
         for (key, part) in &catalogue.parts {
             let Some(counted) = part.counted else { continue };
@@ -350,12 +354,12 @@ impl Planner {
 }
 
 impl Work {
-    /// Whether the plant is one that is to be added.
+    /// Returns whether the import creates the plant.
     pub fn is_new_plant(&self) -> bool {
         self.basics.iter().any(|step| matches!(step.body, Body::DefinePlant(_)))
     }
 
-    /// What an import would have done, of whose counts so many are not booked.
+    /// Returns the summary for a dry run, given the number of stock counts that are not booked yet.
     pub fn would_do(&self, open_counts: usize) -> Counts {
         Counts {
             assets: self.assets.len(),
@@ -367,7 +371,7 @@ impl Work {
         }
     }
 
-    /// Sends it all.
+    /// Sends all commands.
     pub async fn execute(self, client: &Client) -> Result<Counts, ImportError> {
         let mut counts = self.counts;
         send(client, self.basics, &mut counts, |_, _| ()).await?;
@@ -381,7 +385,7 @@ impl Work {
     }
 }
 
-/// Says which prices are finer than the ledger keeps them.
+/// Returns a note if any prices have more decimal places than the ledger stores.
 fn rounded(catalogue: &Catalogue, currency: &api::Asset, known: &LedgerState) -> Option<String> {
     let scale = currency.scale + if known.supports_details { amounts::FINE_PLACES } else { 0 };
     let price = |part: &Part| part.cost.filter(|cost| cost.places() > scale);
@@ -390,12 +394,12 @@ fn rounded(catalogue: &Catalogue, currency: &api::Asset, known: &LedgerState) ->
     let smallest = amounts::format(1, scale);
     let (count, code) = (1 + finer.count(), &currency.code);
     Some(format!(
-        "{count} prices were rounded to {smallest} {code}, as {cost} for {name}: --currency can name an asset with more \
-         decimal places"
+        "{count} prices were rounded to {smallest} {code}, such as {cost} for {name}: to avoid this, use a \
+         --currency with more decimal places"
     ))
 }
 
-/// The assets that are not there.
+/// Returns the commands that create missing assets.
 fn assets(catalogue: &Catalogue, parts: &Parts, known: &LedgerState) -> Vec<Step> {
     let is_there = |key: &&PartKey| known.assets.contains_key(&parts.ids[*key]);
     let there: BTreeSet<PartKey> = catalogue.parts.keys().filter(is_there).cloned().collect();
@@ -406,14 +410,14 @@ fn assets(catalogue: &Catalogue, parts: &Parts, known: &LedgerState) -> Vec<Step
         let kind = if made { api::AssetKind::Product } else { api::AssetKind::Material }.into();
         let (asset_id, scale) = (parts.ids[key], parts.scales[key]);
         let new = api::CreateAsset { asset_id, code: code.clone(), scale, kind };
-        // By this id the next import knows whose asset it is.
+        // The next import uses this command id to recognize the part's asset.
         let (about, id) = (catalogue.parts[key].name.clone(), creation(key, asset_id));
         Step { about, id, body: Body::CreateAsset(new) }
     };
     codes.iter().map(new).collect()
 }
 
-/// The assets that steps create.
+/// Returns the assets that the steps create.
 pub fn created(steps: &[Step]) -> impl Iterator<Item = &api::CreateAsset> {
     steps.iter().filter_map(|step| match &step.body {
         Body::CreateAsset(asset) => Some(asset),
@@ -425,7 +429,7 @@ fn currency_kind() -> i32 {
     api::AssetKind::Currency.into()
 }
 
-/// The command that makes an item what it is.
+/// Returns the command that reproduces an item's current definition.
 pub fn definition(item: &api::Item) -> api::DefineItem {
     api::DefineItem {
         asset_id: item.asset_id,
@@ -441,7 +445,7 @@ pub fn definition(item: &api::Item) -> api::DefineItem {
     }
 }
 
-/// Sends commands in their order; of each that was carried out `count` learns whether it had been before.
+/// Sends commands in order. Calls `count` for each applied command, with `true` if it was a duplicate.
 async fn send(
     client: &Client,
     mut steps: Vec<Step>,
@@ -458,8 +462,8 @@ async fn send(
     Ok(())
 }
 
-/// Sends commands once. Those whose answer is an earlier import's refusal are given back, to be sent anew: what
-/// was refused may have been mended since.
+/// Sends one batch. Returns the commands that an earlier import had rejected, under new ids, because the cause may have
+/// been fixed since.
 async fn send_once(
     client: &Client,
     steps: &[Step],
@@ -471,20 +475,20 @@ async fn send_once(
     let results = client.submit(api::SubmitRequest { commands }).await;
     let results = results.map_err(|error| interrupted(&error.to_string(), counts))?.results;
     if results.len() != steps.len() {
-        return Err(ClientError::Protocol("an answer with another number of results".to_owned()).into());
+        return Err(ClientError::Protocol("the number of results does not match the request".to_owned()).into());
     }
-    // Those behind one that was refused were carried out as well: they are no chain.
-    let (mut refused, mut to_retry) = (None, Vec::new());
+    // The commands are not linked, so those after a rejected command were applied too.
+    let (mut rejected, mut to_retry) = (None, Vec::new());
     for (step, result) in steps.iter().zip(results) {
         if result.rejection == 0 {
             count(counts, result.duplicate);
         } else if result.duplicate || result.rejection() == api::Rejection::IdReused {
             to_retry.push(step.with_retry_id());
         } else {
-            refused = refused.or(Some((&step.about, result.rejection())));
+            rejected = rejected.or(Some((&step.about, result.rejection())));
         }
     }
-    if let Some((about, reason)) = refused {
+    if let Some((about, reason)) = rejected {
         let reason = reason.as_str_name().trim_start_matches("REJECTION_");
         return Err(ImportError::Rejected(format!("{about}: {reason}; {}", resume(counts))));
     }
@@ -495,7 +499,7 @@ fn interrupted(error: &str, counts: &Counts) -> ImportError {
     ImportError::Interrupted(format!("{error}; {}", resume(counts)))
 }
 
-/// What to do when an import ended in the middle.
+/// Describes the progress of an interrupted import and how to resume it.
 fn resume(counts: &Counts) -> String {
-    format!("until then: {}. The same files again go on from there, once what is refused is mended", counts.done())
+    format!("completed so far: {}. Fix the cause and import the same files again to resume", counts.done())
 }

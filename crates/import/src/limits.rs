@@ -1,10 +1,10 @@
 //! Limits on the size of input files.
 
-/// The largest file that is read.
+/// The maximum file size.
 pub const FILE_BYTES_MAX: u64 = 64 << 20;
-/// The most rows, as many as a worksheet has.
+/// The maximum number of rows, the same as in an Excel worksheet.
 pub const ROWS_MAX: usize = 1 << 20;
-/// The most columns, as many as a worksheet has.
+/// The maximum number of columns, the same as in an Excel worksheet.
 pub const COLUMNS_MAX: usize = 1 << 14;
-/// The most cells, of one worksheet or text.
+/// The maximum number of cells in one worksheet or text file.
 pub const CELLS_MAX: usize = 20_000_000;

@@ -1,4 +1,4 @@
-//! What the rows of a file say: which parts, how many, and what they belong to.
+//! Interprets a table's rows as parts, quantities and assemblies.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,12 +10,12 @@ use crate::numbers::{Decimal, DecimalMark, Number, Style};
 use crate::table::{self, Cell, Row, Table};
 use crate::tree;
 
-/// Millionths in a hundredth: what is lost is written in per cent.
+/// The scale that converts a percentage to millionths.
 const PER_CENT: u32 = 4;
-/// How a spreadsheet and a form say that something is so, and that it is not.
+/// The spellings of true and false in spreadsheets and forms.
 const YES: &[&str] = &["true", "yes", "y", "1", "x", "wahr", "ja", "vrai", "oui", "verdadero", "sí", "si", "vero"];
 const NO: &[&str] = &["", "false", "no", "n", "0", "falsch", "nein", "faux", "non", "falso"];
-/// What rows of sums are called.
+/// The labels of total rows.
 const SUMS: &[&str] = &[
     "total",
     "totals",
@@ -34,90 +34,90 @@ const SUMS: &[&str] = &[
     "合计",
     "总计",
 ];
-/// What stands for nothing where a number may be left out.
+/// Placeholders that mean "no value" in an optional numeric column.
 const NOTHING: &[&str] = &["", "-", "–", "—", "n/a", "N/A"];
-/// What Odoo calls a product that is never stocked as such.
+/// Odoo's names for a product that is never stocked.
 const KITS: &[&str] = &["phantom", "kit"];
-/// Units that are whole parts.
+/// Units that mean "pieces".
 const PIECES: &[&str] = &[
     "", "x", "u", "ea", "each", "pc", "pcs", "piece", "pieces", "unit", "units", "no", "nos", "stk", "st", "stück",
     "pz",
 ];
 
-/// What is lost of a component, or taken besides.
+/// The extra quantity of a component that production consumes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Loss {
-    /// In millionths.
+    /// The fraction lost, in millionths.
     pub attrition: u32,
     pub set_up: Decimal,
     pub multiple: Decimal,
 }
 
-/// What an assembly needs of a part.
+/// An assembly's use of a part.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Usage {
     pub line: usize,
     pub part: PartName,
     pub quantity: Decimal,
-    /// As that of a [`Fact`].
+    /// The unit of measure, as in [`PartRow`].
     pub unit: String,
     pub optional: bool,
-    /// `None` when the file has no columns for it.
+    /// The losses; `None` if the file has no columns for them.
     pub loss: Option<Loss>,
 }
 
-/// What a product is made of.
+/// A product's bill of materials in one file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Bill {
     pub product: PartName,
-    /// How many units the quantities are for.
+    /// The number of units that the quantities produce.
     pub output: Decimal,
-    /// Whether it is never stocked as such.
+    /// Whether the product is a kit (phantom), which is never stocked.
     pub kit: bool,
     pub needs: Vec<Usage>,
 }
 
-/// What else a row says of its part.
+/// The attributes of a part in one row.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartRow {
     pub line: usize,
     pub part: PartName,
     pub description: String,
     pub price: Option<Decimal>,
-    /// The unit that it is counted in; empty when that is pieces, or not said.
+    /// The unit of measure; empty for pieces or if unspecified.
     pub unit: String,
-    /// How much there is, and when it is to be reordered; of lists of stock.
+    /// The quantity on hand and the reorder point, in stock lists.
     pub counted: Option<Decimal>,
     pub minimum: Option<Decimal>,
 }
 
-/// All that a file says.
+/// The contents of one file.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct List {
     pub bills: Vec<Bill>,
     pub facts: Vec<PartRow>,
-    /// What was left out, for people.
+    /// Notes for the user about skipped rows.
     pub notes: Vec<String>,
 }
 
-/// What the user says of the files.
+/// The user's settings for interpreting rows.
 #[derive(Debug, Clone, Default)]
 pub struct ListOptions {
-    /// What the parts of a list make together.
+    /// The name of the product that a parts list describes.
     pub product: Option<String>,
     pub decimal: Option<DecimalMark>,
-    /// What costs are counted in.
+    /// The currency for costs.
     pub currency: String,
 }
 
-/// The product of a priced list that nobody names.
+/// The product name used when a priced list, which has an assembly multiplier column, is imported without one.
 pub const DEFAULT_PRODUCT: &str = "PRODUCT";
 
-/// Reads the rows of a table.
-pub fn read(table: &Table, columns: &Columns, said: &ListOptions) -> Result<List, FileError> {
+/// Interprets the rows of a table.
+pub fn read(table: &Table, columns: &Columns, options: &ListOptions) -> Result<List, FileError> {
     let mut list = List::default();
     let mut rows = rows(table, columns, &mut list.notes)?;
-    // Below a list there can be its sums, without a word.
+    // The last row may be an unlabeled total.
     let last = rows.pop_if(|row| columns.names_nothing(row));
     let numbers = [
         Field::Quantity,
@@ -132,7 +132,7 @@ pub fn read(table: &Table, columns: &Columns, said: &ListOptions) -> Result<List
     ];
     let cells = rows.iter().chain(&last).flat_map(|row| numbers.map(|field| columns.cell(row, field)));
     let texts = cells.filter(|cell| cell.kind == table::Kind::Text).map(|cell| cell.text.as_str());
-    let reader = Reader { columns, said, style: Style::of(said.decimal, table.separator, texts) };
+    let reader = Reader { columns, options, style: Style::of(options.decimal, table.separator, texts) };
     let mut entries = Vec::with_capacity(rows.len());
     let (mut seen, mut not_placed, mut sum) = (BTreeSet::new(), 0, Some(Decimal::default()));
     for row in rows {
@@ -159,12 +159,12 @@ pub fn read(table: &Table, columns: &Columns, said: &ListOptions) -> Result<List
             counted,
             minimum,
         });
-        // An assembly that is needed twice brings its rows twice, under the same numbers.
+        // The rows of an assembly that is used twice are repeated with the same row ids.
         let row_id = &columns.cell(row, Field::RowId).text;
         let is_repeated = !row_id.is_empty() && !seen.insert((row_id, part.clone()));
         if columns.kind == Kind::Bill && !is_repeated {
             if number.is_zero() {
-                return Err(columns.invalid(row, Field::Quantity, "is nothing"));
+                return Err(columns.invalid(row, Field::Quantity, "must be above 0"));
             }
             let (optional, loss) = (reader.truth(row, Field::Optional)?, reader.loss(row)?);
             entries.push((row, Some(Usage { line: row.line, part, quantity: number, unit, optional, loss })));
@@ -175,13 +175,13 @@ pub fn read(table: &Table, columns: &Columns, said: &ListOptions) -> Result<List
         if !is_sum {
             reader.part(row)?;
         }
-        list.notes.push(format!("line {} is a sum and was left out", row.line));
+        list.notes.push(format!("line {} is a total and was skipped", row.line));
     }
     if list.facts.is_empty() {
         list.notes.push("has no parts below its header".to_owned());
     }
     if not_placed > 0 {
-        list.notes.push(format!("{not_placed} rows of parts that are not placed were left out"));
+        list.notes.push(format!("skipped {not_placed} rows marked as not placed"));
     }
     if columns.kind == Kind::Bill {
         list.bills = reader.bills(entries)?;
@@ -189,14 +189,14 @@ pub fn read(table: &Table, columns: &Columns, said: &ListOptions) -> Result<List
     Ok(list)
 }
 
-/// The rows about parts. Sums and what was printed again are none.
+/// Returns the rows that describe parts, without totals, remarks and repeated headers.
 fn rows<'a>(table: &'a Table, columns: &Columns, notes: &mut Vec<String>) -> Result<Vec<&'a Row>, FileError> {
     let mut rows: Vec<&Row> = Vec::with_capacity(table.rows.len());
     let mut remarks = 0;
     let says_something = |cell: &Cell| cell.text.contains(char::is_alphanumeric);
     let has_digit = |cell: &Cell| cell.text.contains(|letter: char| letter.is_ascii_digit());
     for row in &table.rows[columns.header + 1..] {
-        // Beside the table of a worksheet there can be remarks. In a text that is a separator too many.
+        // A worksheet can have remarks next to the table. In a text file, extra cells indicate a stray separator.
         let excess = row.cells.iter().skip(columns.width()).any(|cell| !cell.is_blank());
         if excess && table.separator.is_some() {
             return Err(FileError::Fields { line: row.line, found: row.cells.len(), expected: columns.width() });
@@ -204,21 +204,22 @@ fn rows<'a>(table: &'a Table, columns: &Columns, notes: &mut Vec<String>) -> Res
         let mut filled = row.cells.iter().filter(|cell| !cell.is_blank());
         let first = filled.next().map(|cell| headings::plain(&cell.text)).unwrap_or_default();
         if is_sum(&first, columns.cell(row, Field::Quantity)) && filled.all(has_digit) {
-            notes.push(format!("line {} is a sum and was left out", row.line));
+            notes.push(format!("line {} is a total and was skipped", row.line));
         } else if !columns.used(row).any(says_something) {
-            // Rules, and remarks beside or below the list.
+            // Skip ruled lines, and remarks next to or below the list.
             remarks += usize::from(row.cells.iter().any(says_something));
         } else if !columns.is_header(row) {
             rows.push(row);
         }
     }
     if remarks > 0 {
-        notes.push(format!("{remarks} rows that name no part were left out"));
+        notes.push(format!("skipped {remarks} rows without a part"));
     }
     Ok(rows)
 }
 
-/// Whether a row that begins with this text has sums: `Total`, or `Total cost` where nothing is counted.
+/// Returns whether a row whose first cell is `first` is a total: `Total`, or a label such as `Total cost` without a
+/// quantity.
 fn is_sum(first: &str, quantity: &Cell) -> bool {
     SUMS.iter().any(|sum| first == *sum || quantity.is_blank() && first.starts_with(sum))
 }
@@ -226,12 +227,12 @@ fn is_sum(first: &str, quantity: &Cell) -> bool {
 /// Reads the cells of a row.
 struct Reader<'a> {
     columns: &'a Columns,
-    said: &'a ListOptions,
+    options: &'a ListOptions,
     style: Style,
 }
 
 impl Reader<'_> {
-    /// Whether a row only begins an assembly, and its parts follow.
+    /// Returns whether the row only starts an assembly whose parts follow.
     fn begins_only(&self, row: &Row) -> bool {
         let parts = [Field::Number, Field::Name, Field::Quantity];
         self.columns.continues && parts.iter().all(|field| self.columns.cell(row, *field).is_blank())
@@ -241,7 +242,7 @@ impl Reader<'_> {
         naming::naming(self.columns, row).map_err(|(field, reason)| self.columns.invalid(row, field, reason))
     }
 
-    /// The number in a cell; `None` where there is no such column.
+    /// Parses the number in a cell. Returns `None` if the file has no such column.
     fn number(&self, row: &Row, field: Field) -> Result<Option<Number>, FileError> {
         let cell = self.columns.cell(row, field);
         if cell.is_blank() {
@@ -255,7 +256,7 @@ impl Reader<'_> {
         style.read(&cell.text).map(Some).map_err(|reason| self.columns.invalid(row, field, reason))
     }
 
-    /// The number in a cell that may be left out.
+    /// Parses the number in a cell that may be empty.
     fn number_or_none(&self, row: &Row, field: Field) -> Result<Option<Decimal>, FileError> {
         if NOTHING.contains(&self.columns.cell(row, field).text.as_str()) {
             return Ok(None);
@@ -263,12 +264,12 @@ impl Reader<'_> {
         Ok(self.number(row, field)?.map(|number| number.value))
     }
 
-    /// How much of the part, and in which unit. Where no column says how many, each place counts one.
+    /// Returns the row's quantity and unit. Without a quantity column, each reference designator counts as 1.
     fn quantity(&self, row: &Row) -> Result<(Decimal, String), FileError> {
         let Some(number) = self.number(row, Field::Quantity)? else {
             let places = tree::designators(&self.columns.cell(row, Field::Designators).text);
             let count = places
-                .ok_or_else(|| self.columns.invalid(row, Field::Designators, "does not say how many there are"))?;
+                .ok_or_else(|| self.columns.invalid(row, Field::Designators, "is empty, so the quantity is unknown"))?;
             return Ok((Decimal::whole(count), String::new()));
         };
         let column = self.columns.cell(row, Field::Unit).text.as_str();
@@ -292,7 +293,7 @@ impl Reader<'_> {
         }
     }
 
-    /// What one costs. Its sign has to be that of the currency that costs are counted in.
+    /// Returns the unit price. A currency symbol or code must match the import's currency.
     fn price(&self, row: &Row) -> Result<Option<Decimal>, FileError> {
         if NOTHING.contains(&self.columns.cell(row, Field::Price).text.as_str()) {
             return Ok(None);
@@ -307,12 +308,12 @@ impl Reader<'_> {
             code if is_code(code) => Some(code),
             _ => column.as_deref(),
         };
-        let counted = &self.said.currency;
-        // Costs can be counted in a finer asset of the same currency, such as USD-FINE, or in one that is named by its id.
+        let counted = &self.options.currency;
+        // Skip the check if the currency is a finer variant such as USD-FINE, or is given by id.
         match written {
             Some(code) if is_code(counted) && code != counted => {
                 let reason = format!(
-                    "is in {code}, and costs are counted in {counted}: --currency {code}, or convert the prices"
+                    "is in {code} but the import uses {counted}: specify --currency {code}, or convert the prices"
                 );
                 Err(self.columns.invalid(row, Field::Price, reason))
             }
@@ -320,7 +321,7 @@ impl Reader<'_> {
         }
     }
 
-    /// What is needed besides the quantity.
+    /// Returns the row's losses, or `None` if the file has no columns for them.
     fn loss(&self, row: &Row) -> Result<Option<Loss>, FileError> {
         let fields = [Field::Loss, Field::Overage, Field::SetUp, Field::Multiple];
         if !fields.iter().any(|field| self.columns.has(*field)) {
@@ -329,7 +330,7 @@ impl Reader<'_> {
         let mut loss = Loss::default();
         let attrition = |field, percent: Decimal| match percent.at(PER_CENT).map(u32::try_from) {
             Ok(Ok(millionths)) if millionths <= 1_000_000 => Ok(millionths),
-            _ => Err(self.columns.invalid(row, field, format!("{percent} is no loss from 0 to 100 per cent"))),
+            _ => Err(self.columns.invalid(row, field, format!("{percent} is not a percentage from 0 to 100"))),
         };
         if let Some(percent) = self.number_or_none(row, Field::Loss)? {
             loss.attrition = attrition(Field::Loss, percent)?;
@@ -347,9 +348,9 @@ impl Reader<'_> {
         Ok(Some(loss))
     }
 
-    /// The product that `--product` names.
+    /// Returns the product named in the options.
     fn product(&self) -> Result<PartName, FileError> {
-        let name = match &self.said.product {
+        let name = match &self.options.product {
             Some(name) => name,
             None if self.columns.has(Field::Times) => DEFAULT_PRODUCT,
             None => return Err(FileError::NoProduct),
@@ -357,7 +358,7 @@ impl Reader<'_> {
         Ok(PartName::of(name))
     }
 
-    /// What each product needs, in the order of the file.
+    /// Groups the rows into bills of materials, in file order.
     fn bills(&self, entries: Vec<(&Row, Option<Usage>)>) -> Result<Vec<Bill>, FileError> {
         let parents = [Field::ParentId, Field::ParentNumber, Field::ParentName];
         if parents.iter().any(|field| self.columns.has(*field)) {
@@ -368,13 +369,13 @@ impl Reader<'_> {
             Ok(Bill { product, output: Decimal::ONE, kit: false, needs })
         };
         let entries = entries.into_iter().filter_map(|(row, need)| Some((row, need?))).collect();
-        tree::assemblies(self.columns, entries, |need: &Usage| need.part.clone(), self.said.product.is_some())?
+        tree::assemblies(self.columns, entries, |need: &Usage| need.part.clone(), self.options.product.is_some())?
             .into_iter()
             .map(bill)
             .collect()
     }
 
-    /// Rows that name their assembly.
+    /// Groups rows that have an assembly column.
     fn by_assembly(&self, entries: Vec<(&Row, Option<Usage>)>) -> Result<Vec<Bill>, FileError> {
         let parents = [Field::ParentName, Field::ParentNumber, Field::ParentId];
         let field = parents.into_iter().find(|field| self.columns.has(*field)).unwrap_or(Field::ParentName);
@@ -382,7 +383,8 @@ impl Reader<'_> {
             naming::parent(self.columns, row).map_err(|(field, reason)| self.columns.invalid(row, field, reason))
         };
         let products = entries.iter().map(parent).collect::<Result<Vec<_>, _>>()?;
-        // Where only the first row of an assembly names it, a name that comes again begins another bill of the same.
+        // If only an assembly's first row names it, a repeated name starts a second bill of materials for the same
+        // product.
         let begins = self.columns.continues && products.iter().any(Option::is_none);
         let mut bills: Vec<Bill> = Vec::new();
         let mut places: BTreeMap<PartName, usize> = BTreeMap::new();
@@ -395,9 +397,9 @@ impl Reader<'_> {
                 continue;
             };
             if let Some(quantity) = self.number(row, Field::Times)?.map(|number| number.value) {
-                let differs = || format!("differs from the row before of {}", product.name);
+                let differs = || format!("differs from an earlier row for {}", product.name);
                 match times.insert(product.clone(), quantity) {
-                    _ if quantity.is_zero() => return Err(self.columns.invalid(row, Field::Times, "is nothing")),
+                    _ if quantity.is_zero() => return Err(self.columns.invalid(row, Field::Times, "must be above 0")),
                     Some(known) if known != quantity => return Err(self.columns.invalid(row, Field::Times, differs())),
                     Some(_) => {}
                     None => top.push(Usage {
@@ -410,17 +412,16 @@ impl Reader<'_> {
                     }),
                 }
             }
-            let place = match places.get(&product) {
+            let index = match places.get(&product) {
                 Some(_) if begins => {
-                    let reason =
-                        format!("{} has a second bill of materials here: keep the one that counts", product.name);
+                    let reason = format!("{} has a second bill of materials here: remove one of them", product.name);
                     return Err(self.columns.invalid(row, field, reason));
                 }
-                Some(place) => *place,
+                Some(index) => *index,
                 None => {
                     let output = self.number_or_none(row, Field::Output)?.unwrap_or(Decimal::ONE);
                     if output.is_zero() {
-                        return Err(self.columns.invalid(row, Field::Output, "is nothing"));
+                        return Err(self.columns.invalid(row, Field::Output, "must be above 0"));
                     }
                     let kit = KITS.contains(&headings::plain(&self.columns.cell(row, Field::Kit).text).as_str());
                     places.insert(product.clone(), bills.len());
@@ -428,7 +429,7 @@ impl Reader<'_> {
                     bills.len() - 1
                 }
             };
-            bills[place].needs.extend(need);
+            bills[index].needs.extend(need);
         }
         bills.retain(|bill| !bill.needs.is_empty());
         if !top.is_empty() {

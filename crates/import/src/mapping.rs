@@ -1,4 +1,4 @@
-//! Columns that users name by `--columns`, and remember under a name of their own.
+//! Column mappings that the user specifies, and can save under a name in a TOML file:
 //!
 //! ```toml
 //! [workshop]
@@ -13,7 +13,7 @@ use crate::columns::ColumnChoices;
 use crate::error::ImportError;
 use crate::headings::NAMED;
 
-/// By name, what each column says and what it is called.
+/// The saved mappings by name. Each maps field names to column headings.
 type SavedMappings = BTreeMap<String, BTreeMap<String, String>>;
 
 fn wrong(reason: String) -> ImportError {
@@ -50,7 +50,7 @@ impl ColumnMapping {
     }
 }
 
-/// Reads fields and their columns. A column's name may have commas: the next field begins with a name that is known.
+/// Parses `field=heading` pairs. A heading may contain commas, because only a known field name starts a new pair.
 fn parse(text: &str) -> Result<ColumnChoices, String> {
     let mut chosen: ColumnChoices = Vec::new();
     for part in text.split(',') {
@@ -60,12 +60,12 @@ fn parse(text: &str) -> Result<ColumnChoices, String> {
         });
         let is_second = known.as_ref().is_some_and(|(field, _)| chosen.iter().any(|(other, _)| other == field));
         match (known, chosen.last_mut()) {
-            _ if is_second => return Err(format!("{part:?} names a second column for the same")),
+            _ if is_second => return Err(format!("{part:?} assigns a second column to the same field")),
             (Some(known), _) => chosen.push(known),
             (None, Some((_, column))) => *column = format!("{column},{part}"),
             (None, None) => {
                 let known = NAMED.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
-                return Err(format!("{part:?} names no column: part=Article does. Besides part there are {known}"));
+                return Err(format!("{part:?} is not FIELD=COLUMN, such as part=Article. The fields are {known}"));
             }
         }
     }
@@ -81,11 +81,13 @@ fn read(path: &Path) -> Result<SavedMappings, ImportError> {
 }
 
 fn load(path: &Path, name: &str) -> Result<ColumnChoices, ImportError> {
-    let remembered = read(path)?;
-    let Some(columns) = remembered.get(name) else {
-        let known = remembered.keys().cloned().collect::<Vec<_>>().join(", ");
-        let reason =
-            format!("{} remembers no {name:?}; it has: {known}. New ones are named as in part=Article", path.display());
+    let saved = read(path)?;
+    let Some(columns) = saved.get(name) else {
+        let known = saved.keys().cloned().collect::<Vec<_>>().join(", ");
+        let reason = format!(
+            "{} has no mapping {name:?}; it has: {known}. Specify a new one as in part=Article",
+            path.display()
+        );
         return Err(wrong(reason));
     };
     let text = columns.iter().map(|(field, column)| format!("{field}={column}")).collect::<Vec<_>>().join(",");
@@ -93,13 +95,13 @@ fn load(path: &Path, name: &str) -> Result<ColumnChoices, ImportError> {
 }
 
 fn save(path: &Path, name: &str, chosen: &ColumnChoices) -> Result<(), ImportError> {
-    let mut remembered = read(path)?;
+    let mut saved = read(path)?;
     let column = |(field, column): &(_, String)| (super::headings::named(*field).to_owned(), column.clone());
-    remembered.insert(name.to_owned(), chosen.iter().map(column).collect());
-    let text = toml::to_string(&remembered).map_err(|error| wrong(error.to_string()))?;
+    saved.insert(name.to_owned(), chosen.iter().map(column).collect());
+    let text = toml::to_string(&saved).map_err(|error| wrong(error.to_string()))?;
     let file = |source| ImportError::Io { path: path.to_owned(), source };
-    if let Some(folder) = path.parent() {
-        std::fs::create_dir_all(folder).map_err(file)?;
+    if let Some(directory) = path.parent() {
+        std::fs::create_dir_all(directory).map_err(file)?;
     }
     std::fs::write(path, text).map_err(file)
 }
@@ -110,21 +112,21 @@ mod tests {
     use crate::headings::Field;
 
     #[test]
-    fn columns_are_named_and_remembered() {
+    fn mappings_are_parsed_saved_and_loaded() {
         let chosen = parse("part=Article, A-Z,quantity=Pieces").expect("columns");
         assert_eq!(chosen, [(Field::Name, "Article, A-Z".to_owned()), (Field::Quantity, "Pieces".to_owned())]);
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("new/columns.toml");
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        let path = directory.path().join("new/columns.toml");
         save(&path, "workshop", &chosen).expect("written");
         save(&path, "office", &parse("part=Name").expect("a column")).expect("written");
         assert_eq!(load(&path, "workshop").expect("remembered"), chosen);
-        let unknown = load(&path, "shop").expect_err("never named").to_string();
+        let unknown = load(&path, "shop").expect_err("the mapping was not saved").to_string();
         assert!(unknown.contains("it has: office, workshop"), "{unknown}");
     }
 
     #[test]
-    fn what_names_no_column_is_refused() {
-        assert!(parse("Article=part").is_err_and(|error| error.contains("Besides part there are")));
+    fn invalid_mappings_are_errors() {
+        assert!(parse("Article=part").is_err_and(|error| error.contains("The fields are")));
         assert!(parse("part=A,part=B").is_err());
     }
 }

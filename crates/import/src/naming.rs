@@ -1,22 +1,22 @@
-//! What a row calls its part, and the assembly that it belongs to.
+//! Extracts the identifiers of a row's part and assembly.
 
 use crate::columns::Columns;
 use crate::headings::Field;
 use crate::table::{Cell, Kind, Row};
 
-/// What something is known by. What is not said is empty.
+/// The identifiers of a part. Unspecified identifiers are empty.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub struct PartName {
-    /// Its number in an `InvenTree`.
+    /// The `InvenTree` id.
     pub id: String,
-    /// Its part number.
+    /// The part number.
     pub number: String,
-    /// As people call it.
+    /// The name.
     pub name: String,
 }
 
 impl PartName {
-    /// Something that is known by its name alone.
+    /// Identifies a part by name only.
     pub fn of(name: &str) -> Self {
         Self { name: name.to_owned(), ..Self::default() }
     }
@@ -26,10 +26,10 @@ impl PartName {
     }
 }
 
-/// Where part numbers stand, the firm's own first.
+/// The fields that hold part numbers, with the company's own number first.
 const NUMBERS: [Field; 3] = [Field::Number, Field::MakerNumber, Field::SupplierNumber];
 
-/// The part of a row; what is wrong with it otherwise.
+/// Returns the identifiers of a row's part, or the invalid field and the cause.
 pub fn naming(columns: &Columns, row: &Row) -> Result<PartName, (Field, String)> {
     let mut naming = PartName { id: id(columns, row, Field::PartId)?, ..PartName::default() };
     for field in NUMBERS {
@@ -51,7 +51,7 @@ pub fn naming(columns: &Columns, row: &Row) -> Result<PartName, (Field, String)>
         naming.name.clone_from(&columns.cell(row, Field::Description).text);
     }
     let named = [Field::Name, Field::Number, Field::PartId, Field::Value].into_iter().find(|field| columns.has(*field));
-    // A number without its name is too little to tell people what it is.
+    // An id without a name would not tell users what the part is.
     let lacks_name = columns.has(Field::Name) && !naming.id.is_empty() && naming.name.is_empty();
     if naming.is_nothing() || lacks_name {
         Err((named.unwrap_or(Field::Name), "is empty".to_owned()))
@@ -60,7 +60,7 @@ pub fn naming(columns: &Columns, row: &Row) -> Result<PartName, (Field, String)>
     }
 }
 
-/// The assembly of a row, if it names one.
+/// Returns the identifiers of a row's assembly, if the row has any.
 pub fn parent(columns: &Columns, row: &Row) -> Result<Option<PartName>, (Field, String)> {
     let text = |field| columns.cell(row, field).text.clone();
     let id = id(columns, row, Field::ParentId)?;
@@ -71,7 +71,7 @@ pub fn parent(columns: &Columns, row: &Row) -> Result<Option<PartName>, (Field, 
     Ok(Some(naming).filter(|naming| !naming.is_nothing()))
 }
 
-/// A number in an `InvenTree`.
+/// Returns the `InvenTree` id in a field, or an empty string if the file has no such column.
 fn id(columns: &Columns, row: &Row, field: Field) -> Result<String, (Field, String)> {
     let text = &columns.cell(row, field).text;
     match text.parse::<u64>() {
@@ -82,11 +82,11 @@ fn id(columns: &Columns, row: &Row, field: Field) -> Result<String, (Field, Stri
     }
 }
 
-/// The name of a part. On a board a value is one part in each package: 100n C0805 and 100n C0402.
+/// Builds a part's name. An electronic part is identified by value and package: 100n C0805 differs from 100n C0402.
 fn name(columns: &Columns, row: &Row) -> String {
     let own = columns.cell(row, Field::Name);
     let values = columns.cells(row, Field::Value);
-    // KiCad writes the library in front of a footprint.
+    // KiCad prefixes a footprint with its library.
     let footprint = columns.cell(row, Field::Footprint).text.rsplit(':').next().unwrap_or_default().trim();
     let mut words: Vec<&str> = Vec::new();
     for cell in std::iter::once(own).chain(values) {
@@ -101,7 +101,7 @@ fn name(columns: &Columns, row: &Row) -> String {
     words.join(" ")
 }
 
-/// Adds a word to a name that does not have it.
+/// Appends a word unless the name already contains it.
 fn add<'a>(words: &mut Vec<&'a str>, word: &'a str) {
     let is_there = |other: &&str| *other == word || other.split(' ').any(|part| part == word);
     if !word.is_empty() && !words.iter().any(is_there) {
@@ -109,7 +109,7 @@ fn add<'a>(words: &mut Vec<&'a str>, word: &'a str) {
     }
 }
 
-/// Odoo shows a product with its internal reference in front: `[PMA-1] Pump`.
+/// Splits an Odoo display name, such as `[PMA-1] Pump`, into the internal reference and the name.
 pub fn display_name(naming: &mut PartName) {
     let shown = naming.name.strip_prefix('[').and_then(|rest| rest.split_once("] "));
     if let Some((reference, name)) = shown.filter(|(reference, _)| naming.number.is_empty() && !reference.is_empty()) {
@@ -118,7 +118,8 @@ pub fn display_name(naming: &mut PartName) {
     }
 }
 
-/// Refuses what a spreadsheet made of a part number: 4.00638E+12 stands for many, and so does a day.
+/// Fails if a spreadsheet has converted a part number to scientific notation (4.00638E+12) or to a date, which loses
+/// the original value.
 fn check_not_mangled(cell: &Cell) -> Result<(), String> {
     let is_digit = |letter: char| letter.is_ascii_digit();
     let shortened = cell.text.split_once("E+").is_some_and(|(digits, power)| {
@@ -129,8 +130,10 @@ fn check_not_mangled(cell: &Cell) -> Result<(), String> {
             && power.chars().all(is_digit)
     });
     match (cell.kind, shortened) {
-        (Kind::Date, _) => Err(format!("a spreadsheet made a day of this name ({}): write it as text", cell.text)),
-        (_, true) => Err(format!("a spreadsheet shortened this number to {}: write it as text", cell.text)),
+        (Kind::Date, _) => {
+            Err(format!("a spreadsheet converted this name to a date ({}): format the cell as text", cell.text))
+        }
+        (_, true) => Err(format!("a spreadsheet shortened this number to {}: format the cell as text", cell.text)),
         _ => Ok(()),
     }
 }
@@ -141,7 +144,7 @@ mod tests {
     use crate::delimited;
     use crate::headings::Kind as ListKind;
 
-    /// What the first row below a header calls its part.
+    /// Returns the part number and name in the first row after the header.
     fn of(text: &str) -> Result<(String, String), String> {
         let table = delimited::table(text, ',').expect("rows");
         let (_, columns) = Columns::find(&table, ListKind::Bill, &Vec::new()).expect("columns");
@@ -150,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_is_called_by_what_tells_it_apart() {
+    fn names_are_built_from_distinguishing_columns() {
         for (text, number, name) in [
             (
                 "Reference,Value,Footprint,Qty\nC1,470pF,Capacitor_SMD:C_0805_2012Metric,1",

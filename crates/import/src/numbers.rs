@@ -1,20 +1,20 @@
-//! Numbers as people and programs write them: 1,234.50 and 1.234,50 and 1 234,5 m.
+//! Parses numbers in regional formats, such as `1,234.50`, `1.234,50` and `1 234,5 m`.
 //!
-//! Whether a point or a comma begins the decimal places follows from the number itself, or from the others of its file.
-//! Where both can be meant the number is refused: a thousand for one is the worst that an import can do.
+//! The decimal separator is inferred from the number itself or from the other numbers in its file. An ambiguous number
+//! is an error, because a wrong guess would be off by a factor of 1,000.
 
 use counterfoil_core::decimal::{self, DecimalError};
 
-/// The most decimal places that an asset can have.
+/// The maximum scale of an asset.
 const PLACES_MAX: u32 = 12;
-/// The most places by which an exponent moves the point.
+/// The maximum absolute value of an exponent.
 const EXPONENT_MAX: i64 = 30;
-/// Digits of a group between separators.
+/// The number of digits between thousands separators.
 const GROUP: usize = 3;
-/// The longest unit behind a number.
+/// The maximum length of a unit after a number.
 const UNIT_LETTERS_MAX: usize = 12;
 
-/// A decimal number of zero or more, as short as it can be written.
+/// A non-negative decimal number without trailing zeros.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Decimal {
     units: u64,
@@ -24,7 +24,7 @@ pub struct Decimal {
 impl Decimal {
     pub const ONE: Self = Self { units: 1, places: 0 };
 
-    /// Reads one with a point.
+    /// Parses a number that uses a decimal point.
     pub fn read(text: &str) -> Result<Self, DecimalError> {
         let text = if text.contains('.') { text.trim_end_matches('0') } else { text };
         let places = text.split_once('.').map_or(0, |(_, places)| places.len());
@@ -33,12 +33,12 @@ impl Decimal {
         Ok(Self { units: decimal::parse(text, scale)?, places: scale.into() })
     }
 
-    /// So many whole ones.
+    /// Creates a whole number.
     pub fn whole(units: u64) -> Self {
         Self { units, places: 0 }
     }
 
-    /// Decimal places that it needs.
+    /// Returns the number of decimal places.
     pub fn places(self) -> u32 {
         self.places
     }
@@ -47,7 +47,7 @@ impl Decimal {
         self.units == 0
     }
 
-    /// In the smallest unit of a scale. More than an amount can be is refused.
+    /// Converts to the smallest unit of `scale`. Fails if the result is inexact or exceeds the maximum amount.
     pub fn at(self, scale: u32) -> Result<u64, DecimalError> {
         let excess = DecimalError::ExcessDigits { scale: u8::try_from(scale).unwrap_or(u8::MAX) };
         let missing = scale.checked_sub(self.places).ok_or(excess)?;
@@ -55,7 +55,7 @@ impl Decimal {
         units.filter(|units| i64::try_from(*units).is_ok()).ok_or(DecimalError::Overflow)
     }
 
-    /// In the smallest unit of a scale, and half a unit and more as a whole one.
+    /// Converts to the smallest unit of `scale`, rounding half up.
     pub fn rounded(self, scale: u32) -> Result<u64, DecimalError> {
         match self.places.checked_sub(scale) {
             Some(excess @ 1..) => {
@@ -66,11 +66,11 @@ impl Decimal {
         }
     }
 
-    /// Both together; `None` when that is too large.
+    /// Returns the sum, or `None` on overflow.
     pub fn plus(self, other: Self) -> Option<Self> {
         let places = self.places.max(other.places);
         let units = self.at(places).ok()?.checked_add(other.at(places).ok()?)?;
-        // Half and half are one, without places.
+        // Parse again to remove trailing zeros: 0.5 + 0.5 has no decimal places.
         Self::read(&Self { units, places }.to_string()).ok()
     }
 }
@@ -81,12 +81,12 @@ impl std::fmt::Display for Decimal {
     }
 }
 
-/// What decimal places begin with.
+/// The decimal separator.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DecimalMark {
-    /// 0.25, and 1,234 is a thousand and more
+    /// A point: `0.25`, and `1,234` is 1234.
     Point,
-    /// 0,25, and 1.234 is a thousand and more
+    /// A comma: `0,25`, and `1.234` is 1234.
     Comma,
 }
 
@@ -106,15 +106,15 @@ impl DecimalMark {
     }
 }
 
-/// A number and what stands beside it.
+/// A number with its unit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Number {
     pub value: Decimal,
-    /// The unit or the currency; empty without one.
+    /// The unit or currency, or empty.
     pub unit: String,
 }
 
-/// A text that is a number, in its parts.
+/// The components of a number's text.
 struct RawNumber {
     /// Digits, points and commas.
     digits: String,
@@ -124,7 +124,7 @@ struct RawNumber {
 
 impl RawNumber {
     fn read(text: &str) -> Option<Self> {
-        // Digits and signs as wide as an ideograph, typed with an East Asian keyboard.
+        // Map full-width characters, typed on East Asian keyboards, to ASCII.
         let narrow = |letter: char| match letter {
             '\u{ff01}'..='\u{ff5e}' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter),
             letter if letter.is_whitespace() => ' ',
@@ -134,23 +134,23 @@ impl RawNumber {
         let begin = text.iter().position(|letter| letter.is_ascii_digit())?;
         let begin = begin - usize::from(begin > 0 && matches!(text[begin - 1], '.' | ','));
         let before: String = text[..begin].iter().collect::<String>().trim().to_owned();
-        let (mut digits, mut place) = (String::new(), begin);
-        while let Some(letter) = text.get(place) {
-            let group = || text[place + 1..].iter().take_while(|letter| letter.is_ascii_digit()).count() == GROUP;
+        let (mut digits, mut index) = (String::new(), begin);
+        while let Some(letter) = text.get(index) {
+            let group = || text[index + 1..].iter().take_while(|letter| letter.is_ascii_digit()).count() == GROUP;
             match letter {
                 '0'..='9' | '.' | ',' => digits.push(*letter),
                 ' ' | '\'' | '’' if group() => {}
                 _ => break,
             }
-            place += 1;
+            index += 1;
         }
-        let rest: String = text[place..].iter().collect();
+        let rest: String = text[index..].iter().collect();
         let raised = rest.strip_prefix(['e', 'E']).and_then(|power| power.parse::<i64>().ok());
         let exponent = raised.unwrap_or(0);
-        let behind = if raised.is_some() { "" } else { rest.trim() };
-        let unit = match (before.as_str(), behind) {
+        let suffix = if raised.is_some() { "" } else { rest.trim() };
+        let unit = match (before.as_str(), suffix) {
             ("", unit) => unit,
-            // Only money has its unit in front.
+            // Only a currency can precede the number.
             (currency, "") if is_currency(currency) => currency,
             _ => return None,
         };
@@ -159,7 +159,7 @@ impl RawNumber {
         (is_unit && exponent.abs() <= EXPONENT_MAX).then(|| Self { digits, exponent, unit: unit.to_owned() })
     }
 
-    /// What its decimal places begin with, if that can be one thing only. A number without any says nothing.
+    /// Returns what this number reveals about the decimal separator.
     fn mark(&self) -> MarkEvidence {
         let count = |letter| self.digits.matches(letter).count();
         let (mark, times) = match (self.digits.rfind('.'), self.digits.rfind(',')) {
@@ -180,7 +180,8 @@ impl RawNumber {
         }
     }
 
-    /// The number with a point, if it can be read by `mark`.
+    /// Returns the number with a decimal point and no grouping, or `None` if it is invalid with `mark` as the decimal
+    /// separator.
     fn plain(&self, mark: DecimalMark) -> Option<String> {
         let (whole, places) = self.digits.split_once(mark.letter()).unwrap_or((&self.digits, ""));
         let mut groups = whole.split(mark.other().letter());
@@ -194,7 +195,7 @@ impl RawNumber {
     }
 }
 
-/// What a number says of its decimal mark.
+/// The evidence that one number gives about the decimal separator.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum MarkEvidence {
     Whole,
@@ -208,7 +209,7 @@ fn is_currency(text: &str) -> bool {
         || text.len() == GROUP && text.bytes().all(|it| it.is_ascii_uppercase())
 }
 
-/// Digits with their point moved, and no zeroes that say nothing.
+/// Shifts the decimal point by `exponent`, and removes leading and trailing zeros.
 fn moved(whole: &str, places: &str, exponent: i64) -> String {
     let digits = [whole, places].concat();
     let point = whole.len() as i64 + exponent;
@@ -222,7 +223,7 @@ fn moved(whole: &str, places: &str, exponent: i64) -> String {
     if after.is_empty() { before.to_owned() } else { format!("{before}.{after}") }
 }
 
-/// A number like `-1.5e3` without its exponent.
+/// Expands scientific notation such as `-1.5e3`.
 pub fn without_exponent(text: &str) -> Option<String> {
     let (sign, text) = text.strip_prefix('-').map_or(("", text), |text| ("-", text));
     let (digits, exponent) = text.split_once('e')?;
@@ -230,19 +231,23 @@ pub fn without_exponent(text: &str) -> Option<String> {
     Some(format!("{sign}{}", moved(whole, places, exponent.parse().ok()?)))
 }
 
-/// How the numbers of one file are written.
+/// The number format of one file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Style {
-    /// What the user says, and nothing else then counts.
-    said: Option<DecimalMark>,
-    /// What the file's other numbers say.
-    seen: Option<DecimalMark>,
+    /// The separator that the user specified. It overrides all inference.
+    specified: Option<DecimalMark>,
+    /// The separator inferred from the file's numbers.
+    inferred: Option<DecimalMark>,
 }
 
 impl Style {
-    /// Learns it from all numbers of a file. Between commas a point can only begin decimal places, or every such number
-    /// would be in quotes.
-    pub fn of<'a>(said: Option<DecimalMark>, separator: Option<char>, texts: impl Iterator<Item = &'a str>) -> Self {
+    /// Infers the format from all numbers in a file. In a comma-separated file, an ambiguous point is a decimal point,
+    /// because decimal commas would require every such number to be quoted.
+    pub fn of<'a>(
+        specified: Option<DecimalMark>,
+        separator: Option<char>,
+        texts: impl Iterator<Item = &'a str>,
+    ) -> Self {
         let (mut point, mut comma) = (false, false);
         for written in texts.filter_map(RawNumber::read) {
             match written.mark() {
@@ -252,28 +257,28 @@ impl Style {
                 MarkEvidence::Whole | MarkEvidence::Either => {}
             }
         }
-        let seen = match (point, comma) {
+        let inferred = match (point, comma) {
             (true, false) => Some(DecimalMark::Point),
             (false, true) => Some(DecimalMark::Comma),
             _ => None,
         };
-        Self { said, seen }
+        Self { specified, inferred }
     }
 
-    /// Reads a number of the file.
+    /// Parses one of the file's numbers.
     pub fn read(self, text: &str) -> Result<Number, String> {
         let no_number = || format!("{text:?} is not a number");
         if text.trim_start().starts_with(['-', '−', '(']) {
-            return Err(format!("{text:?} is less than nothing"));
+            return Err(format!("{text:?} is negative"));
         }
         let written = RawNumber::read(text).ok_or_else(no_number)?;
-        let mark = match (self.said, written.mark(), self.seen) {
+        let mark = match (self.specified, written.mark(), self.inferred) {
             (Some(mark), _, _) | (None, MarkEvidence::One(mark), _) | (None, MarkEvidence::Either, Some(mark)) => mark,
             (None, MarkEvidence::Whole, _) => DecimalMark::Point,
             (None, MarkEvidence::Either, None) => {
                 let [one, other] =
                     [DecimalMark::Point, DecimalMark::Comma].map(|mark| written.plain(mark).unwrap_or_default());
-                return Err(format!("{text:?} can be {one} or {other}: --decimal point or --decimal comma says which"));
+                return Err(format!("{text:?} can be {one} or {other}: specify --decimal point or --decimal comma"));
             }
         };
         let plain = written.plain(mark).ok_or_else(no_number)?;
@@ -286,7 +291,7 @@ impl Style {
 mod tests {
     use super::*;
 
-    /// Reads a number that stands among others.
+    /// Parses `text` in a file that also contains `others`.
     fn read(text: &str, others: &[&str], separator: char) -> Result<(String, String), String> {
         let texts = others.iter().copied().chain([text]);
         let number = Style::of(None, Some(separator), texts).read(text)?;
@@ -294,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_are_read_as_they_are_written_in_many_places() {
+    fn regional_number_formats_are_parsed() {
         for (text, value, unit) in [
             ("12", "12", ""),
             ("3.00000", "3", ""),
@@ -318,28 +323,28 @@ mod tests {
     }
 
     #[test]
-    fn a_thousand_or_one_follows_from_the_other_numbers_or_is_asked() {
+    fn an_ambiguous_separator_is_inferred_or_reported() {
         let value = |text, others: &[&str], separator| read(text, others, separator).map(|(value, _)| value);
         assert_eq!(value("1,234", &["12.50"], ',').as_deref(), Ok("1234"));
         assert_eq!(value("1.234", &["12,50"], ';').as_deref(), Ok("1234"));
         assert_eq!(value("1.234", &["0.5"], ';').as_deref(), Ok("1.234"));
-        assert_eq!(value("1.500", &[], ',').as_deref(), Ok("1.5"), "a comma would stand in quotes");
+        assert_eq!(value("1.500", &[], ',').as_deref(), Ok("1.5"), "a decimal comma would need quotes");
         for (text, others, separator) in [("1,234", &[][..], ','), ("1.234", &[], ';'), ("1,234", &["0,5", "0.5"], ';')]
         {
-            let asked = value(text, others, separator).expect_err(text);
-            assert!(asked.contains("can be 1234 or 1.234") || asked.contains("can be 1.234 or 1234"), "{asked}");
+            let error = value(text, others, separator).expect_err(text);
+            assert!(error.contains("can be 1234 or 1.234") || error.contains("can be 1.234 or 1234"), "{error}");
         }
-        let said = Style::of(Some(DecimalMark::Comma), Some(';'), std::iter::empty());
-        assert_eq!(said.read("1,234").map(|number| number.value.to_string()).as_deref(), Ok("1.234"));
-        assert!(said.read("12.5").is_err(), "not by a comma");
+        let specified = Style::of(Some(DecimalMark::Comma), Some(';'), std::iter::empty());
+        assert_eq!(specified.read("1,234").map(|number| number.value.to_string()).as_deref(), Ok("1.234"));
+        assert!(specified.read("12.5").is_err(), "the separator was specified as a comma");
     }
 
     #[test]
-    fn what_is_no_number_is_refused() {
+    fn invalid_numbers_are_errors() {
         for text in ["", "n/a", "about 5", "4 x 100", "1,2,3", "12.5.5", "#N/A", "NaN", "1e99", "5 of 10"] {
             assert!(read(text, &[], ';').is_err(), "{text}");
         }
-        assert!(read("-5", &[], ';').is_err_and(|error| error.contains("less than nothing")));
+        assert!(read("-5", &[], ';').is_err_and(|error| error.contains("is negative")));
     }
 
     #[test]
@@ -352,6 +357,6 @@ mod tests {
             (Ok(0), Ok(1), Ok(700))
         );
         assert_eq!((decimal("10.12500").at(3), decimal("0.5").at(0).is_err()), (Ok(10_125), true));
-        assert!(decimal("9300000000000000000").at(0).is_err(), "more than a balance can be");
+        assert!(decimal("9300000000000000000").at(0).is_err(), "exceeds the maximum balance");
     }
 }

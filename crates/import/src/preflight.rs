@@ -1,5 +1,5 @@
-//! What would end an import in the middle, looked for before its first command is sent. An import is carried out whole or
-//! not at all, unless something changes meanwhile.
+//! Detects conditions that would interrupt an import, before its first command is sent. An import is then applied
+//! completely or not at all, unless the ledger changes concurrently.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,24 +12,25 @@ use crate::identity::was_applied;
 use crate::known::{QUERIES_IN_FLIGHT, on_hand};
 use crate::ledger::{Step, Work, created};
 
-/// Refuses what the caller may not do, and counts where nothing moves.
+/// Fails if the caller is missing a required role, or if a stock count would change a frozen or closed account.
 pub async fn check(client: &Client, work: &Work) -> Result<(), ImportError> {
-    rights(client, work).await?;
+    check_permissions(client, work).await?;
     frozen(client, work).await
 }
 
-fn refused(about: &str, reason: &str) -> ImportError {
+fn rejected(about: &str, reason: &str) -> ImportError {
     ImportError::Rejected(format!("{about}: {reason}; nothing was changed"))
 }
 
-async fn rights(client: &Client, work: &Work) -> Result<(), ImportError> {
+async fn check_permissions(client: &Client, work: &Work) -> Result<(), ImportError> {
     let caller = client.get_caller(api::GetCallerRequest {}).await?;
-    // What a group may is the group's affair; then the first command tells.
+    // Permissions inherited from another principal cannot be evaluated here. The first command will reveal a missing
+    // role.
     let is_plain = |right: &api::Right| !matches!(right.over, Some(api::right::Over::SameAsPrincipalId(_)));
     if !caller.enabled || !caller.rights.iter().all(is_plain) {
         return Ok(());
     }
-    let lacks = |role: api::Role| {
+    let is_missing = |role: api::Role| {
         let is_it =
             |right: &api::Right| right.role() == role && matches!(right.over, Some(api::right::Over::Everything(_)));
         !caller.rights.iter().any(is_it)
@@ -38,29 +39,29 @@ async fn rights(client: &Client, work: &Work) -> Result<(), ImportError> {
         (work.basics.iter().chain(&work.assets).next(), api::Role::Operator, "operator"),
         (work.items.iter().chain(&work.boms).next(), api::Role::Planner, "planner"),
     ] {
-        if let Some(step) = steps.filter(|_| lacks(role)) {
-            return Err(refused(&step.about, &format!("NOT_ALLOWED, it takes the role {name} over everything")));
+        if let Some(step) = steps.filter(|_| is_missing(role)) {
+            return Err(rejected(&step.about, &format!("NOT_ALLOWED, the {name} role over everything is required")));
         }
     }
     Ok(())
 }
 
-/// Counts that are to be booked still, each with what there is. What one import has counted, the same does not again.
+/// Returns the stock counts that an earlier import of the same files has not booked, each with the quantity on hand.
 pub async fn open_counts<'a>(client: &Client, work: &'a Work) -> Result<Vec<(&'a Step, i64)>, ImportError> {
     let there = match work.is_new_plant() {
         true => BTreeMap::new(),
         false => on_hand(client, work.counts.plant_id, work.counts.location_id).await?,
     };
-    // Of a part that is to be created nothing was counted.
+    // A part that does not exist yet cannot have been counted.
     let is_new: BTreeSet<u32> = created(&work.assets).map(|asset| asset.asset_id).collect();
-    let ask = async |step: &'a Step| {
+    let query = async |step: &'a Step| {
         let Body::CountStock(count) = &step.body else { return Ok::<_, ImportError>(None) };
         let done =
             !is_new.contains(&count.asset_id) && was_applied(client, api::CommandScope::Production, step.id).await?;
         Ok((!done).then(|| (step, there.get(&count.asset_id).copied().unwrap_or_default())))
     };
     let open: Vec<Option<(&Step, i64)>> =
-        futures::stream::iter(&work.stock).map(ask).buffered(QUERIES_IN_FLIGHT).try_collect().await?;
+        futures::stream::iter(&work.stock).map(query).buffered(QUERIES_IN_FLIGHT).try_collect().await?;
     Ok(open.into_iter().flatten().collect())
 }
 
@@ -81,7 +82,7 @@ async fn frozen(client: &Client, work: &Work) -> Result<(), ImportError> {
             _ => false,
         };
         if let Some((step, _)) = open_counts(client, work).await?.iter().find(moves) {
-            return Err(refused(&step.about, &format!("{reason} ({account_id})")));
+            return Err(rejected(&step.about, &format!("{reason} ({account_id})")));
         }
     }
     Ok(())

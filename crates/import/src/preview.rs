@@ -1,5 +1,4 @@
-//! What an import would do, for `--dry-run`: what is created, what changes and what stays, in the words of people or as the
-//! messages of the API.
+//! The result of a dry run: what an import would create, change and keep, as summaries and as API commands.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,10 +11,10 @@ use crate::identity::Parts;
 use crate::known::LedgerState;
 use crate::ledger::{Step, Work, created, definition};
 
-/// Components that are named of a bill of materials.
+/// The maximum number of components listed in the summary of a bill of materials.
 const LISTED_MAX: usize = 4;
 
-/// What becomes of something.
+/// The effect of an import on an object.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Action {
     /// It does not exist and is created.
@@ -55,7 +54,7 @@ pub struct Entry<'a> {
     pub commands: Vec<&'a Body>,
 }
 
-/// Where names and scales come from.
+/// The codes and scales of existing and new assets.
 struct Names<'a> {
     codes: BTreeMap<u32, &'a str>,
     scales: BTreeMap<u32, u32>,
@@ -73,7 +72,8 @@ impl Names<'_> {
     }
 }
 
-/// Of what is to be done; `open` are the counts that were not booked before, with what there is.
+/// Returns an entry for each object in the files. `open` holds the stock counts that are not booked yet, each with the
+/// quantity on hand.
 pub fn entries<'a>(
     work: &'a Work,
     catalogue: &Catalogue,
@@ -92,7 +92,7 @@ pub fn entries<'a>(
         _ => None,
     };
     let described = |step: &'a Step| match &step.body {
-        Body::DescribeItem(said) => Some((said.asset_id, (&**said, &step.body))),
+        Body::DescribeItem(description) => Some((description.asset_id, (&**description, &step.body))),
         _ => None,
     };
     let described: BTreeMap<u32, (&api::DescribeItem, &Body)> = work.details.iter().filter_map(described).collect();
@@ -106,8 +106,9 @@ pub fn entries<'a>(
             (None, Some(_)) => Action::Change,
             (None, None) => Action::Keep,
         };
-        let (said, describe) = described.get(&id).copied().unzip();
-        let details = item.map(|(item, _)| differences(item, said, known.items.get(&id), &names)).unwrap_or_default();
+        let (description, describe) = described.get(&id).copied().unzip();
+        let details =
+            item.map(|(item, _)| differences(item, description, known.items.get(&id), &names)).unwrap_or_default();
         let commands = asset.copied().into_iter().chain(item.map(|(_, body)| *body)).chain(describe).collect();
         entries.push(Entry {
             change,
@@ -135,7 +136,7 @@ fn names<'a>(work: &'a Work, parts: &Parts, known: &'a LedgerState) -> Names<'a>
     Names { currency, currency_scale: scales.get(&currency_id).copied().unwrap_or_default(), codes, scales }
 }
 
-/// The plant, its accounts and the currency.
+/// Returns the entry for a step that creates the plant, one of its accounts or the currency.
 fn basic(step: &Step) -> Option<Entry<'_>> {
     let (what, code) = match &step.body {
         Body::CreateAsset(asset) => ("currency", asset.code.clone()),
@@ -147,15 +148,15 @@ fn basic(step: &Step) -> Option<Entry<'_>> {
     Some(Entry { change: Action::Create, what, code, name, details, commands: vec![&step.body] })
 }
 
-/// How an item is to be, where it differs from what it is.
+/// Summarizes how an item's new definition differs from its current one.
 fn differences(
     item: &api::DefineItem,
-    said: Option<&api::DescribeItem>,
+    description: Option<&api::DescribeItem>,
     known: Option<&api::Item>,
     names: &Names<'_>,
 ) -> String {
     let before = known.map(definition);
-    let fine_cost = said.and_then(|said| said.fine_cost);
+    let fine_cost = description.and_then(|description| description.fine_cost);
     let source = |item: &api::DefineItem| if item.source() == api::Source::Make { "made" } else { "bought" }.to_owned();
     let cost = |item: &api::DefineItem| {
         let scale = names.currency_scale;
@@ -175,8 +176,9 @@ fn differences(
         differs(|item| item.source as u64, u64::MAX).then(|| source(item)),
         (differs(|item| item.standard_cost, 0) || fine_cost.unwrap_or(0) != known.map_or(0, |it| it.fine_cost))
             .then(|| cost(item)),
-        said.and_then(|said| said.units.as_ref()).map(|units| format!("in {}", units.stock_unit)),
-        said.filter(|said| known.is_some() && (said.name.is_some() || said.description.is_some()))
+        description.and_then(|description| description.units.as_ref()).map(|units| format!("in {}", units.stock_unit)),
+        description
+            .filter(|description| known.is_some() && (description.name.is_some() || description.description.is_some()))
             .map(|_| "described".to_owned()),
         differs(|item| item.reorder_point, 0).then(|| reorder(item)),
         differs(|item| item.phantom.into(), 0).then(|| kit(item)),
@@ -231,19 +233,19 @@ fn bills<'a>(
 fn stock<'a>(work: &'a Work, names: &Names<'_>, open: &[(&Step, i64)]) -> Vec<Entry<'a>> {
     let open: BTreeMap<u32, i64> = open
         .iter()
-        .filter_map(|(step, there)| match &step.body {
-            Body::CountStock(count) => Some((count.asset_id, *there)),
+        .filter_map(|(step, on_hand)| match &step.body {
+            Body::CountStock(count) => Some((count.asset_id, *on_hand)),
             _ => None,
         })
         .collect();
     let entry = |step: &'a Step| {
         let Body::CountStock(count) = &step.body else { return None };
         let (change, details, commands) = match open.get(&count.asset_id) {
-            None => (Action::Keep, "was counted before".to_owned(), Vec::new()),
-            Some(there) => {
-                let [counted, there] =
-                    [count.counted.into(), i128::from(*there)].map(|units| names.quantity(count.asset_id, units));
-                (Action::Change, format!("{counted} counted, {there} there"), vec![&step.body])
+            None => (Action::Keep, "already counted".to_owned(), Vec::new()),
+            Some(on_hand) => {
+                let [counted, on_hand] =
+                    [count.counted.into(), i128::from(*on_hand)].map(|units| names.quantity(count.asset_id, units));
+                (Action::Change, format!("{counted} counted, {on_hand} on hand"), vec![&step.body])
             }
         };
         let code = names.code(count.asset_id).to_owned();

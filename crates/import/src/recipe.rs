@@ -1,7 +1,8 @@
-//! A version of a bill of materials: components and quantities as the files say, all else as it was.
+//! Builds a new version of a bill of materials. Components and quantities come from the files, and everything else
+//! comes from the previous version.
 //!
-//! No file says what else is yielded and what is done, and few say what is lost: that stays as the version before has
-//! it. What is needed in parts of a unit that its asset cannot be counted in is needed in whole units by a larger run.
+//! No file format has by-products or operations, and few have losses, so these are carried over. If a component's
+//! quantity is finer than its asset's scale, the run size is multiplied until all quantities are representable.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +13,7 @@ use crate::error::ImportError;
 use crate::identity::Parts;
 use crate::numbers::Decimal;
 
-/// A number as a fraction.
+/// A non-negative rational number.
 #[derive(Debug, Clone, Copy)]
 struct Fraction {
     above: u128,
@@ -20,7 +21,7 @@ struct Fraction {
 }
 
 impl Fraction {
-    /// Times `by / per`, shortened; `None` when it does not fit.
+    /// Multiplies by `by / per` and reduces the result. Returns `None` on overflow.
     fn times(self, by: u64, per: u64) -> Option<Self> {
         let (by, per) = (u128::from(by), u128::from(per));
         let shared = common(by, per);
@@ -31,7 +32,7 @@ impl Fraction {
     }
 }
 
-/// The greatest common divisor; one for nothing.
+/// Returns the greatest common divisor, or 1 if both numbers are 0.
 fn common(mut one: u128, mut other: u128) -> u128 {
     while other > 0 {
         (one, other) = (other, one % other);
@@ -43,8 +44,8 @@ fn power(places: u32) -> u64 {
     10_u64.pow(places)
 }
 
-/// The version of a product's bill of materials that the files ask for; `before` is the one that it follows. A run of the
-/// first makes as many units as the file's quantities are for, which is mostly one.
+/// Returns the version of a product's bill of materials that the files describe. `before` is the preceding version.
+/// Without one, the run size is the file's output quantity, usually 1.
 pub fn version(
     catalogue: &Catalogue,
     key: &PartKey,
@@ -53,7 +54,7 @@ pub fn version(
 ) -> Result<api::DefineBom, ImportError> {
     let (product, recipe) = (catalogue.parts[key].name.as_str(), &catalogue.boms[key]);
     let wrong =
-        |error| ImportError::Invalid(format!("{product}, of which {} are made at once: {error}", recipe.output));
+        |error| ImportError::Invalid(format!("invalid output quantity {} for {product}: {error}", recipe.output));
     let (lines, unit) = (&recipe.lines, recipe.output.at(parts.scales[key]).map_err(wrong)?);
     let output = before.map_or(unit, |before| before.output);
     let mut needs = Vec::with_capacity(lines.len());
@@ -77,9 +78,9 @@ pub fn version(
         let component_id = parts.ids[&line.component];
         let quantity = need.above.checked_mul(u128::from(times) / need.below);
         let quantity = quantity.and_then(|it| u64::try_from(it).ok()).ok_or_else(|| too_large(product))?;
-        // A component that stands in several lines keeps what each of them has.
-        let place = known.iter().position(|known| known.component_id == component_id);
-        let kept = place.map(|place| *known.remove(place)).unwrap_or_default();
+        // If a component appears on several lines, each line keeps its own settings.
+        let index = known.iter().position(|known| known.component_id == component_id);
+        let kept = index.map(|index| *known.remove(index)).unwrap_or_default();
         let mut needed = api::BomLine { component_id, quantity, optional: line.optional, ..kept };
         if let Some(loss) = line.loss {
             let scale = parts.scales[&line.component];
@@ -105,14 +106,14 @@ pub fn version(
     Ok(version)
 }
 
-/// How much of a component a run needs that makes `output`, in its smallest unit.
+/// Returns the quantity of a component, in its smallest unit, for a run that produces `output`.
 fn per_run(quantity: &Decimal, scale: u32, output: u64, unit: u64) -> Option<Fraction> {
     let digits = quantity.at(quantity.places()).ok()?;
     let whole = Fraction { above: u128::from(digits), below: 1 }.times(power(scale), power(quantity.places()))?;
     whole.times(output, unit)
 }
 
-/// Whether a version makes its product of the same as another, in whatever order and in however many lines of a part.
+/// Returns whether two versions have the same output and components, regardless of how the lines are ordered or split.
 pub fn is_the_same(version: &api::DefineBom, before: &api::Bom) -> bool {
     let needs = |lines: &[api::BomLine]| {
         let mut needs: BTreeMap<_, u128> = BTreeMap::new();
@@ -127,13 +128,14 @@ pub fn is_the_same(version: &api::DefineBom, before: &api::Bom) -> bool {
 
 fn too_fine(product: &str, component: &str, quantity: &Decimal, scale: u32) -> ImportError {
     let places = if scale == 0 { "whole units".to_owned() } else { format!("units of {scale} decimal places") };
-    let reason =
-        format!("{quantity} of {component} go into {product}, and {component} is counted in {places} for good");
-    ImportError::Invalid(format!("{reason}: round the quantity in the file, or give the part another number there"))
+    let reason = format!(
+        "{product} requires {quantity} of {component}, but {component} is counted in {places}, which cannot change"
+    );
+    ImportError::Invalid(format!("{reason}: round the quantity in the file, or give the part a new part number"))
 }
 
 fn too_large(product: &str) -> ImportError {
-    ImportError::Invalid(format!("the bill of materials of {product} needs or yields more than can be counted"))
+    ImportError::Invalid(format!("the bill of materials of {product} has a quantity that is too large"))
 }
 
 #[cfg(test)]
@@ -161,7 +163,7 @@ mod tests {
         }
     }
 
-    /// The version of a product, the first of the parts.
+    /// Builds the version for `PRODUCT`, the first of the parts.
     fn make(lines: &[Line], parts: &Parts, before: Option<&api::Bom>) -> Result<api::DefineBom, ImportError> {
         let part = |key: &PartKey| (key.clone(), Part { name: key.1.clone(), ..Part::default() });
         let recipe = Recipe { output: Decimal::ONE, lines: lines.to_vec() };
@@ -175,15 +177,19 @@ mod tests {
     }
 
     #[test]
-    fn half_a_unit_of_what_is_counted_whole_is_one_for_two() {
+    fn fractional_quantities_enlarge_the_run() {
         let parts = parts(&[("PRODUCT", 1), ("glue", 0), ("wire", 2)]);
         let made = |lines: &[Line]| make(lines, &parts, None).map(|version| needs(&version));
         assert_eq!(made(&[line("glue", "0.5"), line("wire", "1.25")]).ok(), Some((20, vec![1, 250])));
-        assert_eq!(made(&[line("glue", "3"), line("wire", "0.5")]).ok(), Some((10, vec![3, 50])), "nothing to enlarge");
+        assert_eq!(
+            made(&[line("glue", "3"), line("wire", "0.5")]).ok(),
+            Some((10, vec![3, 50])),
+            "the run size is unchanged"
+        );
         assert_eq!(made(&[line("glue", "0.125"), line("glue", "0.1")]).ok(), Some((400, vec![5, 4])));
         let large = api::Bom { output: 1 << 40, ..Default::default() };
-        let refused = make(&[line("glue", "0.000000000007")], &parts, Some(&large)).expect_err("no run is so large");
-        assert!(refused.to_string().contains("glue is counted in whole units"), "{refused}");
+        let error = make(&[line("glue", "0.000000000007")], &parts, Some(&large)).expect_err("the run size overflows");
+        assert!(error.to_string().contains("glue is counted in whole units"), "{error}");
     }
 
     #[test]
@@ -198,7 +204,7 @@ mod tests {
             ..Default::default()
         };
         let same = make(&[line("wood", "1")], &parts, Some(&before)).expect("a version");
-        assert!(is_the_same(&same, &before), "losses are no difference, nor is a run of ten");
+        assert!(is_the_same(&same, &before), "losses and run size are carried over");
         let changed = make(&[line("wood", "2"), line("glue", "0.05")], &parts, Some(&before));
         let changed = changed.expect("a version");
         assert_eq!(needs(&changed), (20, vec![40, 1]));

@@ -8,16 +8,16 @@ use crate::limits::FILE_BYTES_MAX;
 use crate::table::Table;
 use crate::{delimited, encoding, workbook};
 
-/// Says how a file is to be read where that does not follow from it.
+/// Settings for reading a file that cannot be inferred from its contents.
 #[derive(Debug, Clone, Default)]
 pub struct ReadOptions<'a> {
-    /// The code page of a text.
+    /// The encoding of a text file.
     pub encoding: Option<&'static encoding_rs::Encoding>,
-    /// The worksheet of a workbook.
+    /// The worksheet to read from a workbook.
     pub sheet: Option<&'a str>,
 }
 
-/// The bytes of a file.
+/// Reads a file, after checking its size.
 pub fn bytes(path: &Path) -> Result<Vec<u8>, ImportError> {
     let file = |source| ImportError::Io { path: path.to_owned(), source };
     if std::fs::metadata(path).map_err(file)?.len() > FILE_BYTES_MAX {
@@ -26,8 +26,9 @@ pub fn bytes(path: &Path) -> Result<Vec<u8>, ImportError> {
     std::fs::read(path).map_err(file)
 }
 
-/// The tables that a file can be: each worksheet, or the text by each separator. `fits` says how well one can be used,
-/// and the best is taken.
+/// Returns the table that `fits` accepts, with the value that `fits` returned for it. The candidates are a workbook's
+/// worksheets, or a text split by each separator. `fits` also returns a score, and the separator with the highest score
+/// wins.
 pub fn read<Use>(
     bytes: &[u8],
     reading: &ReadOptions<'_>,
@@ -43,19 +44,19 @@ pub fn read<Use>(
     Ok((table, used))
 }
 
-/// The one worksheet that can be used.
+/// Returns the only worksheet that `fits` accepts. Fails if there are none or several.
 fn sheet<Use>(
     sheets: Vec<Table>,
     fits: impl Fn(&Table) -> Result<(usize, Use), FileError>,
 ) -> Result<(Table, Use), FileError> {
-    let mut refused = FileError::Empty;
+    let mut first_error = FileError::Empty;
     let mut usable = Vec::new();
     for table in sheets {
         match fits(&table) {
             Ok((_, used)) => usable.push((table, used)),
-            // An empty worksheet explains nothing.
+            // Prefer the error of a non-empty worksheet.
             Err(FileError::Empty) => {}
-            Err(error) if refused == FileError::Empty => refused = error,
+            Err(error) if first_error == FileError::Empty => first_error = error,
             Err(_) => {}
         }
     }
@@ -63,5 +64,5 @@ fn sheet<Use>(
         let names: Vec<&str> = usable.iter().map(|(table, _)| table.sheet.as_str()).collect();
         return Err(FileError::Sheets(names.join(", ")));
     }
-    usable.pop().ok_or(refused)
+    usable.pop().ok_or(first_error)
 }

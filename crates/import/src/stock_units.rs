@@ -11,7 +11,7 @@ use crate::identity::Parts;
 use crate::known::LedgerState;
 use crate::units::Converter;
 
-/// Brings the quantities of items that the ledger has into the units that they are kept in there.
+/// Converts the catalogue's quantities in place. Fails if a unit is unknown or a conversion is not exact.
 pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) -> Result<(), ImportError> {
     let mut converters = BTreeMap::<&PartKey, _>::new();
     let from: Vec<(PartKey, String)> =
@@ -24,30 +24,31 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
         if units.stock.as_str().is_empty() && units.quantity("1", from, scale) == Err(UnitError::Unknown) {
             let (name, code) = (&catalogue.parts[key].name, &known.assets[&parts.ids[key]].code);
             return Err(ImportError::Invalid(format!(
-                "{name} is counted in {from} here, and in pieces or no unit before. `production item describe {code}` says \
-                 which it is: --unit {from} if that is one of it, --conversion {from}=12 if it is twelve; nothing was changed"
+                "{name} is counted in {from} here, but its item has no unit. Run `production item describe {code}` with \
+                 --unit {from} if that is its unit, or with --conversion {from}=12 if one {from} holds 12; \
+                 nothing was changed"
             )));
         }
         if !from.eq_ignore_ascii_case(units.stock.as_str()) {
             converters.insert(key, Converter { from, units, scale });
         }
     }
-    let refused = |name: &str, reason| ImportError::Invalid(format!("{name} {reason}; nothing was changed"));
+    let invalid = |name: &str, reason| ImportError::Invalid(format!("{name} {reason}; nothing was changed"));
     for (key, recipe) in &mut catalogue.boms {
         let Some(to) = converters.get(key) else { continue };
-        recipe.output = to.quantity(recipe.output).map_err(|reason| refused(&catalogue.parts[key].name, reason))?;
+        recipe.output = to.quantity(recipe.output).map_err(|reason| invalid(&catalogue.parts[key].name, reason))?;
     }
     for line in catalogue.boms.values_mut().flat_map(|recipe| &mut recipe.lines) {
         if let Some(to) = converters.get(&line.component) {
             to.need(&mut line.quantity, &mut line.loss)
-                .map_err(|reason| refused(&catalogue.parts[&line.component].name, reason))?;
+                .map_err(|reason| invalid(&catalogue.parts[&line.component].name, reason))?;
         }
     }
     for (key, part) in &mut catalogue.parts {
         let Some(to) = converters.get(key) else { continue };
-        to.price(part.cost).map_err(|reason| refused(&part.name, reason))?;
+        to.price(part.cost).map_err(|reason| invalid(&part.name, reason))?;
         for value in [&mut part.counted, &mut part.reorder_point].into_iter().flatten() {
-            *value = to.quantity(*value).map_err(|reason| refused(&part.name, reason))?;
+            *value = to.quantity(*value).map_err(|reason| invalid(&part.name, reason))?;
         }
         part.unit = to.units.stock.to_string();
     }

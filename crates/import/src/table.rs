@@ -1,20 +1,20 @@
-//! A file as rows of cells, whatever program saved it: text with any separator, or a workbook.
+//! Rows of cells: the common representation of text files and worksheets.
 
 use unicode_normalization::{UnicodeNormalization as _, is_nfc};
 
-/// What a cell says besides its text.
+/// The type of a cell's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Kind {
-    /// As it was typed: a number in it may have a point or a comma.
+    /// Text as typed. A number in it may use a decimal point or a decimal comma.
     #[default]
     Text,
-    /// A workbook's number, written with a point.
+    /// A numeric workbook cell, formatted with a decimal point.
     Number,
-    /// A workbook's day or time.
+    /// A date or time cell of a workbook.
     Date,
 }
 
-/// A cell, without spaces around it.
+/// A cell, with surrounding whitespace removed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Cell {
     pub text: String,
@@ -22,8 +22,8 @@ pub struct Cell {
 }
 
 impl Cell {
-    /// A text as people see it: line breaks and tabs are spaces, what cannot be seen is left out, and an accent is one
-    /// character with its letter, whatever system saved it.
+    /// Creates a text cell. Line breaks and tabs become spaces, invisible characters are removed, and the text is
+    /// normalized to Unicode NFC.
     pub fn text(raw: &str) -> Self {
         let shown = |letter: char| match letter {
             '\n' | '\r' | '\t' | '\u{a0}' => Some(' '),
@@ -37,7 +37,7 @@ impl Cell {
             raw.chars().filter_map(shown).collect::<String>().trim().to_owned()
         };
         let text = if is_nfc(&text) { text } else { text.nfc().collect() };
-        // Spreadsheets keep the zeroes of ="0012".
+        // Spreadsheets write ="0012" to preserve leading zeros.
         let kept = text.strip_prefix("=\"").and_then(|text| text.strip_suffix('"')).map(str::to_owned);
         Self { text: kept.unwrap_or(text), kind: Kind::Text }
     }
@@ -55,7 +55,7 @@ pub struct Row {
 }
 
 impl Row {
-    /// The cell in a column; an empty one behind the end of a short row.
+    /// Returns the cell in a column, or a blank cell if the row is too short.
     pub fn cell(&self, column: usize) -> &Cell {
         const BLANK: &Cell = &Cell { text: String::new(), kind: Kind::Text };
         self.cells.get(column).unwrap_or(BLANK)
@@ -66,14 +66,14 @@ impl Row {
     }
 }
 
-/// One way to read a file: a worksheet, or its text by one separator.
+/// A worksheet, or a text file split by one separator.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Table {
-    /// The worksheet, or nothing.
+    /// The worksheet's name; empty for a text file.
     pub sheet: String,
-    /// What stands between the fields of a text.
+    /// The field separator of a text file.
     pub separator: Option<char>,
-    /// Rows that have something, titles and header included.
+    /// The non-blank rows, including titles and the header.
     pub rows: Vec<Row>,
 }
 
@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cell_is_what_people_see() {
+    fn cell_text_is_normalized() {
         for (raw, text) in [
             (" BOLT ", "BOLT"),
             ("two\r\nlines", "two  lines"),

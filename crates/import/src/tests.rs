@@ -1,4 +1,4 @@
-//! Files as programs and people save them, read from their bytes up to what they say together.
+//! Tests that read realistic files, from their bytes to the merged catalogue.
 
 use std::io::{Cursor, Write as _};
 use std::path::Path;
@@ -11,24 +11,24 @@ use crate::headings::Kind;
 use crate::lists::{self, List, ListOptions};
 use crate::source::{self, ReadOptions};
 
-fn said(product: Option<&str>) -> ListOptions {
+fn options(product: Option<&str>) -> ListOptions {
     ListOptions { product: product.map(str::to_owned), decimal: None, currency: "USD".to_owned() }
 }
 
-fn list(bytes: &[u8], kind: Kind, said: &ListOptions) -> Result<List, FileError> {
+fn list(bytes: &[u8], kind: Kind, options: &ListOptions) -> Result<List, FileError> {
     let (table, columns) =
         source::read(bytes, &ReadOptions::default(), |table| Columns::find(table, kind, &Vec::new()))?;
-    lists::read(&table, &columns, said)
+    lists::read(&table, &columns, options)
 }
 
-/// What files of bills of materials and of stock say together.
+/// Reads and merges bills of materials and stock lists.
 fn catalogue(boms: &[&[u8]], stocks: &[&[u8]], product: Option<&str>) -> Catalogue {
-    let of = |kind| move |bytes: &&[u8]| (Path::new("file"), list(bytes, kind, &said(product)).expect("a list"));
+    let of = |kind| move |bytes: &&[u8]| (Path::new("file"), list(bytes, kind, &options(product)).expect("a list"));
     let lists = boms.iter().map(of(Kind::Bill)).chain(stocks.iter().map(of(Kind::Stock))).collect();
     merge(lists, product).expect("a catalogue")
 }
 
-/// Each bill of materials on a line: `PUMP = 2 Bearing + 1 Seal`.
+/// Formats each bill of materials as one line: `PUMP = 2 Bearing + 1 Seal`.
 fn bills(catalogue: &Catalogue) -> Vec<String> {
     let name = |key: &PartKey| catalogue.parts[key].name.clone();
     let bill = |(key, recipe): (&PartKey, &super::catalogue::Recipe)| {
@@ -45,7 +45,7 @@ fn read(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn boards_are_read_as_their_programs_list_them() {
+fn eda_exports_are_read() {
     for (program, text, bill) in [
         (
             "KiCad",
@@ -91,7 +91,7 @@ fn boards_are_read_as_their_programs_list_them() {
 }
 
 #[test]
-fn machines_are_read_with_their_assemblies() {
+fn nested_cad_lists_are_read() {
     let tree = "ITEM NO.,PART NUMBER,DESCRIPTION,QTY.\n1,ARM,,2\n1.1,TUBE,,1\n1.2,BEARING,,4\n2,BOLT,,8\n";
     assert_eq!(read(tree), ["ARM = 1 TUBE + 4 BEARING", "BOARD = 2 ARM + 8 BOLT"]);
     let levels = "Level,Part,Qty\n0,ROBOT,1\n1,ARM,2\n2,TUBE,1\n1,BOLT,8\n";
@@ -99,21 +99,17 @@ fn machines_are_read_with_their_assemblies() {
     let onshape = "Item,Quantity,Part number,Description,Name\n1,4,,,Screw M4 x 15\n2,1,1516-4008,,Standoff\n3,2,,,Screw M4 x 15\n";
     assert_eq!(read(onshape), ["BOARD = 6 Screw M4 x 15 + 1 Standoff"]);
     let freecad = "Index,Name,File Name,Quantity\n1,Frame,frame,1\n1.1,Rail,rail,4\n";
-    assert_eq!(
-        bills(&catalogue(&[freecad.as_bytes()], &[], None)),
-        ["Frame = 4 Rail"],
-        "the one on top is the product"
-    );
-    let refused = |text: &str| list(text.as_bytes(), Kind::Bill, &said(Some("X"))).expect_err(text).to_string();
-    assert!(refused("Item,Part number,Qty\n1,A,1\n1.1,B,1\n1.1,C,1\n").contains("1.1 of 1.10"));
-    assert!(refused("Item,Part number,Qty\n1,A,1\n,B,1\n").contains("number the parts of an assembly"));
-    assert!(refused("Item,Part number,Qty\n1,A,1\n2.1,B,1\n").contains("stands below 2, which is not there"));
-    let nameless = list(b"Part,Qty\nA,1\n", Kind::Bill, &said(None));
+    assert_eq!(bills(&catalogue(&[freecad.as_bytes()], &[], None)), ["Frame = 4 Rail"], "the root is the product");
+    let error = |text: &str| list(text.as_bytes(), Kind::Bill, &options(Some("X"))).expect_err(text).to_string();
+    assert!(error("Item,Part number,Qty\n1,A,1\n1.1,B,1\n1.1,C,1\n").contains("1.10 into 1.1"));
+    assert!(error("Item,Part number,Qty\n1,A,1\n,B,1\n").contains("number the parts of an assembly"));
+    assert!(error("Item,Part number,Qty\n1,A,1\n2.1,B,1\n").contains("item 2, is missing"));
+    let nameless = list(b"Part,Qty\nA,1\n", Kind::Bill, &options(None));
     assert_eq!(nameless, Err(FileError::NoProduct));
 }
 
 #[test]
-fn templates_of_erp_systems_name_an_assembly_once() {
+fn erp_exports_with_continuation_rows_are_read() {
     let odoo = "product_tmpl_id,code,type,product_qty,bom_line_ids/product_id,bom_line_ids/product_qty,bom_line_ids/product_uom_id\n\
                 Pump,P-1,normal,10,[B-6308] Bearing,20,Units\n,,,,Oil,1.5,l\nKit,K,phantom,1,Pump,1,Units\n";
     let both = catalogue(&[odoo.as_bytes()], &[], None);
@@ -129,12 +125,12 @@ fn templates_of_erp_systems_name_an_assembly_once() {
     let erpnext = "ID,Item,Quantity,Item Code (Items),Qty (Items),UOM (Items),Rate (Items)\nBOM-1,PUMP,1,SEAL,2,Nos,1.20\n,,,OIL,0.5,Litre,\n";
     assert_eq!(read(erpnext), ["PUMP = 2 SEAL + 0.5 OIL"]);
     let twice = "Product,Quantity,BoM Lines/Component,BoM Lines/Quantity\nPump,1,Seal,2\n,,Oil,1\nPump,1,Seal,3\n";
-    let refused = list(twice.as_bytes(), Kind::Bill, &said(None)).expect_err("which one?").to_string();
-    assert!(refused.contains("line 4") && refused.contains("a second bill of materials"), "{refused}");
+    let error = list(twice.as_bytes(), Kind::Bill, &options(None)).expect_err("the input is ambiguous").to_string();
+    assert!(error.contains("line 4") && error.contains("a second bill of materials"), "{error}");
 }
 
 #[test]
-fn an_inventree_lists_what_stands_twice_once_and_says_what_is_lost() {
+fn inventree_rows_are_deduplicated_and_keep_their_losses() {
     let new = "Assembly,Component,Reference,Quantity,Optional,Consumable,Setup quantity,Attrition,Rounding multiple,ID,Component.Ipn,Component.Name,BOM Level,Total Quantity\n\
                1,2,,2.0,False,False,0.0,0.0,,11,A-2,Arm,1,2\n2,3,,4.0,False,False,2.0,5.0,10.0,12,A-3,Screw,2,8\n\
                1,4,,1.0,False,False,0.0,0.0,,13,A-4,Leg,1,1\n4,2,,1.0,False,False,0.0,0.0,,14,A-2,Arm,2,1\n2,3,,4.0,False,False,2.0,5.0,10.0,12,A-3,Screw,3,4\n";
@@ -165,21 +161,21 @@ fn an_inventree_lists_what_stands_twice_once_and_says_what_is_lost() {
 }
 
 #[test]
-fn a_list_that_a_person_keeps_is_read_with_all_that_stands_around_it() {
+fn titles_and_totals_in_manual_lists_are_skipped() {
     let text = "Stückliste Lampe;;;\n;;;\nTeil;Menge;Einheit;Preis\nBlech, 2 mm;0,25;m²;18,00 €\nSchraube;1.200;Stk;0,05 €\nSchraube;2;Stk;0,05 €\n;;;\nSumme;1.202,25;;\n";
     let (western, _, _) = encoding_rs::WINDOWS_1252.encode(text);
-    let mut euro = said(Some("Lampe"));
+    let mut euro = options(Some("Lampe"));
     euro.currency = "EUR".to_owned();
     let list = list(&western, Kind::Bill, &euro).expect("a list");
-    assert_eq!(list.notes, ["line 8 is a sum and was left out"]);
+    assert_eq!(list.notes, ["line 8 is a total and was skipped"]);
     let lamp = merge(vec![(Path::new("lampe.csv"), list)], None).expect("a catalogue");
     assert_eq!(bills(&lamp), ["Lampe = 0.25 Blech, 2 mm + 1202 Schraube"]);
-    let dollars = super::tests::list(&western, Kind::Bill, &said(Some("Lampe"))).expect_err("another currency");
+    let dollars = super::tests::list(&western, Kind::Bill, &options(Some("Lampe"))).expect_err("another currency");
     assert!(dollars.to_string().contains("--currency EUR"), "{dollars}");
 }
 
 #[test]
-fn stock_is_known_by_anything_that_a_part_is_called() {
+fn stock_rows_match_by_number_or_name() {
     let bom = "Part number,Name,Qty\nS-1,Steel plate,1\n,Shade,2\n";
     let stock = "Article;On hand;Minimum stock\nS-1;5;1\nSHADE;2,5;0\nSteel plate;3;1\nBrush;1;0\n";
     let both = catalogue(&[bom.as_bytes()], &[stock.as_bytes()], Some("LAMP"));
@@ -187,11 +183,11 @@ fn stock_is_known_by_anything_that_a_part_is_called() {
         both.parts.values().filter_map(|part| Some(format!("{} {}", part.counted?, part.name))).collect();
     assert_eq!(counted, ["1 Brush", "2.5 Shade", "8 Steel plate"]);
     assert_eq!(both.parts.values().filter(|part| part.only_in_stock.is_some()).count(), 1);
-    assert_eq!(both.notes, ["line 3: SHADE was taken for Shade"]);
+    assert_eq!(both.notes, ["line 3: SHADE was matched to Shade"]);
 }
 
 #[test]
-fn numbers_of_an_inventree_are_parts_of_their_own_whatever_they_are_called() {
+fn inventree_ids_identify_parts_regardless_of_name() {
     let bom = "parent_id,parent,child_id,child,qty,optional,consumable,reference\n1,Table,2,Leg,4,False,False,\n";
     let stock = "part_id,part,qty,minimum_stock\n2,Leg,7,0\n3,Leg,5,0\n";
     let both = catalogue(&[bom.as_bytes()], &[stock.as_bytes()], None);
@@ -208,7 +204,7 @@ fn numbers_of_an_inventree_are_parts_of_their_own_whatever_they_are_called() {
     }
 }
 
-/// A workbook of worksheets of rows; a text that begins with `=` is a number.
+/// Builds an XLSX workbook. A cell that starts with `=` is numeric.
 fn workbook(sheets: &[(&str, &[&[&str]])]) -> Vec<u8> {
     const MAIN: &str = "http://schemas.openxmlformats.org/spreadsheetml/2006/main";
     const RELATIONS: &str = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
@@ -253,33 +249,37 @@ fn a_workbook_is_read_from_the_sheet_that_has_parts() {
     let door = catalogue(&[&book], &[], Some("DOOR"));
     assert_eq!(bills(&door), ["DOOR = 0.3 24059601"]);
     let two = workbook(&[("Left", parts), ("Right", parts)]);
-    let refused = list(&two, Kind::Bill, &said(Some("DOOR"))).expect_err("which one?");
-    assert_eq!(refused, FileError::Sheets("Left, Right".to_owned()));
+    let error = list(&two, Kind::Bill, &options(Some("DOOR"))).expect_err("the input is ambiguous");
+    assert_eq!(error, FileError::Sheets("Left, Right".to_owned()));
     let reading = ReadOptions { sheet: Some("Right"), ..ReadOptions::default() };
     let right = source::read(&two, &reading, |table| Columns::find(table, Kind::Bill, &Vec::new())).expect("a sheet");
     assert_eq!(right.0.sheet, "Right");
     assert!(
-        list(b"PK\x03\x04 and no workbook", Kind::Bill, &said(None))
+        list(b"PK\x03\x04 and no workbook", Kind::Bill, &options(None))
             .is_err_and(|error| matches!(error, FileError::Workbook(_)))
     );
 }
 
 #[test]
-fn lists_that_contradict_each_other_are_refused() {
+fn conflicting_lists_are_errors() {
     let gather = |boms: &[&str]| {
         let lists = boms
             .iter()
-            .map(|text| (Path::new("file"), list(text.as_bytes(), Kind::Bill, &said(Some("X"))).expect("a list")));
+            .map(|text| (Path::new("file"), list(text.as_bytes(), Kind::Bill, &options(Some("X"))).expect("a list")));
         merge(lists.collect(), None).map(|catalogue| bills(&catalogue)).map_err(|error| error.to_string())
     };
     let (one, other) = ("Assembly,Part,Qty\nARM,TUBE,1\n", "Assembly,Part,Qty\nLEG,ARM,1\nARM,TUBE,1\n");
-    assert_eq!(gather(&[one, other]), Ok(vec!["ARM = 1 TUBE".to_owned(), "LEG = 1 ARM".to_owned()]), "stands in both");
+    assert_eq!(
+        gather(&[one, other]),
+        Ok(vec!["ARM = 1 TUBE".to_owned(), "LEG = 1 ARM".to_owned()]),
+        "a repeated assembly is allowed"
+    );
     let changed = "Assembly,Part,Qty\nARM,TUBE,2\n";
-    assert!(gather(&[one, changed]).is_err_and(|error| error.contains("another bill of materials of ARM")));
+    assert!(gather(&[one, changed]).is_err_and(|error| error.contains("conflicting bill of materials for ARM")));
     let prices = "Part,Qty,Price\nA,1,2.00\nA,1,3.00\n";
-    assert!(gather(&[prices]).is_err_and(|error| error.contains("line 3: A costs 3 here, and 2 before")));
+    assert!(gather(&[prices]).is_err_and(|error| error.contains("line 3: A costs 3 here but 2 in")));
     let units = "Part,Qty,Unit\nA,1,m\nA,20,cm\n";
     assert!(gather(&[units]).is_ok(), "they convert");
     let units = "Part,Qty,Unit\nA,1,m\nA,20,kg\n";
-    assert!(gather(&[units]).is_err_and(|error| error.contains("counted in kg here, and in m before")));
+    assert!(gather(&[units]).is_err_and(|error| error.contains("counted in kg here but in m elsewhere")));
 }

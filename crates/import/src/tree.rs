@@ -1,5 +1,5 @@
-//! Lists of parts that stand below each other: by item numbers (1, 1.1, 1.2) or by levels (1, 2, 2). What a part needs
-//! is counted for one of it, as CAD programs do.
+//! Indented parts lists, nested by item number (1, 1.1, 1.2) or by level (1, 2, 2). As in CAD programs, a quantity is
+//! per one unit of the parent.
 
 use std::collections::BTreeMap;
 
@@ -9,10 +9,10 @@ use crate::headings::Field;
 use crate::naming::PartName;
 use crate::table::Row;
 
-/// Assemblies with what they need. The one without a name is what the whole list makes.
+/// Assemblies with their components. The assembly without a name is the product of the whole list.
 pub type Assemblies<T> = Vec<(Option<PartName>, Vec<T>)>;
 
-/// What each assembly of a list needs.
+/// Groups the entries of a list by their parent assembly.
 pub fn assemblies<T>(
     columns: &Columns,
     entries: Vec<(&Row, T)>,
@@ -25,15 +25,15 @@ pub fn assemblies<T>(
     for (need, parent) in entries.into_iter().zip(parents(columns, &rows)?) {
         needs.entry(parent).or_default().push(need);
     }
-    // One part above all others is the product itself, unless another is named.
+    // A single top-level part is the product itself, unless the user named another product.
     let top = needs.get(&None).map_or(0, Vec::len);
     if top == 1 && needs.len() > 1 && !has_product {
         needs.remove(&None);
     }
-    Ok(needs.into_iter().map(|(parent, needs)| (parent.map(|place| names[place].clone()), needs)).collect())
+    Ok(needs.into_iter().map(|(parent, needs)| (parent.map(|index| names[index].clone()), needs)).collect())
 }
 
-/// The place of the row that each one stands below.
+/// Returns the index of each row's parent row.
 fn parents(columns: &Columns, rows: &[&Row]) -> Result<Vec<Option<usize>>, FileError> {
     let item = |row: &Row| columns.cell(row, Field::ItemNumber).text.trim_end_matches('.').to_owned();
     let level = |row: &Row| columns.cell(row, Field::Level).text.trim_start_matches('.').to_owned();
@@ -45,29 +45,29 @@ fn parents(columns: &Columns, rows: &[&Row]) -> Result<Vec<Option<usize>>, FileE
     }
     let unnumbered = rows.iter().find(|row| item(row).is_empty());
     if let Some(row) = unnumbered.filter(|_| rows.iter().any(|row| !item(row).is_empty())) {
-        // Some programs do not number the parts of an assembly, and move their names to the right.
+        // Some programs indent the parts of an assembly instead of numbering them.
         let reason =
-            "is empty, and other lines have one: number the parts of an assembly 1.1, 1.2, or remove the column";
+            "is empty but other rows are numbered: number the parts of an assembly 1.1, 1.2, or remove the column";
         return Err(columns.invalid(row, Field::ItemNumber, reason));
     }
     Ok(vec![None; rows.len()])
 }
 
 fn by_items(columns: &Columns, rows: &[&Row], item: impl Fn(&Row) -> String) -> Result<Vec<Option<usize>>, FileError> {
-    let mut places: BTreeMap<String, usize> = BTreeMap::new();
+    let mut indexes: BTreeMap<String, usize> = BTreeMap::new();
     let mut parents = Vec::with_capacity(rows.len());
-    for (place, row) in rows.iter().enumerate() {
+    for (index, row) in rows.iter().enumerate() {
         let item = item(row);
         let wrong = |reason: String| columns.invalid(row, Field::ItemNumber, reason);
         let parent = match item.rsplit_once('.') {
             None => None,
             Some((above, _)) => {
-                let parent = places.get(above).copied();
-                Some(parent.ok_or_else(|| wrong(format!("{item} stands below {above}, which is not there")))?)
+                let parent = indexes.get(above).copied();
+                Some(parent.ok_or_else(|| wrong(format!("the parent of item {item}, item {above}, is missing")))?)
             }
         };
-        if places.insert(item.clone(), place).is_some() {
-            let reason = format!("{item:?} stands twice; a spreadsheet makes 1.1 of 1.10 unless it is text");
+        if indexes.insert(item.clone(), index).is_some() {
+            let reason = format!("{item:?} is a duplicate; spreadsheets turn 1.10 into 1.1 unless the cell is text");
             return Err(wrong(reason));
         }
         parents.push(parent);
@@ -80,11 +80,11 @@ fn by_levels(
     rows: &[&Row],
     level: impl Fn(&Row) -> String,
 ) -> Result<Vec<Option<usize>>, FileError> {
-    // The way from the top to the entry before, with the level of each.
+    // The path from the root to the previous row, as pairs of level and row index.
     let mut above: Vec<(u32, usize)> = Vec::new();
     let mut parents = Vec::with_capacity(rows.len());
     let mut highest = None;
-    for (place, row) in rows.iter().enumerate() {
+    for (index, row) in rows.iter().enumerate() {
         let text = level(row);
         let wrong = |reason: String| columns.invalid(row, Field::Level, reason);
         let level: u32 = text.parse().map_err(|_| wrong(format!("{text:?} is not a level")))?;
@@ -93,26 +93,26 @@ fn by_levels(
         }
         let expected = above.last().map_or(*highest.get_or_insert(level), |(other, _)| other + 1);
         if level != expected {
-            return Err(wrong(format!("{level} stands where {expected} was expected")));
+            return Err(wrong(format!("found level {level}, expected {expected}")));
         }
-        parents.push(above.last().map(|(_, place)| *place));
-        above.push((level, place));
+        parents.push(above.last().map(|(_, index)| *index));
+        above.push((level, index));
     }
     Ok(parents)
 }
 
-/// How many parts a list of places names: `C1, C2` and `C1-C4`; `None` when it names none.
+/// Counts the reference designators in a list such as `C1, C2` or `C1-C4`. Returns `None` if there are none.
 pub fn designators(text: &str) -> Option<u64> {
     let text = text.replace(" - ", "-");
-    let places = text.split([',', ';', ' ']).filter(|place| !place.is_empty());
-    let count: u64 = places.map(range).sum();
+    let designators = text.split([',', ';', ' ']).filter(|it| !it.is_empty());
+    let count: u64 = designators.map(range).sum();
     (count > 0).then_some(count)
 }
 
 fn range(text: &str) -> u64 {
-    let split = |place: &str| {
-        let digits = place.trim_start_matches(|letter: char| !letter.is_ascii_digit()).len();
-        let (letters, number) = place.split_at(place.len() - digits);
+    let split = |name: &str| {
+        let digits = name.trim_start_matches(|letter: char| !letter.is_ascii_digit()).len();
+        let (letters, number) = name.split_at(name.len() - digits);
         number.parse::<u64>().ok().map(|number| (letters.to_owned(), number))
     };
     let ends = text.split_once('-').and_then(|(first, last)| split(first).zip(split(last)));
@@ -127,7 +127,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn places_are_counted_with_their_ranges() {
+    fn designator_ranges_are_counted() {
         for (text, count) in [
             ("C1", Some(1)),
             ("C1, C2,C3", Some(3)),

@@ -1,4 +1,4 @@
-//! Quantities of one part in several units: grams in a bill of materials, kilograms in the stock list, boxes in the ledger.
+//! Converts a part's quantities between units, such as grams in a bill of materials and kilograms in a stock list.
 
 use counterfoil_client::amounts;
 use counterfoil_core::command::Units;
@@ -8,10 +8,10 @@ use counterfoil_core::types::UnitName;
 use crate::lists::Loss;
 use crate::numbers::Decimal;
 
-/// Decimal places that a quantity may get by being converted, before its asset has any.
+/// The maximum number of decimal places of a converted quantity when the part's scale is not known yet.
 const PLACES: u8 = 6;
 
-/// The way from the unit of a row to the one that its part is kept in.
+/// A conversion from a row's unit to its part's stock unit.
 pub struct Converter<'a> {
     pub from: &'a str,
     pub units: Units,
@@ -19,7 +19,8 @@ pub struct Converter<'a> {
 }
 
 impl<'a> Converter<'a> {
-    /// To the unit in which the files name a part first; `None` where there is nothing to convert.
+    /// Returns a converter to `to`, the first unit that the files use for the part, or `None` if no conversion is
+    /// needed.
     pub fn to_first(from: &'a str, to: &str) -> Option<Self> {
         let differs = !from.is_empty() && !to.is_empty() && !from.eq_ignore_ascii_case(to);
         differs.then(|| Self {
@@ -29,28 +30,30 @@ impl<'a> Converter<'a> {
         })
     }
 
-    /// A quantity in that unit, or why there is none.
+    /// Converts a quantity, or returns the reason why it cannot be converted.
     pub fn quantity(&self, value: Decimal) -> Result<Decimal, String> {
         let (from, to) = (self.from, self.kept_in());
         let converted = self.units.quantity(&value.to_string(), from, self.scale).and_then(|quantity| {
             Decimal::read(&amounts::format(quantity.0, self.scale.into())).map_err(UnitError::Number)
         });
         converted.map_err(|error| match error {
-            UnitError::Unknown => format!("is counted in {from} here, and in {to} before"),
+            UnitError::Unknown => {
+                format!("is counted in {from} here but in {to} elsewhere, and there is no conversion")
+            }
             UnitError::Inexact => format!("is counted in {to}, with too few decimal places for {value} {from}"),
             UnitError::Number(error) => format!("has {value} {from}: {error}"),
         })
     }
 
-    /// Refuses a price: nothing says which of the two units it is for.
+    /// Fails if there is a price, because it could be per either unit.
     pub fn price(&self, price: Option<Decimal>) -> Result<(), String> {
         let (from, to) = (self.from, self.kept_in());
         price.map_or(Ok(()), |price| {
-            Err(format!("costs {price}, which can be for one {from} or one {to}: write its row in {to}"))
+            Err(format!("costs {price}, which could be per {from} or per {to}: use {to} in this row"))
         })
     }
 
-    /// What an assembly needs, with its losses.
+    /// Converts a component's quantity and losses in place.
     pub fn need(&self, quantity: &mut Decimal, loss: &mut Option<Loss>) -> Result<(), String> {
         let losses = loss.iter_mut().flat_map(|loss| [&mut loss.set_up, &mut loss.multiple]);
         losses.chain([quantity]).try_for_each(|value| self.quantity(*value).map(|converted| *value = converted))

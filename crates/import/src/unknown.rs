@@ -1,4 +1,4 @@
-//! Parts of a list of stock that nothing is made of: a name that was typed otherwise, or a row that is no part at all.
+//! Handles stock rows that match no known part. Such a row is often a misspelled name, or not a part at all.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,22 +8,23 @@ use crate::error::ImportError;
 use crate::identity::{Parts, is_made};
 use crate::known::LedgerState;
 
-/// How many are named in a message.
+/// The maximum number of parts listed in an error message.
 const LISTED_MAX: usize = 10;
 
-/// What to do with them.
+/// How to handle stock rows that match no bill of materials and no item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UnknownParts {
-    /// They are new parts
+    /// Create them as new parts.
     Add,
-    /// They are left out
+    /// Ignore them.
     Skip,
 }
 
-/// Finds what the ledger has under nearly the same name, and asks about the rest.
+/// Matches unknown stock rows to existing assets with similar codes, and applies `choice` to the rest. Without a
+/// choice, remaining unknown parts are an error.
 ///
-/// Numbers of an `InvenTree` are no names that can be typed wrongly, and a list of which nothing is known brings its parts
-/// along: neither is asked about.
+/// Two cases need no choice: `InvenTree` ids, which cannot be misspelled, and a stock-only import in which every part
+/// is new.
 pub fn settle(
     catalogue: &mut Catalogue,
     parts: &mut Parts,
@@ -54,38 +55,36 @@ pub fn settle(
         let asset = &known.assets[&asset_id];
         parts.ids.insert(key.clone(), asset_id);
         parts.scales.insert(key.clone(), asset.scale);
-        catalogue.notes.push(format!("{} of the stock was taken for {}", part.name, asset.code));
+        catalogue.notes.push(format!("{} in the stock list was matched to {}", part.name, asset.code));
         false
     });
     let brings_its_parts = catalogue.boms.is_empty() && unmatched.len() == listed.len();
     match choice {
         None if unmatched.is_empty() || brings_its_parts => {}
-        None => return Err(ask(catalogue, &unmatched)),
+        None => return Err(choice_required(catalogue, &unmatched)),
         Some(UnknownParts::Add) => {}
         Some(UnknownParts::Skip) => {
             for key in &unmatched {
                 catalogue.parts.remove(key);
             }
-            catalogue
-                .notes
-                .push(format!("{} parts of the stock that nothing is made of were left out", unmatched.len()));
+            catalogue.notes.push(format!("skipped {} unknown parts in the stock list", unmatched.len()));
         }
     }
     Ok(())
 }
 
-fn ask(catalogue: &Catalogue, unmatched: &[PartKey]) -> ImportError {
-    let told = |key: &PartKey| {
+fn choice_required(catalogue: &Catalogue, unmatched: &[PartKey]) -> ImportError {
+    let describe = |key: &PartKey| {
         let part = &catalogue.parts[key];
         format!("{} (line {})", part.name, part.only_in_stock.unwrap_or_default())
     };
-    let mut names: Vec<String> = unmatched.iter().take(LISTED_MAX).map(told).collect();
+    let mut names: Vec<String> = unmatched.iter().take(LISTED_MAX).map(describe).collect();
     if unmatched.len() > LISTED_MAX {
         names.push(format!("{} more", unmatched.len() - LISTED_MAX));
     }
     let reason = format!(
-        "no bill of materials and no item knows these parts of the stock: {}. \"add\" takes them as new parts, \"skip\" \
-         leaves them out",
+        "these parts in the stock list match no bill of materials or item: {}. Use \"add\" to create them, or \"skip\" \
+         to ignore them",
         names.join(", ")
     );
     ImportError::InvalidOption { option: "--unknown-parts", reason }

@@ -1,4 +1,4 @@
-//! The worksheets of a workbook, as XLSX, XLS or ODS.
+//! Reads the worksheets of an XLSX, XLS or ODS workbook.
 
 use std::collections::BTreeMap;
 use std::io::Cursor;
@@ -10,14 +10,14 @@ use crate::limits::{CELLS_MAX, COLUMNS_MAX, ROWS_MAX};
 use crate::numbers;
 use crate::table::{Cell, Kind, Row, Table};
 
-/// What the files of a workbook may take when they are unpacked.
+/// The maximum total uncompressed size of a workbook.
 const UNPACKED_BYTES_MAX: u64 = 1 << 30;
-/// How ZIP files begin, and with them XLSX and ODS; and how XLS does.
+/// The magic numbers of ZIP (used by XLSX and ODS) and of XLS.
 const BEGINNINGS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"];
-/// Digits of a number that spreadsheets show. Those behind come from counting in binary.
+/// The number of significant digits that spreadsheets display. Further digits are binary rounding noise.
 const DISPLAY_DIGITS: usize = 15;
 
-/// Whether these are the bytes of a workbook.
+/// Returns whether the bytes start with a workbook's magic number.
 pub fn is_workbook(bytes: &[u8]) -> bool {
     BEGINNINGS.iter().any(|beginning| bytes.starts_with(beginning))
 }
@@ -26,11 +26,11 @@ fn wrong(error: impl std::fmt::Display) -> FileError {
     FileError::Workbook(error.to_string())
 }
 
-/// The worksheet of this name, or all that people see.
+/// Reads the named worksheet, or all visible worksheets.
 pub fn sheets(bytes: &[u8], wanted: Option<&str>) -> Result<Vec<Table>, FileError> {
     if bytes.starts_with(BEGINNINGS[0]) {
         let mut packed = zip::ZipArchive::new(Cursor::new(bytes)).map_err(wrong)?;
-        let sizes = (0..packed.len()).map(|place| packed.by_index_raw(place).map(|file| file.size()));
+        let sizes = (0..packed.len()).map(|index| packed.by_index_raw(index).map(|file| file.size()));
         if sizes.sum::<Result<u64, _>>().map_err(wrong)? > UNPACKED_BYTES_MAX {
             return Err(FileError::TooLarge);
         }
@@ -52,7 +52,7 @@ fn open(bytes: &[u8]) -> Result<Sheets<Cursor<&[u8]>>, FileError> {
     if !bytes.starts_with(BEGINNINGS[0]) {
         return Xls::new(Cursor::new(bytes)).map(Sheets::Xls).map_err(wrong);
     }
-    // XLSX is what most have, so that its error is the one that helps.
+    // Report the XLSX error, because XLSX is the most common format.
     let other = |error| calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(|_| wrong(error));
     Xlsx::new(Cursor::new(bytes)).map(Sheets::Xlsx).or_else(other)
 }
@@ -60,7 +60,7 @@ fn open(bytes: &[u8]) -> Result<Sheets<Cursor<&[u8]>>, FileError> {
 fn sheet(book: &mut Sheets<Cursor<&[u8]>>, name: String) -> Result<Table, FileError> {
     let mut cells = Cells::default();
     if let Sheets::Xlsx(book) = book {
-        // Cell by cell: a word that somebody left in the last corner would make a table of billions.
+        // Read cell by cell, because one stray cell in a far corner would make a dense range of billions of cells.
         let mut reader = book.worksheet_cells_reader(&name).map_err(wrong)?;
         while let Some(cell) = reader.next_cell().map_err(wrong)? {
             let (row, column) = cell.get_position();
@@ -77,14 +77,14 @@ fn sheet(book: &mut Sheets<Cursor<&[u8]>>, name: String) -> Result<Table, FileEr
         let range = book.worksheet_range(&name).map_err(wrong)?;
         let (first_row, first_column) = range.start().unwrap_or_default();
         for (row, column, value) in range.used_cells() {
-            let place = |first: u32, place: usize| first.saturating_add(u32::try_from(place).unwrap_or(u32::MAX));
-            cells.add(place(first_row, row), place(first_column, column), read(value))?;
+            let index = |first: u32, index: usize| first.saturating_add(u32::try_from(index).unwrap_or(u32::MAX));
+            cells.add(index(first_row, row), index(first_column, column), read(value))?;
         }
     }
     Ok(Table { sheet: name, separator: None, rows: cells.rows() })
 }
 
-/// What there is of a worksheet, by row.
+/// The non-blank cells of a worksheet, by row.
 #[derive(Debug, Default)]
 struct Cells {
     rows: BTreeMap<u32, Vec<Cell>>,
@@ -126,7 +126,7 @@ fn read(value: &Data) -> Cell {
     }
 }
 
-/// A number as a spreadsheet shows it: 0.3, and not 0.30000000000000004.
+/// Formats a number as a spreadsheet displays it: 0.3, not 0.30000000000000004.
 fn shown(number: f64) -> String {
     let written = format!("{number:.*e}", DISPLAY_DIGITS - 1);
     numbers::without_exponent(&written).unwrap_or(written)
@@ -137,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_what_a_spreadsheet_shows() {
+    fn numbers_are_rounded_to_display_precision() {
         for (number, text) in
             [(0.1 + 0.2, "0.3"), (12.0, "12"), (-2.5, "-2.5"), (24_059_601.0, "24059601"), (1.1e-5, "0.000011")]
         {
