@@ -1,9 +1,9 @@
-"""Reads every event of the ledger into a table of pandas, and sums up what moved.
+"""Loads every ledger event into pandas data frames and sums the postings by account and asset.
 
     pip install pandas
     python events_to_pandas.py 127.0.0.1:7401
 
-Amounts stay exact: the columns hold decimals. To keep a table up to date, go on at `next_sequence`, not at the first event.
+The columns hold decimals, so amounts stay exact. To update a data frame incrementally, resume from `next_sequence`.
 """
 
 from __future__ import annotations

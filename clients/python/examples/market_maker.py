@@ -1,9 +1,9 @@
-"""Keeps a bid and an offer around the last price of a market, and moves both when it trades.
+"""Quotes a bid and an ask around a market's last price, and requotes whenever one of them trades.
 
     python market_maker.py 127.0.0.1:7401 --account 1001 --market AAPL/USD --price 187.20 --seconds 60
 
-It hears of trades by a stream, sends its orders through one session, and takes all of them back at the end. When the leader
-dies, both go on with the next one: no order is lost, and none is placed twice.
+The program follows a trade stream, sends its orders through one session, and cancels them on exit. If the leader fails, the
+stream and the session fail over to the new leader: no order is lost or placed twice.
 """
 
 from __future__ import annotations
@@ -17,31 +17,31 @@ from counterfoil import AsyncClient, AsyncSession
 from counterfoil.messages import Market, MassCancel, NewOrder, Side
 
 SIZE = Decimal(10)
-# How far from the price it quotes, in ticks.
-AWAY = 5
+# Distance of each quote from the price, in ticks.
+OFFSET_TICKS = 5
 
 
 async def quote(session: AsyncSession, account_id: int, market: Market, price: Decimal) -> int:
-    """Takes back what is open, and offers anew. Returns the event from which on its orders trade.
+    """Cancels the open orders and places new quotes. Returns the sequence from which to watch for their trades.
 
-    Nothing has to be waited for in between: a session keeps the order of its commands.
+    The commands are pipelined: a session preserves their order, so there is no need to wait between them.
     """
     cancelled = await session.send(MassCancel(account_id=account_id, market_id=market.market_id))
-    answers = []
-    for side, away in ((Side.BUY, -AWAY), (Side.SELL, AWAY)):
+    pending = []
+    for side, offset in ((Side.BUY, -OFFSET_TICKS), (Side.SELL, OFFSET_TICKS)):
         order = NewOrder(
             account_id=account_id,
             market_id=market.market_id,
             side=side,
             quantity=SIZE,
-            limit_price=price + away * market.tick,
+            limit_price=price + offset * market.tick,
             post_only=True,
         )
-        answers.append((order, await session.send(order)))
-    for order, answer in answers:
-        result = await answer
-        told = result.rejection or "open"
-        print(f"{order.side.name.lower():4} {order.quantity} at {order.limit_price}: {told}", flush=True)
+        pending.append((order, await session.send(order)))
+    for order, future in pending:
+        result = await future
+        status = result.rejection or "open"
+        print(f"{order.side.name.lower():4} {order.quantity} at {order.limit_price}: {status}", flush=True)
     position = (await cancelled).position
     assert position is not None
     return position.sequence
@@ -58,7 +58,7 @@ async def make_market(client: AsyncClient, account_id: int, symbol: str, price: 
                     await quote(session, account_id, market, trade.price)
         finally:
             result = await client.execute(MassCancel(account_id=account_id, market_id=market.market_id))
-            print(f"took back {result.cancelled_count} orders")
+            print(f"cancelled {result.cancelled_count} orders")
 
 
 async def main() -> None:
@@ -66,12 +66,12 @@ async def main() -> None:
     parser.add_argument("endpoints")
     parser.add_argument("--account", type=int, default=1001)
     parser.add_argument("--market", default="AAPL/USD")
-    parser.add_argument("--price", type=Decimal, default=Decimal("187.20"), help="where to begin on a market without trades")
+    parser.add_argument("--price", type=Decimal, default=Decimal("187.20"), help="initial price if the market has no trades")
     parser.add_argument("--seconds", type=float, default=60)
-    given = parser.parse_args()
-    async with AsyncClient(given.endpoints) as client:
+    arguments = parser.parse_args()
+    async with AsyncClient(arguments.endpoints) as client:
         with suppress(asyncio.TimeoutError):
-            await asyncio.wait_for(make_market(client, given.account, given.market, given.price), given.seconds)
+            await asyncio.wait_for(make_market(client, arguments.account, arguments.market, arguments.price), arguments.seconds)
 
 
 if __name__ == "__main__":

@@ -1,10 +1,10 @@
-"""A payment service: authorises a payment, then captures it in whole or in part, or gives it back.
+"""A payment service that authorises a payment, then captures it in full or in part, or cancels it.
 
     python payments.py 127.0.0.1:7401
 
-An authorised payment is a pending transfer: the money stays where it is, and nobody else can have it. What the service means to
-do it first writes down, with the command's id. So it can die at any moment: when it comes back it sends everything again that
-has no result, and each of it takes effect once.
+An authorised payment is a pending transfer: the funds stay in the payer's account but are reserved. The service records each
+step and its command id in a local database before sending the command. It can therefore crash at any time: on restart it
+retries every step that has no result, and each step takes effect exactly once.
 """
 
 from __future__ import annotations
@@ -18,8 +18,8 @@ from counterfoil import Client, Command, CommandRejected, new_id
 from counterfoil.messages import CommandBody, PostPending, Transfer, VoidPending
 
 USD = 1
-# Who does not capture a payment within a week has lost it.
-HELD_FOR = 7 * 24 * 3600
+# An authorisation expires unless it is captured within a week.
+HOLD_SECONDS = 7 * 24 * 3600
 
 
 class Payments:
@@ -37,21 +37,21 @@ class Payments:
         return payment
 
     def capture(self, payment: bytes, amount: Decimal) -> None:
-        """Pays so much of it; the rest is the payer's again."""
+        """Pays `amount` to the payee and releases the rest of the reservation."""
         self._do(new_id(), payment, "capture", amount=amount)
 
     def cancel(self, payment: bytes) -> None:
-        """Gives all of it back."""
+        """Releases the whole reservation."""
         self._do(new_id(), payment, "cancel")
 
     def resume(self) -> int:
-        """After a crash: finishes what was begun. Returns how much there was to do."""
+        """Completes the steps that a crash interrupted. Returns their number."""
         unfinished = self.journal.execute(
             "SELECT id, payment, kind, payer, payee, amount FROM step WHERE done IS NULL ORDER BY id"
         )
         steps = unfinished.fetchall()
         for step in steps:
-            # Who asked for it is gone; the journal says why it was refused.
+            # The original caller is no longer waiting. `_send` records the rejection in the database.
             with suppress(CommandRejected):
                 self._send(*step)
         return len(steps)
@@ -64,8 +64,8 @@ class Payments:
     def _send(self, step: bytes, payment: bytes, kind: str, payer: int, payee: int, amount: str) -> None:
         body: CommandBody
         if kind == "authorise":
-            # The same id has to say the same, also after a crash: the time is that of the id.
-            expires_at = (int.from_bytes(payment[:6], "big") // 1000 + HELD_FOR) * 1_000_000_000
+            # A retry must have the same content, even after a crash, so derive the expiry from the id's timestamp.
+            expires_at = (int.from_bytes(payment[:6], "big") // 1000 + HOLD_SECONDS) * 1_000_000_000
             body = Transfer(
                 debit_account_id=payer,
                 credit_account_id=payee,
@@ -80,8 +80,8 @@ class Payments:
             body = VoidPending(transfer_id=payment)
         try:
             self.ledger.execute(Command(body, step))
-        except CommandRejected as refused:
-            self.journal.execute("UPDATE step SET done = ? WHERE id = ?", (refused.rejection.name, step))
+        except CommandRejected as rejected:
+            self.journal.execute("UPDATE step SET done = ? WHERE id = ?", (rejected.rejection.name, step))
             raise
         self.journal.execute("UPDATE step SET done = 'yes' WHERE id = ?", (step,))
 
@@ -96,14 +96,14 @@ def main() -> None:
         transfer = ledger.get_transfer(transfer_id=order)
         print(f"captured {transfer.posted_amount}: {transfer.state.name.lower()}")
 
-        regretted = payments.authorise(payer=1001, payee=1002, amount=Decimal("25.50"))
-        payments.cancel(regretted)
-        print(f"cancelled: {ledger.get_transfer(transfer_id=regretted).state.name.lower()}")
+        abandoned = payments.authorise(payer=1001, payee=1002, amount=Decimal("25.50"))
+        payments.cancel(abandoned)
+        print(f"cancelled: {ledger.get_transfer(transfer_id=abandoned).state.name.lower()}")
 
         try:
             payments.authorise(payer=1001, payee=1002, amount=Decimal("1e12"))
-        except CommandRejected as refused:
-            print(f"declined: {refused.rejection.name}")
+        except CommandRejected as rejected:
+            print(f"declined: {rejected.rejection.name}")
 
 
 if __name__ == "__main__":

@@ -1,9 +1,9 @@
-"""A clerk of a small works: takes goods in, makes a shelf of them, counts what is there.
+"""Inventory management for a small workshop: receives materials, builds shelves from them, and counts the stock.
 
     python stock_clerk.py 127.0.0.1:7401
 
-Materials are assets, and stock is the balances of a plant's locations. Quantities are decimals by the asset's scale: boards
-come in tenths of a metre, screws in pieces.
+Materials are assets, and stock is the balance of a plant's locations. Quantities are decimals with the asset's scale: boards
+are counted in tenths of a metre, and screws in pieces.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ PLANT, STORE, PRODUCTION, SCRAP, ADJUSTMENT, SUPPLIER = 5, 520, 530, 531, 532, 5
 
 
 def set_up(ledger: Client) -> None:
-    """The plant, its goods, and what a shelf is made of."""
+    """Creates the plant, its items and the bill of materials for a shelf."""
     ledger.execute(CreateAsset(asset_id=BOARD, code="BOARD", scale=1, kind=AssetKind.MATERIAL))
     ledger.execute(CreateAsset(asset_id=SCREW, code="SCREW", scale=0, kind=AssetKind.MATERIAL))
     ledger.execute(CreateAsset(asset_id=SHELF, code="SHELF", scale=0, kind=AssetKind.PRODUCT))
@@ -81,7 +81,7 @@ def main() -> None:
         ledger.execute(ReleaseWorkOrder(work_order_id=created.work_order_id))
         show(ledger, "released an order of 10 shelves")
         ledger.execute(CompleteWorkOrder(work_order_id=created.work_order_id, good=9, scrap=1))
-        show(ledger, "made 9, spoilt 1")
+        show(ledger, "completed 9, scrapped 1")
 
         ledger.execute(CountStock(location_id=STORE, asset_id=SCREW, counted=118, reason="COUNT"))
         show(ledger, "counted the screws")

@@ -13,7 +13,7 @@ import counterfoil
 
 @pytest.fixture
 def fake_node() -> Iterator[Callable[[], FakeNode]]:
-    """Starts nodes that say what a test wants."""
+    """Returns a function that starts a fake node with scripted responses."""
     nodes: list[FakeNode] = []
 
     def start() -> FakeNode:
@@ -27,17 +27,17 @@ def fake_node() -> Iterator[Callable[[], FakeNode]]:
 
 @pytest.fixture(scope="session")
 def binary() -> str:
-    """The counterfoil program."""
+    """Returns the path of the counterfoil binary."""
     binary = os.environ.get("COUNTERFOIL_BINARY", "")
     if not Path(binary).is_file():
-        told = f"COUNTERFOIL_BINARY is {binary!r}: it has to name the counterfoil program, such as target/debug/counterfoil"
-        pytest.fail(told, pytrace=False)
+        message = f"COUNTERFOIL_BINARY is {binary!r}: set it to the counterfoil binary, such as target/debug/counterfoil"
+        pytest.fail(message, pytrace=False)
     return binary
 
 
 @pytest.fixture(scope="session")
 def cluster(binary: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[DevCluster]:
-    """A cluster of three nodes with the demo's data."""
+    """Starts a three-node cluster with the demo data."""
     with DevCluster(binary, tmp_path_factory.mktemp("cluster") / "data") as cluster:
         yield cluster
 

@@ -1,4 +1,4 @@
-"""A cluster by `counterfoil dev`, whose nodes can be killed: each is started again after half a second."""
+"""Runs a cluster with `counterfoil dev`, which restarts a killed node after half a second."""
 
 from __future__ import annotations
 
@@ -16,22 +16,22 @@ _NODE = re.compile(r"^node (\d+): pid (\d+),", re.MULTILINE)
 
 
 class DevCluster:
-    def __init__(self, binary: str, folder: Path, port: int = PORTS, *, secure: bool = False) -> None:
-        self._output = folder.with_suffix(".out")
+    def __init__(self, binary: str, directory: Path, port: int = PORTS, *, secure: bool = False) -> None:
+        self._output = directory.with_suffix(".out")
         with self._output.open("w") as output:
-            command = [binary, "dev", "--dir", str(folder), "--port", str(port), *(["--secure"] if secure else [])]
+            command = [binary, "dev", "--dir", str(directory), "--port", str(port), *(["--secure"] if secure else [])]
             self._process = subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT)
         self.endpoints = ""
 
     def __enter__(self) -> DevCluster:
         until = time.monotonic() + _READY_WITHIN
         while not self.endpoints:
-            ready = re.search(r"^ready: (\S+)$", self.told(), re.MULTILINE)
+            ready = re.search(r"^ready: (\S+)$", self.output(), re.MULTILINE)
             if ready:
                 self.endpoints = ready[1]
             elif self._process.poll() is not None or time.monotonic() > until:
                 self.__exit__()
-                raise RuntimeError(f"the cluster did not start:\n{self.told()}")
+                raise RuntimeError(f"the cluster did not start:\n{self.output()}")
             else:
                 time.sleep(0.05)
         return self
@@ -40,11 +40,11 @@ class DevCluster:
         self._process.terminate()
         self._process.wait(30)
 
-    def told(self) -> str:
-        """What `dev` has said."""
+    def output(self) -> str:
+        """Returns the output of `dev` so far."""
         return self._output.read_text()
 
     def kill(self, node_id: int) -> None:
-        """Kills a node as a crash would."""
-        pids = {int(node): int(pid) for node, pid in _NODE.findall(self.told())}
+        """Simulates a crash by sending SIGKILL to a node."""
+        pids = {int(node): int(pid) for node, pid in _NODE.findall(self.output())}
         os.kill(pids[node_id], signal.SIGKILL)

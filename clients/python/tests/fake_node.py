@@ -1,4 +1,4 @@
-"""A node that says what a test wants it to say."""
+"""A fake node with scripted responses."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ import grpc
 from counterfoil.error_details_pb2 import BadRequest, ErrorInfo, Status
 from counterfoil.v1 import cluster_pb2, cluster_pb2_grpc, commands_pb2, commands_pb2_grpc, queries_pb2, queries_pb2_grpc
 
-# Clusters take fifty ports from this one on, and those 100 and 300 above them; single nodes take the next fifty.
+# Clusters use 50 ports from this one, and the same ranges at offsets 100 and 300. Single nodes use the next 50.
 PORTS = int(os.environ.get("COUNTERFOIL_TEST_PORTS", "27000"))
 free_ports = itertools.count(PORTS + 50)
 
 LEDGER = "0123456789abcdef"
 
 
-class Refuse(Exception):
-    """A refusal as nodes give it."""
+class NodeError(Exception):
+    """A gRPC error with the same details that a real node attaches."""
 
     def __init__(self, status: grpc.StatusCode, reason: str, message: str = "no", *, field: str = "", leader: str = "") -> None:
         super().__init__(reason)
@@ -35,7 +35,7 @@ class Refuse(Exception):
             details.details.add(type_url="type.googleapis.com/google.rpc.BadRequest", value=bad.SerializeToString())
         self.metadata = (("grpc-status-details-bin", details.SerializeToString()),)
 
-    def tell(self, context: grpc.ServicerContext) -> None:
+    def send(self, context: grpc.ServicerContext) -> None:
         context.set_trailing_metadata(self.metadata)
         context.abort(self.status, self.message)
 
@@ -47,22 +47,22 @@ def accept(command: commands_pb2.Command) -> commands_pb2.CommandResult:
 class FakeNode(
     commands_pb2_grpc.CommandServiceServicer, queries_pb2_grpc.QueryServiceServicer, cluster_pb2_grpc.ClusterServiceServicer
 ):
-    """Answers `submit` and `session` by what a test puts there, and knows one asset of two places, and one market."""
+    """Delegates to the `submit` and `session` handlers that a test sets. Every asset is USD with two decimal places."""
 
     def __init__(self) -> None:
         self.submit: Callable[[Any], list[Any]] = lambda request: [accept(command) for command in request.commands]
-        self.session: Callable[[Iterator[Any]], Iterator[Any]] = self.answer_all
+        self.session: Callable[[Iterator[Any]], Iterator[Any]] = self.respond_to_all
         self.leader = ""
         self.ledgers: list[str] = []
         self.port = next(free_ports)
         self.endpoint = f"127.0.0.1:{self.port}"
-        # Ends handlers that are to be silent.
+        # Set on shutdown, to release handlers that block to simulate an unresponsive node.
         self.is_over = threading.Event()
         self._server = grpc.server(ThreadPoolExecutor(16), options=[("grpc.so_reuseport", 0)])
         commands_pb2_grpc.add_CommandServiceServicer_to_server(self, self._server)
         queries_pb2_grpc.add_QueryServiceServicer_to_server(self, self._server)
         cluster_pb2_grpc.add_ClusterServiceServicer_to_server(self, self._server)
-        assert self._server.add_insecure_port(self.endpoint), f"port {self.port} is taken: see COUNTERFOIL_TEST_PORTS"
+        assert self._server.add_insecure_port(self.endpoint), f"port {self.port} is in use: set COUNTERFOIL_TEST_PORTS"
         self._server.start()
 
     def stop(self) -> None:
@@ -78,8 +78,8 @@ class FakeNode(
     def Submit(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
         try:
             results = self.submit(request)
-        except Refuse as refusal:
-            refusal.tell(context)
+        except NodeError as refusal:
+            refusal.send(context)
         self._greet(context)
         return commands_pb2.SubmitResponse(results=results)
 
@@ -88,9 +88,9 @@ class FakeNode(
         yield from self.session(requests)
 
     @staticmethod
-    def answer_all(requests: Iterator[Any]) -> Iterator[Any]:
+    def respond_to_all(requests: Iterator[Any]) -> Iterator[Any]:
         for request in requests:
-            yield answer(request)
+            yield respond(request)
 
     def GetStatus(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
         return cluster_pb2.GetStatusResponse(leader_endpoint=self.leader)
@@ -99,8 +99,8 @@ class FakeNode(
         return queries_pb2.GetAssetResponse(asset=queries_pb2.Asset(asset_id=request.asset_id, code="USD", scale=2))
 
 
-def answer(request: Any) -> Any:
-    """The answer of a session that carries out everything."""
+def respond(request: Any) -> Any:
+    """Returns a session response that accepts every command."""
     results = [accept(command) for command in request.commands]
     return commands_pb2.SessionResponse(request_number=request.request_number, results=results)
 

@@ -8,7 +8,7 @@ from counterfoil.amounts import exact, from_units, to_units
 from counterfoil.messages import NewOrder, Transfer
 
 
-def test_an_amount_is_what_it_is_in_smallest_units() -> None:
+def test_amounts_convert_to_and_from_smallest_units() -> None:
     assert to_units(Decimal("187.23"), 2) == 18723
     assert to_units(Decimal("187.230"), 2) == 18723
     assert to_units(Decimal("1e3"), 0) == 1000
@@ -23,26 +23,26 @@ def test_the_callers_context_does_not_round() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "told"), [("1.005", "2 decimal places"), ("1e-9", "2 decimal places"), ("1e99999", "more than")]
+    ("text", "expected"), [("1.005", "2 decimal places"), ("1e-9", "2 decimal places"), ("1e99999", "too large")]
 )
-def test_what_is_not_exact_is_refused(text: str, told: str) -> None:
-    with pytest.raises(ValueError, match=told):
+def test_unrepresentable_amounts_raise(text: str, expected: str) -> None:
+    with pytest.raises(ValueError, match=expected):
         to_units(Decimal(text), 2, "Transfer.amount")
 
 
-def test_floats_are_refused_where_they_are_given() -> None:
-    with pytest.raises(TypeError, match=r"Transfer\.amount is the float 0\.1, which is not exact: give Decimal\('0\.1'\)"):
+def test_floats_raise_on_assignment() -> None:
+    with pytest.raises(TypeError, match=r"Transfer\.amount cannot be the float 0\.1, .*: use Decimal\('0\.1'\)"):
         Transfer(amount=0.1)  # type: ignore[arg-type]
     with pytest.raises(TypeError, match=r"NewOrder\.limit_price"):
         NewOrder(limit_price=187.23)  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize("bad", ["", "x", "nan", "inf", Decimal("nan")])
-def test_what_is_no_number_is_refused(bad: str) -> None:
+def test_non_numbers_raise(bad: str) -> None:
     with pytest.raises(ValueError, match="number"):
         exact(bad)
 
 
-def test_a_field_takes_text_and_whole_numbers_and_gives_decimals() -> None:
+def test_amount_fields_convert_strings_and_integers_to_decimals() -> None:
     order = NewOrder(quantity=10, limit_price="187.23")
     assert (order.quantity, order.limit_price, order.worst_price) == (Decimal(10), Decimal("187.23"), None)

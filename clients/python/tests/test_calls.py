@@ -1,4 +1,4 @@
-"""How a call finds its answer, with nodes that say what the test wants."""
+"""Retries, failover and errors of unary calls, tested with fake nodes."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 
 import grpc
 import pytest
-from fake_node import LEDGER, FakeNode, Refuse, accept
+from fake_node import LEDGER, FakeNode, NodeError, accept
 
 from counterfoil import Client, Command, CommandRejected, NoAnswer, Options, RequestRefused, Tls
 from counterfoil.messages import Rejection, Transfer
@@ -19,14 +19,14 @@ Start = Callable[[], FakeNode]
 TRANSFER = Transfer(debit_account_id=1, credit_account_id=2, asset_id=1, amount=1)
 
 
-def test_a_lost_answer_is_asked_for_under_the_same_id(fake_node: Start) -> None:
+def test_retries_keep_the_command_id(fake_node: Start) -> None:
     node = fake_node()
     seen: list[bytes] = []
 
     def lose_two(request: Any) -> list[Any]:
         seen.append(request.SerializeToString())
         if len(seen) < 3:
-            raise Refuse(grpc.StatusCode.UNAVAILABLE, "SHUTTING_DOWN")
+            raise NodeError(grpc.StatusCode.UNAVAILABLE, "SHUTTING_DOWN")
         return [accept(command) for command in request.commands]
 
     node.submit = lose_two
@@ -37,20 +37,20 @@ def test_a_lost_answer_is_asked_for_under_the_same_id(fake_node: Start) -> None:
     assert len(set(seen)) == 1
 
 
-def test_the_leader_that_a_node_names_is_asked(fake_node: Start) -> None:
+def test_the_client_follows_a_leader_hint(fake_node: Start) -> None:
     follower, leader = fake_node(), fake_node()
 
     def refuse(_: Any) -> list[Any]:
-        raise Refuse(grpc.StatusCode.UNAVAILABLE, "NOT_LEADER", leader=f"http://{leader.endpoint}")
+        raise NodeError(grpc.StatusCode.UNAVAILABLE, "NOT_LEADER", leader=f"http://{leader.endpoint}")
 
     follower.submit = refuse
     with Client(follower.endpoint) as client:
         client.execute(TRANSFER)
         assert client._core.nodes.current().endpoint == leader.endpoint
-    assert leader.ledgers == [""], "a refusal does not say which ledger it is"
+    assert leader.ledgers == [""], "an error response does not carry the ledger id"
 
 
-def test_the_ledger_is_named_once_it_is_known(fake_node: Start) -> None:
+def test_requests_carry_the_ledger_id_once_it_is_known(fake_node: Start) -> None:
     node = fake_node()
     with Client(node.endpoint) as client:
         client.execute(TRANSFER)
@@ -58,7 +58,7 @@ def test_the_ledger_is_named_once_it_is_known(fake_node: Start) -> None:
     assert node.ledgers == ["", LEDGER]
 
 
-def test_another_node_is_asked_beside_one_that_is_silent(fake_node: Start) -> None:
+def test_a_request_to_an_unresponsive_node_is_hedged(fake_node: Start) -> None:
     silent, other = fake_node(), fake_node()
     silent.submit = lambda _: [silent.is_over.wait()]
     with Client([silent.endpoint, other.endpoint], options=Options(attempt=0.2)) as client:
@@ -67,13 +67,13 @@ def test_another_node_is_asked_beside_one_that_is_silent(fake_node: Start) -> No
         assert 0.2 <= time.monotonic() - began < 2
 
 
-def test_a_request_that_is_wrong_is_not_sent_again(fake_node: Start) -> None:
+def test_an_invalid_request_is_not_retried(fake_node: Start) -> None:
     node = fake_node()
     count = itertools.count()
 
     def refuse(_: Any) -> list[Any]:
         next(count)
-        raise Refuse(grpc.StatusCode.INVALID_ARGUMENT, "OUT_OF_RANGE", "is zero", field="commands[0].transfer.amount")
+        raise NodeError(grpc.StatusCode.INVALID_ARGUMENT, "OUT_OF_RANGE", "is zero", field="commands[0].transfer.amount")
 
     node.submit = refuse
     with Client(node.endpoint) as client, pytest.raises(RequestRefused) as refused:
@@ -84,7 +84,7 @@ def test_a_request_that_is_wrong_is_not_sent_again(fake_node: Start) -> None:
     assert next(count) == 1
 
 
-def test_what_the_ledger_refuses_is_raised_for_one_command_and_told_for_many(fake_node: Start) -> None:
+def test_execute_raises_rejections_and_submit_returns_them(fake_node: Start) -> None:
     node = fake_node()
     refused = commands_pb2.CommandResult(rejection=types_pb2.REJECTION_INSUFFICIENT_AVAILABLE)
     node.submit = lambda request: [refused for _ in request.commands]
@@ -96,11 +96,11 @@ def test_what_the_ledger_refuses_is_raised_for_one_command_and_told_for_many(fak
         assert [result.rejection for result in results] == [Rejection.INSUFFICIENT_AVAILABLE] * 2
 
 
-def test_no_answer_says_why_and_has_the_commands(fake_node: Start) -> None:
+def test_a_timeout_reports_the_last_error_and_the_commands(fake_node: Start) -> None:
     node = fake_node()
 
     def refuse(_: Any) -> list[Any]:
-        raise Refuse(grpc.StatusCode.UNAVAILABLE, "NO_MAJORITY", "no majority can be reached")
+        raise NodeError(grpc.StatusCode.UNAVAILABLE, "NO_MAJORITY", "no majority can be reached")
 
     node.submit = refuse
     with Client(node.endpoint, options=Options(deadline=0.5)) as client, pytest.raises(NoAnswer) as missing:
@@ -115,6 +115,6 @@ def test_an_endpoint_has_a_host_and_a_port(bad: str) -> None:
         Client(bad)
 
 
-def test_a_missing_certificate_is_told_at_once() -> None:
+def test_a_missing_certificate_raises_immediately() -> None:
     with pytest.raises(FileNotFoundError, match=r"no-such\.pem"):
         Client(tls=Tls(ca="no-such.pem", certificate="no-such.pem", key="no-such.pem"))

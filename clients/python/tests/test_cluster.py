@@ -1,4 +1,4 @@
-"""The client against a cluster of three nodes."""
+"""Tests of the client against a three-node cluster."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def test_another_client_can_change_and_cancel_an_order(cluster: DevCluster, clie
         assert result.cancelled == 9
 
 
-def test_a_command_that_comes_twice_is_carried_out_once(client: Client) -> None:
+def test_a_duplicate_command_is_executed_once(client: Client) -> None:
     command = Command(Transfer(debit_account_id=ANNE, credit_account_id=BOB, asset_id=USD, amount="0.01"))
     first, second = client.execute(command), client.execute(command)
     assert (first.duplicate, second.duplicate) == (False, True)
@@ -97,7 +97,7 @@ def test_a_transfer_in_two_phases(cluster: DevCluster, client: Client) -> None:
     client.execute(held)
     assert client.get_transfer(transfer_id=held.id).state is TransferState.PENDING
     with Client(cluster.endpoints) as other:
-        # It has to ask what the transfer moves.
+        # This client has not seen the transfer, so it must look up the asset.
         other.execute(PostPending(transfer_id=held.id, amount="79.90"))
     ended = client.get_transfer(transfer_id=held.id)
     assert (ended.state, ended.posted_amount) == (TransferState.POSTED, Decimal("79.90"))
@@ -106,14 +106,14 @@ def test_a_transfer_in_two_phases(cluster: DevCluster, client: Client) -> None:
     assert late.value.rejection is Rejection.TRANSFER_NOT_PENDING
 
 
-def test_a_chain_is_carried_out_whole_or_not_at_all(client: Client) -> None:
+def test_a_chain_is_atomic(client: Client) -> None:
     small = Transfer(debit_account_id=ANNE, credit_account_id=BOB, asset_id=USD, amount=1)
     large = Transfer(debit_account_id=BOB, credit_account_id=ANNE, asset_id=USD, amount="1e12")
     results = client.submit(chain([small, large]))
     assert [result.rejection for result in results] == [Rejection.LINKED_CHAIN_FAILED, Rejection.INSUFFICIENT_AVAILABLE]
 
 
-def test_lists_are_paged_by_themselves(client: Client) -> None:
+def test_lists_paginate_automatically(client: Client) -> None:
     moved = [Transfer(debit_account_id=ANNE, credit_account_id=BOB, asset_id=USD, amount="0.01") for _ in range(25)]
     newest = client.submit(moved)[-1].position
     assert newest is not None
@@ -124,12 +124,12 @@ def test_lists_are_paged_by_themselves(client: Client) -> None:
     assert {balance.asset_id for balance in client.list_balances(account_id=BOB)} == {1, 2, 3}
 
 
-def test_what_is_wrong_is_told_with_its_field(client: Client) -> None:
+def test_validation_errors_name_the_field(client: Client) -> None:
     with pytest.raises(RequestRefused) as wrong:
         client.execute(Transfer(debit_account_id=ANNE, asset_id=USD, amount=1))
     assert (wrong.value.status, wrong.value.reason) == (grpc.StatusCode.INVALID_ARGUMENT, "MISSING")
     assert wrong.value.field == "commands[0].transfer.credit_account_id"
-    with pytest.raises(ValueError, match=r"Transfer\.amount is 0\.001, and its asset has 2 decimal places"):
+    with pytest.raises(ValueError, match=r"Transfer\.amount is 0\.001, but its asset allows only 2 decimal places"):
         client.execute(Transfer(debit_account_id=ANNE, credit_account_id=BOB, asset_id=USD, amount="0.001"))
     with pytest.raises(RequestRefused, match="NOT_FOUND"):
         client.execute(Transfer(debit_account_id=ANNE, credit_account_id=BOB, asset_id=999, amount=1))
@@ -168,7 +168,7 @@ def test_books_follow_the_market(cluster: DevCluster) -> None:
     asyncio.run(asyncio.wait_for(follow(), 20))
 
 
-def test_streams_go_on_when_their_node_dies(cluster: DevCluster) -> None:
+def test_streams_resume_after_a_node_failure(cluster: DevCluster) -> None:
     async def follow() -> None:
         async with AsyncClient(cluster.endpoints) as client:
             began = (await client.execute(order(ANNE, Side.BUY, 1, "50"))).position
@@ -179,8 +179,8 @@ def test_streams_go_on_when_their_node_dies(cluster: DevCluster) -> None:
             seen = [(await anext(records)).command_id]
             assert (await anext(book)).bids[0].price == 50
 
-            asked = client._core.nodes.current().endpoint
-            cluster.kill(cluster.endpoints.split(",").index(asked) + 1)
+            endpoint = client._core.nodes.current().endpoint
+            cluster.kill(cluster.endpoints.split(",").index(endpoint) + 1)
             commands = [Command(order(account, side, 1, "49")) for account, side in ((ANNE, Side.BUY), (BOB, Side.SELL))]
             for command in commands:
                 await client.execute(command)
@@ -194,14 +194,14 @@ def test_streams_go_on_when_their_node_dies(cluster: DevCluster) -> None:
     asyncio.run(asyncio.wait_for(follow(), 30))
 
 
-def test_the_api_as_it_is_can_be_asked_too(client: Client) -> None:
-    answer = client.stubs.query.GetMarket(queries_pb2.GetMarketRequest(symbol="AAPL/USD"))
-    assert (answer.market.tick, client.get_market(symbol="AAPL/USD").tick) == (1, Decimal("0.01"))
+def test_stubs_expose_the_raw_api(client: Client) -> None:
+    response = client.stubs.query.GetMarket(queries_pb2.GetMarketRequest(symbol="AAPL/USD"))
+    assert (response.market.tick, client.get_market(symbol="AAPL/USD").tick) == (1, Decimal("0.01"))
     with pytest.raises(NotImplementedError, match="StreamBook"):
         client.stubs.market_data.StreamBook(None)
 
 
-def test_cluster_and_backups_answer(client: Client) -> None:
+def test_cluster_and_backup_calls(client: Client) -> None:
     status = client.get_status()
     assert len(status.members) == 3
     assert client.get_backup_status().target == ""
@@ -215,13 +215,13 @@ def test_nothing_is_lost_when_the_leader_dies(cluster: DevCluster, client: Clien
     records = iter(client.watch(from_sequence=client.get_status().sequence + 1))
     with client.session() as session:
         results = []
-        for place in range(2000):
+        for index in range(2000):
             results.append(session.send(Command(cent, new_id())))
-            if place == 1000:
+            if index == 1000:
                 results[500].result(10)
                 cluster.kill(client.get_status().leader_id)
         assert not any(result.result(30).rejection for result in results)
     after = next(balance.posted for balance in client.list_balances(account_id=BOB) if balance.asset_id == USD)
     assert after - before == 20
-    told = [next(records).command_id for _ in results]
-    assert told == [result.result().id for result in results]
+    streamed = [next(records).command_id for _ in results]
+    assert streamed == [result.result().id for result in results]

@@ -9,7 +9,7 @@ from google.protobuf.descriptor import FieldDescriptor
 
 from counterfoil import Command, messages
 from counterfoil.codec import Codec, Scope
-from counterfoil.facts import Facts, Unknown
+from counterfoil.facts import Facts, MissingFact
 from counterfoil.messages import CommandResult, LotRule, NewOrder, OrderReference, PostPending, ReplaceOrder, Side, Transfer
 from counterfoil.scales import AMOUNTS
 from counterfoil.v1 import (
@@ -49,26 +49,26 @@ MODULES = [
     types_pb2,
     value_queries_pb2,
 ]
-# Whole numbers of 64 bits that are no amounts. A fine cost stays as it is on the wire, in millionths.
+# 64-bit integer fields that are not amounts. `fine_cost` keeps its wire unit, millionths.
 NO_AMOUNT = re.compile(
     r"(_ids?|sequence|_at|time|_ms|_us|_seconds|_count|_index|index|term|bytes|number"
     r"|^copies_.*|^log_syncs|fine_cost)$"
 )
 COUNTS = {"Repair.count", "Repair.entries", "GetBackupStatusResponse.backups", "Candle.trades", "TimesWithin.count"}
-# What a node carries is counted, too.
+# The load metrics of a node are not amounts either.
 NO_AMOUNTS_OF = "Load."
 
 
 @pytest.fixture
 def codec() -> Codec:
-    """A codec that knows USD (1) of two places, a share (2), and their market (1)."""
+    """Returns a codec that knows USD (asset 1, scale 2), a share (asset 2) and their market (1)."""
     facts = Facts()
     for kind, key, fact in [("scale", 1, 2), ("scale", 2, 0), ("base", 1, 2), ("quote", 1, 1)]:
         facts.learn(kind, key, fact)
     return Codec(facts)
 
 
-def test_every_amount_of_the_api_is_known_as_one() -> None:
+def test_the_scales_table_covers_every_amount_field() -> None:
     messages = [message for module in MODULES for message in module.DESCRIPTOR.message_types_by_name.values()]
     fields = [field for message in messages for field in message.fields]
     long = {FieldDescriptor.TYPE_INT64, FieldDescriptor.TYPE_UINT64, FieldDescriptor.TYPE_SINT64}
@@ -76,7 +76,7 @@ def test_every_amount_of_the_api_is_known_as_one() -> None:
     names = {f"{field.containing_type.name}.{field.name}" for field in fields if field.type in long}
     others = {name for name in names - amounts if not name.startswith(NO_AMOUNTS_OF)}
     assert {name for name in others if not NO_AMOUNT.search(name.split(".")[1])} == COUNTS
-    assert not amounts - names, "fields that the API does not have"
+    assert not amounts - names, "the table lists fields that are not in the API"
 
 
 def test_a_command_is_written_in_smallest_units(codec: Codec) -> None:
@@ -89,52 +89,52 @@ def test_a_command_is_written_in_smallest_units(codec: Codec) -> None:
     )
     reference = OrderReference(client_order_id=command.id)
     replaced = codec.encode_command(Command(ReplaceOrder(account_id=7, order=reference, quantity=5, limit_price="187.20")))
-    assert replaced.replace_order.limit_price == 18720, "the market is that of the order"
+    assert replaced.replace_order.limit_price == 18720, "the scale comes from the original order's market"
 
 
-def test_what_is_not_known_is_asked_for(codec: Codec) -> None:
-    with pytest.raises(Unknown) as unknown:
+def test_an_uncached_fact_raises_missing_fact(codec: Codec) -> None:
+    with pytest.raises(MissingFact) as unknown:
         codec.encode_command(Command(Transfer(asset_id=9, amount=1)))
     assert (unknown.value.kind, unknown.value.key) == ("scale", 9)
-    with pytest.raises(Unknown) as unknown:
+    with pytest.raises(MissingFact) as unknown:
         codec.encode_command(Command(PostPending(transfer_id=b"t" * 16, amount=1)))
     assert (unknown.value.kind, unknown.value.key) == ("asset", b"t" * 16)
 
 
-def test_an_amount_of_nothing_is_refused(codec: Codec) -> None:
+def test_an_amount_without_an_asset_raises(codec: Codec) -> None:
     with pytest.raises(ValueError, match="asset_id is missing"):
         codec.encode_command(Command(Transfer(amount=1)))
 
 
 @pytest.mark.parametrize(
-    ("wrong", "told"),
+    ("wrong", "expected"),
     [
         (Transfer(asset_id=1, amount=-1), r"Transfer\.amount cannot be -1:"),
         (Transfer(asset_id=1, debit_account_id="7"), r"Transfer\.debit_account_id cannot be 7"),  # type: ignore[arg-type]
         (NewOrder(market_id=1, side="buy"), r"NewOrder\.side cannot be buy"),  # type: ignore[arg-type]
-        (ReplaceOrder(order=5), "5 is given where OrderReference is expected"),  # type: ignore[arg-type]
-        (5, "5 is no command"),
+        (ReplaceOrder(order=5), "expected OrderReference, got 5"),  # type: ignore[arg-type]
+        (5, "5 is not a command"),
     ],
 )
-def test_what_cannot_be_sent_is_named(codec: Codec, wrong: messages.CommandBody, told: str) -> None:
-    with pytest.raises((TypeError, ValueError), match=told):
+def test_encoding_errors_name_the_invalid_value(codec: Codec, wrong: messages.CommandBody, expected: str) -> None:
+    with pytest.raises((TypeError, ValueError), match=expected):
         codec.encode_command(Command(wrong))
 
 
-def test_an_id_that_another_command_has_teaches_nothing(codec: Codec) -> None:
+def test_facts_of_a_reused_id_are_discarded(codec: Codec) -> None:
     command = codec.encode_command(Command(Transfer(asset_id=1, amount=1), b"t" * 16))
     codec.decode_result(command, commands_pb2.CommandResult(rejection=types_pb2.REJECTION_ID_REUSED))
-    with pytest.raises(Unknown):
+    with pytest.raises(MissingFact):
         codec.encode_command(Command(PostPending(transfer_id=b"t" * 16, amount=1)))
 
 
-def test_zero_that_is_given_is_another_thing_than_nothing(codec: Codec) -> None:
+def test_explicit_zero_differs_from_unset(codec: Codec) -> None:
     fixed = SimpleNamespace(asset_id=1)
     assert codec.encode(LotRule(fixed=0), production_pb2.LotRule.DESCRIPTOR, Scope(fixed)).HasField("fixed")
     assert not codec.encode(LotRule(), production_pb2.LotRule.DESCRIPTOR, Scope(fixed)).HasField("fixed")
 
 
-def test_an_answer_is_read_in_whole_units(codec: Codec) -> None:
+def test_results_are_decoded_in_whole_units(codec: Codec) -> None:
     command = codec.encode_command(Command(NewOrder(account_id=7, market_id=1, quantity=1)))
     order = commands_pb2.OrderResult(order_id=5, status=types_pb2.ORDER_STATUS_FILLED, filled=10, filled_notional=187230)
     balance = commands_pb2.BalanceLeft(account_id=7, asset_id=1, posted=-1)
@@ -151,9 +151,9 @@ def test_an_event_has_one_body_that_can_be_matched(codec: Codec) -> None:
         case messages.Trade(price=price, quantity=quantity):
             assert (event.kind, price, quantity) == ("trade", Decimal("187.23"), Decimal(2))
         case _:
-            pytest.fail("a trade is a trade")
+            pytest.fail("the body did not match Trade")
 
 
-def test_values_of_a_newer_node_are_kept() -> None:
+def test_unknown_enum_values_are_kept() -> None:
     assert messages.Rejection(9999).name == "UNKNOWN_9999"
     assert messages.Rejection(9999) == 9999

@@ -1,4 +1,4 @@
-"""The examples of docs/guides/python.md run."""
+"""Runs the examples in docs/guides/python.md."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ PAGE = Path(__file__).resolve().parents[3] / "docs" / "guides" / "python.md"
 
 
 class BriefClient(Client):
-    """A client whose stream of events ends."""
+    """A client whose event stream ends after ten records."""
 
     def watch(self, **arguments: Any) -> Any:
         return itertools.islice(super().watch(**arguments), 10)
@@ -27,7 +27,7 @@ def test_the_examples_run(cluster: DevCluster, capsys: pytest.CaptureFixture[str
     examples = re.findall(r"^```python\n(.*?)^```", PAGE.read_text(), re.MULTILINE | re.DOTALL)
     order = messages.NewOrder(account_id=1001, market_id=1, side=messages.Side.BUY, quantity=1, limit_price=1)
     with BriefClient(cluster.endpoints) as ledger:
-        # What the examples take for granted.
+        # Names that the examples use without defining them.
         names = {**vars(messages), **vars(counterfoil), "ledger": ledger, "orders": [order] * 3}
         names["journal"] = type("Journal", (), {"write": print})
         for example in examples:

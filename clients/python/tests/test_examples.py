@@ -1,4 +1,4 @@
-"""The examples do what they say."""
+"""Runs the example programs and checks their output."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ def run(name: str, *arguments: str) -> str:
 
 
 def test_payments(cluster: DevCluster) -> None:
-    told = run("payments.py", cluster.endpoints)
-    assert "captured 79.90: posted\ncancelled: voided\ndeclined: INSUFFICIENT_AVAILABLE\n" in told
+    output = run("payments.py", cluster.endpoints)
+    assert "captured 79.90: posted\ncancelled: voided\ndeclined: INSUFFICIENT_AVAILABLE\n" in output
 
 
 def test_a_payment_that_was_sent_before_a_crash_is_made_once(
@@ -57,10 +57,10 @@ def test_a_payment_that_was_sent_before_a_crash_is_made_once(
 
 
 def test_stock_clerk(cluster: DevCluster) -> None:
-    told = run("stock_clerk.py", cluster.endpoints)
-    assert "released an order of 10 shelves\n  BOARD    50.5 on hand,   26.5 available" in told
-    assert "made 9, spoilt 1\n  BOARD    26.5 on hand" in told
-    assert "a shelf's materials cost 10.48 USD" in told
+    output = run("stock_clerk.py", cluster.endpoints)
+    assert "released an order of 10 shelves\n  BOARD    50.5 on hand,   26.5 available" in output
+    assert "completed 9, scrapped 1\n  BOARD    26.5 on hand" in output
+    assert "a shelf's materials cost 10.48 USD" in output
 
 
 def test_events_to_pandas(cluster: DevCluster) -> None:
@@ -75,6 +75,6 @@ def test_market_maker(cluster: DevCluster, client: Client) -> None:
         assert maker.stdout is not None
         assert [next(maker.stdout), next(maker.stdout)] == ["buy  10 at 199.95: open\n", "sell 10 at 200.05: open\n"]
         client.execute(NewOrder(account_id=1002, market_id=2, side=Side.BUY, quantity=4, limit_price="200.05"))
-        told = maker.stdout.read()
+        output = maker.stdout.read()
     assert maker.returncode == 0
-    assert "traded 4 at 200.05\nbuy  10 at 200.00: open\nsell 10 at 200.10: open\ntook back 2 orders\n" in told
+    assert "traded 4 at 200.05\nbuy  10 at 200.00: open\nsell 10 at 200.10: open\ncancelled 2 orders\n" in output

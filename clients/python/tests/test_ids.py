@@ -8,7 +8,7 @@ import pytest
 from counterfoil import ids
 
 
-def test_ids_rise_and_are_uuids_of_version_7() -> None:
+def test_ids_are_increasing_version_7_uuids() -> None:
     made = [ids.new_id() for _ in range(10_000)]
     assert made == sorted(set(made))
     first = uuid.UUID(bytes=made[0])
@@ -16,7 +16,7 @@ def test_ids_rise_and_are_uuids_of_version_7() -> None:
     assert abs(int.from_bytes(made[0][:6], "big") - time.time_ns() // 1_000_000) < 10_000
 
 
-def test_they_rise_when_the_clock_is_set_back(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ids_increase_when_the_clock_is_set_back(monkeypatch: pytest.MonkeyPatch) -> None:
     before = ids.new_id()
     monkeypatch.setattr(time, "time_ns", lambda: 1)
     assert ids.new_id() > before

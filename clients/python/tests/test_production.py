@@ -1,4 +1,4 @@
-"""Production and plans, in decimals, and every event that they leave."""
+"""Production and planning with decimal amounts, including the events that they emit."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ DAY = 21_000
 
 
 def set_up(client: Client) -> None:
-    """A toy takes 0.25 of glue at 8 dollars, and an hour of work at 30."""
+    """Defines a toy that requires 0.25 units of glue at 8 USD and one hour of work at 30 USD."""
     client.execute(CreateAsset(asset_id=GLUE, code="GLUE", scale=3, kind=AssetKind.MATERIAL))
     client.execute(CreateAsset(asset_id=TOY, code="TOY", scale=0, kind=AssetKind.PRODUCT))
     client.execute(CreateAccount(account_id=STORE))
@@ -123,7 +123,7 @@ def test_from_a_plan_to_the_finished_goods(client: Client) -> None:
     (to_buy,) = client.get_requirements(plant_id=PLANT, planning_day=DAY).orders
     assert [to_buy.quantity, to_buy.unit_price] == [Decimal("1.5"), Decimal("7.25")]
 
-    # Every event can be read, also by a client that begins in the middle of a record.
+    # Every event can be decoded, even by a new client that starts in the middle of a record.
     newest = client.get_status().sequence
     records = client.watch(from_sequence=began)
     firmed = None

@@ -1,4 +1,4 @@
-"""A trader's certificate against three nodes that ask for rights: its own orders, and nothing else."""
+"""Access control on a three-node cluster: a trader's certificate gives access only to that trader's orders."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def bid(account_id: int, market_id: int = MARKET) -> NewOrder:
     return NewOrder(account_id=account_id, market_id=market_id, side=Side.BUY, quantity=1, limit_price="1.50")
 
 
-# What Tom may not do, each with the right that he lacks for it.
+# Commands and calls that Tom may not use, each with the missing permission.
 COMMANDS: list[tuple[CommandBody, str]] = [
     (bid(OTHER), f"trader over account {OTHER}"),
     (bid(OWN, OTHER_MARKET), f"trader over market {OTHER_MARKET}"),
@@ -71,21 +71,21 @@ CALLS: list[tuple[Callable[[Client], object], str]] = [
 
 @dataclass
 class Secured:
-    """A cluster in which Tom is a trader over one account and one market."""
+    """A cluster in which Tom has the trader role for one account and one market."""
 
     cluster: DevCluster
     certificates: Path
-    # An open order that is not Tom's.
+    # An open order of another account.
     foreign_order_id: int = 0
 
     def client(self, name: str, *nodes: int) -> Client:
-        """Knows these nodes alone, and asks the first one first."""
-        endpoints, folder = self.cluster.endpoints.split(","), self.certificates
-        tls = Tls(ca=folder / "node-ca.pem", certificate=folder / f"{name}.pem", key=folder / f"{name}-key.pem")
+        """Returns a client for the principal `name` that tries the given nodes in order."""
+        endpoints, directory = self.cluster.endpoints.split(","), self.certificates
+        tls = Tls(ca=directory / "node-ca.pem", certificate=directory / f"{name}.pem", key=directory / f"{name}-key.pem")
         return Client([endpoints[node - 1] for node in nodes], tls=tls)
 
     def leader(self) -> int:
-        """Waits until every node is there and names the same one."""
+        """Waits until all nodes report the same leader, and returns its id."""
         until = time.monotonic() + _AGREED_WITHIN
         while True:
             leaders = set()
@@ -100,9 +100,9 @@ class Secured:
 
 @pytest.fixture(scope="module")
 def secured(binary: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
-    folder = tmp_path_factory.mktemp("secured") / "data"
-    with DevCluster(binary, folder, PORTS + 10, secure=True) as cluster:
-        secured = Secured(cluster, folder / "certificates")
+    directory = tmp_path_factory.mktemp("secured") / "data"
+    with DevCluster(binary, directory, PORTS + 10, secure=True) as cluster:
+        secured = Secured(cluster, directory / "certificates")
         subprocess.run([binary, "certs", "--dir", secured.certificates, "client", "tom"], check=True, capture_output=True)
         with secured.client("admin", *NODES) as admin:
             for right in (Right(role=Role.TRADER, account_id=OWN), Right(role=Role.TRADER, market_id=MARKET)):
@@ -129,13 +129,13 @@ def places_reads_and_cancels(tom: Client) -> None:
     assert status() is OrderStatus.CANCELLED
 
 
-def is_refused_all_else(tom: Client, secured: Secured) -> None:
+def is_denied_everything_else(tom: Client, secured: Secured) -> None:
     foreign = CancelOrder(account_id=OTHER, order=OrderReference(order_id=secured.foreign_order_id))
     for command, right in [*COMMANDS, (foreign, f"trader over account {OTHER}")]:
         with pytest.raises((CommandRejected, RequestRefused), match=rf"\b{right}\b"):
             tom.execute(command)
     for call, right in CALLS:
-        with pytest.raises(RequestRefused, match=rf"tom lacks .*\b{right}\b") as refused:
+        with pytest.raises(RequestRefused, match=rf"\btom\b.*\b{right}\b") as refused:
             call(tom)
         assert (refused.value.status, refused.value.reason) == (grpc.StatusCode.PERMISSION_DENIED, "RIGHT_MISSING")
 
@@ -147,21 +147,21 @@ def expect_open_orders(secured: Secured, own: int) -> None:
 
 
 @pytest.mark.parametrize("node", NODES)
-def test_each_node_lets_a_trader_at_its_own_orders_alone(secured: Secured, node: int) -> None:
+def test_every_node_restricts_a_trader_to_its_own_orders(secured: Secured, node: int) -> None:
     with secured.client("admin", *NODES) as admin:
-        # So that one node is asked as the leader and two as followers.
+        # Fix the leader, so that the three cases cover the leader and both followers.
         if secured.leader() != 1:
             admin.transfer_leadership(node_id=1)
     secured.leader()
     with secured.client("tom", node) as tom:
         assert tom.get_caller().principal == "tom"
         places_reads_and_cancels(tom)
-        is_refused_all_else(tom, secured)
-        assert tom.get_status().node_id == node, "the client went to another node"
+        is_denied_everything_else(tom, secured)
+        assert tom.get_status().node_id == node, "the client switched to another node"
     expect_open_orders(secured, own=0)
 
 
-def test_a_command_that_is_sent_again_gets_its_first_answer_whatever_its_sender_may_now(secured: Secured) -> None:
+def test_a_retry_returns_the_original_result_after_a_role_is_revoked(secured: Secured) -> None:
     def grant(granted: bool) -> None:
         admin.execute(SetRole(principal="tom", right=Right(role=Role.TRADER, market_id=MARKET), granted=granted))
 
@@ -178,33 +178,33 @@ def test_a_command_that_is_sent_again_gets_its_first_answer_whatever_its_sender_
     expect_open_orders(secured, own=2)
 
 
-def test_the_same_holds_while_the_leader_is_killed(secured: Secured) -> None:
-    def beginning_at(node: int, refusals_first: bool) -> None:
+def test_access_control_holds_during_failover(secured: Secured) -> None:
+    def beginning_at(node: int, denials_first: bool) -> None:
         with secured.client("tom", node, *NODES) as tom:
-            if refusals_first:
-                is_refused_all_else(tom, secured)
+            if denials_first:
+                is_denied_everything_else(tom, secured)
             places_reads_and_cancels(tom)
-            is_refused_all_else(tom, secured)
+            is_denied_everything_else(tom, secured)
 
-    # What comes first meets the election.
-    for refusals_first in (False, True):
+    # Only the first requests arrive during the election, so test both orders.
+    for denials_first in (False, True):
         secured.cluster.kill(secured.leader())
         with ThreadPoolExecutor(len(NODES)) as threads:
-            for done in [threads.submit(beginning_at, node, refusals_first) for node in NODES]:
+            for done in [threads.submit(beginning_at, node, denials_first) for node in NODES]:
                 done.result()
     expect_open_orders(secured, own=0)
 
 
-def test_a_session_through_a_follower_keeps_its_rights_when_the_leader_is_killed(secured: Secured) -> None:
+def test_a_session_through_a_follower_keeps_its_permissions_during_failover(secured: Secured) -> None:
     leader, pairs = secured.leader(), 100
     with secured.client("tom", leader % len(NODES) + 1) as tom, tom.session() as session:
         assert not session.send(bid(OWN)).result().rejection
-        answers = []
+        futures = []
         for pair in range(pairs):
             if pair == pairs // 2:
                 secured.cluster.kill(leader)
-            answers.append((session.send(bid(OWN)), session.send(bid(OTHER))))
-    for own, other in answers:
+            futures.append((session.send(bid(OWN)), session.send(bid(OTHER))))
+    for own, other in futures:
         assert not own.result().rejection
         assert other.result().rejection is Rejection.NOT_ALLOWED
         assert other.result().right_missing == Right(role=Role.TRADER, account_id=OTHER)

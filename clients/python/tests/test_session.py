@@ -1,4 +1,4 @@
-"""How a session keeps its order, and loses and doubles nothing, with nodes that say what the test wants."""
+"""Ordering, retries and exactly-once delivery in sessions, tested with fake nodes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import Any
 
 import grpc
 import pytest
-from fake_node import FakeNode, answer, session_error
+from fake_node import FakeNode, respond, session_error
 
 from counterfoil import AsyncClient, Client, Command, NoAnswer, Options, RequestRefused
 from counterfoil.messages import CancelAllAfter, Transfer
@@ -24,7 +24,7 @@ def transfers(count: int) -> list[Command]:
     return [Command(Transfer(debit_account_id=1, credit_account_id=2, asset_id=1, amount=1)) for _ in range(count)]
 
 
-def test_answers_belong_to_their_commands(fake_node: Start) -> None:
+def test_results_match_their_commands(fake_node: Start) -> None:
     with Client(fake_node().endpoint) as client, client.session() as session:
         commands = transfers(100)
         results = [session.send(command) for command in commands]
@@ -33,19 +33,19 @@ def test_answers_belong_to_their_commands(fake_node: Start) -> None:
         assert [result.id for result in batch.result(5)] == [command.id for command in more]
 
 
-def test_what_has_no_result_is_sent_again_in_order(fake_node: Start) -> None:
+def test_in_flight_requests_are_retried_in_order(fake_node: Start) -> None:
     node = fake_node()
     streams: list[list[bytes]] = []
 
     def close_early(requests: Iterator[Any]) -> Iterator[Any]:
-        """Carries out one request of each of the first streams, and refuses the next one for the time being."""
+        """On each of the first three streams, executes one request and fails the next with a retryable error."""
         streams.append([])
-        for place, request in enumerate(requests):
-            if place == 1 and len(streams) < 4:
+        for index, request in enumerate(requests):
+            if index == 1 and len(streams) < 4:
                 yield session_error(request, grpc.StatusCode.ABORTED, "SESSION_CLOSED")
                 return
             streams[-1] += [command.id for command in request.commands]
-            yield answer(request)
+            yield respond(request)
 
     node.session = close_early
     with Client(node.endpoint) as client, client.session() as session:
@@ -59,33 +59,33 @@ def test_what_has_no_result_is_sent_again_in_order(fake_node: Start) -> None:
     assert list(itertools.chain.from_iterable(streams)) == [command.id for command in commands]
 
 
-def test_cancel_on_disconnect_is_asked_for_again_on_the_next_stream(fake_node: Start) -> None:
+def test_cancel_on_disconnect_is_renewed_on_the_next_stream(fake_node: Start) -> None:
     node = fake_node()
     streams: list[list[Any]] = []
-    is_asked_again = threading.Event()
+    is_renewed = threading.Event()
 
     def close_the_first(requests: Iterator[Any]) -> Iterator[Any]:
         streams.append([])
         for request in requests:
             streams[-1] += request.commands
-            yield answer(request)
+            yield respond(request)
             if len(streams) == 1:
                 return
-            is_asked_again.set()
+            is_renewed.set()
 
     node.session = close_the_first
     calls = [CancelAllAfter(account_id=account_id, seconds=9, while_connected=True) for account_id in (1, 2)]
     with Client(node.endpoint) as client, client.session() as session:
         session.send_batch([*calls, CancelAllAfter(account_id=2)]).result(5)
-        assert is_asked_again.wait(30), "though there is nothing else to send"
+        assert is_renewed.wait(30), "the timer is renewed even if there is nothing else to send"
         (command,) = transfers(1)
         assert session.send(command).result(5).id == command.id
     again, _ = streams[1]
     assert again.cancel_all_after == streams[0][0].cancel_all_after
-    assert again.id != streams[0][0].id, "the same command would not set the time anew"
+    assert again.id != streams[0][0].id, "a duplicate command would not restart the timer"
 
 
-def test_a_request_that_is_wrong_fails_alone(fake_node: Start) -> None:
+def test_an_invalid_request_does_not_fail_others(fake_node: Start) -> None:
     node = fake_node()
 
     def refuse_second(requests: Iterator[Any]) -> Iterator[Any]:
@@ -93,7 +93,7 @@ def test_a_request_that_is_wrong_fails_alone(fake_node: Start) -> None:
             if request.request_number == 2:
                 yield session_error(request, grpc.StatusCode.INVALID_ARGUMENT, "OUT_OF_RANGE")
             else:
-                yield answer(request)
+                yield respond(request)
 
     node.session = refuse_second
     with Client(node.endpoint) as client, client.session() as session:
@@ -104,11 +104,11 @@ def test_a_request_that_is_wrong_fails_alone(fake_node: Start) -> None:
             second.result(5)
 
 
-def test_a_mistake_among_many_commands_changes_nothing_for_the_others(fake_node: Start) -> None:
+def test_an_invalid_command_does_not_fail_those_coalesced_with_it(fake_node: Start) -> None:
     node = fake_node()
     commands = transfers(200)
     wrong = commands[150].id
-    carried_out: list[bytes] = []
+    executed: list[bytes] = []
     sizes = []
 
     def refuse_one(requests: Iterator[Any]) -> Iterator[Any]:
@@ -117,8 +117,8 @@ def test_a_mistake_among_many_commands_changes_nothing_for_the_others(fake_node:
             if any(command.id == wrong for command in request.commands):
                 yield session_error(request, grpc.StatusCode.INVALID_ARGUMENT, "OUT_OF_RANGE")
             else:
-                carried_out.extend(command.id for command in request.commands)
-                yield answer(request)
+                executed.extend(command.id for command in request.commands)
+                yield respond(request)
 
     node.session = refuse_one
     with Client(node.endpoint) as client, client.session() as session:
@@ -126,27 +126,27 @@ def test_a_mistake_among_many_commands_changes_nothing_for_the_others(fake_node:
         with pytest.raises(RequestRefused, match="OUT_OF_RANGE"):
             results.pop(150).result(5)
         assert all(result.result(5) for result in results)
-    assert max(sizes) > 8, "they were sent together"
-    assert carried_out == [command.id for command in commands if command.id != wrong]
+    assert max(sizes) > 8, "the commands were coalesced"
+    assert executed == [command.id for command in commands if command.id != wrong]
 
 
-def test_an_open_chain_is_not_continued_by_what_follows(fake_node: Start) -> None:
+def test_an_unterminated_chain_is_not_coalesced(fake_node: Start) -> None:
     node = fake_node()
     open_ends: list[bool] = []
 
-    def look(requests: Iterator[Any]) -> Iterator[Any]:
+    def record(requests: Iterator[Any]) -> Iterator[Any]:
         for request in requests:
             open_ends.append(request.commands[-1].linked)
-            yield answer(request)
+            yield respond(request)
 
-    node.session = look
+    node.session = record
     with Client(node.endpoint) as client, client.session() as session:
         for command in transfers(50):
             session.send(Command(command.body, linked=True))
     assert open_ends == [True] * 50
 
 
-def test_a_silent_node_is_left(fake_node: Start) -> None:
+def test_a_stalled_session_fails_over(fake_node: Start) -> None:
     silent, other = fake_node(), fake_node()
 
     def wait(_: Iterator[Any]) -> Iterator[Any]:
@@ -159,7 +159,7 @@ def test_a_silent_node_is_left(fake_node: Start) -> None:
         assert session.send(command).result(5).id == command.id
 
 
-def test_the_leader_is_asked_for(fake_node: Start) -> None:
+def test_a_session_connects_to_the_leader(fake_node: Start) -> None:
     follower, leader = fake_node(), fake_node()
     follower.leader = leader.leader = leader.endpoint
     follower.session = lambda _: iter(())
@@ -167,7 +167,7 @@ def test_the_leader_is_asked_for(fake_node: Start) -> None:
         assert session.send(*transfers(1)).result(5)
 
 
-def test_a_session_that_nobody_answers_gives_the_commands_back(fake_node: Start) -> None:
+def test_a_session_timeout_returns_the_commands(fake_node: Start) -> None:
     node = fake_node()
     node.stop()
     options = Options(session_deadline=0.5, stall=0.2)
@@ -187,14 +187,14 @@ def test_a_session_that_nobody_answers_gives_the_commands_back(fake_node: Start)
 def test_sending_waits_while_the_session_is_full(fake_node: Start) -> None:
     node = fake_node()
 
-    def answer_late(requests: Iterator[Any]) -> Iterator[Any]:
+    def respond_late(requests: Iterator[Any]) -> Iterator[Any]:
         for request in requests:
             if request.request_number == 1:
                 node.is_over.wait(0.3)
-            yield answer(request)
+            yield respond(request)
 
     async def send() -> None:
-        node.session = answer_late
+        node.session = respond_late
         async with AsyncClient(node.endpoint, options=Options(in_flight=2)) as client, client.session() as session:
             first, _, third = [await session.send(command) for command in transfers(3)]
             assert first.done()
@@ -203,7 +203,7 @@ def test_sending_waits_while_the_session_is_full(fake_node: Start) -> None:
     asyncio.run(send())
 
 
-def test_a_block_that_fails_does_not_wait_for_answers(fake_node: Start) -> None:
+def test_an_exception_closes_the_session_without_waiting(fake_node: Start) -> None:
     node = fake_node()
 
     def wait(_: Iterator[Any]) -> Iterator[Any]:

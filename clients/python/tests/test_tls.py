@@ -1,4 +1,4 @@
-"""The client against a node that asks for certificates."""
+"""Tests of the client against a node that requires mutual TLS."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from counterfoil.messages import AssetKind, CreateAsset
 KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc"]
 
 
-def openssl(folder: Path, *arguments: str) -> None:
-    subprocess.run(["openssl", *arguments], cwd=folder, check=True, capture_output=True)
+def openssl(directory: Path, *arguments: str) -> None:
+    subprocess.run(["openssl", *arguments], cwd=directory, check=True, capture_output=True)
 
 
 @pytest.fixture
 def certificates(tmp_path: Path) -> Path:
-    """A folder with a certificate of a node and one of a client, each by its authority."""
+    """Returns a directory with a node certificate and a client certificate, each signed by its own CA."""
     for owner, host in (("node", "IP:127.0.0.1,DNS:node-1.example"), ("client", "DNS:ann")):
         ca = ["-subj", f"/CN={owner}-ca", "-keyout", f"{owner}-ca.key", "-out", f"{owner}-ca.pem"]
         openssl(tmp_path, "req", "-x509", *KEY, "-days", "1", *ca)
@@ -34,7 +34,7 @@ def certificates(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def endpoint(binary: str, certificates: Path) -> Iterator[str]:
-    """A node that is a ledger by itself."""
+    """Starts a single-node cluster and returns its client endpoint."""
     clients, raft, metrics = (f"127.0.0.1:{next(free_ports)}" for _ in range(3))
     config = certificates / "node.toml"
     config.write_text(f"""
@@ -59,7 +59,7 @@ def endpoint(binary: str, certificates: Path) -> Iterator[str]:
     node.wait(30)
 
 
-def test_a_client_with_a_certificate_is_let_in(endpoint: str, certificates: Path) -> None:
+def test_only_a_client_with_a_certificate_can_connect(endpoint: str, certificates: Path) -> None:
     tls = Tls(ca=certificates / "node-ca.pem", certificate=certificates / "client.pem", key=certificates / "client.key")
     with Client(endpoint, tls=tls) as client:
         client.execute(CreateAsset(asset_id=1, code="USD", scale=2, kind=AssetKind.CURRENCY))

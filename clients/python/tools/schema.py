@@ -1,4 +1,4 @@
-"""The API as the .proto files describe it, with their comments, in Python's words."""
+"""Reads the API and its comments from protobuf descriptors, and maps them to Python terms."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from google.protobuf.descriptor_pb2 import (
 
 Proto = FieldDescriptorProto
 
-# What Python calls a scalar, and the value of one that is not set.
+# The Python type and default value of each scalar type.
 SCALARS = {
     Proto.TYPE_BOOL: ("bool", "False"),
     Proto.TYPE_STRING: ("str", '""'),
@@ -27,20 +27,19 @@ SCALARS = {
 }
 WHOLE_NUMBER = ("int", "0")
 
-# Comments speak of what is on the wire. Where an amount is a decimal, its unit is the whole one.
+# The .proto comments describe the wire format, in smallest units. Python amounts are decimals in whole units.
 IN_WHOLE_UNITS = [
     ("In the base asset's smallest unit", "In the base asset"),
     ("in the smallest unit of ", "in "),
     ("in its currency's smallest unit", "in its currency"),
     ("in quote units", "in the quote asset"),
     ("In quote units", "In the quote asset"),
-    ("quote units of a buy, base units of a sell", "the quote asset of a buy, the base asset of a sell"),
 ]
 
 
 @dataclass(frozen=True)
 class Item:
-    """A thing that a .proto file defines."""
+    """A definition in a .proto file."""
 
     comment: str
     file: str
@@ -53,7 +52,7 @@ class Method(Item):
 
 
 class Schema:
-    """Every message, enumeration and method of the API, by name."""
+    """All messages, enums and methods of the API."""
 
     def __init__(self, files: FileDescriptorSet) -> None:
         self.messages: dict[str, DescriptorProto] = {}
@@ -70,7 +69,7 @@ class Schema:
         return cls(FileDescriptorSet.FromString(path.read_bytes()))
 
     def _add(self, file: FileDescriptorProto) -> None:
-        comments = {tuple(place.path): place.leading_comments for place in file.source_code_info.location}
+        comments = {tuple(index.path): index.leading_comments for index in file.source_code_info.location}
 
         def comment(*path: int) -> str:
             text = " ".join(comments.get(path, "").split())
@@ -78,29 +77,29 @@ class Schema:
                 text = text.replace(on_the_wire, in_python)
             return text
 
-        # The numbers are those of FileDescriptorProto's fields: 4 messages, 5 enumerations, 6 services.
-        for place, message in enumerate(file.message_type):
+        # Paths use the field numbers of FileDescriptorProto: 4 for messages, 5 for enums, 6 for services.
+        for index, message in enumerate(file.message_type):
             self.messages[message.name] = message
             self.modules[message.name] = Path(file.name).stem + "_pb2"
-            self._comments[message.name,] = comment(4, place)
+            self._comments[message.name,] = comment(4, index)
             for member, field in enumerate(message.field):
-                self._comments[message.name, field.name] = comment(4, place, 2, member)
-        for place, enum in enumerate(file.enum_type):
+                self._comments[message.name, field.name] = comment(4, index, 2, member)
+        for index, enum in enumerate(file.enum_type):
             self.enums[enum.name] = enum
-            self._comments[enum.name,] = comment(5, place)
+            self._comments[enum.name,] = comment(5, index)
             for member, value in enumerate(enum.value):
-                self._comments[enum.name, value.name] = comment(5, place, 2, member)
-        for place, service in enumerate(file.service):
+                self._comments[enum.name, value.name] = comment(5, index, 2, member)
+        for index, service in enumerate(file.service):
             for member, method in enumerate(service.method):
-                self.methods.append(Method(comment(6, place, 2, member), file.name, service, method))
+                self.methods.append(Method(comment(6, index, 2, member), file.name, service, method))
 
     def comment(self, *name: str) -> str:
-        """What the .proto file says about a message, or about a field of it."""
+        """Returns the .proto comment of a message, an enum, a field or an enum value."""
         return self._comments.get(name, "")
 
 
 def type_name(field: FieldDescriptorProto) -> str:
-    """The message or enumeration that a field has."""
+    """Returns the name of a field's message or enum type."""
     return field.type_name.rsplit(".", 1)[-1]
 
 
@@ -109,7 +108,7 @@ def is_repeated(field: FieldDescriptorProto) -> bool:
 
 
 def is_optional(field: FieldDescriptorProto) -> bool:
-    """Whether it can be left out, and that is another thing than zero."""
+    """Returns whether the field has explicit presence, so that unset differs from zero."""
     return field.type == Proto.TYPE_MESSAGE or field.HasField("oneof_index")
 
 

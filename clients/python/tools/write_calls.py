@@ -1,4 +1,4 @@
-"""Writes `calls.py`: one method for every call of the API that has one answer, for asyncio and without."""
+"""Generates `calls.py`: a blocking method and an asyncio method for each unary call of the API."""
 
 from __future__ import annotations
 
@@ -7,15 +7,15 @@ from collections.abc import Iterator
 from schema import SCALARS, WHOLE_NUMBER, Method, Proto, Schema, is_optional, is_repeated, snake_case, type_name
 from write_messages import WIDTH, docstring, in_words
 
-# The client has better ways to send commands.
+# Commands are sent through the hand-written `execute`, `submit` and `session`.
 COMMANDS = "CommandService"
-# Without a page the answer has the whole list, at one sequence.
+# Without a page size, these calls return the whole list as of one sequence.
 WHOLE_LISTS = {"ListBalances"}
 
-HEAD = '''"""Every call of the API that has one answer, as a method with the request's fields as arguments.
+HEAD = '''"""One method for each unary call of the API, with the request's fields as keyword arguments.
 
-Written by `generate` from proto/; do not edit. An answer that has one thing besides its position is that thing. Lists are
-iterators, which ask for further pages by themselves.
+Written by `generate` from proto/; do not edit. If a response has only one field besides its position, the method
+returns that field. List methods return iterators that fetch further pages automatically.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ from .stubs import Stubs
 ASYNC_CLASS = '''
 
 class AsyncCalls:
-    """The calls, for asyncio."""
+    """The unary calls, for asyncio."""
 
     stubs: Stubs
 
@@ -45,7 +45,7 @@ class AsyncCalls:
 SYNC_CLASS = '''
 
 class Calls:
-    """The calls, each of which waits for its answer."""
+    """The unary calls, as blocking methods."""
 
     stubs: Stubs
 
@@ -67,21 +67,21 @@ class Writer:
         ]
 
     def parts(self, method: Method) -> list[Proto]:
-        """What an answer has besides its position."""
-        answer = self.schema.messages[method.method.output_type.rsplit(".", 1)[-1]]
-        return [field for field in answer.field if field.name not in ("position", "next_page_token")]
+        """Returns the response's fields, without its position and page token."""
+        response = self.schema.messages[method.method.output_type.rsplit(".", 1)[-1]]
+        return [field for field in response.field if field.name not in ("position", "next_page_token")]
 
     def is_list(self, method: Method) -> bool:
-        answer = self.schema.messages[method.method.output_type.rsplit(".", 1)[-1]]
-        return any(field.name == "next_page_token" for field in answer.field)
+        response = self.schema.messages[method.method.output_type.rsplit(".", 1)[-1]]
+        return any(field.name == "next_page_token" for field in response.field)
 
     def arguments(self) -> list[str]:
-        """The messages and enumerations that the methods take."""
+        """Returns the names of the messages and enums that the methods accept."""
         requests = [self.schema.messages[method.method.input_type.rsplit(".", 1)[-1]] for method in self.methods]
         return [type_name(field) for request in requests for field in request.field if field.type_name and field.name != "page"]
 
     def results(self) -> list[str]:
-        """The messages that the methods give."""
+        """Returns the names of the messages that the methods return."""
         names = []
         for method in self.methods:
             parts = self.parts(method)
@@ -103,7 +103,7 @@ class Writer:
         return f"{field.name}: {kind} | None = None" if is_optional(field) else f"{field.name}: {kind} = {default}"
 
     def result(self, method: Method) -> tuple[str, str]:
-        """The part of the answer that is given, all of it when empty, and its type."""
+        """Returns the name and type of the response field to return. An empty name selects the whole response."""
         parts = self.parts(method)
         if len(parts) != 1:
             return "", "m." + method.method.output_type.rsplit(".", 1)[-1]
@@ -117,14 +117,14 @@ class Writer:
         name, request = method.method.name, method.method.input_type.rsplit(".", 1)[-1]
         fields = [field for field in self.schema.messages[request].field if field.name != "page"]
         parameters = [self.parameter(request, field) for field in fields]
-        # Those without a default, which are amounts, may stand anywhere: all are given by name.
+        # All parameters are keyword-only, so those without a default (amounts) may appear in any position.
         part, kind = self.result(method)
-        define, answer = ("async def", "await self._ask") if is_async else ("def", "self._ask")
+        define, response = ("async def", "await self._ask") if is_async else ("def", "self._ask")
         passed = [f"{field.name}={field.name}" for field in fields]
         stub = f"self.stubs.{snake_case(method.service.name.removesuffix('Service'))}.{name}"
         arguments = [stub, f'"{part}"']
         if self.is_list(method):
-            define, answer = "def", "self._list"
+            define, response = "def", "self._list"
             kind = f"AsyncIterator[{kind}]" if is_async else f"Iterator[{kind}]"
             size = 0 if name in WHOLE_LISTS else 1000
             parameters += [f"page_size: int = {size}", "descending: bool = False"]
@@ -139,11 +139,11 @@ class Writer:
             yield from (f"        {parameter}," for parameter in ["self", "*", *parameters])
             yield f"    ) -> {kind}:"
         yield from docstring(method.comment or in_words(name), " " * 8)
-        line = f"        return {answer}({', '.join(arguments + passed)})"
+        line = f"        return {response}({', '.join(arguments + passed)})"
         if len(line) <= WIDTH:
             yield line
         else:
-            yield f"        return {answer}("
+            yield f"        return {response}("
             yield from (f"            {argument}," for argument in arguments + passed)
             yield "        )"
 

@@ -1,4 +1,4 @@
-"""Writes `messages.py`: the API's messages and enumerations as Python's own classes, with decimals for amounts."""
+"""Generates `messages.py`: the API's messages and enums as Python classes, with decimal amounts."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from schema import SCALARS, WHOLE_NUMBER, Proto, Schema, is_optional, is_repeate
 
 WIDTH = 120
 
-HEAD = '''"""The messages of the API: what commands say, and what answers and events have.
+HEAD = '''"""The API's messages: commands, responses and events.
 
-Written by `generate` from proto/; do not edit. Amounts are decimals, in whole units of their asset. They take Decimal, int
-and str, and refuse floats. Whatever can be left out is None then.
+Written by `generate` from proto/; do not edit. Amounts are decimals in whole units of their asset. Amount fields
+accept Decimal, int and str, but not float. An optional field is None when it is unset.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ class Writer:
         self.schema, self.amounts = schema, amounts
 
     def reachable(self, roots: list[str]) -> list[str]:
-        """The roots and everything that they are made of, in the order of the .proto files."""
+        """Returns the roots and all types that they reference, in the order of the .proto files."""
         found: set[str] = set()
         left = list(roots)
         while left:
@@ -43,7 +43,7 @@ class Writer:
         return [name for name in (*self.schema.enums, *self.schema.messages) if name in found]
 
     def field_type(self, message: str, field: Proto) -> tuple[str, str]:
-        """How a field is declared: its type, and its default."""
+        """Returns a field's type annotation and default value."""
         if field.name in self.amounts.get(message, {}):
             kind = "ExactOrNone" if is_optional(field) else "Exact"
             return kind, f"{kind}()"
@@ -72,17 +72,17 @@ class Writer:
             yield f"    {field.name}: {kind} = {default}"
 
     def event_fields(self) -> Iterator[str]:
-        """Of an event's many possible bodies one is there: one field for all says so, and can be matched on."""
+        """Yields the fields of `Event`, whose oneof becomes a single `body` field for use with `match`."""
         yield from ("", "    sequence: int = 0")
-        yield from comment("What happened, such as trade or order_accepted.")
+        yield from comment("The event type, such as trade or order_accepted.")
         yield '    kind: EventKind | Literal[""] = ""'
-        yield from comment("None when a newer node tells of something that this client does not know.")
+        yield from comment("None if a newer node sent an event type that this client does not know.")
         yield "    body: EventBody | None = None"
         yield from comment(self.schema.comment("Event", "postings"))
         yield "    postings: Sequence[Posting] = ()"
 
     def bodies(self, message: str) -> list[Proto]:
-        """What a command can say, or an event can tell."""
+        """Returns the oneof fields of `Command` or `Event`."""
         return [field for field in self.schema.messages[message].field if field.HasField("oneof_index")]
 
     def aliases(self) -> Iterator[str]:
@@ -115,7 +115,7 @@ class Writer:
 
 
 def in_words(name: str) -> str:
-    """What can be said of a thing that has no comment."""
+    """Derives a docstring from the name of a definition that has no comment."""
     return snake_case(name).replace("_", " ").capitalize() + "."
 
 

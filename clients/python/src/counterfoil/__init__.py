@@ -1,7 +1,7 @@
-"""The Python client of Counterfoil: follows the leader, retries safely, counts in decimals.
+"""Python client for Counterfoil, with leader discovery, safe retries and exact decimal amounts.
 
-`Client` waits for its answers, `AsyncClient` is for asyncio. `messages` has everything that can be said to the ledger and that
-it answers; `v1` has the same as protobuf.
+`Client` is blocking, and `AsyncClient` is for asyncio. `messages` defines the commands, responses and events. `v1` contains the
+underlying protobuf messages.
 """
 
 from . import messages

@@ -1,4 +1,4 @@
-"""The client for asyncio."""
+"""The asyncio client."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ from .errors import CommandRejected
 from .messages import CommandBody, CommandResult, EventFilter, Record, Trade
 from .nodes import DEFAULT_ENDPOINTS, Nodes
 from .options import Options, Tls
-from .session import Sent, Session
+from .session import Session, Submission
 
 T = TypeVar("T", Record, Trade)
 
 
 class AsyncClient(AsyncCalls):
-    """A client of one cluster, for asyncio. Cheap to use from many tasks at once; one is enough for a program.
+    """An asyncio client for one cluster. Many tasks can share it cheaply, so a program needs only one.
 
-    One endpoint is enough to find the others. It connects when it is first used.
+    The client connects on first use. One endpoint is enough to discover the other nodes.
     """
 
     def __init__(
@@ -47,9 +47,9 @@ class AsyncClient(AsyncCalls):
         await self._core.close()
 
     async def execute(self, command: Command | CommandBody) -> CommandResult:
-        """Carries out one command, exactly once.
+        """Executes one command exactly once.
 
-        Raises `CommandRejected` when the ledger refuses it, and `NoAnswer` when it is not known what became of it.
+        Raises `CommandRejected` if the ledger rejects the command, and `NoAnswer` if its outcome is unknown.
         """
         (result,) = await self.submit([command])
         if result.rejection:
@@ -57,31 +57,31 @@ class AsyncClient(AsyncCalls):
         return result
 
     async def submit(self, commands: Iterable[Command | CommandBody]) -> list[CommandResult]:
-        """Carries out up to 8,190 commands in order, each exactly once. A rejection is a result."""
+        """Executes up to 8,190 commands in order, each exactly once. Rejections are returned as results, not raised."""
         return await self._core.submit([Command.of(command) for command in commands])
 
     def session(self) -> AsyncSession:
-        """Opens a pipelined session: the fast way to send many commands."""
+        """Opens a pipelined session, which is the fastest way to send many commands."""
         return AsyncSession(self._core)
 
     def watch(self, *, from_sequence: int = 0, event_filter: EventFilter | None = None) -> AsyncStream[Record]:
-        """Every record from an event on, then live, over failures of nodes. Without an event, from when it is first read."""
+        """Streams records from `from_sequence`, then live, with failover. By default, starts at the first iteration."""
         return AsyncStream(streams.records(self._core, from_sequence, event_filter), from_sequence)
 
     def watch_trades(self, *, market_id: int, from_sequence: int = 0) -> AsyncStream[Trade]:
-        """Every trade of a market from an event on, then live. Without an event, from when it is first read."""
+        """Streams a market's trades from `from_sequence`, then live. By default, starts at the first iteration."""
         return AsyncStream(streams.trades(self._core, market_id, from_sequence), from_sequence)
 
     def watch_book(self, *, market_id: int) -> AsyncIterator[books.Book]:
-        """The book by price, now and after every change."""
+        """Yields the book aggregated by price level, initially and after every change."""
         return books.follow(self._core, market_id, books.Book)
 
     def watch_order_book(self, *, market_id: int) -> AsyncIterator[books.OrderBook]:
-        """The book by order, now and after every change."""
+        """Yields the book with its individual orders, initially and after every change."""
         return books.follow(self._core, market_id, books.OrderBook)
 
     async def _ask(self, _method: Any, _part: str, **request: object) -> Any:
-        return await self._core.ask(_method, _part, request)
+        return await self._core.query(_method, _part, request)
 
     async def _list(
         self, _method: Any, _part: str, _page_size: int, _descending: bool, **request: object
@@ -92,16 +92,16 @@ class AsyncClient(AsyncCalls):
 
 
 class AsyncSession:
-    """A pipelined session: requests are answered in order, and need not wait for one another.
+    """A pipelined session: requests are sent without waiting for earlier responses, and complete in order.
 
-    It survives the death of nodes: what is unanswered is sent again, in order, and takes effect once. As a context manager it
-    ends when everything is answered; after an exception at once.
+    After a node failure, the session retries its in-flight requests in order, and each command takes effect exactly once.
+    Leaving the `async with` block waits for all responses, unless the block raised an exception.
     """
 
     def __init__(self, core: Core) -> None:
         self._core = core
-        self._room = asyncio.Semaphore(core.options.in_flight)
-        self._session = Session(core, self._room.release)
+        self._permits = asyncio.Semaphore(core.options.in_flight)
+        self._session = Session(core, self._permits.release)
 
     async def __aenter__(self) -> AsyncSession:
         return self
@@ -110,23 +110,23 @@ class AsyncSession:
         await self._session.close(at_once=kind is not None)
 
     async def send(self, command: Command | CommandBody) -> asyncio.Future[CommandResult]:
-        """Sends a command, and gives its result to come. Waits only while the session is full. A rejection is a result."""
+        """Sends a command and returns a future of its result, which may be a rejection. Waits only if the session is full."""
         return await self._send([Command.of(command)], True)
 
     async def send_batch(self, commands: Iterable[Command | CommandBody]) -> asyncio.Future[Sequence[CommandResult]]:
-        """Sends up to 8,190 commands as one request, and gives their results to come."""
+        """Sends up to 8,190 commands as one request and returns a future of their results."""
         return await self._send([Command.of(command) for command in commands], False)
 
     async def _send(self, commands: list[Command], is_one: bool) -> asyncio.Future[Any]:
-        encoded = await self._core.known(lambda: [self._core.codec.encode_command(command) for command in commands])
-        await self._room.acquire()
+        encoded = await self._core.with_facts(lambda: [self._core.codec.encode_command(command) for command in commands])
+        await self._permits.acquire()
         future: asyncio.Future[Any] = asyncio.get_running_loop().create_future()
-        self._session.put(Sent(commands, encoded, future, is_one))
+        self._session.put(Submission(commands, encoded, future, is_one))
         return future
 
 
 class AsyncStream(Generic[T]):
-    """Records or trades as they happen. To go on later, begin again at `next_sequence`."""
+    """A live stream of records or trades. To resume later, open a new stream from `next_sequence`."""
 
     def __init__(self, batches: Any, from_sequence: int) -> None:
         self._batches = batches

@@ -1,60 +1,60 @@
-"""Exact amounts: decimals for people, integers in an asset's smallest unit for the ledger. Floats have no place in it."""
+"""Exact conversion between decimal amounts and integers in an asset's smallest unit. Floats are not accepted."""
 
 from __future__ import annotations
 
 from decimal import Context, Decimal, DivisionByZero, Inexact, InvalidOperation, Overflow
 from typing import TypeAlias
 
-# What may be given for an amount. Text is for what comes from files and forms.
+# The types accepted as an amount. Strings are convenient for input from files and forms.
 Amount: TypeAlias = Decimal | int | str
 
 ZERO = Decimal(0)
 
-# Whatever has more digits than this is beyond 64 bits at any scale.
+# A number with more digits exceeds 64 bits at any scale.
 _DIGITS_MAX = 20
 
-# A context of our own: the caller's may have few digits, and would round silently.
+# A private context, because the caller's context may have a low precision and would round silently.
 _EXACT = Context(prec=60, traps=[Inexact, InvalidOperation, Overflow, DivisionByZero])
 
 
 def exact(value: Amount, name: str = "the amount") -> Decimal:
-    """The value as a decimal. Whatever is not exact is refused, with the cause."""
+    """Converts `value` to a finite decimal, or raises TypeError or ValueError with the reason."""
     if type(value) is Decimal:
         number = value
     elif isinstance(value, float):
-        raise TypeError(f"{name} is the float {value!r}, which is not exact: give Decimal({str(value)!r})")
+        raise TypeError(f"{name} cannot be the float {value!r}, because floats are inexact: use Decimal({str(value)!r})")
     elif isinstance(value, bool) or not isinstance(value, (int, str, Decimal)):
-        raise TypeError(f"{name} is {value!r}: give a Decimal, an int or a str")
+        raise TypeError(f"{name} must be a Decimal, int or str, not {value!r}")
     else:
         try:
             number = Decimal(value)
         except InvalidOperation:
-            raise ValueError(f"{name} is {value!r}, which is no number") from None
+            raise ValueError(f"{name} must be a number, not {value!r}") from None
     if not number.is_finite():
-        raise ValueError(f"{name} is {value!r}, which is no finite number")
+        raise ValueError(f"{name} must be a finite number, not {value!r}")
     return number
 
 
 def to_units(value: Decimal, scale: int, name: str = "the amount") -> int:
-    """The amount in the smallest unit of an asset with so many decimal places."""
+    """Converts an amount to the smallest unit of an asset with `scale` decimal places."""
     if value.adjusted() > _DIGITS_MAX:
-        raise ValueError(f"{name} is {value}, which is more than the ledger can count")
+        raise ValueError(f"{name} is {value}, which is too large for the ledger")
     try:
         return int(_EXACT.to_integral_exact(_EXACT.scaleb(value, scale)))
     except (Inexact, InvalidOperation, Overflow):
-        places = "whole numbers alone" if scale == 0 else f"{scale} decimal places"
-        raise ValueError(f"{name} is {value}, and its asset has {places}: round it first") from None
+        places = "whole numbers" if scale == 0 else f"{scale} decimal places"
+        raise ValueError(f"{name} is {value}, but its asset allows only {places}: round it first") from None
 
 
 def from_units(units: int, scale: int) -> Decimal:
-    """The amount that so many of the smallest unit are."""
+    """Converts smallest units to a decimal amount of an asset with `scale` decimal places."""
     return _EXACT.scaleb(Decimal(units), -scale) if units else ZERO
 
 
 class Exact:
-    """A field of a message that is an amount: takes decimals, integers and text, and gives a decimal.
+    """A descriptor for an amount field. It accepts Decimal, int and str, and returns a Decimal.
 
-    The check is made where the field is set, so that the traceback ends in the line that has the float.
+    The value is validated on assignment, so that the traceback points to the line that passed a float.
     """
 
     def __set_name__(self, owner: type, name: str) -> None:
@@ -72,7 +72,7 @@ class Exact:
 
 
 class ExactOrNone:
-    """As `Exact`, for an amount that may be left out."""
+    """Like `Exact`, for an optional amount."""
 
     def __set_name__(self, owner: type, name: str) -> None:
         self._name = name

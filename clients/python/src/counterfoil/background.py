@@ -1,4 +1,4 @@
-"""An event loop in a thread of its own, for programs that have none. All clients of a process share it."""
+"""An event loop on a background thread, shared by all blocking clients in the process."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ _pid = 0
 
 
 def loop() -> asyncio.AbstractEventLoop:
-    """The loop, which runs from its first use until the process ends."""
+    """Returns the loop, starting it on first use. It runs until the process exits."""
     global _loop, _pid
     with _lock:
-        # Threads do not live on in a process that was forked.
+        # Threads do not survive a fork, so a child process needs a new loop.
         if _loop is None or _pid != os.getpid():
             _loop, _pid = asyncio.new_event_loop(), os.getpid()
             threading.Thread(target=_loop.run_forever, name="counterfoil", daemon=True).start()
@@ -28,7 +28,7 @@ def loop() -> asyncio.AbstractEventLoop:
 
 
 def run(work: Coroutine[Any, Any, T]) -> T:
-    """Waits for work in the loop. Who stops waiting, by Ctrl-C, stops the work."""
+    """Runs a coroutine on the loop and waits for its result. Interrupting the wait (Ctrl-C) cancels the coroutine."""
     future = asyncio.run_coroutine_threadsafe(work, loop())
     try:
         return future.result()
@@ -37,7 +37,7 @@ def run(work: Coroutine[Any, Any, T]) -> T:
 
 
 def iterate(items: AsyncIterator[T]) -> Iterator[T]:
-    """The items of an iterator that lives in the loop."""
+    """Adapts an async iterator that runs on the loop to a blocking iterator."""
 
     async def next_item() -> tuple[T, ...]:
         async for item in items:
@@ -52,6 +52,6 @@ def iterate(items: AsyncIterator[T]) -> Iterator[T]:
         while found := run(next_item()):
             yield found[0]
     finally:
-        # At the end of the program the loop's thread is gone, and would be waited for in vain.
+        # During interpreter shutdown the loop's thread has stopped, so waiting for it would hang.
         if not sys.is_finalizing():
             run(close())

@@ -1,4 +1,4 @@
-"""Order books that are kept up to date: a snapshot, then every change, and a new snapshot when one was missed."""
+"""Local order books, maintained from a snapshot and incremental updates. A missed update triggers a new snapshot."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from .amounts import ZERO
 from .codec import Codec, Scope
 from .core import Core
 from .messages import BookLevel, BookOrder, Phase, Side
-from .streams import answers
+from .streams import responses
 from .v1 import market_data_pb2, market_data_pb2_grpc
 
 
 class Book:
-    """The book of a market by price, as it is after the event `sequence`."""
+    """A market's book aggregated by price level, as of the event `sequence`."""
 
     _method, _request = "StreamBook", market_data_pb2.StreamBookRequest
 
@@ -30,12 +30,12 @@ class Book:
 
     @property
     def bids(self) -> Sequence[BookLevel]:
-        """What is bought, the highest price first."""
+        """The bid levels, highest price first."""
         return [self._bids[price] for price in sorted(self._bids, reverse=True)]
 
     @property
     def asks(self) -> Sequence[BookLevel]:
-        """What is sold, the lowest price first."""
+        """The ask levels, lowest price first."""
         return [self._asks[price] for price in sorted(self._asks)]
 
     @property
@@ -46,8 +46,8 @@ class Book:
     def best_ask(self) -> BookLevel | None:
         return self._asks[min(self._asks)] if self._asks else None
 
-    def _take(self, update: Any, codec: Codec, scope: Scope) -> None:
-        """Applies a snapshot or a change: levels as they are now. One without a quantity is gone."""
+    def _apply(self, update: Any, codec: Codec, scope: Scope) -> None:
+        """Applies a snapshot or a change. Each level replaces the previous one; a zero quantity removes the level."""
         for side, levels in ((self._bids, update.bids), (self._asks, update.asks)):
             for level in levels:
                 now = codec.decode(level, scope)
@@ -62,30 +62,30 @@ class Book:
 
 
 class OrderBook:
-    """The book of a market by order, as it is after the event `sequence`."""
+    """A market's book with its individual orders, as of the event `sequence`."""
 
     _method, _request = "StreamOrderBook", market_data_pb2.StreamOrderBookRequest
 
     def __init__(self) -> None:
         self.sequence = 0
-        # In the order in which they queue, over all prices: among those of one price that is their priority.
+        # Kept in queueing order across all prices, which gives the time priority within each price.
         self._orders: dict[int, BookOrder] = {}
 
     @property
     def bids(self) -> Sequence[BookOrder]:
-        """Who buys: the highest price first, then the one who waits longest."""
+        """The buy orders in price-time priority, highest price first."""
         return sorted(self._of(Side.BUY), key=lambda order: -order.price)
 
     @property
     def asks(self) -> Sequence[BookOrder]:
-        """Who sells: the lowest price first, then the one who waits longest."""
+        """The sell orders in price-time priority, lowest price first."""
         return sorted(self._of(Side.SELL), key=lambda order: order.price)
 
     def _of(self, side: Side) -> list[BookOrder]:
         return [order for order in self._orders.values() if order.side == side]
 
-    def _take(self, update: Any, codec: Codec, scope: Scope) -> None:
-        """Applies a snapshot, which has orders, or a change, which has changes of orders."""
+    def _apply(self, update: Any, codec: Codec, scope: Scope) -> None:
+        """Applies a snapshot, which lists orders, or a change, which lists order updates."""
         if isinstance(update, market_data_pb2.GetOrderBookResponse):
             for order in (*update.bids, *update.asks):
                 self._orders[order.order_id] = codec.decode(order, scope)
@@ -103,10 +103,10 @@ AnyBook = TypeVar("AnyBook", Book, OrderBook)
 
 
 async def follow(core: Core, market_id: int, kind: type[AnyBook]) -> AsyncGenerator[AnyBook, None]:
-    """The book after every change. It is the same object, which changes, until there is a new snapshot."""
+    """Yields the book after every change. The same object is updated in place until a new snapshot replaces it."""
     scope = Scope(SimpleNamespace(market_id=market_id))
-    # From here on everything that a book has can be read.
-    await core.known(lambda: core.codec.decode(market_data_pb2.BookLevel(price=1, quantity=1), scope))
+    # Cache the scales of both assets, so that decoding an update never needs a lookup.
+    await core.with_facts(lambda: core.codec.decode(market_data_pb2.BookLevel(price=1, quantity=1), scope))
     while True:
         book = kind()
 
@@ -116,13 +116,13 @@ async def follow(core: Core, market_id: int, kind: type[AnyBook]) -> AsyncGenera
             stub = market_data_pb2_grpc.MarketDataServiceStub(channel)
             return getattr(stub, kind._method)(kind._request(market_id=market_id), metadata=metadata)
 
-        async with aclosing(answers(core, start)) as updates:
-            async for answer in updates:
-                update = getattr(answer, answer.WhichOneof("update"))
-                if answer.HasField("change") and update.previous_sequence != book.sequence:
-                    # One was missed.
+        async with aclosing(responses(core, start)) as updates:
+            async for response in updates:
+                update = getattr(response, response.WhichOneof("update"))
+                if response.HasField("change") and update.previous_sequence != book.sequence:
+                    # An update was missed: resubscribe to get a new snapshot.
                     break
-                book._take(update, core.codec, scope)
-                book.sequence = update.sequence if answer.HasField("change") else update.position.sequence
+                book._apply(update, core.codec, scope)
+                book.sequence = update.sequence if response.HasField("change") else update.position.sequence
                 if not update.continues:
                     yield book

@@ -1,6 +1,6 @@
-"""The client for programs without an event loop. Each of its calls waits for the answer.
+"""The blocking client, for programs without an event loop.
 
-It has no logic of its own: the one of asyncio does the work, in a thread beside (see `background`).
+It is a thin wrapper that runs the asyncio client on a background thread (see `background`).
 """
 
 from __future__ import annotations
@@ -16,21 +16,21 @@ from .aio import AsyncClient
 from .calls import Calls
 from .commands import Command
 from .core import Core
-from .facts import Unknown
+from .facts import MissingFact
 from .messages import CommandBody, CommandResult, EventFilter, Record, Trade
 from .nodes import DEFAULT_ENDPOINTS
 from .options import Options, Tls
-from .session import Sent
 from .session import Session as Pipeline
+from .session import Submission
 from .stubs import Stubs
 
 T = TypeVar("T", Record, Trade)
 
 
 class Client(Calls):
-    """A client of one cluster. Threads may share it; one is enough for a program.
+    """A blocking client for one cluster. It is thread-safe, so a program needs only one.
 
-    One endpoint is enough to find the others. It connects when it is first used. Make it after a fork, not before.
+    The client connects on first use. One endpoint is enough to discover the other nodes. Create it after a fork, not before.
     """
 
     def __init__(
@@ -55,38 +55,38 @@ class Client(Calls):
         background.run(self._client.close())
 
     def execute(self, command: Command | CommandBody) -> CommandResult:
-        """Carries out one command, exactly once.
+        """Executes one command exactly once.
 
-        Raises `CommandRejected` when the ledger refuses it, and `NoAnswer` when it is not known what became of it.
+        Raises `CommandRejected` if the ledger rejects the command, and `NoAnswer` if its outcome is unknown.
         """
         return background.run(self._client.execute(command))
 
     def submit(self, commands: Iterable[Command | CommandBody]) -> list[CommandResult]:
-        """Carries out up to 8,190 commands in order, each exactly once. A rejection is a result."""
+        """Executes up to 8,190 commands in order, each exactly once. Rejections are returned as results, not raised."""
         return background.run(self._client.submit(commands))
 
     def session(self) -> Session:
-        """Opens a pipelined session: the fast way to send many commands."""
+        """Opens a pipelined session, which is the fastest way to send many commands."""
         return Session(self._core)
 
     def watch(self, *, from_sequence: int = 0, event_filter: EventFilter | None = None) -> Stream[Record]:
-        """Every record from an event on, then live, over failures of nodes. Without an event, from when it is first read."""
+        """Streams records from `from_sequence`, then live, with failover. By default, starts at the first iteration."""
         return Stream(streams.records(self._core, from_sequence, event_filter), from_sequence)
 
     def watch_trades(self, *, market_id: int, from_sequence: int = 0) -> Stream[Trade]:
-        """Every trade of a market from an event on, then live. Without an event, from when it is first read."""
+        """Streams a market's trades from `from_sequence`, then live. By default, starts at the first iteration."""
         return Stream(streams.trades(self._core, market_id, from_sequence), from_sequence)
 
     def watch_book(self, *, market_id: int) -> Iterator[books.Book]:
-        """The book by price, now and after every change."""
+        """Yields the book aggregated by price level, initially and after every change."""
         return background.iterate(self._client.watch_book(market_id=market_id))
 
     def watch_order_book(self, *, market_id: int) -> Iterator[books.OrderBook]:
-        """The book by order, now and after every change."""
+        """Yields the book with its individual orders, initially and after every change."""
         return background.iterate(self._client.watch_order_book(market_id=market_id))
 
     def _ask(self, _method: Any, _part: str, **request: object) -> Any:
-        return background.run(self._core.ask(_method, _part, request))
+        return background.run(self._core.query(_method, _part, request))
 
     def _list(self, _method: Any, _part: str, _page_size: int, _descending: bool, **request: object) -> Iterator[Any]:
         for page in background.iterate(self._core.pages(_method, _part, _page_size, _descending, request)):
@@ -94,21 +94,21 @@ class Client(Calls):
 
 
 class Session:
-    """A pipelined session: requests are answered in order, and need not wait for one another.
+    """A pipelined session: requests are sent without waiting for earlier responses, and complete in order.
 
-    It survives the death of nodes: what is unanswered is sent again, in order, and takes effect once. As a context manager it
-    ends when everything is answered; after an exception at once.
+    After a node failure, the session retries its in-flight requests in order, and each command takes effect exactly once.
+    Leaving the `with` block waits for all responses, unless the block raised an exception.
     """
 
     def __init__(self, core: Core) -> None:
         self._core = core
-        self._room = threading.Semaphore(core.options.in_flight)
-        # What the loop is to take over. It is told once for all that there are.
-        self._handed: deque[Sent] = deque()
-        self._is_told = False
+        self._permits = threading.Semaphore(core.options.in_flight)
+        # Submissions waiting to be passed to the event loop. One wakeup drains the whole queue.
+        self._queue: deque[Submission] = deque()
+        self._is_wakeup_pending = False
 
         async def open_session() -> Pipeline:
-            return Pipeline(core, self._room.release)
+            return Pipeline(core, self._permits.release)
 
         self._session = background.run(open_session())
 
@@ -119,15 +119,15 @@ class Session:
         background.run(self._close(at_once=kind is not None))
 
     async def _close(self, *, at_once: bool) -> None:
-        self._take_over()
+        self._drain_queue()
         await self._session.close(at_once=at_once)
 
     def send(self, command: Command | CommandBody) -> Future[CommandResult]:
-        """Sends a command, and gives its result to come. Waits only while the session is full. A rejection is a result."""
+        """Sends a command and returns a future of its result, which may be a rejection. Waits only if the session is full."""
         return self._send([Command.of(command)], True)
 
     def send_batch(self, commands: Iterable[Command | CommandBody]) -> Future[Sequence[CommandResult]]:
-        """Sends up to 8,190 commands as one request, and gives their results to come."""
+        """Sends up to 8,190 commands as one request and returns a future of their results."""
         return self._send([Command.of(command) for command in commands], False)
 
     def _send(self, commands: list[Command], is_one: bool) -> Future[Any]:
@@ -136,25 +136,25 @@ class Session:
 
         try:
             encoded = encode()
-        except Unknown:
-            encoded = background.run(self._core.known(encode))
-        self._room.acquire()
+        except MissingFact:
+            encoded = background.run(self._core.with_facts(encode))
+        self._permits.acquire()
         future: Future[Any] = Future()
-        self._handed.append(Sent(commands, encoded, future, is_one))
-        if not self._is_told:
-            self._is_told = True
-            background.loop().call_soon_threadsafe(self._take_over)
+        self._queue.append(Submission(commands, encoded, future, is_one))
+        if not self._is_wakeup_pending:
+            self._is_wakeup_pending = True
+            background.loop().call_soon_threadsafe(self._drain_queue)
         return future
 
-    def _take_over(self) -> None:
-        # First this: what is handed over from now on is told anew.
-        self._is_told = False
-        while self._handed:
-            self._session.put(self._handed.popleft())
+    def _drain_queue(self) -> None:
+        # Clear the flag first, so that a submission queued from now on schedules another wakeup.
+        self._is_wakeup_pending = False
+        while self._queue:
+            self._session.put(self._queue.popleft())
 
 
 class Stream(Generic[T]):
-    """Records or trades as they happen. To go on later, begin again at `next_sequence`."""
+    """A live stream of records or trades. To resume later, open a new stream from `next_sequence`."""
 
     def __init__(self, batches: Any, from_sequence: int) -> None:
         self._batches = batches

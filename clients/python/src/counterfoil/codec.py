@@ -1,4 +1,4 @@
-"""From the messages of this package to those of protobuf, and back. Amounts change between decimals and smallest units."""
+"""Converts between this package's messages and protobuf messages, and between decimal amounts and smallest units."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .v1 import commands_pb2
 
 
 class Scope:
-    """A message and those around it: a path to an asset begins with a field of the nearest one that has it."""
+    """A message and its enclosing messages. An asset path starts at the innermost message in which its first field is set."""
 
     __slots__ = ("message", "outer")
 
@@ -36,7 +36,7 @@ class Scope:
 
 
 class Field:
-    """A field that has to be changed on its way: an amount, an enumeration, a message, or a list."""
+    """A field that needs conversion: an amount, an enum, a message or a list."""
 
     __slots__ = ("enum", "inner", "many", "name", "path")
 
@@ -50,12 +50,12 @@ class Field:
 
 
 class Plan:
-    """How a message is read and written, found out once. What is not set takes no time: of most messages that is most."""
+    """The cached conversion rules for one message type. Conversion skips unset fields, which are usually the majority."""
 
     def __init__(self, descriptor: Descriptor) -> None:
         self.type: Any = getattr(messages, descriptor.name, None)
         self.protobuf: Any = _protobuf_class(descriptor)
-        # Those that may be zero on purpose.
+        # Fields with explicit presence, for which zero must be sent.
         self.optional = {field.name for field in descriptor.fields if field.has_presence}
         self.fields: dict[str, Field] = {}
         for field in descriptor.fields:
@@ -66,7 +66,7 @@ class Plan:
 
 
 def _is_repeated(field: FieldDescriptor) -> bool:
-    # Newer releases of protobuf have `is_repeated`, older ones `label`.
+    # Newer protobuf releases have `is_repeated`; older ones have `label`.
     either: Any = field
     return bool(either.is_repeated if hasattr(field, "is_repeated") else either.label == FieldDescriptor.LABEL_REPEATED)
 
@@ -81,8 +81,8 @@ def _plan(descriptor: Descriptor) -> Plan:
     return Plan(descriptor)
 
 
-def _blame(plan: Plan, value: Any, fields: dict[str, Any]) -> None:
-    """Raises an error that names the field that protobuf does not take: its own do not."""
+def _raise_field_error(plan: Plan, value: Any, fields: dict[str, Any]) -> None:
+    """Raises an error that names the invalid field, which protobuf's own errors do not."""
     for name, given in fields.items():
         try:
             plan.protobuf(**{name: given})
@@ -96,7 +96,7 @@ _COMMAND_FIELDS = {field.message_type.name: field for field in _COMMAND.oneofs[0
 
 
 class Codec:
-    """Writes and reads messages. Raises `facts.Unknown` when it needs a scale that is not known yet."""
+    """Encodes and decodes messages. Raises `facts.MissingFact` if a required scale is not cached yet."""
 
     def __init__(self, facts: Facts) -> None:
         self.facts = facts
@@ -105,10 +105,10 @@ class Codec:
         return self.facts.get("scale", asset_of(path, scope.find, self.facts))
 
     def encode(self, value: Any, descriptor: Any, outer: Scope | None = None) -> Any:
-        """The protobuf message that says the same as `value`."""
+        """Converts `value` to a protobuf message."""
         plan, scope = _plan(descriptor), Scope(value, outer)
         if plan.type is not None and type(value) is not plan.type:
-            raise TypeError(f"{value!r} is given where {descriptor.name} is expected")
+            raise TypeError(f"expected {descriptor.name}, got {value!r}")
         fields: dict[str, Any] = {}
         for name, given in vars(value).items():
             if not given and (given is None or name not in plan.optional):
@@ -127,11 +127,11 @@ class Codec:
         try:
             return plan.protobuf(**fields)
         except (TypeError, ValueError):
-            _blame(plan, value, fields)
+            _raise_field_error(plan, value, fields)
             raise
 
     def decode(self, message: Any, outer: Scope | None = None) -> Any:
-        """What a protobuf message says, in a message of this package."""
+        """Converts a protobuf message to a message of this package."""
         plan, scope = _plan(message.DESCRIPTOR), Scope(message, outer)
         if plan.type is messages.Event:
             return self._event(message, scope)
@@ -144,7 +144,7 @@ class Codec:
                 values[name] = value
             elif field.path:
                 if field.path is not path and value:
-                    # Mostly the next amount is of the same asset.
+                    # Consecutive amounts usually have the same asset, so keep the scale.
                     path, scale = field.path, self._scale(field.path, scope)
                 values[name] = from_units(value, scale) if value else ZERO
             elif field.enum:
@@ -155,7 +155,7 @@ class Codec:
                 values[name] = tuple([self.decode(each, scope) for each in value])
             else:
                 values[name] = self.decode(value, scope)
-        # What comes from the ledger needs no checks, which would cost more than all the rest.
+        # Bypass `__init__`: data from the ledger needs no validation, which would cost more than the rest of decoding.
         decoded = object.__new__(plan.type)
         object.__setattr__(decoded, "__dict__", values)
         return decoded
@@ -175,10 +175,10 @@ class Codec:
         return messages.Event(sequence=message.sequence, kind=kind, body=body, postings=postings)
 
     def encode_command(self, command: Command) -> Any:
-        """The command as protobuf has it. What it tells about an order or a transfer is noted for those that follow it."""
+        """Converts a command to protobuf. Caches an order's market or a transfer's asset for later commands."""
         field = _COMMAND_FIELDS.get(type(command.body).__name__)
         if field is None:
-            raise TypeError(f"{command.body!r} is no command")
+            raise TypeError(f"{command.body!r} is not a command")
         body = self.encode(command.body, field.message_type)
         encoded = commands_pb2.Command(id=command.id, linked=command.linked, **{field.name: body})
         order = _order_of(encoded)
@@ -189,10 +189,10 @@ class Codec:
         return encoded
 
     def decode_result(self, command: Any, result: Any) -> messages.CommandResult:
-        """What became of a command, which is given as protobuf has it."""
+        """Decodes the result of `command`, which is the protobuf message that was sent."""
         order = _order_of(command)
         if result.rejection == messages.Rejection.ID_REUSED:
-            # The id is another command's, so that what was noted about it is wrong.
+            # The id belongs to another command, so the facts that were cached for it are wrong.
             if order is not None:
                 self.facts.forget("market", (order.account_id, command.id))
             self.facts.forget("asset", command.id)
@@ -203,7 +203,7 @@ class Codec:
 
 
 def _order_of(command: Any) -> Any:
-    """The order that a command enters, if it does."""
+    """Returns the order that a command places, or None."""
     body = command.WhichOneof("body")
     if body == "new_order":
         return command.new_order

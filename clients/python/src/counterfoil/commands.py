@@ -1,4 +1,4 @@
-"""A command: what is to be done, and the id that makes it safe to send again."""
+"""Commands, and the ids that make them safe to retry."""
 
 from __future__ import annotations
 
@@ -11,23 +11,23 @@ from .messages import CommandBody
 
 @dataclass(frozen=True)
 class Command:
-    """What is to be done, once, however often it is sent.
+    """An operation with an id. It takes effect at most once, however often it is sent.
 
-    Keep the id, or the whole command, to ask again after a crash what became of it.
+    Store the id, or the whole command, to find out its outcome after a crash.
     """
 
     body: CommandBody
     id: bytes = field(default_factory=new_id)
-    # Chained to the next command of the request: all of the chain is carried out, or nothing. For transfers, posts and voids.
+    # Links this command to the next one in the request. A chain is atomic. Only for transfers, posts and voids.
     linked: bool = False
 
     @classmethod
     def of(cls, what: Command | CommandBody) -> Command:
-        """The command itself, or a new one that says this."""
+        """Returns `what` if it is a command; otherwise wraps it in a command with a new id."""
         return what if isinstance(what, Command) else cls(what)
 
 
 def chain(bodies: Iterable[CommandBody]) -> list[Command]:
-    """Commands that are carried out all together or not at all: transfers, posts and voids."""
+    """Links transfers, posts and voids into a chain in which either all commands succeed or none does."""
     commands = [Command(body, linked=True) for body in bodies]
     return [*commands[:-1], *(Command(last.body, last.id) for last in commands[-1:])]

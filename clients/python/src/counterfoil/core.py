@@ -1,4 +1,4 @@
-"""What every client is made of: nodes, what is known of the ledger, and calls that find their way. Lives in one event loop."""
+"""The core of both clients: connections, cached facts and calls with failover. It runs on one event loop."""
 
 from __future__ import annotations
 
@@ -9,24 +9,24 @@ from typing import Any, TypeVar
 from .codec import Codec, Scope
 from .commands import Command
 from .errors import NoAnswer, ProtocolBroken
-from .facts import Facts, Unknown
+from .facts import Facts, MissingFact
 from .ledger import Ledger
 from .lookup import look_up
 from .messages import CommandResult
 from .nodes import Node, Nodes
 from .options import Options
-from .retry import ask
+from .retry import call_with_retries
 from .stubs import Method, Stubs
 from .v1 import commands_pb2, events_pb2, events_pb2_grpc, queries_pb2
 
 T = TypeVar("T")
 
-# One node may take all of the deadline for these: another one would take as long.
+# Slow calls, for which one attempt may use the whole deadline. Another node would be no faster.
 _LONG = {"/counterfoil.v1.ProductionService/GetRequirements"}
 
 
 class Core:
-    """Calls, and the way between decimals and what is on the wire."""
+    """Makes calls, and converts between decimal amounts and the wire format."""
 
     def __init__(self, nodes: Nodes, options: Options) -> None:
         self.nodes, self.options = nodes, options
@@ -35,90 +35,90 @@ class Core:
         self.stubs = Stubs(self.call)
 
     async def call(self, method: Method, request: Any) -> Any:
-        """The answer to a request, from whichever node gives it."""
+        """Sends a protobuf request, with retries and failover, and returns the response."""
 
-        async def one(node: Node, patience: float) -> Any:
+        async def one(node: Node, timeout: float) -> Any:
             call = node.channel.unary_unary(method.path, method.write, method.read)(
-                request, timeout=patience, metadata=self.ledger.metadata()
+                request, timeout=timeout, metadata=self.ledger.metadata()
             )
-            answer = await call
-            await self.ledger.answered(call)
-            return answer
+            response = await call
+            await self.ledger.read_id(call)
+            return response
 
         attempt = self.options.deadline if method.path in _LONG else self.options.attempt
-        _, answer = await ask(self.nodes, self.options.deadline, attempt, one)
-        return answer
+        _, response = await call_with_retries(self.nodes, self.options.deadline, attempt, one)
+        return response
 
-    async def known(self, work: Callable[[], T]) -> T:
-        """The result of work that needs facts. Those that are not known yet are asked for."""
+    async def with_facts(self, work: Callable[[], T]) -> T:
+        """Runs `work`, fetching each fact that it is missing and retrying until it succeeds."""
         while True:
             try:
                 return work()
-            except Unknown as missing:
+            except MissingFact as missing:
                 unknown = missing
             await look_up(unknown, self.stubs, self.facts, self._event_at)
 
     async def _event_at(self, sequence: int) -> Any:
-        async def one(node: Node, patience: float) -> Any:
+        async def one(node: Node, timeout: float) -> Any:
             request = events_pb2.WatchRequest(from_sequence=sequence)
             stub: Any = events_pb2_grpc.EventServiceStub(node.channel)
-            call = stub.Watch(request, timeout=patience, metadata=self.ledger.metadata())
-            async for answer in call:
-                for record in answer.records:
+            call = stub.Watch(request, timeout=timeout, metadata=self.ledger.metadata())
+            async for response in call:
+                for record in response.records:
                     call.cancel()
                     return record.events[0]
-            raise ProtocolBroken(f"a stream from event {sequence} on has none")
+            raise ProtocolBroken(f"the stream from sequence {sequence} ended without an event")
 
-        return (await ask(self.nodes, self.options.deadline, self.options.attempt, one))[1]
+        return (await call_with_retries(self.nodes, self.options.deadline, self.options.attempt, one))[1]
 
-    async def ask(self, method: Method, part: str, request: dict[str, Any]) -> Any:
-        """The answer to a request with these fields, or a part of it."""
+    async def query(self, method: Method, part: str, request: dict[str, Any]) -> Any:
+        """Sends a request with the given fields. Returns the response's field `part`, or all of it if `part` is empty."""
         given = SimpleNamespace(**request)
-        encoded = await self.known(lambda: self.codec.encode(given, method.request))
-        answer = await self.call(method, encoded)
-        return await self._part(answer, part, Scope(encoded))
+        encoded = await self.with_facts(lambda: self.codec.encode(given, method.request))
+        response = await self.call(method, encoded)
+        return await self._part(response, part, Scope(encoded))
 
-    async def _part(self, answer: Any, part: str, request: Scope) -> Any:
+    async def _part(self, response: Any, part: str, request: Scope) -> Any:
         if not part:
-            return await self.known(lambda: self.codec.decode(answer, request))
-        value, scope = getattr(answer, part), Scope(answer, request)
+            return await self.with_facts(lambda: self.codec.decode(response, request))
+        value, scope = getattr(response, part), Scope(response, request)
         if hasattr(value, "DESCRIPTOR"):
-            return await self.known(lambda: self.codec.decode(value, scope))
+            return await self.with_facts(lambda: self.codec.decode(value, scope))
         if isinstance(value, (int, str)):
             return value
-        return await self.known(lambda: [self.codec.decode(each, scope) for each in value])
+        return await self.with_facts(lambda: [self.codec.decode(each, scope) for each in value])
 
     async def pages(
         self, method: Method, part: str, page_size: int, descending: bool, request: dict[str, Any]
     ) -> AsyncIterator[Sequence[Any]]:
-        """A list, page by page."""
+        """Yields the pages of a list call."""
         given = SimpleNamespace(**request)
-        encoded = await self.known(lambda: self.codec.encode(given, method.request))
+        encoded = await self.with_facts(lambda: self.codec.encode(given, method.request))
         if page_size or descending:
             encoded.page.CopyFrom(queries_pb2.Page(size=page_size, descending=descending))
         while True:
-            answer = await self.call(method, encoded)
-            yield await self._part(answer, part, Scope(encoded))
-            if not answer.next_page_token:
+            response = await self.call(method, encoded)
+            yield await self._part(response, part, Scope(encoded))
+            if not response.next_page_token:
                 return
-            encoded.page.CopyFrom(queries_pb2.Page(size=page_size, descending=descending, token=answer.next_page_token))
+            encoded.page.CopyFrom(queries_pb2.Page(size=page_size, descending=descending, token=response.next_page_token))
 
     async def submit(self, commands: Sequence[Command]) -> list[CommandResult]:
-        """Carries out commands, each exactly once."""
-        encoded = await self.known(lambda: [self.codec.encode_command(command) for command in commands])
+        """Executes commands, each exactly once."""
+        encoded = await self.with_facts(lambda: [self.codec.encode_command(command) for command in commands])
         try:
-            answer = await self.stubs.command.Submit(commands_pb2.SubmitRequest(commands=encoded))
+            response = await self.stubs.command.Submit(commands_pb2.SubmitRequest(commands=encoded))
         except NoAnswer as error:
             error.commands = commands
             raise
-        return await self.results(encoded, answer.results)
+        return await self.results(encoded, response.results)
 
     async def results(self, commands: Sequence[Any], results: Sequence[Any]) -> list[CommandResult]:
-        """What became of commands, which are given as they were sent."""
+        """Decodes the results of `commands`, which are the protobuf messages that were sent."""
         if len(commands) != len(results):
-            raise ProtocolBroken(f"{len(results)} results for {len(commands)} commands")
+            raise ProtocolBroken(f"received {len(results)} results for {len(commands)} commands")
         pairs = list(zip(commands, results, strict=True))
-        return await self.known(lambda: [self.codec.decode_result(*pair) for pair in pairs])
+        return await self.with_facts(lambda: [self.codec.decode_result(*pair) for pair in pairs])
 
     async def close(self) -> None:
         await self.nodes.close()

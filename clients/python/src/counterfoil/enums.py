@@ -1,4 +1,4 @@
-"""Enumerations that a newer node may know more of."""
+"""Enums that tolerate values added in newer server versions."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 
 
 class OpenEnum(IntEnum):
-    """An enumeration whose unknown values are kept, as `UNKNOWN_99`, so that an old client can read a newer node's answers."""
+    """An enum that keeps unknown values, such as `UNKNOWN_99`, so that an old client can read a newer node's responses."""
 
     @classmethod
     def _missing_(cls, value: object) -> Any:

@@ -1,4 +1,4 @@
-"""Why there was no answer, or not the one that was hoped for."""
+"""The client's exceptions, and the decoding of gRPC errors."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ if TYPE_CHECKING:
 
 _DETAILS = "grpc-status-details-bin"
 
-# After these the same request can be answered later, or by another node. All requests are safe to send again.
-_PASSING = {
+# With these statuses, the request may succeed later or on another node. Every request is safe to retry.
+_RETRYABLE = {
     grpc.StatusCode.UNAVAILABLE,
     grpc.StatusCode.DEADLINE_EXCEEDED,
     grpc.StatusCode.RESOURCE_EXHAUSTED,
@@ -31,20 +31,26 @@ _CODES: dict[int, grpc.StatusCode] = {code.value[0]: code for code in grpc.Statu
 
 @dataclass(frozen=True)
 class Refusal:
-    """What a node said instead of an answer."""
+    """An error that a node or the transport returned instead of a response."""
 
     status: grpc.StatusCode
     message: str
-    # For programs, such as OUT_OF_RANGE; empty when the node gave none.
+    # A machine-readable reason, such as OUT_OF_RANGE; empty if the node sent none.
     reason: str = ""
-    # The field of the request that is wrong, such as commands[3].new_order.quantity; empty when it is not about one.
+    # The invalid request field, such as commands[3].new_order.quantity; empty if the error is not about a field.
     field: str = ""
-    # Where the leader serves clients, when the node named it.
+    # The leader's client endpoint, if the node reported it.
     leader: str = ""
 
     @property
+    def is_retryable(self) -> bool:
+        """Whether the same request may succeed later or on another node."""
+        return self.status in _RETRYABLE
+
+    @property
     def is_passing(self) -> bool:
-        return self.status in _PASSING
+        """The former name of `is_retryable`."""
+        return self.is_retryable
 
     def __str__(self) -> str:
         where = f"{self.field}: " if self.field and self.field not in self.message else ""
@@ -53,7 +59,7 @@ class Refusal:
 
     @classmethod
     def of_call(cls, error: grpc.RpcError) -> Refusal:
-        """Reads the status of a call that failed."""
+        """Decodes the status and error details of a failed call."""
         call: Any = error
         info, bad = ErrorInfo(), BadRequest()
         for key, value in call.trailing_metadata() or ():
@@ -69,53 +75,53 @@ class Refusal:
 
     @classmethod
     def of_session(cls, error: Any) -> Refusal:
-        """Reads why a request of a session was refused."""
+        """Decodes the error of one request in a session."""
         status = _CODES.get(error.status, grpc.StatusCode.UNKNOWN)
         return cls(status, error.message, error.reason, error.field, error.leader)
 
 
 class CounterfoilError(Exception):
-    """Whatever the client raises about the ledger."""
+    """The base class of the client's exceptions."""
 
 
 class RequestRefused(CounterfoilError):
-    """A node refused the request as a whole, and will again: nothing of it was carried out."""
+    """The whole request failed with a non-retryable error. None of its commands was executed."""
 
     def __init__(self, refusal: Refusal) -> None:
         super().__init__(str(refusal))
         self.status, self.reason, self.field = refusal.status, refusal.reason, refusal.field
 
 
-def _told(right: Right) -> str:
-    """A right in words: trader over account 7."""
+def _format_permission(right: Right) -> str:
+    """Formats a permission, such as "trader over account 7"."""
     over = {
         "account": right.account_id,
         "market": right.market_id,
         "plant": right.plant_id,
-        "what somebody has, principal": right.same_as_principal_id,
+        "the resources of principal": right.same_as_principal_id,
     }
-    told = [f"{what} {number}" for what, number in over.items() if number is not None]
-    return f"{right.role.name.lower()} over {''.join(told) or 'everything'}"
+    scope = [f"{what} {number}" for what, number in over.items() if number is not None]
+    return f"{right.role.name.lower()} over {''.join(scope) or 'everything'}"
 
 
 class CommandRejected(CounterfoilError):
-    """The ledger refused the command: for want of money, or since the market is closed."""
+    """The ledger rejected the command, for example because funds are insufficient or the market is closed."""
 
     def __init__(self, result: CommandResult) -> None:
-        missing = f": it takes the role {_told(result.right_missing)}" if result.right_missing else ""
+        missing = f": requires the role {_format_permission(result.right_missing)}" if result.right_missing else ""
         super().__init__(result.rejection.name + missing)
         self.result = result
 
     @property
     def rejection(self) -> Rejection:
-        """Why, such as Rejection.INSUFFICIENT_AVAILABLE."""
+        """The reason, such as `Rejection.INSUFFICIENT_AVAILABLE`."""
         return self.result.rejection
 
 
 class NoAnswer(CounterfoilError):
-    """No node answered until the deadline. The commands may or may not have been carried out.
+    """No node responded before the deadline. The commands may or may not have been executed.
 
-    The same commands sent again take effect once, and get their answer: send `commands`.
+    Retry `commands`: they keep their ids, so each takes effect exactly once and returns its result.
     """
 
     def __init__(self, message: str, commands: Sequence[Command] = ()) -> None:
@@ -124,9 +130,9 @@ class NoAnswer(CounterfoilError):
 
     @classmethod
     def within(cls, seconds: float, last: str) -> NoAnswer:
-        """None came in so many seconds; `last` is what the last try met."""
-        return cls(f"no answer within {seconds:g} seconds; last: {last}")
+        """Creates the error for a timeout after `seconds`. `last` describes the last failed attempt."""
+        return cls(f"no response within {seconds:g} seconds; last error: {last}")
 
 
 class ProtocolBroken(CounterfoilError):
-    """A node gave an answer that the API does not allow."""
+    """A node sent a response that violates the API."""

@@ -1,7 +1,7 @@
-"""Which ledger a client speaks to.
+"""Pins a client to one ledger.
 
-Clusters that were formed apart under one name look alike, and a client may be given nodes of several by mistake. The first node
-that answers says which ledger it has; each later request names that, and a node of another one refuses it.
+Separately created clusters can have the same name, and a client may be given endpoints of several by mistake. The first
+response carries the ledger id. Every later request includes that id, and nodes of another ledger return an error.
 """
 
 from __future__ import annotations
@@ -12,17 +12,17 @@ _METADATA = "counterfoil-ledger-id"
 
 
 class Ledger:
-    """The ledger, once a node has said which it is."""
+    """The ledger id, which is empty until a node has reported it."""
 
     def __init__(self) -> None:
         self.id = ""
 
     def metadata(self) -> tuple[tuple[str, str], ...]:
-        """What a request names the ledger by."""
+        """Returns the request metadata that identifies the ledger."""
         return ((_METADATA, self.id),) if self.id else ()
 
-    async def answered(self, call: Any) -> None:
-        """Reads the ledger of an answer, if it is the first."""
+    async def read_id(self, call: Any) -> None:
+        """Reads the ledger id from a response's metadata, unless the id is already known."""
         if not self.id:
             for key, value in await call.initial_metadata():
                 if key == _METADATA and not self.id:

@@ -1,4 +1,4 @@
-"""Connections to the nodes, and which of them to ask."""
+"""Connections to the nodes, and the choice of node for each request."""
 
 from __future__ import annotations
 
@@ -10,27 +10,27 @@ import grpc.aio
 from .errors import Refusal
 from .options import Options, Tls
 
-# Where `counterfoil dev` serves clients.
+# The client endpoints of `counterfoil dev`.
 DEFAULT_ENDPOINTS = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
 
-# How many nodes beyond the given ones a client learns of.
-_LEARNED_MAX = 16
+# The maximum number of discovered endpoints, in addition to the configured ones.
+_DISCOVERED_MAX = 16
 
 _CHANNEL_OPTIONS: dict[str, object] = {
-    # An order book of one market, or the requirements of a large plan.
+    # Large enough for a market's order book or the requirements of a large plan.
     "grpc.max_receive_message_length": 128 << 20,
     "grpc.max_send_message_length": 128 << 20,
-    # Whether a quiet connection lives is asked after so long, and has to be answered within so long.
+    # The keepalive ping interval, and the timeout for its acknowledgement.
     "grpc.keepalive_time_ms": 5_000,
     "grpc.keepalive_timeout_ms": 2_000,
-    # How long connecting may take, and the pauses between two tries. Left alone, gRPC waits for minutes before it looks again
-    # whether a node is back.
+    # The connect timeout and the reconnect backoff. By default, gRPC backs off for up to minutes before it retries a
+    # node.
     "grpc.min_reconnect_backoff_ms": 500,
     "grpc.initial_reconnect_backoff_ms": 100,
     "grpc.max_reconnect_backoff_ms": 500,
-    # Nodes are neighbours.
+    # Connect to the nodes directly, ignoring any HTTP proxy.
     "grpc.enable_http_proxy": 0,
-    # Connections are the client's own: those of a slow reader do not hold up another client.
+    # Do not share connections between channels, so that a slow reader cannot block another client.
     "grpc.use_local_subchannel_pool": 1,
 }
 
@@ -38,16 +38,16 @@ _ENDPOINT = re.compile(r"(?:[A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\]):([0-9]{1,5})")
 
 
 def endpoint_of(text: str) -> str:
-    """An endpoint in one form: `http://127.0.0.1:7401/` is `127.0.0.1:7401`."""
+    """Normalises an endpoint: `http://127.0.0.1:7401/` becomes `127.0.0.1:7401`."""
     endpoint = re.sub(r"^https?://", "", text.strip()).removesuffix("/")
     match = _ENDPOINT.fullmatch(endpoint)
     if match is None or not 0 < int(match[1]) < 1 << 16:
-        raise ValueError(f"{text!r} is not an endpoint such as 127.0.0.1:7401")
+        raise ValueError(f"invalid endpoint {text!r}: expected HOST:PORT, such as 127.0.0.1:7401")
     return endpoint
 
 
 class Node:
-    """A node, connected to when it is first asked."""
+    """A node with a channel that is opened on first use."""
 
     def __init__(self, endpoint: str, open_channel: Callable[[str], grpc.aio.Channel]) -> None:
         self.endpoint = endpoint
@@ -61,7 +61,7 @@ class Node:
         return self._channel
 
     def open_channel(self) -> grpc.aio.Channel:
-        """A connection of its own, for a stream that may be read slowly."""
+        """Opens a dedicated connection, for a stream that may be read slowly."""
         return self._open(self.endpoint)
 
     async def close(self) -> None:
@@ -70,7 +70,7 @@ class Node:
 
 
 class Nodes:
-    """The nodes, one of which is asked first: the leader, where it is known."""
+    """The known nodes. Requests go to the current node first, which is the leader if the leader is known."""
 
     def __init__(self, endpoints: str | Iterable[str], options: Options, tls: Tls | None) -> None:
         texts = endpoints.split(",") if isinstance(endpoints, str) else list(endpoints)
@@ -89,51 +89,51 @@ class Nodes:
         return grpc.aio.secure_channel(endpoint, self._credentials, options=self._options)
 
     def current(self) -> Node:
-        """The node to ask now."""
+        """Returns the node that receives the next request."""
         return self._nodes[self._current]
 
-    def current_but(self, asked: Collection[Node]) -> Node | None:
-        """The node to ask now that was not asked already."""
+    def next_untried(self, tried: Collection[Node]) -> Node | None:
+        """Advances to the first node that is not in `tried` and returns it, or returns None if there is none."""
         for step in range(len(self._nodes)):
-            place = (self._current + step) % len(self._nodes)
-            if self._nodes[place] not in asked:
-                self._current = place
-                return self._nodes[place]
+            index = (self._current + step) % len(self._nodes)
+            if self._nodes[index] not in tried:
+                self._current = index
+                return self._nodes[index]
         return None
 
-    def move_on(self, failed: Node) -> None:
-        """Asks another node from now on, unless somebody moved on from this one before."""
+    def fail_over(self, failed: Node) -> None:
+        """Switches to the next node, unless another call has already switched away from `failed`."""
         if self.current() is failed:
             self._current = (self._current + 1) % len(self._nodes)
 
     def follow(self, leader: str) -> Node | None:
-        """Asks the node at this endpoint from now on. What cannot be an endpoint is ignored."""
+        """Makes the node at the endpoint `leader` the current node. Returns None if the endpoint is invalid."""
         try:
             endpoint = endpoint_of(leader)
         except ValueError:
             return None
-        known = [place for place, node in enumerate(self._nodes) if node.endpoint == endpoint]
+        known = [index for index, node in enumerate(self._nodes) if node.endpoint == endpoint]
         if not known:
-            if len(self._nodes) >= self._given + _LEARNED_MAX:
-                # Calls that are under way keep their channels.
+            if len(self._nodes) >= self._given + _DISCOVERED_MAX:
+                # In-flight calls keep their channels.
                 del self._nodes[self._given :]
             self._nodes.append(Node(endpoint, self._open))
         self._current = known[0] if known else len(self._nodes) - 1
         return self.current()
 
-    def learn(self, asked: Node, refusal: Refusal, silent: Collection[Node] = ()) -> bool:
-        """After a refusal: whom to ask next. Returns whether it is known who may answer."""
+    def learn(self, tried: Node, refusal: Refusal, unresponsive: Collection[Node] = ()) -> bool:
+        """Chooses the next node after an error. Returns whether that node is expected to serve the request."""
         if refusal.reason == "SESSION_CLOSED":
-            # The node is well: it is the session that can be used no more.
+            # The node is healthy; only the session has ended.
             return True
         if refusal.leader:
             before = self._current
             leader = self.follow(refusal.leader)
-            # One that does not answer may still be taken for the leader by the others: the next one may know better.
-            if leader is not None and leader is not asked and leader not in silent:
+            # Followers may still report an unresponsive node as the leader. In that case, try the next node instead.
+            if leader is not None and leader is not tried and leader not in unresponsive:
                 return True
             self._current = min(before, len(self._nodes) - 1)
-        self.move_on(asked)
+        self.fail_over(tried)
         return False
 
     async def close(self) -> None:

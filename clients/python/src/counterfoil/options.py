@@ -1,4 +1,4 @@
-"""How a client connects, and how long it tries. All times are in seconds."""
+"""Connection and timeout settings. All durations are in seconds."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ import grpc
 
 @dataclass(frozen=True)
 class Tls:
-    """The files that secured nodes ask for, in PEM."""
+    """The PEM files for mutual TLS."""
 
-    # The authority of the nodes' certificates.
+    # The CA certificate that signed the nodes' certificates.
     ca: str | PathLike[str]
-    # The client's own certificate and its private key.
+    # The client's certificate and private key.
     certificate: str | PathLike[str]
     key: str | PathLike[str]
-    # A name that the nodes' certificates have, where they are reached by others.
+    # The name to verify in the nodes' certificates, if it differs from the host in the endpoint.
     server_name: str = ""
 
     def credentials(self) -> grpc.ChannelCredentials:
@@ -28,17 +28,17 @@ class Tls:
 
 @dataclass(frozen=True)
 class Options:
-    """How a client goes about it. What is there by default suits a cluster nearby."""
+    """Timeouts and limits. The defaults suit a cluster on the local network."""
 
-    # How long one call is tried, over all nodes.
+    # The total time allowed for one call, including retries on other nodes.
     deadline: float = 15.0
-    # How long the first node may take for it before another one is asked beside it; each further one twice as long.
+    # The time to wait for a node before also sending the request to another one. It doubles with each further node.
     attempt: float = 3.0
-    # What was sent in a session and may be unanswered; sending waits while there is so much.
+    # The maximum number of in-flight requests in a session. Sending waits when the limit is reached.
     in_flight: int = 4096
-    # How long a session's node may give no answer before another one is asked.
+    # The time that a session waits for a response before it switches to another node.
     stall: float = 2.0
-    # How long no node may give an answer before a session ends.
+    # The time without a response from any node after which a session fails.
     session_deadline: float = 30.0
-    # Further options of the gRPC channels, such as ("grpc.keepalive_time_ms", 10_000).
+    # Additional gRPC channel options, such as ("grpc.keepalive_time_ms", 10_000).
     channel: tuple[tuple[str, object], ...] = field(default=())

@@ -1,4 +1,4 @@
-"""Asks node after node until one answers, one refuses for good, or the deadline passes."""
+"""Retries a call across the nodes until it succeeds, fails with a non-retryable error, or reaches its deadline."""
 
 from __future__ import annotations
 
@@ -15,26 +15,26 @@ from .nodes import Node, Nodes
 
 T = TypeVar("T")
 
-# The first pause after a failed try; it doubles with each one. The longest is about as long as an election takes.
-_PAUSE_FIRST, _PAUSE_MAX = 0.01, 0.16
+# The initial and maximum backoff. The maximum is about the duration of an election.
+_BACKOFF_INITIAL, _BACKOFF_MAX = 0.01, 0.16
 
 
-class Pauses:
-    """Pauses that grow, and of which no two are alike: clients that failed together must not come back together."""
+class Backoff:
+    """Exponential backoff with jitter, so that clients that failed together do not retry together."""
 
     def __init__(self) -> None:
-        self._next = _PAUSE_FIRST
+        self._next = _BACKOFF_INITIAL
 
-    async def pause(self) -> None:
+    async def sleep(self) -> None:
         await asyncio.sleep(self._next * random.uniform(0.5, 1.0))
-        self._next = min(self._next * 2, _PAUSE_MAX)
+        self._next = min(self._next * 2, _BACKOFF_MAX)
 
 
-class Last:
-    """What is told when the deadline passes. A reason that a node gave says more than that another one was silent."""
+class LastError:
+    """The error to report at the deadline. An error reason from a node takes precedence over a timeout."""
 
     def __init__(self) -> None:
-        self.text = "not asked"
+        self.text = "no request was sent"
         self._is_reason = False
 
     def note(self, node: Node, refusal: Refusal) -> None:
@@ -43,48 +43,50 @@ class Last:
             self.text, self._is_reason = f"{node.endpoint}: {refusal}", is_reason
 
 
-async def ask(nodes: Nodes, deadline: float, attempt: float, call: Callable[[Node, float], Awaitable[T]]) -> tuple[Node, T]:
-    """The answer, and the node that gave it. `call` gets a node, and how long that may take.
+async def call_with_retries(
+    nodes: Nodes, deadline: float, attempt: float, call: Callable[[Node, float], Awaitable[T]]
+) -> tuple[Node, T]:
+    """Returns the node that responded and its response. `call` receives a node and a timeout.
 
-    A node that does not answer in time may be gone, or at work on something long. So another one is asked beside it, and the
-    first answer counts: what takes long gets all the time until the deadline, however often others are asked.
+    A node that does not respond within `attempt` may be down or merely slow. The request is therefore hedged: it is also sent
+    to another node, and the first response wins. Earlier attempts keep running until the deadline.
     """
     started = time.monotonic()
-    pauses, last = Pauses(), Last()
-    asked: dict[asyncio.Future[T], Node] = {}
+    backoff, last = Backoff(), LastError()
+    in_flight: dict[asyncio.Future[T], Node] = {}
     try:
         while True:
             left = started + deadline - time.monotonic()
             if left <= 0:
                 raise NoAnswer.within(deadline, last.text)
-            node = nodes.current_but(asked.values())
+            node = nodes.next_untried(in_flight.values())
             if node is not None:
-                asked[asyncio.ensure_future(call(node, left))] = node
-            patience = min(attempt, left)
-            done, _ = await asyncio.wait(asked, timeout=patience, return_when=asyncio.FIRST_COMPLETED)
+                in_flight[asyncio.ensure_future(call(node, left))] = node
+            timeout = min(attempt, left)
+            done, _ = await asyncio.wait(in_flight, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
             if not done:
-                for node in asked.values():
-                    silence = f"no answer within {patience:.1f} seconds"
-                    last.note(node, Refusal(grpc.StatusCode.DEADLINE_EXCEEDED, silence))
-                    nodes.move_on(node)
-                # What takes a node longer takes the next one as long.
+                for node in in_flight.values():
+                    message = f"no response within {timeout:.1f} seconds"
+                    last.note(node, Refusal(grpc.StatusCode.DEADLINE_EXCEEDED, message))
+                    nodes.fail_over(node)
+                # A request that is slow on one node is probably slow on the next one too.
                 attempt *= 2
                 continue
-            answer = done.pop()
-            node = asked.pop(answer)
+            response = done.pop()
+            node = in_flight.pop(response)
             try:
-                return node, answer.result()
+                return node, response.result()
             except grpc.RpcError as error:
                 refusal = Refusal.of_call(error)
-            if not refusal.is_passing:
+            if not refusal.is_retryable:
                 raise RequestRefused(refusal)
             last.note(node, refusal)
-            knows_leader = nodes.learn(node, refusal, asked.values())
-            # Two nodes that name each other must not be asked in a tight loop.
+            knows_leader = nodes.learn(node, refusal, in_flight.values())
+            # Avoid a tight loop when two nodes report each other as the leader.
             if not knows_leader or time.monotonic() - started > 0.1:
-                await pauses.pause()
+                await backoff.sleep()
     finally:
-        for answer in asked:
-            answer.cancel()
-            # It may have failed already, which nobody needs to hear of.
-            answer.add_done_callback(lambda future: future.cancelled() or future.exception())
+        for response in in_flight:
+            response.cancel()
+            # Retrieve any exception, so that asyncio does not log it.
+            response.add_done_callback(lambda future: future.cancelled() or future.exception())

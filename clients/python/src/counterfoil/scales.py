@@ -1,18 +1,18 @@
-"""Which fields are amounts, and what each of them counts.
+"""The table of amount fields and their assets.
 
-On the wire an amount is an integer in the smallest unit of an asset. To write 187.23 for it, one has to know the asset.
-For every message this table says where to find that out: `"market_id.quote"` is the quote asset of the market that the
-field `market_id` names.
+On the wire, an amount is an integer in the smallest unit of an asset, so converting it to a decimal such as 187.23 requires
+the asset's scale. This table gives the path from each amount field to its asset. For example, `"market_id.quote"` is the quote
+asset of the market in the field `market_id`.
 
-A path begins with a field of the message, or of the nearest message around it that has one (or of the request that a
-message answers). Further steps are fields, or facts that the ledger is asked for once (see `facts`):
+A path starts with a field of the message, of the nearest enclosing message, or of the request that the message responds to.
+Each further step is a field, or a fact that is fetched from the ledger once and cached (see `facts`):
 
-    base, quote   the assets of a market            market     the market of an order
-    currency      what costs of an item are in      asset      what a transfer moves
-    made          what a work order makes           bought     what a planned purchase buys
-    planned       what an order of a plan is for
+    base, quote   a market's assets                    market   an order's market
+    currency      the currency of an item's costs      asset    a transfer's asset
+    made          a work order's product               bought   a planned purchase's item
+    planned       the item of an order in a plan       paid     the asset that an order reserves
 
-The tool that generates `messages` reads this table; a test sees to it that no field of the API is forgotten.
+The generator of `messages` reads this table. A test checks that it covers every amount field of the API.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ _AMOUNTS: dict[str, dict[str, str]] = {
     "PendingEnded": {"postings.asset_id": "amount"},
     "GetTransferResponse": {"transfer.asset_id": "posted_amount reversed_amount"},
     "TransferReversed": {"asset_id": "reversible"},
-    # Markets and orders. A price has the quote asset's places, for one whole unit of the base asset.
+    # Markets and orders. A price has the quote asset's scale and applies to one whole unit of the base asset.
     "CreateMarket": {"quote_asset_id": "tick notional_max", "base_asset_id": "lot quantity_max"},
     "Market": {"quote_asset_id": "tick notional_max last_price auction_price", "base_asset_id": "lot quantity_max"},
     "NewOrder": {
@@ -169,5 +169,5 @@ def _split(paths: dict[str, str]) -> list[tuple[tuple[str, ...], list[str]]]:
     return [(tuple(path.split(".")), fields.split()) for path, fields in paths.items()]
 
 
-# For each message: its amounts, each with the way to its asset.
+# Maps each message name to its amount fields, and each field to the path to its asset.
 AMOUNTS = _by_field()

@@ -1,8 +1,8 @@
-"""A pipelined session: requests are sent without waiting, answers come in their order, each once.
+"""A pipelined session: requests are sent without waiting, and each receives one response, in order.
 
-When the stream breaks or stalls, or its node stops leading, another one is opened, and everything that is unanswered is sent
-again, in order. The commands keep their ids: those that had been carried out give their first answer, the others are carried
-out now. What was asked for `while_connected` lasts as long as a stream, so it is asked for again on the next one.
+If the stream breaks or stalls, or its node loses leadership, the session opens a new stream and retries all in-flight requests
+in order. Commands keep their ids, so those already executed return their original results, and the rest are executed now. A
+`CancelAllAfter` with `while_connected` is tied to one stream, so the session renews it on each new stream.
 """
 
 from __future__ import annotations
@@ -19,20 +19,20 @@ import grpc
 from .commands import Command
 from .core import Core
 from .errors import NoAnswer, ProtocolBroken, Refusal, RequestRefused
-from .facts import Unknown
+from .facts import MissingFact
 from .ids import new_id
 from .nodes import Node
-from .retry import Pauses
+from .retry import Backoff
 from .v1 import cluster_pb2, cluster_pb2_grpc, commands_pb2, commands_pb2_grpc
 
-# How long a node may take to say who leads.
+# The timeout, in seconds, for querying a node for the leader.
 _LEADER_TIMEOUT = 0.5
-# What piles up is sent together from so many parts on, and so many commands at most.
-_SHARED_MIN, _SHARED_MAX = 8, 1024
+# Coalescing starts at this many queued submissions. A coalesced request holds at most this many commands.
+_COALESCE_MIN, _COALESCE_MAX = 8, 1024
 
 
 class Future(Protocol):
-    """What asyncio's futures and those of threads have in common."""
+    """The interface common to `asyncio.Future` and `concurrent.futures.Future`."""
 
     def done(self) -> bool: ...
     def cancelled(self) -> bool: ...
@@ -41,81 +41,82 @@ class Future(Protocol):
     def set_exception(self, exception: Any, /) -> None: ...
 
 
-class Sent:
-    """What the user sent in one go, and who waits for the answer."""
+class Submission:
+    """The commands of one `send` or `send_batch` call, and the future for their results."""
 
     __slots__ = ("commands", "encoded", "future", "is_alone", "is_one")
 
     def __init__(self, commands: Sequence[Command], encoded: Sequence[Any], future: Future, is_one: bool) -> None:
         self.commands, self.encoded = commands, encoded
         self.future = future
-        # Whether one result is wanted, and not a list.
+        # Whether the future receives a single result instead of a list.
         self.is_one = is_one
-        # Whether it must not share a request. An open chain would go on into what follows.
+        # Whether to exclude this submission from coalescing. An unterminated chain would extend into the next
+        # submission.
         self.is_alone = not encoded or encoded[-1].linked
 
 
 class Request:
-    """A request of the stream, with one part or many; one that the session makes itself has none."""
+    """A request on the stream, made of one or more submissions. Requests that the session itself creates have none."""
 
     __slots__ = ("message", "parts")
 
-    def __init__(self, number: int, parts: list[Sent]) -> None:
+    def __init__(self, number: int, parts: list[Submission]) -> None:
         self.parts = parts
         commands = parts[0].encoded if len(parts) == 1 else [command for part in parts for command in part.encoded]
         self.message = commands_pb2.SessionRequest(request_number=number, commands=commands)
 
     @property
-    def is_shared(self) -> bool:
+    def is_coalesced(self) -> bool:
         return len(self.parts) > 1
 
-    def calls(self) -> list[tuple[Any, int]]:
-        """Its `CancelAllAfter` commands, each with its place."""
+    def cancel_timers(self) -> list[tuple[Any, int]]:
+        """Returns the request's `CancelAllAfter` commands with their indexes."""
         commands = enumerate(self.message.commands)
-        return [(command.cancel_all_after, place) for place, command in commands if command.HasField("cancel_all_after")]
+        return [(command.cancel_all_after, index) for index, command in commands if command.HasField("cancel_all_after")]
 
 
 class Session:
-    """The session. All of it is for the event loop's thread.
+    """The session's state machine. Use it only on the event loop's thread.
 
-    A message costs gRPC far more time than a command costs anybody. So what has piled up goes out as one request. Were that
-    refused for the mistake of one part, the others would have to be sent again, and must not be overtaken: nothing follows
-    until it is answered. As long as little piles up, each part is a request of its own, and none waits for another.
+    A gRPC message costs far more than a command, so a backlog of submissions is coalesced into one request. If one submission
+    is invalid, that request fails and the others must be retried in order. Nothing is therefore sent after a coalesced request
+    until its response arrives. With a small backlog, each submission is a separate request, and requests are pipelined.
     """
 
-    def __init__(self, core: Core, has_room: Callable[[], None]) -> None:
+    def __init__(self, core: Core, release_permit: Callable[[], None]) -> None:
         self._core = core
-        # Called for every answer.
-        self._has_room = has_room
-        self._waiting: deque[Sent] = deque()
-        self._unanswered: deque[Request] = deque()
+        # Called whenever a submission completes.
+        self._release_permit = release_permit
+        self._waiting: deque[Submission] = deque()
+        self._in_flight: deque[Request] = deque()
         self._count = 0
-        # What the node has to call for as long as the session lasts, by account.
-        self._calls: dict[int, Any] = {}
-        # Whether there may be something to send, and whether there is nothing left to do.
+        # The active `CancelAllAfter` commands with `while_connected`, by account. They are renewed on each new stream.
+        self._cancel_timers: dict[int, Any] = {}
+        # Set when there may be more to send, and when no work is outstanding, respectively.
         self._more, self._idle = asyncio.Event(), asyncio.Event()
         self._idle.set()
-        # When there was an answer last, or nothing to answer: at all, and on the open stream.
-        self._progress = self._heard = time.monotonic()
-        # Streams opened without an answer between.
+        # The last time that the session received a response or was idle: overall, and on the current stream.
+        self._progress = self._stream_progress = time.monotonic()
+        # The number of streams opened since the last response.
         self._reopened = 0
         self.failure: Exception | None = None
         self._late: set[asyncio.Task[None]] = set()
         self._driver = asyncio.ensure_future(self._run())
 
-    def put(self, sent: Sent) -> None:
-        """Sends commands behind all that were put before."""
+    def put(self, submission: Submission) -> None:
+        """Queues a submission after all earlier ones."""
         if self.failure is not None:
-            self._settle(sent, self._failure_of(sent))
+            self._settle(submission, self._failure_of(submission))
             return
         if self._idle.is_set():
             self._progress = time.monotonic()
             self._idle.clear()
-        self._waiting.append(sent)
+        self._waiting.append(submission)
         self._more.set()
 
     async def close(self, *, at_once: bool = False) -> None:
-        """Ends the session when everything is answered, or without that."""
+        """Closes the session after all responses have arrived, or immediately if `at_once` is set."""
         if not at_once:
             await self._idle.wait()
             while self._late:
@@ -123,45 +124,45 @@ class Session:
         self._driver.cancel()
         with contextlib.suppress(asyncio.CancelledError):
             await self._driver
-        for sent in self._fail(NoAnswer("the session was closed")):
-            if not sent.future.cancelled():
-                # Who closes at once has another error to look at: asyncio need not complain that nobody looked at this one.
-                sent.future.exception()
+        for submission in self._fail(NoAnswer("the session was closed")):
+            if not submission.future.cancelled():
+                # The caller is already handling another error. Retrieve this one, so that asyncio does not log it.
+                submission.future.exception()
 
-    def _fail(self, error: Exception) -> list[Sent]:
-        """Ends the session. Returns what had no answer yet."""
+    def _fail(self, error: Exception) -> list[Submission]:
+        """Fails the session and all outstanding submissions, and returns those submissions."""
         self.failure = self.failure or error
-        left = [part for request in self._unanswered for part in request.parts] + list(self._waiting)
-        self._unanswered.clear()
+        left = [part for request in self._in_flight for part in request.parts] + list(self._waiting)
+        self._in_flight.clear()
         self._waiting.clear()
-        for sent in left:
-            self._settle(sent, self._failure_of(sent))
+        for submission in left:
+            self._settle(submission, self._failure_of(submission))
         self._idle.set()
         return left
 
-    def _failure_of(self, sent: Sent) -> Exception:
-        """Why the session failed, for one who wants to send its own commands again."""
+    def _failure_of(self, submission: Submission) -> Exception:
+        """Returns the session's error. A `NoAnswer` includes the submission's commands, so that the caller can retry."""
         if isinstance(self.failure, NoAnswer):
-            return NoAnswer(str(self.failure), sent.commands)
+            return NoAnswer(str(self.failure), submission.commands)
         assert self.failure is not None
         return self.failure
 
-    def _settle(self, sent: Sent, answer: Any) -> None:
-        self._has_room()
-        # The one who waited may have given up.
-        if not sent.future.done():
-            if isinstance(answer, Exception):
-                sent.future.set_exception(answer)
+    def _settle(self, submission: Submission, response: Any) -> None:
+        self._release_permit()
+        # The caller may have cancelled the future.
+        if not submission.future.done():
+            if isinstance(response, Exception):
+                submission.future.set_exception(response)
             else:
-                sent.future.set_result(answer[0] if sent.is_one else answer)
+                submission.future.set_result(response[0] if submission.is_one else response)
 
     async def _run(self) -> None:
-        pauses = Pauses()
+        backoff = Backoff()
         try:
             while True:
-                self._ask_again()
+                self._renew_cancel_timers()
                 if self._idle.is_set():
-                    # A stream would be opened for nobody, again and again if there is no node.
+                    # Wait for work. Otherwise an idle session would reconnect in a loop while no node is reachable.
                     self._more.clear()
                     await self._more.wait()
                 node = await self._node()
@@ -170,7 +171,7 @@ class Session:
                 if self._idle.is_set():
                     self._progress = time.monotonic()
                 waited = time.monotonic() - self._progress
-                if not refusal.is_passing:
+                if not refusal.is_retryable:
                     self._fail(RequestRefused(refusal))
                     return
                 if waited > self._core.options.session_deadline:
@@ -178,53 +179,53 @@ class Session:
                     return
                 self._reopened += 1
                 if self._reopened == 1:
-                    pauses = Pauses()
+                    backoff = Backoff()
                 if not knows_leader or self._reopened > 2:
-                    await pauses.pause()
+                    await backoff.sleep()
         except Exception as error:
-            # Whatever it is, nobody must wait for ever.
+            # Fail the outstanding futures on any error, so that no caller hangs.
             self._fail(error)
 
-    def _ask_again(self) -> None:
-        """Puts in front of what a new stream begins with the calls that the last one made (cancel on disconnect)."""
-        if not self._calls:
+    def _renew_cancel_timers(self) -> None:
+        """Renews the previous stream's cancel-on-disconnect timers before any other request on the new stream."""
+        if not self._cancel_timers:
             return
-        self._unanswered = deque(request for request in self._unanswered if request.parts)
-        # What the user has asked for since may have been carried out, and must not be undone.
-        named = {call.account_id for request in self._unanswered for call, _ in request.calls()}
-        calls = [call for account_id, call in self._calls.items() if account_id not in named]
-        for first in range(0, len(calls), _SHARED_MAX):
+        self._in_flight = deque(request for request in self._in_flight if request.parts)
+        # Skip accounts with a newer `CancelAllAfter` in flight: it may have been executed and must not be undone.
+        named = {call.account_id for request in self._in_flight for call, _ in request.cancel_timers()}
+        cancel_timers = [call for account_id, call in self._cancel_timers.items() if account_id not in named]
+        for first in range(0, len(cancel_timers), _COALESCE_MAX):
             request = Request(0, [])
-            for call in calls[first : first + _SHARED_MAX]:
+            for call in cancel_timers[first : first + _COALESCE_MAX]:
                 request.message.commands.add(id=new_id(), cancel_all_after=call)
-            self._unanswered.appendleft(request)
+            self._in_flight.appendleft(request)
             self._idle.clear()
 
     async def _node(self) -> Node:
-        """The leader, if the node to ask names one: it need not hand requests on, and knows first when it leads no more."""
+        """Returns the leader, if the current node reports one. The leader needs no forwarding and detects failover first."""
         nodes = self._core.nodes
         node = nodes.current()
-        # The leader may be named by an address that is none from here. So this is not tried for ever.
+        # The leader's advertised address may be unreachable from this client, so try it only a few times.
         if self._reopened < 3:
             stub: Any = cluster_pb2_grpc.ClusterServiceStub(node.channel)
             request, metadata = cluster_pb2.GetStatusRequest(), self._core.ledger.metadata()
             try:
                 status = await stub.GetStatus(request, timeout=_LEADER_TIMEOUT, metadata=metadata)
             except grpc.RpcError:
-                nodes.move_on(node)
+                nodes.fail_over(node)
                 return nodes.current()
             return nodes.follow(status.leader_endpoint) or node
         return node
 
     async def _stream(self, node: Node) -> Refusal:
-        """One stream, from its first request to its end. Returns why it ended."""
+        """Runs one stream until it ends, and returns the error that ended it."""
         stub: Any = commands_pb2_grpc.CommandServiceStub(node.channel)
         call = stub.Session(metadata=self._core.ledger.metadata())
-        self._heard = time.monotonic()
-        reading, watching = asyncio.ensure_future(self._read(call)), asyncio.ensure_future(self._watch_silence())
+        self._stream_progress = time.monotonic()
+        reading, watching = asyncio.ensure_future(self._read(call)), asyncio.ensure_future(self._detect_stall())
         writing = asyncio.ensure_future(self._write(call))
         try:
-            # What is wrong with a stream is told to the one who reads it.
+            # gRPC reports stream errors to the reader, so there is no need to wait for the writer.
             done, _ = await asyncio.wait((reading, watching), return_when=asyncio.FIRST_COMPLETED)
             return done.pop().result()
         finally:
@@ -234,104 +235,105 @@ class Session:
             await asyncio.gather(reading, watching, writing, return_exceptions=True)
 
     async def _write(self, call: Any) -> None:
-        for request in list(self._unanswered):
+        for request in list(self._in_flight):
             await call.write(request.message)
         while True:
-            while self._waiting and not (self._unanswered and self._unanswered[-1].is_shared):
+            while self._waiting and not (self._in_flight and self._in_flight[-1].is_coalesced):
                 self._count += 1
                 request = Request(self._count, self._next_parts())
-                self._unanswered.append(request)
+                self._in_flight.append(request)
                 await call.write(request.message)
             self._more.clear()
             await self._more.wait()
 
-    def _next_parts(self) -> list[Sent]:
-        """What the next request has: all that waits, if that is much and may be sent together."""
+    def _next_parts(self) -> list[Submission]:
+        """Dequeues the submissions for the next request: several if the backlog is large and they can be coalesced."""
         parts = [self._waiting.popleft()]
-        if len(self._waiting) < _SHARED_MIN or parts[0].is_alone:
+        if len(self._waiting) < _COALESCE_MIN or parts[0].is_alone:
             return parts
         count = len(parts[0].encoded)
         while self._waiting and not self._waiting[0].is_alone:
             count += len(self._waiting[0].encoded)
-            if count > _SHARED_MAX:
+            if count > _COALESCE_MAX:
                 break
             parts.append(self._waiting.popleft())
         return parts
 
-    async def _watch_silence(self) -> Refusal:
+    async def _detect_stall(self) -> Refusal:
         stall = self._core.options.stall
         while True:
             await asyncio.sleep(stall / 4)
             if self._idle.is_set():
-                self._heard = time.monotonic()
-            elif time.monotonic() - self._heard > stall:
-                return Refusal(grpc.StatusCode.UNAVAILABLE, f"no answer within {stall:g} seconds")
+                self._stream_progress = time.monotonic()
+            elif time.monotonic() - self._stream_progress > stall:
+                return Refusal(grpc.StatusCode.UNAVAILABLE, f"no response within {stall:g} seconds")
 
     async def _read(self, call: Any) -> Refusal:
         try:
-            await self._core.ledger.answered(call)
-            async for answer in call:
-                self._heard = self._progress = time.monotonic()
-                refusal = Refusal.of_session(answer.error) if answer.HasField("error") else None
-                if refusal is not None and refusal.is_passing:
-                    # What follows must not overtake it: all of it is sent again, on another stream.
+            await self._core.ledger.read_id(call)
+            async for response in call:
+                self._stream_progress = self._progress = time.monotonic()
+                refusal = Refusal.of_session(response.error) if response.HasField("error") else None
+                if refusal is not None and refusal.is_retryable:
+                    # To preserve order, retry this request and all later ones on a new stream.
                     return refusal
-                self._take(answer, refusal)
+                self._handle_response(response, refusal)
         except grpc.RpcError as error:
             return Refusal.of_call(error)
         return Refusal(grpc.StatusCode.UNAVAILABLE, "the node closed the session")
 
-    def _take(self, answer: Any, refusal: Refusal | None) -> None:
-        """Hands the answer to a request to those who wait for it."""
-        request = self._unanswered[0] if self._unanswered else None
-        if request is None or request.message.request_number != answer.request_number:
-            raise ProtocolBroken(f"an answer to request {answer.request_number}, which is not the next one")
-        if refusal is None and len(answer.results) != len(request.message.commands):
-            raise ProtocolBroken(f"{len(answer.results)} results for {len(request.message.commands)} commands")
-        self._unanswered.popleft()
+    def _handle_response(self, response: Any, refusal: Refusal | None) -> None:
+        """Matches a response to the oldest in-flight request and schedules the delivery of its results."""
+        request = self._in_flight[0] if self._in_flight else None
+        if request is None or request.message.request_number != response.request_number:
+            raise ProtocolBroken(f"received an out-of-order response to request {response.request_number}")
+        if refusal is None and len(response.results) != len(request.message.commands):
+            raise ProtocolBroken(f"received {len(response.results)} results for {len(request.message.commands)} commands")
+        self._in_flight.popleft()
         self._reopened = 0
         if refusal is None:
-            for call, place in request.calls():
-                self._calls.pop(call.account_id, None)
-                if call.while_connected and call.seconds and not answer.results[place].rejection:
-                    self._calls[call.account_id] = call
+            for call, index in request.cancel_timers():
+                self._cancel_timers.pop(call.account_id, None)
+                if call.while_connected and call.seconds and not response.results[index].rejection:
+                    self._cancel_timers[call.account_id] = call
         elif not request.parts:
             raise RequestRefused(refusal)
-        if refusal is not None and request.is_shared:
-            # One of them is wrong, and nothing of it was carried out. By itself each gets the answer that it deserves.
+        if refusal is not None and request.is_coalesced:
+            # One submission is invalid and nothing was executed. Retry each separately, so that only the invalid one
+            # fails.
             for part in reversed(request.parts):
                 part.is_alone = True
                 self._waiting.appendleft(part)
-        if request.is_shared:
+        if request.is_coalesced:
             self._more.set()
-        # Soon, and not now: what waits is sent first, so that the node has work while the results are read here.
-        asyncio.get_running_loop().call_soon(self._deliver, request, answer.results, refusal)
+        # Defer decoding, so that queued requests are sent first and the node has work in the meantime.
+        asyncio.get_running_loop().call_soon(self._deliver, request, response.results, refusal)
 
     def _deliver(self, request: Request, results: Sequence[Any], refusal: Refusal | None) -> None:
         if refusal is None:
             self._deliver_results(request, results)
-        elif not request.is_shared:
+        elif not request.is_coalesced:
             self._settle(request.parts[0], RequestRefused(refusal))
-        if not self._unanswered and not self._waiting:
+        if not self._in_flight and not self._waiting:
             self._idle.set()
 
     def _deliver_results(self, request: Request, results: Sequence[Any]) -> None:
-        decode, place = self._core.codec.decode_result, 0
+        decode, index = self._core.codec.decode_result, 0
         for part in request.parts:
-            own = results[place : place + len(part.encoded)]
-            place += len(part.encoded)
+            own = results[index : index + len(part.encoded)]
+            index += len(part.encoded)
             try:
                 self._settle(part, [decode(*pair) for pair in zip(part.encoded, own, strict=True)])
-            except Unknown:
-                # It is about an order that another client placed. Others need not wait until that is looked up.
+            except MissingFact:
+                # The result refers to an order that another client placed. Look it up without delaying other results.
                 task = asyncio.ensure_future(self._deliver_late(part, own))
                 self._late.add(task)
                 task.add_done_callback(self._late.discard)
             except Exception as error:
                 self._settle(part, error)
 
-    async def _deliver_late(self, sent: Sent, results: Any) -> None:
+    async def _deliver_late(self, submission: Submission, results: Any) -> None:
         try:
-            self._settle(sent, await self._core.results(sent.encoded, results))
+            self._settle(submission, await self._core.results(submission.encoded, results))
         except Exception as error:
-            self._settle(sent, error)
+            self._settle(submission, error)

@@ -1,7 +1,7 @@
-"""The generated stubs, over a channel that finds the leader, tries again and keeps deadlines.
+"""The generated gRPC stubs, on a channel that adds leader discovery, retries and deadlines.
 
-They are the API as it is: messages of `counterfoil.v1`, integers in smallest units. Whatever the client has no method for can
-be asked by them.
+They expose the raw API: `counterfoil.v1` messages with amounts in smallest units. Use them for calls that the client has no
+method for.
 """
 
 from __future__ import annotations
@@ -22,35 +22,37 @@ from .v1 import queries_pb2_grpc as queries
 
 
 class Method:
-    """A method that has one answer. Call it with its request."""
+    """A unary method. Call it with a protobuf request."""
 
-    def __init__(self, path: str, write: Callable[[Any], bytes], read: Callable[[bytes], Any], ask: Any) -> None:
+    def __init__(self, path: str, write: Callable[[Any], bytes], read: Callable[[bytes], Any], send: Any) -> None:
         self.path, self.write, self.read = path, write, read
-        self._ask = ask
+        self._send = send
 
     @property
     def request(self) -> Descriptor:
-        """What it is asked with."""
+        """The descriptor of the request message."""
         name = self.path.strip("/").replace("/", ".")
         descriptor: Descriptor = descriptor_pool.Default().FindMethodByName(name).input_type
         return descriptor
 
     def __call__(self, request: Any) -> Any:
-        return self._ask(self, request)
+        return self._send(self, request)
 
 
 class RetryingChannel:
-    """What the generated stubs take for a channel. `ask` gets a method and its request."""
+    """Replaces a gRPC channel for the generated stubs. Each call is delegated to `send(method, request)`."""
 
-    def __init__(self, ask: Callable[[Method, Any], Any]) -> None:
-        self._ask = ask
+    def __init__(self, send: Callable[[Method, Any], Any]) -> None:
+        self._send = send
 
     def unary_unary(self, path: str, request_serializer: Any, response_deserializer: Any, **_: Any) -> Method:
-        return Method(path, request_serializer, response_deserializer, self._ask)
+        return Method(path, request_serializer, response_deserializer, self._send)
 
     def _stream(self, path: str, **_: Any) -> Callable[..., Any]:
         def refuse(*_: Any, **__: Any) -> Any:
-            raise NotImplementedError(f"{path} is a stream: use the client's methods, or the stub with a channel of grpc")
+            raise NotImplementedError(
+                f"{path} is a streaming call: use the client's methods, or a stub on a plain gRPC channel"
+            )
 
         return refuse
 
@@ -60,8 +62,8 @@ class RetryingChannel:
 class Stubs:
     """One stub for each service."""
 
-    def __init__(self, ask: Callable[[Method, Any], Any]) -> None:
-        channel = RetryingChannel(ask)
+    def __init__(self, send: Callable[[Method, Any], Any]) -> None:
+        channel = RetryingChannel(send)
         self.command: Any = commands.CommandServiceStub(channel)
         self.query: Any = queries.QueryServiceStub(channel)
         self.market_data: Any = market_data.MarketDataServiceStub(channel)

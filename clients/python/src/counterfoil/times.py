@@ -1,4 +1,4 @@
-"""Days and times as the ledger counts them: days since 1970-01-01, and nanoseconds since its beginning in UTC."""
+"""Conversions for the ledger's dates (days since 1970-01-01) and timestamps (nanoseconds since the Unix epoch)."""
 
 from __future__ import annotations
 
@@ -9,22 +9,22 @@ _FIRST_MOMENT = datetime(1970, 1, 1, tzinfo=timezone.utc)
 
 
 def to_day(when: date) -> int:
-    """The number of a day."""
+    """Converts a date to days since 1970-01-01."""
     return (when - _FIRST_DAY).days
 
 
 def from_day(day: int) -> date:
-    """The day with this number."""
+    """Converts days since 1970-01-01 to a date."""
     return _FIRST_DAY + timedelta(days=day)
 
 
 def to_nanoseconds(when: datetime) -> int:
-    """A moment, such as when an order expires. It has to say its time zone."""
+    """Converts a timezone-aware datetime, such as an order's expiry, to nanoseconds since the Unix epoch."""
     if when.tzinfo is None:
         raise ValueError(f"{when} has no time zone")
     return (when - _FIRST_MOMENT) // timedelta(microseconds=1) * 1000
 
 
 def from_nanoseconds(nanoseconds: int) -> datetime:
-    """The moment, in UTC, to the microsecond."""
+    """Converts nanoseconds since the Unix epoch to a UTC datetime, truncated to microseconds."""
     return _FIRST_MOMENT + timedelta(microseconds=nanoseconds // 1000)
