@@ -1,21 +1,21 @@
-# The cluster of docker-compose.yml by certificate, and with rights: docs/operations/security.md says how to make ./certificates.
+# Adds mutual TLS and access control to docker-compose.yml. To create ./certificates, see docs/operations/security.md.
 #
 #   docker compose -f docker-compose.yml -f docker-compose.secure.yml up --build
 #
-# A node reads its key as one of the group CERTIFICATES_GROUP. The keys of the authorities and of clients lie in the same
-# folder, and are for their owner alone.
+# Nodes read their private keys through the group CERTIFICATES_GROUP. The CA keys and client keys are in the same
+# directory and must be readable only by their owner.
 x-settings: &settings
-  # The folders of the cluster without certificates are refused: rights would not be asked for there.
+  # A different name makes the nodes refuse the insecure cluster's data directories, in which access control is off.
   COUNTERFOIL_CLUSTER_NAME: compose-secure
   COUNTERFOIL_CLUSTER_ADMINISTRATOR: admin
   COUNTERFOIL_TLS_NODE_CA_FILE: /certificates/node-ca.pem
   COUNTERFOIL_TLS_CLIENT_CA_FILE: /certificates/client-ca.pem
-  # For the health check, which shows the node's own certificate.
+  # For the health check, which authenticates with the node's own certificate.
   COUNTERFOIL_CA_FILE: /certificates/node-ca.pem
 
 x-secure: &secure
-  group_add: ["${CERTIFICATES_GROUP:?the number of the group that may read the keys of the nodes}"]
-  # The folder and not its files, so that those that are renewed are seen.
+  group_add: ["${CERTIFICATES_GROUP:?set it to the id of the group that can read the node keys}"]
+  # Mount the directory instead of individual files, so that the nodes see renewed certificates.
   volumes: ["./certificates:/certificates:ro"]
 
 services:

@@ -1,5 +1,5 @@
-# A cluster of three nodes: `docker compose up --build`, then clients on ports 7401, 7402 and 7403.
-# With `--profile monitoring` there is Prometheus on port 9090 besides, and Grafana with a dashboard on port 3000.
+# A three-node cluster. Run `docker compose up --build`, then connect clients to ports 7401, 7402 and 7403.
+# `--profile monitoring` adds Prometheus on port 9090 and Grafana, with a dashboard, on port 3000.
 x-node: &node
   image: counterfoil:latest
   user: "65532:65532"
@@ -7,22 +7,23 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   restart: unless-stopped
-  # Leadership is moved before the node stops.
+  # Allows time to transfer leadership before the node stops.
   stop_grace_period: 20s
-  # Healthy is who can serve, which takes a leader and a majority. Compose restarts nobody for it; where something does, as
-  # Swarm, add "--alive": a node that waits for the others must be there when they come.
+  # A node is healthy if it can serve requests, which requires a leader and a quorum. Compose does not restart unhealthy
+  # containers. With an orchestrator that does, such as Swarm, add "--alive", so that a node keeps running while it
+  # waits for the others.
   healthcheck:
     test: ["CMD", "/counterfoil", "ctl", "--endpoint", "127.0.0.1:7400", "cluster", "status"]
     interval: 5s
     timeout: 3s
     retries: 5
-    # Until the others are there, too.
+    # Allows time for the other nodes to start.
     start_period: 60s
 
 services:
   node1:
     <<: *node
-    # For all of them: several builds of one tag at once fail.
+    # Only node1 builds the shared image, because concurrent builds of the same tag fail.
     build: .
     hostname: node1
     ports: ["127.0.0.1:7401:7400"]
@@ -55,7 +56,7 @@ services:
     restart: unless-stopped
     ports: ["127.0.0.1:3000:3000"]
     environment:
-      # Whoever reaches the port may look, and nobody may change anything.
+      # Anonymous, read-only access for anyone who can reach the port.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_AUTH_DISABLE_LOGIN_FORM: "true"

@@ -1,4 +1,4 @@
-"""Exits 0 when every node of a quiet cluster shows one sequence and one state digest."""
+"""Exits with 0 if all nodes of an idle cluster report the same sequence, applied index and state digest."""
 
 import json
 import subprocess
@@ -11,4 +11,4 @@ for port in ports:
     status = json.loads(subprocess.run(command, check=True, capture_output=True, timeout=10).stdout)
     seen.add((status["sequence"], status["applied_index"], status["state_digest"]))
 if len(seen) != 1:
-    sys.exit(f"the nodes differ: {sorted(seen)}")
+    sys.exit(f"the nodes report different states: {sorted(seen)}")

@@ -1,28 +1,28 @@
 # shellcheck shell=bash
-# What the checks in this folder share.
+# Helpers shared by the check scripts in this directory.
 
 step() { printf '\n== %s (%ss)\n' "$1" "$SECONDS"; }
 fail() { echo "FAILED: $*" >&2; exit 1; }
 
-# wait_for WHAT COMMAND…
+# wait_for DESCRIPTION COMMAND…: retries the command for up to 90 s until it succeeds.
 wait_for() {
   local deadline=$((SECONDS + 90)) what=$1
   shift
   until "$@" >/dev/null 2>&1; do
-    [ "$SECONDS" -lt "$deadline" ] || fail "waited in vain for $what"
+    [ "$SECONDS" -lt "$deadline" ] || fail "timed out waiting for $what"
     sleep 0.2
   done
 }
 
-# expect PATTERN COMMAND…: it succeeds, and a line of what it prints matches.
+# expect PATTERN COMMAND…: checks that the command succeeds and that a line of its output matches the pattern.
 expect() {
-  local pattern=$1 told
+  local pattern=$1 output
   shift
-  told=$("$@") || fail "$* ended with status $?: $told"
-  grep -E -m 1 -- "$pattern" <<<"$told" || fail "$* did not print $pattern, but: $told"
+  output=$("$@") || fail "$* exited with status $?: $output"
+  grep -E -m 1 -- "$pattern" <<<"$output" || fail "the output of $* does not match $pattern: $output"
 }
 
-# open_market CTL…: an empty ledger gets the market and the traders that `dev` has.
+# open_market CTL…: creates the AAPL/USD market and the trader accounts of `dev` in an empty ledger.
 open_market() {
   "$@" asset create --asset-id 1 --code USD --scale 2 --kind currency
   "$@" asset create --asset-id 2 --code AAPL --scale 0 --kind security
@@ -37,7 +37,7 @@ open_market() {
 # offer CTL…: account 1002 offers four shares.
 offer() { "$@" order place --account 1002 --market AAPL/USD --side sell --quantity 4 --limit 187.23 >/dev/null; }
 
-# trade CTL…: and account 1001 takes them.
+# trade CTL…: account 1002 offers four shares, and account 1001 buys them.
 trade() {
   offer "$@"
   expect '"status": *"(ORDER_STATUS_)?FILLED"' \

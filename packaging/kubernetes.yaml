@@ -1,4 +1,4 @@
-# Three nodes of Counterfoil. See docs/operations/kubernetes.md.
+# A three-node Counterfoil cluster. See docs/operations/kubernetes.md.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -18,7 +18,7 @@ data:
     metrics_listen = "0.0.0.0:7600"
     [console]
     listen = "0.0.0.0:7700"
-    # As open as the clients' address, until there are certificates.
+    # Until TLS is configured, the console is unauthenticated, like the client port.
     unprotected = true
     [cluster]
     name = "counterfoil"
@@ -36,13 +36,13 @@ data:
     client_endpoint = "counterfoil-2.nodes.counterfoil.svc:7400"
     raft_endpoint = "counterfoil-2.nodes.counterfoil.svc:7500"
 ---
-# A name for each pod.
+# A headless service that gives each pod a DNS name.
 apiVersion: v1
 kind: Service
 metadata: {name: nodes, namespace: counterfoil}
 spec:
   clusterIP: None
-  # No node is ready before it has found the others.
+  # Nodes must resolve each other before they can become ready.
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: counterfoil}
   ports:
@@ -50,7 +50,7 @@ spec:
     - {name: raft, port: 7500}
     - {name: metrics, port: 7600}
 ---
-# For clients: any node that can serve.
+# The service for clients. It routes to any ready node.
 apiVersion: v1
 kind: Service
 metadata: {name: ledger, namespace: counterfoil}
@@ -65,9 +65,9 @@ metadata: {name: counterfoil, namespace: counterfoil}
 spec:
   serviceName: nodes
   replicas: 3
-  # The first pod would never be ready alone.
+  # Start all pods at once: the first pod cannot become ready without a quorum.
   podManagementPolicy: Parallel
-  # Time for a restarted node to catch up before the next one stops.
+  # Gives a restarted node time to catch up before the next one stops.
   minReadySeconds: 15
   selector:
     matchLabels: {app.kubernetes.io/name: counterfoil}
@@ -76,7 +76,7 @@ spec:
       labels: {app.kubernetes.io/name: counterfoil}
     spec:
       automountServiceAccountToken: false
-      # The variables for a service such as counterfoil-console would be taken for keys of the configuration.
+      # The variables injected for a service such as counterfoil-console would be parsed as configuration keys.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 120
       securityContext:
@@ -107,11 +107,11 @@ spec:
             - {name: raft, containerPort: 7500}
             - {name: metrics, containerPort: 7600}
             - {name: http, containerPort: 7700}
-          # A node answers no probe while it loads its state.
+          # A node does not respond to probes while it loads its state.
           startupProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 2, failureThreshold: 900}
           readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 2}
           livenessProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 10, failureThreshold: 6}
-          # No limit for the processor: a throttled leader misses its heartbeats.
+          # No CPU limit, because a throttled leader misses heartbeats.
           resources:
             requests: {cpu: 500m, memory: 1Gi}
           securityContext:
@@ -139,7 +139,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: counterfoil}
 ---
-# Without certificates whoever reaches a port may do everything that it offers.
+# Without TLS there is no authentication: anyone who can reach a port has full access to it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: counterfoil, namespace: counterfoil}

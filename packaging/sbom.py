@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints what the binary that ships is made of, as CycloneDX 1.5. Needs Python 3.11."""
+"""Prints the release binary's software bill of materials (SBOM) as CycloneDX 1.5. Requires Python 3.11."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[1]
-# `cargo tree` knows which features a build has; Cargo.lock also lists what tests and other systems need.
+# `cargo tree` respects the build's features, whereas Cargo.lock also lists dependencies of tests and other platforms.
 TREE = ["cargo", "tree", "--locked", "--package", "counterfoil", "--features", "jemalloc", "--edges", "normal"]
 LINE = re.compile(r"(?P<depth>\d+)\|(?P<name>\S+) v(?P<version>[^ |]+).*\|(?P<license>.*?)(?: \(\*\))?")
 
@@ -20,7 +20,7 @@ LINE = re.compile(r"(?P<depth>\d+)\|(?P<name>\S+) v(?P<version>[^ |]+).*\|(?P<li
 def library(name: str, version: str, purl: str, licence: str, checksum: str | None = None) -> dict[str, Any]:
     component: dict[str, Any] = {"type": "library", "bom-ref": purl, "name": name, "version": version, "purl": purl}
     if licence:
-        # Old crates write MIT/Apache-2.0, which is no SPDX.
+        # Older crates use "MIT/Apache-2.0", which is not a valid SPDX expression.
         component["licenses"] = [{"expression": re.sub(r"\s*/\s*", " OR ", licence)}]
     if checksum:
         component["hashes"] = [{"alg": "SHA-256", "content": checksum}]
@@ -39,7 +39,7 @@ def bill(glibc: str | None) -> dict[str, Any]:
     for line in tree.splitlines():
         crate = LINE.fullmatch(line)
         if crate is None:
-            raise SystemExit(f"cargo tree printed what is no crate: {line!r}")
+            raise SystemExit(f"failed to parse a line of `cargo tree` output: {line!r}")
         name, version = crate["name"], crate["version"]
         purl = f"pkg:cargo/{name}@{version.replace('+', '%2B')}"
         components[purl] = library(name, version, purl, crate["license"], checksums[name, version])
@@ -65,5 +65,5 @@ def bill(glibc: str | None) -> dict[str, Any]:
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--glibc", metavar="VERSION", help="the C library that a static binary has inside")
+    parser.add_argument("--glibc", metavar="VERSION", help="version of the glibc that is linked into a static binary")
     print(json.dumps(bill(parser.parse_args().glibc), indent=2))

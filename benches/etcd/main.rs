@@ -1,8 +1,8 @@
-//! What `counterfoil bench --unary` does, done to etcd: `benches/beside-etcd` runs it.
+//! The equivalent of `counterfoil bench --unary` for etcd. `benches/beside-etcd` runs it.
 //!
-//! `cargo bench --bench etcd -- put|read CLIENTS SECONDS URL…` has each client, on a connection of its own, put 128 bytes
-//! under one of 10,000 keys, or read one linearizably, one call after the other. The leader takes the puts, and every node
-//! reads. Prints calls a second, p50 and p99 in microseconds.
+//! Usage: `cargo bench --bench etcd -- put|read CLIENTS SECONDS URL…`. Each client has its own connection and makes one
+//! call at a time: a 128-byte put or a linearizable read of one of 10,000 keys. Puts go to the leader, and reads go to
+//! all nodes. Prints calls per second, then p50 and p99 in microseconds.
 
 use std::error::Error;
 use std::time::{Duration, Instant};
@@ -16,7 +16,7 @@ const KEYS: usize = 10_000;
 const VALUE_BYTES: usize = 128;
 const WARM_UP: Duration = Duration::from_secs(2);
 
-/// What etcd's `PutRequest` and `RangeRequest` begin with.
+/// The leading fields of etcd's `PutRequest` and `RangeRequest`.
 #[derive(Clone, PartialEq, prost::Message)]
 struct Request {
     #[prost(bytes = "vec", tag = "1")]
@@ -25,11 +25,11 @@ struct Request {
     value: Vec<u8>,
 }
 
-/// Whatever it answers.
+/// Any response. Its fields are ignored.
 #[derive(Clone, PartialEq, prost::Message)]
 struct Answer {}
 
-/// What etcd's `StatusRequest` is, and what of its `StatusResponse` says who leads.
+/// etcd's `StatusRequest`.
 #[derive(Clone, PartialEq, prost::Message)]
 struct Ask {}
 
@@ -49,7 +49,7 @@ struct Header {
 
 type Failure = Box<dyn Error + Send + Sync>;
 
-/// Whether the node at this address leads.
+/// Returns whether the node at `url` is the leader.
 async fn leads(url: &str) -> Result<bool, Failure> {
     let mut etcd = Grpc::new(Endpoint::from_shared(url.to_owned())?.connect().await?);
     etcd.ready().await?;
@@ -59,7 +59,7 @@ async fn leads(url: &str) -> Result<bool, Failure> {
     Ok(status.header.is_some_and(|header| header.member_id == status.leader))
 }
 
-/// Calls until the end; returns the latencies of those that began after the warm-up.
+/// Makes calls until `end`. Returns the latencies of the calls that began after the warm-up.
 async fn client(
     url: String,
     puts: bool,
@@ -73,7 +73,7 @@ async fn client(
     let mut latencies = Histogram::new(3)?;
     let mut key = number;
     loop {
-        // Comes to all keys, and to none twice in a row.
+        // A stride coprime to `KEYS` visits every key, and never the same key twice in a row.
         key = (key + 7_919) % KEYS;
         let request = Request { key: format!("key-{key:08}").into_bytes(), value: value.clone() };
         let asked = Instant::now();
@@ -91,7 +91,7 @@ async fn client(
 
 #[tokio::main]
 async fn main() -> Result<(), Failure> {
-    // `cargo bench` adds an option of its own.
+    // Skip the `--bench` option that Cargo adds.
     let words: Vec<String> = std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
     let [what, clients, seconds, urls @ ..] = &words[..] else { return Err("put|read CLIENTS SECONDS URL…".into()) };
     let (clients, seconds): (usize, u64) = (clients.parse()?, seconds.parse()?);

@@ -1,2 +1,2 @@
-# Asks the binary at the first use, so that the completions are those of its version.
+# Generates the completions on first use, so that they match the installed binary.
 eval "$(counterfoil completions bash)"

@@ -1,4 +1,4 @@
 #compdef counterfoil
-# Asks the binary at the first use, so that the completions are those of its version.
+# Generates the completions on first use, so that they match the installed binary.
 eval "$(counterfoil completions zsh)"
 _counterfoil "$@"

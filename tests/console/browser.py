@@ -1,10 +1,10 @@
-"""The console in a real browser: every page against three nodes, before, while and after the leader is killed; then the pages
-of a cluster that asks for rights.
+"""Tests the console in a real browser: every page of a three-node cluster before, during and after a leader failure, and then
+the pages of a cluster with access control.
 
     python tests/console/browser.py [--binary target/debug/counterfoil] [--port 27100] [--pictures docs/console]
 
-It needs playwright (PyPI) and Chromium, Debian's or playwright's own, and says SKIPPED without them. Pictures take pillow.
-It uses nine ports.
+Requires playwright (PyPI) and Chromium, from Debian or playwright; prints SKIPPED if either is missing. Screenshots require
+pillow. The test uses nine ports.
 """
 
 import argparse
@@ -21,18 +21,18 @@ from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from cluster import ADMINISTRATOR, ANN, BIKE, BOB, FORMULA, SCRIPT, SHELF, SUPPLIER, WHEEL, Cluster, Json, fill
-from tabs import PATIENCE, Pictures, Tabs, shows
+from tabs import TIMEOUT_MS, Pictures, Tabs, shows
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Page
 
 ROOT = Path(__file__).parents[2]
-# These are as they were asked for.
-STILL = ("search", "lot")
+# Pages without live updates.
+STATIC_PAGES = ("search", "lot")
 
 
 def pages(ids: Json) -> dict[str, tuple[str, list[str]]]:
-    """Every page by its name: where it is, and what has to stand there."""
+    """Returns the path and the expected texts of every page, by name."""
     return {
         "cluster": ("/", ["Members", "leads, in term"]),
         "markets": ("/markets", ["AAPL/USD", f"{SCRIPT}/USD"]),
@@ -56,72 +56,72 @@ def pages(ids: Json) -> dict[str, tuple[str, list[str]]]:
 
 
 def check_exports(cluster: Cluster) -> None:
-    """A spreadsheet shows a formula as the text that it is."""
+    """Checks that CSV exports escape formulas, so that a spreadsheet displays them as text."""
     lots = cluster.ctl("--output", "csv", "inventory", "lots", "--asset", "WHEEL", "--location", str(SHELF))
     cells = [cell for row in csv.reader(io.StringIO(lots)) for cell in row]
     assert f"'{FORMULA}" in cells, lots
     assert FORMULA not in cells, lots
 
 
-def asks_who_led(page: "Page", at: datetime, answer: str) -> None:
+def check_leader_at(page: "Page", at: datetime, expected: str) -> None:
     page.get_by_label("At (UTC)").fill(at.strftime("%Y-%m-%d %H:%M:%S.%f")[:-3])
     with page.expect_navigation():
         page.keyboard.press("Enter")
-    assert answer in page.inner_text("#led .answer"), page.inner_text("#led")
+    assert expected in page.inner_text("#led .answer"), page.inner_text("#led")
 
 
 def check_failover(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
     ids = fill(cluster)
     check_exports(cluster)
     old = cluster.leader()
-    asked = old % 3 + 1
-    opened = {name: tabs.open(cluster.url(asked) + path) for name, (path, _) in pages(ids).items()}
-    orphan = tabs.open(cluster.url(old) + "/markets/1", may_complain=True)
+    survivor = old % 3 + 1
+    opened = {name: tabs.open(cluster.url(survivor) + path) for name, (path, _) in pages(ids).items()}
+    orphan = tabs.open(cluster.url(old) + "/markets/1", allow_errors=True)
     for name, (_, texts) in pages(ids).items():
         shows(opened[name], texts)
-        pictures.look_at(name, opened[name])
-    print(f"{len(opened)} pages are right")
+        pictures.check_layout(name, opened[name])
+    print(f"{len(opened)} pages show the expected content")
 
     before = datetime.now(timezone.utc)
-    cluster.trade(asked, 18_728)
+    cluster.trade(survivor, 18_728)
     shows(opened["market"], ["Trades 4"], "#day")
     cluster.kill(old)
-    new = cluster.leader(asked, gone=old)
-    cluster.trade(asked, 18_731, 2)
-    standing = f"Node {asked} " + ("leads" if new == asked else f"follows node {new}")
+    new = cluster.leader(survivor, excluded=old)
+    cluster.trade(survivor, 18_731, 2)
+    standing = f"Node {survivor} " + ("leads" if new == survivor else f"follows node {new}")
     for name, page in opened.items():
-        if name not in STILL:
+        if name not in STATIC_PAGES:
             shows(page, [standing], "#standing")
     shows(opened["market"], ["187.31"], "#trades")
     shows(opened["account"], ["374.58"], "#postings")
-    shows(opened["cluster"], [f"Node {new} leads, in term", f"Node {old} has said nothing for"])
+    shows(opened["cluster"], [f"Node {new} leads, in term", f"Node {old} has been silent for"])
     shows(orphan, ["This node does not answer. What you see is from"])
-    print(f"node {old} was killed, node {new} leads, and the pages went on")
-    pictures.look_at("failover", opened["cluster"])
+    print(f"node {old} was killed, node {new} is the leader, and the pages kept updating")
+    pictures.check_layout("failover", opened["cluster"])
 
     cluster.start(old)
     shows(orphan, [f"Node {old} follows node {new}"], "#standing")
     shows(orphan, ["187.31"], "#trades")
-    orphan.wait_for_selector("#silent", state="hidden", timeout=PATIENCE)
-    opened["cluster"].get_by_text("has said nothing").wait_for(state="hidden", timeout=PATIENCE)
-    asks_who_led(tabs.open(cluster.url(old)), before, f"Node {old} led, in term")
-    print(f"node {old} is back, and so is its page; it knows that it led")
+    orphan.wait_for_selector("#silent", state="hidden", timeout=TIMEOUT_MS)
+    opened["cluster"].get_by_text("has been silent").wait_for(state="hidden", timeout=TIMEOUT_MS)
+    check_leader_at(tabs.open(cluster.url(old)), before, f"Node {old} led, in term")
+    print(f"node {old} restarted, its page reconnected, and its leadership history is intact")
 
 
-def enter(page: "Page", fields: dict[str, str], said: str) -> None:
-    """Fills in the form of a page, and waits for the question whether that is meant."""
+def enter(page: "Page", fields: dict[str, str], prompt: str) -> None:
+    """Fills in and submits a page's form, then waits for the confirmation prompt."""
     for label, text in fields.items():
         page.locator("#enter").get_by_label(label).fill(text)
     page.get_by_role("button", name="Next").click()
-    page.get_by_text(said).wait_for(timeout=PATIENCE)
+    page.get_by_text(prompt).wait_for(timeout=TIMEOUT_MS)
 
 
 def confirm(page: "Page", result: str) -> None:
     page.get_by_role("button", name="Yes, do it").click()
-    page.get_by_text(result).first.wait_for(timeout=PATIENCE)
+    page.get_by_text(result).first.wait_for(timeout=TIMEOUT_MS)
 
 
-def check_rights(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
+def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
     for role in ("operator", "trader", "planner"):
         cluster.ctl("access", "grant", ADMINISTRATOR, role, "--everything")
     fill(cluster)
@@ -131,13 +131,13 @@ def check_rights(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
     url = cluster.url(cluster.leader() % 3 + 1)
 
     page = tabs.open(f"{url}/markets/1", status=401)
-    pictures.look_at("sign-in", page)
+    pictures.check_layout("sign-in", page)
     page.get_by_label("Token").fill(ann)
     page.keyboard.press("Enter")
-    page.wait_for_selector("#enter", timeout=PATIENCE)
+    page.wait_for_selector("#enter", timeout=TIMEOUT_MS)
     order = {"Account": str(ANN), "Quantity": "2", "Limit price": "180.05"}
     enter(page, order, f"Account {ANN} is to buy 2 AAPL at 180.05 USD or better")
-    pictures.look_at("confirm", page)
+    pictures.check_layout("confirm", page)
     confirm(page, "Accepted, by ann.")
     page.goto(f"{url}/accounts/{ANN}")
     enter(page, {"To account": str(BOB), "Asset": SCRIPT, "Amount": "5"}, f"5 {SCRIPT} are to go")
@@ -146,13 +146,13 @@ def check_rights(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
     page.get_by_role("button", name="Sign out").click()
     page.get_by_label("Token").fill(administrator)
     page.keyboard.press("Enter")
-    page.wait_for_selector("#members", timeout=PATIENCE)
-    print("a trader signed in by a token, entered an order and a transfer, and was refused the audit trail")
+    page.wait_for_selector("#members", timeout=TIMEOUT_MS)
+    print("a trader signed in with a token, entered an order and a transfer, and was denied access to the audit trail")
 
-    # Nodes answer each other where rights are asked for, too.
+    # Nodes can query each other's status even with access control enabled.
     tabs.visit(page, url)
     version = cluster.call(1, "ClusterService/GetStatus", {})["version"]
-    page.locator("#members").get_by_text(version, exact=True).nth(2).wait_for(timeout=PATIENCE)
+    page.locator("#members").get_by_text(version, exact=True).nth(2).wait_for(timeout=TIMEOUT_MS)
     tabs.visit(page, f"{url}/production")
     stock = {"Item": "WHEEL", "Quantity": "3", "From account": str(SUPPLIER), "To account": str(SHELF), "Lot": SCRIPT}
     enter(page, stock, f"3 WHEEL of lot {SCRIPT} are to be received")
@@ -162,21 +162,21 @@ def check_rights(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
 
     audit = tabs.open(f"{url}/audit", certificate=cluster.administrator())
     shows(audit, [f"{ADMINISTRATOR} made a token for ann", f"added the asset {SCRIPT}"])
-    pictures.look_at("audit", audit)
-    print("the administrator entered stock, and read the audit trail by a certificate")
+    pictures.check_layout("audit", audit)
+    print("the administrator received stock, and read the audit trail with a client certificate")
 
 
-def run(given: argparse.Namespace, browser: "Browser") -> None:
-    pictures = Pictures(given.pictures)
-    for check, is_secure in ((check_failover, False), (check_rights, True)):
+def run(arguments: argparse.Namespace, browser: "Browser") -> None:
+    pictures = Pictures(arguments.pictures)
+    for check, is_secure in ((check_failover, False), (check_access_control, True)):
         with (
-            tempfile.TemporaryDirectory() as folder,
-            Cluster(given.binary, Path(folder), given.port, is_secure) as cluster,
+            tempfile.TemporaryDirectory() as directory,
+            Cluster(arguments.binary, Path(directory), arguments.port, is_secure) as cluster,
             Tabs(browser) as tabs,
         ):
             cluster.leader()
             check(cluster, tabs, pictures)
-            assert not tabs.complaints, "\n".join(tabs.complaints)
+            assert not tabs.errors, "\n".join(tabs.errors)
     pictures.finish()
 
 
@@ -185,7 +185,7 @@ def main() -> int:
     options.add_argument("--binary", type=Path, default=ROOT / "target/debug/counterfoil")
     options.add_argument("--port", type=int, default=27_100)
     options.add_argument("--pictures", type=Path)
-    given = options.parse_args()
+    arguments = options.parse_args()
     try:
         from playwright.sync_api import Error, sync_playwright
     except ImportError:
@@ -195,9 +195,9 @@ def main() -> int:
         try:
             browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
         except Error as error:
-            print(f"SKIPPED: no browser starts: {error.message.splitlines()[0]}")
+            print(f"SKIPPED: failed to start the browser: {error.message.splitlines()[0]}")
             return 1 if "CI" in os.environ else 0
-        run(given, browser)
+        run(arguments, browser)
         browser.close()
     return 0
 

@@ -1,4 +1,4 @@
-"""Three nodes on this machine with their consoles, and a ledger that has something of everything to show."""
+"""A local three-node cluster with consoles, and sample data for every console page."""
 
 import base64
 import itertools
@@ -16,7 +16,7 @@ Json = dict[str, Any]
 
 NODES = 3
 DAY = 86_400
-# Text that would run if a page took it for more than text.
+# Strings that would execute if a page or an export failed to escape them.
 SCRIPT = "<script>x()</script>"
 FORMULA = '=HYPERLINK("//x";"<b>")'
 ADMINISTRATOR = "ada"
@@ -26,17 +26,17 @@ ISSUER, FEES, ANN, BOB, SUPPLIER, SHELF, YARD, CUSTOMER = 1, 2, 1001, 1002, 30, 
 
 
 class Refused(Exception):
-    """A node refused a request."""
+    """A request failed or a command was rejected."""
 
 
 def call(url: str, name: str, request: Json, tls: ssl.SSLContext | None) -> Json:
-    """Asks a node, and tries again while it has no leader."""
+    """Calls the HTTP API, retrying while the node is unreachable or has no leader."""
     body = json.dumps(request).encode()
     for attempt in itertools.count():
-        asked = urllib.request.Request(f"{url}/v1/{name}", body, {"Content-Type": "application/json"})
+        query = urllib.request.Request(f"{url}/v1/{name}", body, {"Content-Type": "application/json"})
         try:
-            with urllib.request.urlopen(asked, timeout=20, context=tls) as answer:
-                return cast(Json, json.load(answer))
+            with urllib.request.urlopen(query, timeout=20, context=tls) as response:
+                return cast(Json, json.load(response))
         except urllib.error.HTTPError as error:
             if error.code < 429 or attempt > 50:
                 raise Refused(f"{name}: {error.read().decode()}") from error
@@ -44,23 +44,23 @@ def call(url: str, name: str, request: Json, tls: ssl.SSLContext | None) -> Json
             if attempt > 50:
                 raise
         time.sleep(0.2)
-    raise AssertionError("the count has no end")
+    raise AssertionError("unreachable")
 
 
 class Cluster:
-    """The nodes' processes. Each has a client port, one for Raft and one for its console."""
+    """The node processes. Each node has a client port, a Raft port and a console port."""
 
-    def __init__(self, binary: Path, folder: Path, port: int, is_secure: bool = False) -> None:
+    def __init__(self, binary: Path, directory: Path, port: int, is_secure: bool = False) -> None:
         self.binary = binary
-        self.folder = folder
+        self.directory = directory
         self.port = port
         self.nodes: dict[int, subprocess.Popen[bytes]] = {}
         self.ids = itertools.count(1)
-        self.certificates = folder / "certificates"
+        self.certificates = directory / "certificates"
         self.tls = self.certify() if is_secure else None
 
     def certify(self) -> ssl.SSLContext:
-        """Makes certificates, and answers how the administrator connects."""
+        """Issues the certificates and returns the administrator's TLS context."""
         for words in (["node", "node", "--host", "127.0.0.1"], ["client", ADMINISTRATOR]):
             subprocess.run([self.binary, "certs", *words, "--dir", self.certificates], check=True, capture_output=True)
         tls = ssl.create_default_context(cafile=self.certificates / "node-ca.pem")
@@ -68,14 +68,14 @@ class Cluster:
         return tls
 
     def administrator(self) -> tuple[Path, Path]:
-        """The certificate and the key."""
+        """Returns the paths of the administrator's certificate and key."""
         return self.certificates / f"{ADMINISTRATOR}.pem", self.certificates / f"{ADMINISTRATOR}-key.pem"
 
     def call(self, node: int, name: str, request: Json) -> Json:
         return call(self.url(node), name, request, self.tls)
 
     def ctl(self, *words: str) -> str:
-        """What the command line prints; of a secure cluster, to its administrator."""
+        """Runs `counterfoil ctl`, as the administrator if TLS is enabled, and returns its output."""
         command: list[str | Path] = [self.binary, "ctl", "--endpoint", f"127.0.0.1:{self.port}"]
         if self.tls:
             certificate, key = self.administrator()
@@ -108,15 +108,15 @@ class Cluster:
         rights = f'administrator = "{ADMINISTRATOR}"\n' if self.tls else ""
         files = {"certificate": "node", "key": "node-key", "node_ca": "node-ca", "client_ca": "client-ca"}
         tls = "".join(f'{key}_file = "{self.certificates}/{name}.pem"\n' for key, name in files.items())
-        config = self.folder / f"node-{node}.toml"
+        config = self.directory / f"node-{node}.toml"
         config.write_text(
-            f'[node]\nid = {node}\ndata_dir = "{self.folder}/node-{node}"\nclient_listen = "127.0.0.1:{client + node - 1}"\n'
+            f'[node]\nid = {node}\ndata_dir = "{self.directory}/node-{node}"\nclient_listen = "127.0.0.1:{client + node - 1}"\n'
             f'raft_listen = "127.0.0.1:{raft + node - 1}"\n[cluster]\nname = "console"\n{rights}{members}'
             f'[console]\nlisten = "{self.url(node).partition("://")[2]}"\n'
-            f'[backup]\ntarget = "{self.folder}/backups"\n[telemetry]\nmetrics_listen = ""\n'
+            f'[backup]\ntarget = "{self.directory}/backups"\n[telemetry]\nmetrics_listen = ""\n'
             + (f"[tls]\n{tls}admit_tokens = true\n" if self.tls else "")
         )
-        with (self.folder / f"node-{node}.log").open("ab") as log:
+        with (self.directory / f"node-{node}.log").open("ab") as log:
             command: list[str | Path] = [self.binary, "serve", "--config", config]
             self.nodes[node] = subprocess.Popen(command, stdout=log, stderr=log)
 
@@ -124,18 +124,18 @@ class Cluster:
         self.nodes[node].kill()
         self.nodes[node].wait()
 
-    def leader(self, asked: int = 1, gone: int = 0) -> int:
-        """The node that leads, as one sees it, when it is not the one that is gone."""
+    def leader(self, node: int = 1, excluded: int = 0) -> int:
+        """Waits until `node` reports a leader other than `excluded`, and returns the leader's id."""
         deadline = time.monotonic() + 60
         while time.monotonic() < deadline:
-            leader = int(self.call(asked, "ClusterService/GetStatus", {}).get("leaderId", 0))
-            if leader not in (0, gone):
+            leader = int(self.call(node, "ClusterService/GetStatus", {}).get("leaderId", 0))
+            if leader not in (0, excluded):
                 return leader
             time.sleep(0.1)
-        raise AssertionError("nobody leads")
+        raise AssertionError("no leader was elected within 60 s")
 
-    def give(self, node: int, *bodies: Json) -> list[Json]:
-        """Gives commands, which have to be carried out."""
+    def submit(self, node: int, *bodies: Json) -> list[Json]:
+        """Submits commands and returns their results. Raises `Refused` if any command is rejected."""
         commands = [{"id": self.id(), **body} for body in bodies]
         results: list[Json] = self.call(node, "CommandService/Submit", {"commands": commands})["results"]
         for body, result in zip(bodies, results, strict=True):
@@ -149,7 +149,7 @@ class Cluster:
     def trade(self, node: int, price: int, quantity: int = 3) -> None:
         """Ann sells to Bob."""
         order = {"marketId": 1, "quantity": quantity, "limitPrice": price}
-        self.give(
+        self.submit(
             node,
             {"newOrder": order | {"accountId": ANN, "side": "SELL"}},
             {"newOrder": order | {"accountId": BOB, "side": "BUY"}},
@@ -157,7 +157,7 @@ class Cluster:
 
 
 def ledger() -> Iterator[Json]:
-    """Money, goods, accounts, markets and a plant."""
+    """Yields the commands that create the assets, accounts, markets and a plant."""
     for asset, code, scale, kind in [
         (USD, "USD", 2, "CURRENCY"),
         (AAPL, "AAPL", 0, "SECURITY"),
@@ -205,37 +205,37 @@ def ledger() -> Iterator[Json]:
 
 
 def fill(cluster: Cluster) -> Json:
-    """Fills the ledger. Answers the ids of what the pages are about."""
-    cluster.give(1, *ledger())
+    """Loads the sample data. Returns the ids that the page paths need."""
+    cluster.submit(1, *ledger())
     order = {"marketId": 1, "accountId": ANN, "side": "SELL"}
     book = [order | {"quantity": 5 * step, "limitPrice": 18_730 + 3 * step} for step in range(1, 12)]
     book += [
         order | {"accountId": BOB, "side": "BUY", "quantity": 4 * step, "limitPrice": 18_720 - 2 * step}
         for step in range(1, 12)
     ]
-    cluster.give(1, *({"newOrder": each} for each in book))
+    cluster.submit(1, *({"newOrder": each} for each in book))
     for price in (18_725, 18_722, 18_728):
         cluster.trade(1, price)
-    cancelled = cluster.give(1, {"newOrder": order | {"quantity": 7, "limitPrice": 20_000}})[0]["order"]["orderId"]
-    cluster.give(1, {"cancelOrder": {"accountId": ANN, "order": {"orderId": cancelled}}})
+    cancelled = cluster.submit(1, {"newOrder": order | {"quantity": 7, "limitPrice": 20_000}})[0]["order"]["orderId"]
+    cluster.submit(1, {"cancelOrder": {"accountId": ANN, "order": {"orderId": cancelled}}})
     pending = {"debitAccountId": BOB, "creditAccountId": ANN, "assetId": USD, "amount": 12_345, "pending": True}
-    transfer = base64.b64decode(cluster.give(1, {"transfer": pending})[0]["id"]).hex()
+    transfer = base64.b64decode(cluster.submit(1, {"transfer": pending})[0]["id"]).hex()
 
     today = int(time.time()) // DAY
-    plan = int(cluster.give(1, {"createPlan": {"plantId": 1, "name": "WEEK-1"}})[0]["position"]["sequence"])
+    plan = int(cluster.submit(1, {"createPlan": {"plantId": 1, "name": "WEEK-1"}})[0]["position"]["sequence"])
     demand = [{"lineId": 1, "productId": BIKE, "quantity": 12, "dueDay": today + 12}]
-    cluster.give(1, {"setPlanLines": {"planId": plan, "set": demand}})
-    asked = {"plantId": 1, "planId": plan, "planningDay": today, "parts": ["ORDERS"]}
-    needed = cluster.call(1, "ProductionService/GetRequirements", asked)
+    cluster.submit(1, {"setPlanLines": {"planId": plan, "set": demand}})
+    query = {"plantId": 1, "planId": plan, "planningDay": today, "parts": ["ORDERS"]}
+    needed = cluster.call(1, "ProductionService/GetRequirements", query)
     fields = ("itemId", "version", "quantity", "releaseDay", "dueDay")
     orders = [{name: each[name] for name in fields if name in each} for each in needed["orders"]]
     firm = {"planId": plan, "computedAt": needed["computedAt"], "locationId": SHELF, "orders": orders, "backflush": True}
-    cluster.give(1, {"firmPlan": firm})
+    cluster.submit(1, {"firmPlan": firm})
     work = cluster.call(1, "ProductionService/ListWorkOrders", {"plantId": 1})["workOrders"]
     numbers = {each["productId"]: each["workOrderId"] for each in work}
     for product in (FRAME, BIKE):
-        cluster.give(1, {"releaseWorkOrder": {"workOrderId": numbers[product], "partial": True}})
-    cluster.give(1, {"reportOperation": {"workOrderId": numbers[FRAME], "operation": 0, "good": 5}})
-    cluster.give(1, {"completeWorkOrder": {"workOrderId": numbers[FRAME], "good": 5}})
+        cluster.submit(1, {"releaseWorkOrder": {"workOrderId": numbers[product], "partial": True}})
+    cluster.submit(1, {"reportOperation": {"workOrderId": numbers[FRAME], "operation": 0, "good": 5}})
+    cluster.submit(1, {"completeWorkOrder": {"workOrderId": numbers[FRAME], "good": 5}})
     cluster.call(1, "BackupService/RunBackup", {"kind": "FULL"})
     return {"cancelled": cancelled, "plan": plan, "waiting": numbers[BIKE], "making": numbers[FRAME], "transfer": transfer}

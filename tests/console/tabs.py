@@ -1,4 +1,4 @@
-"""Pages in a browser: what they show, what the browser complains of, and pictures of them."""
+"""Browser helpers: checks page content, collects browser errors and takes screenshots."""
 
 import io
 from pathlib import Path
@@ -7,25 +7,25 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, BrowserContext, Page, ViewportSize
 
-# How long a page may take to show what has changed, in milliseconds. It takes one second, on a machine that does nothing else.
-PATIENCE = 30_000
-DESK: "ViewportSize" = {"width": 1200, "height": 800}
+# The timeout for a page to show an update, in milliseconds. An update takes one second on an idle machine.
+TIMEOUT_MS = 30_000
+DESKTOP: "ViewportSize" = {"width": 1200, "height": 800}
 PHONE: "ViewportSize" = {"width": 375, "height": 760}
-# Pages whose picture would be that of another one.
+# Pages whose screenshot would duplicate another one.
 UNPICTURED = ("market-of-a-script", "plant-by-its-number", "cluster", "account")
-# Pages that stand side by side in the picture of phones.
+# Pages that appear side by side in the phone screenshot.
 ON_PHONES = ("failover", "market", "account", "production")
-# The highest picture, in pixels.
+# The maximum height of a screenshot, in pixels.
 HEIGHT_MAX = 1_150
 
 
 class Tabs:
-    """Pages that stay open, each with connections of its own, and what their browser complains of."""
+    """Open pages, each in its own browser context, and the errors that the browser reported for them."""
 
     def __init__(self, browser: "Browser") -> None:
         self.browser = browser
         self.contexts: list[BrowserContext] = []
-        self.complaints: list[str] = []
+        self.errors: list[str] = []
 
     def __enter__(self) -> "Tabs":
         return self
@@ -35,12 +35,12 @@ class Tabs:
             context.close()
 
     def open(
-        self, url: str, may_complain: bool = False, status: int = 200, certificate: tuple[Path, Path] | None = None
+        self, url: str, allow_errors: bool = False, status: int = 200, certificate: tuple[Path, Path] | None = None
     ) -> "Page":
         origin = "/".join(url.split("/")[:3])
         context = self.browser.new_context(
-            viewport=DESK,
-            # The test has made the nodes' authority itself, and no browser knows it.
+            viewport=DESKTOP,
+            # The browser does not trust the CA that the test created.
             ignore_https_errors=True,
             client_certificates=[{"origin": origin, "certPath": certificate[0], "keyPath": certificate[1]}]
             if certificate
@@ -48,72 +48,72 @@ class Tabs:
         )
         self.contexts.append(context)
         page = context.new_page()
-        if not may_complain:
-            page.on("console", lambda message: self.complaints.append(f"{page.url}: {message.text}"))
-            page.on("pageerror", lambda error: self.complaints.append(f"{page.url}: {error}"))
+        if not allow_errors:
+            page.on("console", lambda message: self.errors.append(f"{page.url}: {message.text}"))
+            page.on("pageerror", lambda error: self.errors.append(f"{page.url}: {error}"))
         self.visit(page, url, status)
         return page
 
     def visit(self, page: "Page", url: str, status: int = 200) -> None:
-        answer = page.goto(url)
-        found = answer.status if answer else None
+        response = page.goto(url)
+        found = response.status if response else None
         assert found == status, f"{url}: {found}"
-        # A page that is loaded again forgets it.
+        # A marker that a reload would clear.
         page.evaluate("window.kept = true")
-        # A browser tells of the refusal that was expected.
+        # The browser logs an error for the expected HTTP status; ignore it.
         expected = f"{url}: Failed to load resource: the server responded with a status of {status}"
-        self.complaints = [complaint for complaint in self.complaints if not complaint.startswith(expected)]
+        self.errors = [entry for entry in self.errors if not entry.startswith(expected)]
 
 
 def shows(page: "Page", texts: list[str], part: str = "body") -> None:
-    """Waits until a page shows all of these, without being loaded again."""
+    """Waits until the page shows all of `texts`, and checks that it did not reload."""
     for text in texts:
         wait = "([part, text]) => document.querySelector(part).innerText.replace(/\\s+/g, ' ').includes(text)"
         try:
-            page.wait_for_function(wait, arg=[part, text], timeout=PATIENCE, polling=100)
+            page.wait_for_function(wait, arg=[part, text], timeout=TIMEOUT_MS, polling=100)
         except Exception as error:
             raise AssertionError(f"{page.url} does not show {text!r}: {page.inner_text(part)}") from error
-    assert page.evaluate("window.kept"), f"{page.url} was loaded again"
-    # The users' texts of the ledger have these tags, and no page has them of its own.
-    assert page.locator("body script, body b").count() == 0, f"{page.url} took a text for markup"
+    assert page.evaluate("window.kept"), f"{page.url} was reloaded"
+    # These tags occur only in the sample data, never in the console's own markup.
+    assert page.locator("body script, body b").count() == 0, f"{page.url} rendered user input as markup"
 
 
 class Pictures:
-    """Looks at pages on a desk and on a phone, and keeps pictures of them where there is a folder."""
+    """Checks page layouts at desktop and phone sizes, and saves screenshots if a directory is given."""
 
-    def __init__(self, folder: Path | None) -> None:
-        self.folder = folder
+    def __init__(self, directory: Path | None) -> None:
+        self.directory = directory
         self.phones: dict[str, bytes] = {}
 
-    def look_at(self, name: str, page: "Page") -> None:
+    def check_layout(self, name: str, page: "Page") -> None:
         fits = "document.documentElement.scrollWidth <= innerWidth"
         is_cut = "[...document.querySelectorAll('.table')].some((table) => table.scrollWidth > table.clientWidth)"
         assert page.evaluate(fits), f"{name} is too wide"
         assert not page.evaluate(is_cut), f"{name} has a table that is cut off"
-        if self.folder and name not in UNPICTURED:
+        if self.directory and name not in UNPICTURED:
             height = min(page.evaluate("document.querySelector('main').getBoundingClientRect().bottom + scrollY"), HEIGHT_MAX)
-            self.keep(name, [page.screenshot(full_page=True, clip={"x": 0, "y": 0, "width": DESK["width"], "height": height})])
+            self.keep(name, [page.screenshot(full_page=True, clip={"x": 0, "y": 0, "width": DESKTOP["width"], "height": height})])
         page.set_viewport_size(PHONE)
         assert page.evaluate(fits), f"{name} is too wide for a phone"
-        if self.folder and name in ON_PHONES:
+        if self.directory and name in ON_PHONES:
             page.emulate_media(color_scheme="dark")
             self.phones[name] = page.screenshot()
             page.emulate_media(color_scheme="light")
-        page.set_viewport_size(DESK)
+        page.set_viewport_size(DESKTOP)
 
     def finish(self) -> None:
-        if self.folder:
+        if self.directory:
             self.keep("phones", [self.phones[name] for name in ON_PHONES])
 
     def keep(self, name: str, shots: list[bytes]) -> None:
-        """Side by side, and with a palette: a third of the size."""
+        """Saves screenshots side by side as one image. A 64-colour palette cuts the file to a third of its size."""
         from PIL import Image
 
-        assert self.folder
+        assert self.directory
         images = [Image.open(io.BytesIO(shot)) for shot in shots]
         step = images[0].width + 12
         whole = Image.new("RGB", (step * len(images) - 12, images[0].height), "gray")
-        for place, image in enumerate(images):
-            whole.paste(image, (place * step, 0))
+        for index, image in enumerate(images):
+            whole.paste(image, (index * step, 0))
         few = whole.quantize(64, Image.Quantize.MAXCOVERAGE, kmeans=1, dither=Image.Dither.NONE)
-        few.save(self.folder / f"{name}.png", optimize=True)
+        few.save(self.directory / f"{name}.png", optimize=True)
