@@ -170,7 +170,7 @@ async fn show_bands(context: &mut Context, market: &str) -> Result<(), CliError>
     if context.printed_json(&answer)? {
         return Ok(());
     }
-    let market = context.names.described(answer.market.unwrap_or_default()).await?;
+    let market = context.names.with_assets(answer.market.unwrap_or_default()).await?;
     let Some(bands) = market.market.bands else { return print("it has no price bands") };
     let from = |price| if price == 0 { "no price yet".to_owned() } else { market.price(price) };
     let band = |band: u32, reference| match band {
@@ -220,7 +220,7 @@ async fn create_market(context: &mut Context, create: Create) -> Result<(), CliE
 async fn print_markets(context: &mut Context, markets: impl IntoIterator<Item = api::Market>) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for market in markets {
-        let named = context.names.described(market).await?;
+        let named = context.names.with_assets(market).await?;
         let market = &named.market;
         rows.push(vec![
             market.market_id.to_string(),
