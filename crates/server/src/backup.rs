@@ -1,5 +1,5 @@
-//! The backup service: what operators see and ask of the backups. The work itself is replication's and the
-//! store's; here it is begun and looked at.
+//! `BackupService`: lets operators start, list and check backups. The replication and store crates do the work; this
+//! module only starts it and reports its status.
 
 use std::time::Duration;
 
@@ -22,7 +22,7 @@ pub struct Backups {
 }
 
 impl Backups {
-    /// The backups that `keeper` cares for; `None` on a node without a target.
+    /// Creates the service. `keeper` is `None` on a node without a backup target.
     #[must_use]
     pub fn new(keeper: Option<BackupManager>) -> Self {
         Self { keeper }
@@ -37,7 +37,7 @@ impl From<RunError> for Refusal {
     fn from(error: RunError) -> Self {
         let RunError::Declined(declined) = error;
         match declined {
-            Declined::Busy => Self::Overloaded("pieces of work with backups"),
+            Declined::Busy => Self::Overloaded("backup jobs"),
             Declined::NoTarget | Declined::AtIt { .. } => Self::BackupRefused(declined.to_string()),
         }
     }
@@ -58,7 +58,7 @@ fn kind(wire: i32) -> Result<Kind, Invalid> {
         Ok(pb::BackupKind::Differential) => Ok(Kind::Differential),
         Ok(pb::BackupKind::Incremental) => Ok(Kind::Incremental),
         Ok(pb::BackupKind::Unspecified) => Err(Invalid::missing("kind")),
-        Err(_) => Err(Invalid::new("kind", Reason::UnknownValue, "is no kind of backup")),
+        Err(_) => Err(Invalid::new("kind", Reason::UnknownValue, "is not a known backup kind")),
     }
 }
 
@@ -108,7 +108,7 @@ fn failed((node_id, failure): (NodeId, Failure)) -> pb::BackupFailure {
     pb::BackupFailure { node_id, backup_id: backup, work, reason, at_ms }
 }
 
-/// What went wrong last on a node, with its name, unless something has succeeded there since.
+/// Describes the latest failure on any node, with the node's id. Ignores failures that a later success has cleared.
 fn elsewhere(failures: &[(NodeId, Failure)]) -> Option<String> {
     let newest = failures.iter().filter(|(_, failure)| failure.stands).max_by_key(|(_, failure)| failure.at_ms)?;
     Some(format!("node {}, {}", newest.0, newest.1.text()))

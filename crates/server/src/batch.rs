@@ -1,4 +1,4 @@
-//! The commands of a request: checked one by one, with what their sender may do.
+//! Validates the commands of a request and encodes them as a batch.
 
 use bytes::Bytes;
 
@@ -13,41 +13,41 @@ use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 
-/// What the answers to commands need that their records do not say.
+/// The request data that is needed to build a response and is not in the commands' records.
 #[derive(Debug, Default)]
 pub struct Asked {
     /// The commands, in order.
     pub commands: Vec<AskedCommand>,
-    /// The orders that some of them replace or cancel, in order.
+    /// The orders that the commands replace or cancel, in request order.
     pub orders: Vec<NamedOrder>,
-    /// Who asked.
+    /// The principal that sent the request.
     pub by: PrincipalId,
-    /// The fingerprint of each command, where a principal asked.
+    /// The fingerprint of each command. Empty if the caller has no principal id.
     pub fingerprints: Vec<u64>,
 }
 
-/// What an answer takes of each command.
+/// The data about one command that its result needs.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct AskedCommand {
-    /// Its id.
+    /// The command id.
     pub id: Bytes,
-    /// The tag of its kind.
+    /// The tag of the command's kind.
     pub kind: u8,
 }
 
-/// An order that a command names.
+/// An order that a command refers to.
 #[derive(Debug, Clone, Copy)]
 pub struct NamedOrder {
-    /// The command's place in its request.
+    /// The command's index in its request.
     pub place: usize,
-    /// Whose order.
+    /// The account that owns the order.
     pub account: AccountId,
-    /// Which.
+    /// The order's id or client order id.
     pub order: OrderRef,
 }
 
 impl Asked {
-    /// Notes a command, and adds it to its batch.
+    /// Records a command and adds it to `batch`.
     fn push(&mut self, id: Bytes, command: &Command, batch: &mut Batch) {
         let start = batch.bytes().len();
         batch.push(command);
@@ -65,10 +65,11 @@ impl Asked {
     }
 }
 
-/// The commands of a request, checked one by one, and what it takes to answer them.
+/// Validates the commands of a request. Returns the encoded batch and the data needed to build the response.
 ///
 /// # Errors
-/// The first command that has no meaning or that the caller may not give; then none is carried out.
+/// Returns an error for the first command that is invalid or not allowed, or if the caller is over its rate limit. No
+/// command is executed in that case.
 pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Result<(Batch, Asked), Refusal> {
     if wire.is_empty() {
         return Err(Invalid::missing("commands").into());
@@ -87,12 +88,12 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
         let in_list = |invalid: Invalid| invalid.within_item("commands", place);
         let command = command(&item).map_err(in_list)?;
         if chained && command.key().scope != Scope::Transfer {
-            let message = "stands in a chain, which is for transfers, posts and voids alone";
+            let message = "cannot be part of a linked chain: only transfers, posts and voids can";
             return Err(in_list(Invalid::not_allowed("body", message)).into());
         }
         chained = command.linked;
         if command.linked && place == last {
-            let message = "links to the next command, and there is none";
+            let message = "must not be set on the last command: there is no next command to link to";
             return Err(in_list(Invalid::not_allowed("linked", message)).into());
         }
         check(&command, level, caller)?;
@@ -101,15 +102,15 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
     Ok((batch, asked))
 }
 
-/// The one command of an `Execute`.
+/// Validates the single command of an `Execute` request.
 ///
 /// # Errors
-/// As [`batch`].
+/// Same as [`batch`].
 pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, Asked), Refusal> {
     let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
     let command = command(&wire).map_err(|invalid| invalid.within("command"))?;
     if command.linked {
-        return Err(Invalid::not_allowed("command.linked", "links to the next command, and there is none").into());
+        return Err(Invalid::not_allowed("command.linked", "must not be set: there is no next command").into());
     }
     check(&command, caller.measure().level, caller)?;
     caller.take(1)?;
@@ -119,7 +120,7 @@ pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, Aske
     Ok((batch, asked))
 }
 
-/// Refuses what must not get into the log. What else a command takes is asked where it is carried out.
+/// Refuses commands that must not enter the log. The ledger checks all other permissions when it applies the command.
 fn check(command: &Command, level: u32, caller: &Caller) -> Result<(), Refusal> {
     let needed = command.body.since();
     if needed > level {
@@ -127,12 +128,12 @@ fn check(command: &Command, level: u32, caller: &Caller) -> Result<(), Refusal> 
     }
     if matches!(command.body, Body::SetAccess(SetAccess { enabled: true })) && !caller.administers() {
         return Err(Refusal::NotAllowed(
-            "switch rights on, since nobody could switch them off: it takes the role administrator over everything, and a \
-             certificate or a token that shows who has it",
+            "enable access control, because nobody might be able to disable it: authenticate with a certificate or \
+             token of a principal that has the role administrator over everything",
         ));
     }
     if matches!(command.body, Body::AddAuditEntry(_)) && !caller.is_node() {
-        return Err(Refusal::NotAllowed("write the audit trail, which nodes do"));
+        return Err(Refusal::NotAllowed("write audit entries: only nodes can"));
     }
     Ok(())
 }
@@ -161,12 +162,12 @@ mod tests {
         let dangling = pb::Command { linked: true, ..good() };
         assert_eq!(refused(vec![good(), dangling.clone()], 5), ("commands[1].linked".to_owned(), Reason::NotAllowed));
 
-        let Err(Refusal::Invalid(invalid)) = single(Some(dangling), &Caller::anybody()) else { panic!("refused") };
+        let Err(Refusal::Invalid(invalid)) = single(Some(dangling), &Caller::anybody()) else { panic!("not refused") };
         assert_eq!(invalid.field, "command.linked");
-        let Err(Refusal::Invalid(invalid)) = single(None, &Caller::anybody()) else { panic!("refused") };
+        let Err(Refusal::Invalid(invalid)) = single(None, &Caller::anybody()) else { panic!("not refused") };
         assert_eq!((invalid.field.as_str(), invalid.reason), ("command", Reason::Missing));
 
-        let (batch, asked) = batch(vec![good(), good()], 5, &Caller::anybody()).expect("a good batch");
+        let (batch, asked) = batch(vec![good(), good()], 5, &Caller::anybody()).expect("valid batch");
         let transfer = AskedCommand { id: id(7), kind: 10 };
         assert_eq!((batch.len(), asked.commands), (2, vec![transfer.clone(), transfer]));
     }

@@ -1,7 +1,7 @@
-//! Cancel on disconnect: as long as a session lasts, the node calls again for the accounts that would lose their orders.
+//! Cancel on disconnect: while a session is open, the node renews the cancel-all timers of the session's accounts.
 //!
-//! The ledger keeps the time ([`CancelAllAfter`](counterfoil_core::command::CancelAllAfter)), and this only sets it anew. So it
-//! does not matter who is gone: the client, the connection, or the node that led.
+//! The ledger owns the timer ([`CancelAllAfter`](counterfoil_core::command::CancelAllAfter)), and this module only
+//! resets it. The orders are therefore cancelled whether the client, the connection or the leader fails.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,24 +10,24 @@ use counterfoil_machine::{self as machine, Instant};
 use counterfoil_proto::v1 as pb;
 use pb::command::Body;
 
-/// In each time so many calls are made: one or two may be late.
+/// Renewals per timeout period, so that one or two may be late.
 const CALLS_IN_TIME: u32 = 3;
 
-/// The accounts of one session.
+/// The cancel-all timers that one session renews.
 #[derive(Debug, Default)]
 pub struct Calls {
-    /// After how many seconds each would lose its orders.
+    /// The timeout in seconds, by account id.
     seconds: BTreeMap<u64, u32>,
     last: Option<Instant>,
 }
 
-/// Whether a command asks for calls.
+/// Returns whether a command requests cancel on disconnect.
 pub fn asks(command: &pb::Command) -> bool {
     matches!(&command.body, Some(Body::CancelAllAfter(set)) if set.while_connected)
 }
 
 impl Calls {
-    /// Takes in what a request asks for.
+    /// Starts or stops renewals according to the `CancelAllAfter` commands of a request.
     pub fn note(&mut self, commands: &[pb::Command]) {
         for command in commands {
             let Some(Body::CancelAllAfter(set)) = &command.body else { continue };
@@ -39,7 +39,7 @@ impl Calls {
         }
     }
 
-    /// Waits until it is time to call.
+    /// Waits until the next renewal is due.
     pub async fn due(&self) {
         let shortest = self.seconds.values().min();
         let Some((last, seconds)) = self.last.zip(shortest) else { return std::future::pending().await };
@@ -47,7 +47,7 @@ impl Calls {
         tokio::time::sleep(between.saturating_sub(last.elapsed())).await;
     }
 
-    /// The calls, one for each account.
+    /// Returns the renewal commands, one per account.
     pub fn make(&mut self) -> Vec<pb::Command> {
         self.last = Some(Instant::now());
         let call = |(&account_id, &seconds): (&u64, &u32)| {

@@ -1,4 +1,4 @@
-//! The cluster service: how this node sees the cluster, who belongs to it and who leads it.
+//! `ClusterService`: node status, membership changes, leadership transfer, upgrades and the log filter.
 
 use std::time::Duration;
 
@@ -36,7 +36,7 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// The cluster with these ids, as this replica sees it.
+    /// Creates the service for the cluster and ledger with these ids.
     #[must_use]
     pub fn new(
         (id, ledger): (ClusterId, LedgerId),
@@ -166,7 +166,7 @@ fn load(load: &Load) -> pb::Load {
     }
 }
 
-/// Whether a call failed for the node's sake, and not for that of who made it.
+/// Returns whether a status code indicates a server-side failure rather than a client error.
 const fn is_fault(code: Code) -> bool {
     use Code::{DataLoss, DeadlineExceeded, Internal, ResourceExhausted, Unavailable, Unknown};
     matches!(code, DataLoss | DeadlineExceeded | Internal | ResourceExhausted | Unavailable | Unknown)
@@ -222,10 +222,10 @@ fn member(id: NodeId, peer: &PeerStatus, life: Option<&Life>) -> pb::Member {
     }
 }
 
-/// The longest address, in bytes: a host name has 253 at most.
+/// The maximum length of an endpoint, in bytes. A host name has at most 253.
 const ENDPOINT_BYTES_MAX: usize = 300;
 
-/// Where a member is reached, from a request.
+/// Validates a member's Raft and client endpoints from a request.
 fn addresses(raft: String, client: String) -> Result<Node, Refusal> {
     for (field, endpoint) in [("raft_endpoint", &raft), ("client_endpoint", &client)] {
         let good = endpoint.len() <= ENDPOINT_BYTES_MAX
@@ -324,7 +324,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         let wrong = |reason| Refusal::from(Invalid::new("filter", Reason::Malformed, reason));
         let filter = request.into_inner().filter;
         if filter.len() > LOG_FILTER_BYTES_MAX {
-            return Err(wrong(format!("has more than {LOG_FILTER_BYTES_MAX} bytes")).into());
+            return Err(wrong(format!("is longer than {LOG_FILTER_BYTES_MAX} bytes")).into());
         }
         let (filter, previous_filter) = (self.log_filter)(&filter).map_err(wrong)?;
         let (node_id, what) = (self.replica.status().node, format!("{previous_filter} to {filter}"));

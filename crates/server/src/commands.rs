@@ -1,4 +1,4 @@
-//! The command service: one command, a batch, or a pipelined session.
+//! `CommandService`: executes a single command, a batch or a pipelined session.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,13 +26,13 @@ use counterfoil_proto::{Encoded, v1 as pb};
 pub struct Commands {
     /// The leader's queue.
     pub sequencer: Sequencer,
-    /// The way to the leader.
+    /// Forwards requests to the leader.
     pub forwarder: Forwarder,
-    /// What traces the requests of sessions.
+    /// Traces session requests.
     pub tracer: Tracer,
-    /// What makes answers.
+    /// Builds responses.
     pub answers: Answers,
-    /// The limits.
+    /// The server's limits.
     pub config: Arc<ServerConfig>,
 }
 
@@ -46,17 +46,17 @@ impl Commands {
         Ok(Response::new(self.answers.answer(M::default(), &parts, asked, caller).await?))
     }
 
-    // A node that does not lead may not know yet what the cluster takes.
+    // Check leadership before validating: a follower may not know the current feature level yet.
     async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> Answered<pb::ExecuteResponse> {
         self.sequencer.check_serving()?;
         check_calls(message.command.as_slice())?;
         self.propose(single(message.command, caller)?, caller).await
     }
 
-    /// Has whoever leads carry a command out, within this time. One that was forwarded already goes no further.
+    /// Executes a command on the leader within `time`. A request that was already forwarded is not forwarded again.
     ///
     /// # Errors
-    /// Why there is no answer.
+    /// Returns a status if the request is refused or no result arrives in time.
     pub async fn carry_out(
         &self,
         message: pb::ExecuteRequest,
@@ -88,7 +88,7 @@ impl Commands {
         self.propose(batch(message.commands, self.config.batch_commands_max, caller)?, caller).await
     }
 
-    /// Whether the leader has to carry this request out, and this node may ask it to.
+    /// Returns whether to forward this request: this node is not the leader, and the request was not already forwarded.
     fn forwards<T>(&self, request: &Request<T>) -> bool {
         !self.forwarder.leads() && !Forwarder::is_forwarded(request)
     }
@@ -98,10 +98,10 @@ impl Commands {
     }
 }
 
-/// Refuses commands that last as long as a session, where there is none.
+/// Refuses cancel-on-disconnect commands outside a session.
 fn check_calls(commands: &[pb::Command]) -> Result<(), Refusal> {
     if commands.iter().any(cancel_on_disconnect::asks) {
-        return Err(Invalid::not_allowed("cancel_all_after.while_connected", "is for sessions alone").into());
+        return Err(Invalid::not_allowed("cancel_all_after.while_connected", "is allowed only in a session").into());
     }
     Ok(())
 }
@@ -121,7 +121,7 @@ impl pb::command_service_server::CommandService for Commands {
         let (forwards, mut tries) = (self.forwards(&request), self.forwarder.tries(self.time_left(&request)));
         let message = request.into_inner();
         if !forwards {
-            // A large batch is not copied for the rare case that leadership is handed over under it.
+            // No retry here: copying a large batch is not worth it for the rare leadership transfer during the call.
             return self.submit_here(message, &caller).await;
         }
         loop {
@@ -156,7 +156,7 @@ impl pb::command_service_server::CommandService for Commands {
 }
 
 impl Commands {
-    /// Passes a whole session on to the leader.
+    /// Forwards an entire session to the leader.
     async fn pass_on(
         &self,
         requests: Streaming<pb::SessionRequest>,

@@ -1,5 +1,5 @@
-//! Connections, counted: one more than allowed waits to be accepted until another one ends. A connection
-//! can be ended from outside, by its [`HangUp`].
+//! Accepts client connections up to a limit. Further connections wait until one closes. A connection can be closed from
+//! outside its task through its [`HangUp`].
 
 use std::io;
 use std::pin::Pin;
@@ -17,10 +17,10 @@ use tonic::transport::server::Connected;
 use crate::load::Pool;
 use counterfoil_net::{Listener, Peer};
 
-/// How long accepting pauses after it failed, as it does when there are no more file descriptors.
+/// The backoff after a failed accept, for example when file descriptors are exhausted.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
-/// A connection that holds its place among those that may be open.
+/// A connection that holds a connection permit.
 #[derive(Debug)]
 pub struct Connection<S> {
     stream: S,
@@ -28,48 +28,48 @@ pub struct Connection<S> {
     _place: OwnedSemaphorePermit,
 }
 
-/// What every request finds among its extensions about the connection on which it came.
+/// Information about a connection, available in the extensions of every request that arrives on it.
 #[derive(Debug, Clone, Default)]
 pub struct Link {
-    /// Ends it.
+    /// Closes the connection.
     pub hang_up: HangUp,
-    /// Who is at the other end.
+    /// The remote peer.
     pub peer: Peer,
 }
 
-/// Ends a connection. HTTP/2 asks a stream for nothing while its reader gives it no room, so that there is
-/// no other way to be rid of a reader that reads nothing.
+/// A handle that closes a connection. HTTP/2 does not poll a stream while its flow-control window is exhausted, so this
+/// is the only way to drop a client that has stopped reading.
 #[derive(Debug, Clone, Default)]
 pub struct HangUp(Arc<Line>);
 
 #[derive(Debug, Default)]
 struct Line {
     cut: AtomicBool,
-    /// The task that reads and writes.
+    /// Wakes the connection's I/O task.
     user: AtomicWaker,
 }
 
 impl HangUp {
-    /// Ends the connection, with all that is under way on it.
+    /// Closes the connection and aborts everything in flight on it.
     pub fn hang_up(&self) {
         self.0.cut.store(true, Ordering::Release);
         self.0.user.wake();
     }
 
-    /// Whether it was ended.
+    /// Returns whether [`Self::hang_up`] was called.
     #[must_use]
     pub fn was_cut(&self) -> bool {
         self.0.cut.load(Ordering::Acquire)
     }
 
-    /// An error once it was ended; whoever asks is woken then.
+    /// Returns an error if the connection was closed. Registers the task to be woken when that happens.
     fn check(&self, context: &Context<'_>) -> io::Result<()> {
         self.0.user.register(context.waker());
         if self.was_cut() { Err(io::ErrorKind::ConnectionAborted.into()) } else { Ok(()) }
     }
 }
 
-/// The connections that come in, at most `connections_max` open at a time.
+/// Returns a stream of accepted connections, with at most `connections_max` open at a time.
 pub fn incoming<L: Listener>(
     listener: L,
     connections_max: usize,
@@ -77,7 +77,7 @@ pub fn incoming<L: Listener>(
     incoming_to(listener, Pool::new(connections_max))
 }
 
-/// The connections that come in, each of which takes a place.
+/// Returns a stream of accepted connections, each holding a permit from `places`.
 pub fn incoming_to<L: Listener>(listener: L, places: Pool) -> impl Stream<Item = io::Result<Connection<L::Stream>>> {
     futures::stream::unfold((listener, places), async |(listener, places)| {
         let place = places.wait().await?;
@@ -87,7 +87,7 @@ pub fn incoming_to<L: Listener>(listener: L, places: Pool) -> impl Stream<Item =
                 Ok(Connection { stream, link, _place: place })
             }
             Err(error) => {
-                tracing::warn!(%error, "a connection could not be accepted");
+                tracing::warn!(%error, "failed to accept a connection");
                 tokio::time::sleep(ACCEPT_PAUSE).await;
                 Err(error)
             }

@@ -1,7 +1,7 @@
-//! How the last orders ended, in the leader's memory.
+//! The leader's in-memory cache of how recent orders ended.
 //!
-//! Under load one command of ten comes too late for its order. Reading from the journal what became of each would cost more
-//! than carrying the commands out. Who is not found here is looked up there.
+//! Under load, 10% of commands arrive after their order has ended. Reading each order's final state from the journal
+//! would cost more than executing the commands. Cache misses fall back to the journal.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -10,8 +10,8 @@ use counterfoil_core::event::{ExecType, Execution};
 use counterfoil_core::reply::OrderSummary;
 use counterfoil_core::types::{AccountId, CancelReason, OrderId, Quantity};
 
-/// Places for orders: an order stands in that of its id until another one takes it. Ids are numbers of events, so that these
-/// last for some seconds of the highest load, and take 24 MiB.
+/// The number of slots in the cache, which is direct-mapped by order id. Order ids are event sequences, so the slots
+/// cover a few seconds at peak load. They use 24 MiB.
 const PLACES: usize = 1 << 20;
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -21,7 +21,7 @@ struct Ended {
     reason: Option<CancelReason>,
 }
 
-/// The orders that ended last. Cheap to clone.
+/// The most recently ended orders. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Endings(Arc<Mutex<Vec<Ended>>>);
 
@@ -32,7 +32,7 @@ impl Default for Endings {
 }
 
 impl Endings {
-    /// Takes in what a proposal ended.
+    /// Records the orders that a proposal ended.
     pub fn note(&self, effects: &Effects) {
         let mut places = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         for (_, body, _) in effects.records().flat_map(|record| record.events()) {
@@ -47,7 +47,7 @@ impl Endings {
         }
     }
 
-    /// How an account's order ended, if that is known.
+    /// Returns how an account's order ended, if it is in the cache.
     #[must_use]
     pub fn find(&self, account: AccountId, order: OrderId) -> Option<OrderSummary> {
         let ended = self.0.lock().unwrap_or_else(PoisonError::into_inner)[order.0 as usize % PLACES];

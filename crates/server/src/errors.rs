@@ -1,12 +1,11 @@
-//! Why the service refuses a request: one table from every refusal to a gRPC status.
+//! Request errors and their mapping to gRPC statuses.
 //!
-//! A refusal is about the request as a whole; what the ledger refuses is a result with a code and never
-//! comes here. After a refusal of the request's shape, nothing of it was carried out. After one that
-//! passes (UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, ABORTED, INTERNAL) some or all of its
-//! commands may have been: a request may span proposals, and a proposal may be committed without this
-//! node learning of it. Sending it again, with the same ids, carries out what is missing. Every status
-//! carries a `google.rpc.ErrorInfo` with the machine-readable reason, and a bad request a
-//! `google.rpc.BadRequest` with the field.
+//! A [`Refusal`] applies to a whole request. The ledger's rejection of a command is a result with a code and never
+//! appears here. After a validation error, no part of the request was executed. After a retryable error (UNAVAILABLE,
+//! DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, ABORTED, INTERNAL), some or all of the commands may have been applied: a
+//! request can span proposals, and a proposal can commit without this node learning of it. A retry with the same ids
+//! executes the remaining commands. Every status carries a `google.rpc.ErrorInfo` with a machine-readable reason. An
+//! invalid request also gets a `google.rpc.BadRequest` that names the field.
 
 use std::collections::HashMap;
 
@@ -19,135 +18,136 @@ use counterfoil_replication::{MembershipError, Node, NodeId, ProposeError, ReadE
 
 /// The `domain` of every `ErrorInfo`.
 pub const ERROR_DOMAIN: &str = "counterfoil";
-/// The `ErrorInfo` metadata that holds the leader's client endpoint.
+/// The `ErrorInfo` metadata key for the leader's client endpoint.
 pub const LEADER_METADATA: &str = "leader";
-/// The `ErrorInfo` metadata that holds the sequence to resume a stream from.
+/// The `ErrorInfo` metadata key for the sequence from which to resume a stream.
 pub const RESUME_METADATA: &str = "resume_from_sequence";
 
-/// Why a request is refused as a whole.
+/// An error that applies to a whole request.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
-    /// A field of the request has no meaning.
+    /// A field of the request is invalid.
     #[error("{0}")]
     Invalid(#[from] Invalid),
-    /// The bytes are no message of the method.
+    /// The bytes cannot be decoded as the method's request message.
     #[error("{0}")]
     Undecodable(String),
-    /// The message is larger than the service takes.
+    /// The message exceeds the size limit.
     #[error("{0}")]
     MessageTooLarge(String),
-    /// Another node leads. Send the request there, or again after a moment.
-    #[error("this node does not lead{}", leader.as_ref().map(|at| format!("; {at} does")).unwrap_or_default())]
+    /// This node is not the leader. Send the request to the leader, or retry shortly.
+    #[error("this node is not the leader{}", leader.as_ref().map(|at| format!("; try {at}")).unwrap_or_default())]
     NotLeader {
-        /// Where clients reach the leader, as far as this node knows.
+        /// The leader's client endpoint, if this node knows it.
         leader: Option<String>,
     },
-    /// The leader cannot reach a majority. What was sent may still be carried out: send it again.
+    /// The leader cannot reach a majority (quorum). The commands may still be applied. Retry with the same ids.
     #[error("no majority of the cluster can be reached")]
     NoMajority,
-    /// The leader could not be reached, or the connection to it was lost. Send it again.
+    /// The leader could not be reached, or the connection to it was lost. Retry with the same ids.
     #[error("the leader cannot be reached: {0}")]
     LeaderUnreachable(String),
     /// The node is stopping. Send the request to another one.
     #[error("the node is shutting down")]
     ShuttingDown,
-    /// An earlier request of the session was refused, or its leader's term has ended: none may overtake it.
-    /// Open another session and send everything that has no results again, in order.
-    #[error("the session is closed to further requests; open another one and send what has no results again")]
+    /// An earlier request of the session was refused, or the leader's term has ended. Later requests are refused to
+    /// preserve order. Open a new session and retry, in order, every request that has no results.
+    #[error("the session is closed; open a new session and retry every request that has no results")]
     SessionClosed,
-    /// More is under way than the service takes.
+    /// A concurrency limit, rate limit or queue bound was reached.
     #[error("too many {0}")]
     Overloaded(&'static str),
-    /// The deadline passed. What was sent may still be carried out: send it again.
-    #[error("the deadline passed before there was an answer")]
+    /// The deadline expired. The commands may still be applied. Retry with the same ids.
+    #[error("the deadline expired before the request completed")]
     DeadlineExceeded,
-    /// There is no such thing.
+    /// The requested object does not exist.
     #[error("no such {what}: {key}")]
     NotFound {
-        /// What was looked for.
+        /// The kind of object.
         what: &'static str,
-        /// By which key.
+        /// The key that was looked up.
         key: String,
     },
-    /// The sequence lies outside of what the ledger has.
-    #[error("{field} is {asked}, the last event is {last}")]
+    /// The sequence is outside the range of the ledger's events.
+    #[error("{field} is {asked}, but the last event is {last}")]
     SequenceOutOfRange {
         /// The request's field.
         field: &'static str,
-        /// What it asked for.
+        /// The requested sequence.
         asked: Sequence,
-        /// What there is.
+        /// The sequence of the last event.
         last: Sequence,
     },
-    /// The request is meant for another cluster.
-    #[error("this is cluster {ours}, the request is for {theirs}")]
+    /// The request is addressed to another cluster.
+    #[error("this is cluster {ours}, but the request is for cluster {theirs}")]
     WrongCluster {
-        /// This cluster.
+        /// This cluster's id.
         ours: String,
-        /// The one that the request names.
+        /// The cluster id in the request.
         theirs: String,
     },
-    /// The request is meant for another ledger, which formed apart under the same name. Another node may be of the right one.
+    /// The request is addressed to another ledger that was formed separately under the same cluster name. Another node
+    /// may belong to the intended ledger.
     #[error(
-        "this node belongs to another ledger than the client's, though their clusters have one name: it was started with a \
-         configuration that does not name the others, and formed a cluster by itself"
+        "this node belongs to another ledger with the same cluster name: it was started with a configuration that \
+         does not list the other nodes, and formed its own cluster"
     )]
     WrongLedger,
-    /// The caller may not do this.
+    /// The caller is not allowed to perform this action.
     #[error("the caller may not {0}")]
     NotAllowed(&'static str),
-    /// It is not known who asks.
+    /// The caller could not be authenticated.
     #[error("{0}")]
     Unauthenticated(&'static str),
-    /// The caller may do nothing until an administrator says otherwise.
+    /// The principal is suspended until an administrator reinstates it.
     #[error("{0} is suspended")]
     Suspended(String),
-    /// The caller lacks a right.
-    #[error("{principal} lacks {missing}")]
+    /// The caller does not have a required permission.
+    #[error("{principal} does not have {missing}")]
     RightMissing {
-        /// Who asks.
+        /// The caller's name.
         principal: String,
-        /// What that takes.
+        /// The missing permission.
         missing: String,
     },
-    /// The cluster's members do not all know the command yet.
+    /// The cluster's feature level is too low for the command.
     #[error(
-        "the command takes feature level {needed}, and the cluster goes by level {level}: `ctl cluster upgrade` raises it"
+        "the command requires feature level {needed}, but the cluster is at level {level}: run `ctl cluster upgrade`"
     )]
     LevelTooLow {
-        /// What the command takes.
+        /// The level that the command requires.
         needed: u32,
-        /// What there is.
+        /// The cluster's current level.
         level: u32,
     },
-    /// The reader of a stream does not keep up.
+    /// The client reads a stream too slowly.
     #[error("the reader is too slow; resume from sequence {resume_from}")]
     SlowReader {
-        /// Where to go on.
+        /// The sequence from which to resume.
         resume_from: Sequence,
     },
-    /// No voter can take the leadership.
-    #[error("no voter can take the leadership")]
+    /// No voter can become the leader.
+    #[error("no voter is eligible to become the leader")]
     NoCandidate,
-    /// The membership cannot change like this, or not now.
+    /// The membership change is invalid, or is not possible at the moment.
     #[error("{0}")]
     MembershipRefused(String),
-    /// The node that is to get a vote has too little of the log yet. Try again when it has caught up.
+    /// The node to be promoted is too far behind in the log. Retry when it has caught up.
     #[error("{0}")]
     NotInSync(String),
-    /// There is no backup target here, or it does not do what is asked.
+    /// This node has no backup target, or the backup operation was declined or failed.
     #[error("{0}")]
     BackupRefused(String),
-    /// What is asked for cannot be calculated from what is defined.
+    /// The result cannot be calculated from the current definitions.
     #[error("{0}")]
     Incalculable(String),
-    /// The node cannot read its own history, and stops.
-    #[error("the node cannot read its history")]
+    /// The node cannot read its own history and is stopping.
+    #[error("the node failed to read its journal or index")]
     Faulty,
 }
 
 impl Refusal {
-    /// The gRPC status code.
+    /// Returns the gRPC status code.
     #[must_use]
     pub const fn code(&self) -> Code {
         match self {
@@ -175,7 +175,7 @@ impl Refusal {
         }
     }
 
-    /// The machine-readable reason.
+    /// Returns the machine-readable reason.
     #[must_use]
     pub const fn reason(&self) -> &'static str {
         match self {
@@ -208,7 +208,7 @@ impl Refusal {
         }
     }
 
-    /// The offending field; empty when there is none.
+    /// Returns the offending field, or an empty string if there is none.
     #[must_use]
     pub fn field(&self) -> &str {
         match self {
@@ -218,7 +218,7 @@ impl Refusal {
         }
     }
 
-    /// The leader's client endpoint; empty when it is not known or not asked for.
+    /// Returns the leader's client endpoint, or an empty string if it is unknown or does not apply.
     #[must_use]
     pub fn leader(&self) -> &str {
         match self {
@@ -247,7 +247,7 @@ impl From<Refusal> for Status {
     }
 }
 
-/// What a client sent is repeated to it, but never so much that the status fits no header.
+/// The maximum length of an error message. Messages echo client input, and the status must fit in a header.
 const MESSAGE_BYTES_MAX: usize = 512;
 
 fn shortened(mut message: String) -> String {
@@ -258,8 +258,8 @@ fn shortened(mut message: String) -> String {
     message
 }
 
-/// The refusal that a status of the transport's own stands for: it tells bytes that it cannot decode as
-/// an internal error, and a message that is too large as one that is out of range.
+/// Converts a transport error to a [`Refusal`]. tonic reports undecodable bytes as `INTERNAL` and an oversized
+/// message as `OUT_OF_RANGE`.
 #[must_use]
 pub fn of_transport(status: &Status) -> Option<Refusal> {
     let message = status.message();
@@ -274,8 +274,8 @@ pub fn of_transport(status: &Status) -> Option<Refusal> {
     }
 }
 
-/// Whether a status of the transport's own says that a deadline has passed. That of a call it tells as cancelled, as it does
-/// calls whose connection is gone.
+/// Returns whether a transport error means that a deadline expired. tonic reports both an expired call and a lost
+/// connection as `CANCELLED`.
 #[must_use]
 pub fn is_deadline(status: &Status) -> bool {
     match status.code() {
@@ -285,15 +285,15 @@ pub fn is_deadline(status: &Status) -> bool {
     }
 }
 
-/// The refusal of a request that only a leader takes.
+/// Returns the error for a request that only the leader accepts.
 #[must_use]
 pub fn not_leader(leader: Option<&(NodeId, Node)>) -> Refusal {
     let endpoint = leader.map(|(_, node)| node.client.clone()).filter(|endpoint| !endpoint.is_empty());
     Refusal::NotLeader { leader: endpoint }
 }
 
-/// The refusal of a request by a node that does not take commands now. One that leads in name only, since it
-/// has not heard of a majority for too long, does not send its clients back to itself.
+/// Returns the error for a node that is not accepting commands. A leader that has lost contact with the majority for
+/// too long does not redirect clients to itself.
 #[must_use]
 pub fn not_serving(leader: Option<&(NodeId, Node)>, me: NodeId) -> Refusal {
     match leader {
@@ -318,7 +318,7 @@ impl From<ReadError> for Refusal {
         match error {
             ReadError::NoLeader => Self::NotLeader { leader: None },
             ReadError::TimedOut => Self::DeadlineExceeded,
-            ReadError::Overloaded => Self::Overloaded("reads"),
+            ReadError::Overloaded => Self::Overloaded("concurrent reads"),
             ReadError::ShuttingDown => Self::ShuttingDown,
         }
     }
@@ -358,33 +358,33 @@ mod tests {
         let status = Status::from(Refusal::from(invalid.within("new_order").within_item("commands", 3)));
         assert_eq!(status.code(), Code::InvalidArgument);
         let details = status.get_error_details();
-        let info = details.error_info().expect("every status has one");
+        let info = details.error_info().expect("every status has an ErrorInfo");
         assert_eq!((info.reason.as_str(), info.domain.as_str()), ("OUT_OF_RANGE", ERROR_DOMAIN));
-        let fields: Vec<_> = details.bad_request().expect("it is one").field_violations.iter().collect();
+        let fields: Vec<_> = details.bad_request().expect("BadRequest details").field_violations.iter().collect();
         assert_eq!(fields[0].field, "commands[3].new_order.quantity");
         assert!(fields[0].description.contains("at least 1"));
     }
 
-    /// The page that clients are written from names every reason that a refusal or a bad field can have.
+    /// The client guide must list the reason of every request error and every invalid field.
     #[test]
     fn every_reason_is_documented() {
         let page = include_str!("../../../docs/guides/clients.md");
         let table = |source: &'static str, begin, end| {
-            let table = source.split(begin).nth(1).expect("the table of reasons").split(end).next().expect("its end");
+            let table = source.split(begin).nth(1).expect("start of table").split(end).next().expect("end of table");
             table.split('"').skip(1).step_by(2)
         };
         let refusals = table(include_str!("errors.rs"), "pub const fn reason", "pub fn field");
-        let of_fields = table(include_str!("../../proto/src/convert/shape.rs"), "pub const fn as_str", "/// A field");
+        let of_fields = table(include_str!("../../proto/src/convert/shape.rs"), "pub const fn as_str", "\n}");
         let reasons: Vec<&str> = refusals.chain(of_fields).collect();
         assert!(reasons.contains(&"SESSION_CLOSED") && reasons.contains(&"MALFORMED"), "{reasons:?}");
         for reason in reasons {
-            assert!(page.contains(&format!("`{reason}`")), "docs/guides/clients.md does not name {reason}");
+            assert!(page.contains(&format!("`{reason}`")), "docs/guides/clients.md does not list {reason}");
         }
     }
 
     #[test]
     fn a_call_that_took_too_long_is_told_from_one_whose_connection_is_gone() {
-        // tonic says both with the same code.
+        // tonic reports both with the same code.
         let late = Status::from_error(Box::new(TimeoutExpired(())));
         assert_eq!(late.code(), Code::Cancelled);
         assert!(is_deadline(&late) && is_deadline(&Status::deadline_exceeded("")));
@@ -397,7 +397,7 @@ mod tests {
         let status = Status::from(Refusal::from(ProposeError::NotLeader { leader: Some(leader) }));
         assert_eq!(status.code(), Code::Unavailable);
         let details = status.get_error_details();
-        let info = details.error_info().expect("every status has one");
+        let info = details.error_info().expect("every status has an ErrorInfo");
         assert_eq!(info.reason, "NOT_LEADER");
         assert_eq!(info.metadata.get(LEADER_METADATA).map(String::as_str), Some("b:7001"));
     }

@@ -1,4 +1,4 @@
-//! The journal as a stream: every record from a sequence on, then each new one as it is published.
+//! Tails the journal: yields every record from a given sequence, then each new record as it is published.
 
 use tokio::sync::watch;
 
@@ -8,10 +8,10 @@ use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
 use counterfoil_replication::Published;
 
-/// Records read in one step, at most.
+/// The maximum number of records read in one step.
 const RECORDS_STEP: usize = 4_096;
 
-/// A reader of the journal that goes on with it.
+/// A reader that tails the journal.
 #[derive(Debug)]
 pub struct Feed {
     history: History,
@@ -21,17 +21,16 @@ pub struct Feed {
 }
 
 impl Feed {
-    /// A reader that begins with the record of the event `from`, and takes `step_bytes` of journal
-    /// at a time.
+    /// Creates a reader that starts at the record containing event `from` and reads `step_bytes` of journal per step.
     #[must_use]
     pub fn new(history: History, published: watch::Receiver<Published>, from: Sequence, step_bytes: usize) -> Self {
         Self { history, published, next: from, step_bytes }
     }
 
-    /// The next records, never none: waits until there are some.
+    /// Waits for at least one record, and returns the next records.
     ///
     /// # Errors
-    /// When the journal cannot be read, or the node is stopping.
+    /// Returns an error if the journal cannot be read or the node is stopping.
     pub async fn next(&mut self) -> Result<Vec<Record>, Refusal> {
         loop {
             let from = self.next;
@@ -46,7 +45,7 @@ impl Feed {
         }
     }
 
-    /// The event that comes next.
+    /// Returns the sequence of the next event.
     #[must_use]
     pub fn position(&self) -> Sequence {
         self.next

@@ -1,4 +1,4 @@
-//! Which records a watcher wants.
+//! Record filters for `Watch` streams.
 
 use crate::limits::FILTER_IDS_MAX;
 use counterfoil_core::event::Record;
@@ -6,21 +6,21 @@ use counterfoil_core::types::{AccountId, AssetId, MarketId};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 
-/// Which records a watcher wants; each empty list wants all.
+/// Selects the records that a watcher receives. An empty list matches everything.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Filter {
-    /// Of these accounts, sorted.
+    /// The accounts to match, sorted.
     pub accounts: Vec<AccountId>,
-    /// Of these markets, sorted.
+    /// The markets to match, sorted.
     pub markets: Vec<MarketId>,
-    /// Of these assets, sorted.
+    /// The assets to match, sorted.
     pub assets: Vec<AssetId>,
 }
 
-/// Which records a watcher wants.
+/// Validates and converts the filter of a `Watch` request.
 ///
 /// # Errors
-/// When a list is too long or names an id of zero.
+/// Returns [`Invalid`] if a list is too long or contains an id of zero.
 pub fn filter(wire: Option<pb::EventFilter>) -> Result<Filter, Invalid> {
     let wire = wire.unwrap_or_default();
     Ok(Filter {
@@ -32,7 +32,7 @@ pub fn filter(wire: Option<pb::EventFilter>) -> Result<Filter, Invalid> {
 
 fn ids<N: Copy + Default + PartialEq, T: Ord>(numbers: &[N], make: fn(N) -> T, field: &str) -> Result<Vec<T>, Invalid> {
     if numbers.len() > FILTER_IDS_MAX {
-        return Err(Invalid::new(field, Reason::TooMany, format!("at most {FILTER_IDS_MAX} are allowed")));
+        return Err(Invalid::new(field, Reason::TooMany, format!("must have at most {FILTER_IDS_MAX} ids")));
     }
     if numbers.contains(&N::default()) {
         return Err(Invalid::new(field, Reason::OutOfRange, "must not contain zero"));
@@ -43,7 +43,7 @@ fn ids<N: Copy + Default + PartialEq, T: Ord>(numbers: &[N], make: fn(N) -> T, f
 }
 
 impl Filter {
-    /// Whether the record passes every list that is not empty.
+    /// Returns whether the record matches every non-empty list.
     #[must_use]
     pub fn passes(&self, record: &Record) -> bool {
         if self.accounts.is_empty() && self.markets.is_empty() && self.assets.is_empty() {

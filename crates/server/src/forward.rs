@@ -1,8 +1,7 @@
-//! Sends commands that reached a follower on to the leader: one hop, never more.
+//! Forwards commands from a follower to the leader, over at most one hop.
 //!
-//! A forwarded request is marked, and a node that does not lead refuses a marked one. When the
-//! leader changes while an answer is awaited, the caller is told at once instead of after a
-//! time-out; sending the commands again is safe.
+//! A forwarded request is marked, and a node that is not the leader refuses marked requests. If the leader changes
+//! while a request is in flight, the call fails immediately instead of timing out. Retrying the commands is safe.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -22,21 +21,21 @@ use counterfoil_proto::v1 as pb;
 use counterfoil_proto::v1::command_service_client::CommandServiceClient;
 use counterfoil_replication::{Leadership, Node, NodeId, Replica};
 
-/// The request metadata that marks a forwarded request.
+/// The request metadata key that marks a forwarded request.
 pub const FORWARDED_METADATA: &str = "counterfoil-forwarded";
 
-/// Between two calls to a leader that refused, unless another one is known sooner.
+/// The pause before a retry. A leadership change ends it early.
 const RETRY_PAUSE: Duration = Duration::from_millis(20);
 
-/// The command service of another node.
+/// A client for another node's command service.
 pub type Client = CommandServiceClient<Channel>;
 
-/// The way to the leader. Cheap to clone.
+/// Forwards requests to the leader. Cheap to clone.
 #[derive(Clone)]
 pub struct Forwarder {
     me: NodeId,
     leadership: watch::Receiver<Leadership>,
-    /// The connection to the endpoint that led last.
+    /// The cached connection to the most recent leader, with its endpoint.
     connection: Arc<Mutex<Option<(String, Client)>>>,
     calls: Arc<Semaphore>,
     config: Arc<ServerConfig>,
@@ -50,7 +49,7 @@ impl std::fmt::Debug for Forwarder {
 }
 
 impl Forwarder {
-    /// A way from this replica to whoever leads.
+    /// Creates a forwarder from this replica to the current leader.
     #[must_use]
     pub fn new(replica: &Replica, config: Arc<ServerConfig>) -> Self {
         let (me, leadership) = (replica.status().node, replica.leadership());
@@ -58,22 +57,22 @@ impl Forwarder {
         Self { me, leadership, connection: Arc::default(), calls, config, dial: replica.dial().clone() }
     }
 
-    /// Whether this node leads and takes commands itself.
+    /// Returns whether this node is the leader and accepts commands.
     #[must_use]
     pub fn leads(&self) -> bool {
         self.leadership.borrow().serving
     }
 
-    /// Whether a request was forwarded already.
+    /// Returns whether a request was already forwarded.
     #[must_use]
     pub fn is_forwarded<T>(request: &Request<T>) -> bool {
         request.metadata().contains_key(FORWARDED_METADATA)
     }
 
-    /// Calls the leader, within `deadline`.
+    /// Calls the leader and waits at most `deadline`.
     ///
     /// # Errors
-    /// The leader's own refusal, or why there is no answer.
+    /// Returns the leader's error, or an error that explains why no response arrived.
     pub async fn call<T, R>(
         &self,
         message: T,
@@ -99,7 +98,7 @@ impl Forwarder {
         }
     }
 
-    /// Tries of one call, over at most `deadline`.
+    /// Returns the retry state for one call that may last at most `deadline`.
     #[must_use]
     pub fn tries(&self, deadline: Duration) -> Tries {
         let mut leadership = self.leadership.clone();
@@ -108,11 +107,11 @@ impl Forwarder {
         Tries { started: Instant::now(), deadline, patience, leadership }
     }
 
-    /// Passes a whole session on to the leader: its requests there, its answers back. It ends when the
-    /// leader changes: one that hangs, or hears of nobody, would hold it for as long as its connection lasts.
+    /// Proxies a session to the leader. The session ends when the leader changes. Otherwise a hung or partitioned
+    /// leader would hold it for as long as the connection stays open.
     ///
     /// # Errors
-    /// The leader's own refusal, or why it cannot be asked.
+    /// Returns the leader's error, or an error that explains why the leader cannot be reached.
     pub async fn session(
         &self,
         requests: impl Stream<Item = pb::SessionRequest> + Send + 'static,
@@ -132,7 +131,7 @@ impl Forwarder {
         let gone = changed_from(leadership, leader).shared();
         let why = gone.clone();
         let answers = answers.map(|answer| answer.map_err(explain)).take_until(gone);
-        // What ends the answers otherwise leaves nobody to be told.
+        // Append an error only if a leader change ended the stream. Other endings need no extra status.
         let last = async move { why.now_or_never().map(|refusal| Err(Status::from(refusal))) };
         Ok(answers.chain(futures::stream::once(last).filter_map(std::future::ready)))
     }
@@ -142,7 +141,7 @@ impl Forwarder {
             return Err(not_leader(None));
         };
         if id == self.me {
-            // It leads in name only: a majority has not been heard of for too long.
+            // This node is still nominally the leader, but has had no contact with a majority for too long.
             return Err(Refusal::NoMajority);
         }
         let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
@@ -164,7 +163,7 @@ impl Forwarder {
             .connect_timeout(config.forward.connect_timeout)
             .http2_keep_alive_interval(config.keepalive_interval)
             .keep_alive_timeout(config.keepalive_timeout)
-            // Counted over a connection's whole life, which any limit would end some day.
+            // h2 counts resets over the connection's lifetime, so any limit would eventually close it.
             .http2_max_local_error_reset_streams(None)
             .initial_stream_window_size(config.stream_window_bytes)
             .initial_connection_window_size(config.connection_window_bytes);
@@ -174,8 +173,8 @@ impl Forwarder {
     }
 }
 
-/// A call that is tried again when the leader dies or hands over under it: the next one is known
-/// soon, and commands take effect once.
+/// The retry state of a call. The call is retried if the leader fails or transfers leadership meanwhile: a new leader
+/// is known soon, and commands are idempotent.
 #[derive(Debug)]
 pub struct Tries {
     started: Instant,
@@ -185,22 +184,22 @@ pub struct Tries {
 }
 
 impl Tries {
-    /// How long the next try may take.
+    /// Returns the time available for the next attempt.
     #[must_use]
     pub fn left(&self) -> Duration {
         self.deadline.saturating_sub(self.started.elapsed())
     }
 
-    /// Waits until it is worth another try.
+    /// Waits until the next attempt is due.
     ///
     /// # Errors
-    /// The refusal that was met, when it says something else, or time is up.
+    /// Returns `refused` if it does not indicate a leader change, or if the time for retries has run out.
     pub async fn again(&mut self, refused: Status) -> Result<(), Status> {
         let left = self.patience.saturating_sub(self.started.elapsed());
         if left.is_zero() || !has_moved(&refused) {
             return Err(refused);
         }
-        // Whoever leads may not know it yet, so that there may be no news.
+        // The new leader may not know of its election yet, so retry even without a leadership change.
         match timeout(left.min(RETRY_PAUSE), self.leadership.changed()).await {
             Ok(Err(_)) => Err(refused),
             Ok(Ok(())) | Err(_) => Ok(()),
@@ -208,7 +207,7 @@ impl Tries {
     }
 }
 
-/// Whether a refusal says that another node leads, or soon will.
+/// Returns whether an error indicates that the leader has changed or is about to.
 fn has_moved(refused: &Status) -> bool {
     let details = refused.get_error_details();
     let reason = details.error_info().map(|info| info.reason.as_str());
@@ -220,7 +219,7 @@ pub fn mark<T>(request: &mut Request<T>) {
     request.metadata_mut().insert(FORWARDED_METADATA, tonic::metadata::MetadataValue::from_static("1"));
 }
 
-/// The leader's refusals carry details; a status without any is the transport's.
+/// Converts a transport error to a [`Refusal`]. The leader's own errors carry details and are returned unchanged.
 #[must_use]
 pub fn explain(status: Status) -> Status {
     match status.details().is_empty() {
@@ -234,7 +233,7 @@ async fn changed_from(mut leadership: watch::Receiver<Leadership>, from: NodeId)
     changed(&mut leadership, from).await
 }
 
-/// Waits until somebody else leads, or nobody.
+/// Waits until node `from` is no longer the leader.
 async fn changed(leadership: &mut watch::Receiver<Leadership>, from: NodeId) -> Refusal {
     let other = |now: &Leadership| now.leader.as_ref().is_none_or(|(id, _)| *id != from);
     match leadership.wait_for(other).await {

@@ -1,4 +1,4 @@
-//! The decoders of what clients say, for the fuzzers: see docs/internals/testing.md.
+//! Fuzz targets and seed inputs for the decoders of client requests. See docs/internals/testing.md.
 
 use prost::Message as _;
 
@@ -9,20 +9,20 @@ use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::request;
 use counterfoil_proto::v1::{self as pb, command::Body};
 
-/// A request to carry out commands: each that has a meaning has one encoding in the log.
+/// Fuzzes `SubmitRequest`: every valid command must survive a round trip through its log encoding.
 pub fn commands(bytes: &[u8]) {
     let Ok(request) = pb::SubmitRequest::decode(bytes) else { return };
     for wire in &request.commands {
         if let Ok(command) = command(wire) {
             let encoded = command.to_bytes();
             let mut input = Reader::new(&encoded);
-            assert_eq!(Command::decode(&mut input), Ok(command), "a command is what it is logged as");
-            assert_eq!(input.finish(), Ok(()), "a command is all of its bytes");
+            assert_eq!(Command::decode(&mut input), Ok(command), "the command changed in the round trip");
+            assert_eq!(input.finish(), Ok(()), "decoding left trailing bytes");
         }
     }
 }
 
-/// Requests with a command of each kind.
+/// Returns seed requests, one for each kind of command.
 #[must_use]
 pub fn requests() -> Vec<Vec<u8>> {
     let id = || bytes::Bytes::from_static(&[7; 16]);
@@ -96,7 +96,7 @@ pub fn requests() -> Vec<Vec<u8>> {
         .collect()
 }
 
-/// What is made, of what, and where.
+/// Returns commands that define plants, calendars, items and bills of materials.
 fn definitions() -> Vec<Body> {
     let rule = pb::lot_rule::Rule::Multiple(pb::MultipleLot { minimum: 5, multiple: 2 });
     let line = pb::BomLine { component_id: 2, quantity: 4, attrition: 100_000, ..Default::default() };
@@ -138,7 +138,7 @@ fn definitions() -> Vec<Body> {
     ]
 }
 
-/// Goods that come, go, and are counted.
+/// Returns commands that move, adjust and count stock.
 fn goods() -> Vec<Body> {
     let (lot, reason) = (|| "L7".to_owned(), || "STOCKTAKING".to_owned());
     vec![
@@ -170,7 +170,7 @@ fn goods() -> Vec<Body> {
     ]
 }
 
-/// The way of a work order.
+/// Returns commands for the lifecycle of a work order, and for the master data that it uses.
 fn work() -> Vec<Body> {
     let work_order_id = 8;
     let material = pb::Material { component_id: 2, quantity: 3, lot: "L7".to_owned() };
@@ -245,7 +245,7 @@ fn work() -> Vec<Body> {
     ]
 }
 
-/// The way of a plan.
+/// Returns commands for the lifecycle of a plan and its purchases.
 fn plans() -> Vec<Body> {
     let (plan_id, line_id, purchase_id) = (6, 1, 9);
     let line = pb::DemandLine { line_id, product_id: 1, quantity: 7, due_day: 4, delivered: 0 };
@@ -296,7 +296,7 @@ fn plans() -> Vec<Body> {
     ]
 }
 
-/// Who may do what.
+/// Returns commands for access control, cancel-all timers and the audit trail.
 fn rights() -> Vec<Body> {
     let principal = || "ann".to_owned();
     let right = pb::Right { role: pb::Role::Trader.into(), over: Some(pb::right::Over::AccountId(7)) };
@@ -316,7 +316,7 @@ fn rights() -> Vec<Body> {
     ]
 }
 
-/// What a client asks to see, each read from the same bytes.
+/// Fuzzes read requests by decoding the same bytes as each request type.
 pub fn question(bytes: &[u8]) {
     if let Ok(watch) = pb::WatchRequest::decode(bytes) {
         let _ = filter(watch.filter);
@@ -326,7 +326,7 @@ pub fn question(bytes: &[u8]) {
     }
 }
 
-/// Sound questions.
+/// Returns valid read requests as seeds.
 #[must_use]
 pub fn questions() -> Vec<Vec<u8>> {
     let filter = pb::EventFilter { account_ids: vec![1, 2], market_ids: vec![3], ..Default::default() };
@@ -345,21 +345,21 @@ mod tests {
 
     use super::*;
 
-    /// A new command is not forgotten here.
+    /// Fails if a new kind of command has no seed.
     #[test]
     fn the_fuzzers_begin_with_a_sound_command_of_each_kind() {
-        let files = FileDescriptorSet::decode(counterfoil_proto::FILE_DESCRIPTOR_SET).expect("the build made it");
+        let files = FileDescriptorSet::decode(counterfoil_proto::FILE_DESCRIPTOR_SET).expect("valid descriptors");
         let messages = files.file.iter().flat_map(|file| &file.message_type);
-        let command_type = messages.into_iter().find(|message| message.name() == "Command").expect("it is there");
+        let command_type = messages.into_iter().find(|message| message.name() == "Command").expect("Command exists");
         let kinds = command_type.field.iter().filter(|field| field.oneof_index.is_some()).count();
         let mut seen = BTreeSet::new();
         for bytes in requests() {
-            for wire in pb::SubmitRequest::decode(&bytes[..]).expect("a request").commands {
-                let command = command(&wire).expect("sound");
+            for wire in pb::SubmitRequest::decode(&bytes[..]).expect("valid request").commands {
+                let command = command(&wire).expect("valid command");
                 seen.insert(command.body.to_bytes()[0]);
             }
         }
-        assert!(kinds > 20, "the descriptors were read");
+        assert!(kinds > 20, "too few command kinds in the descriptors");
         assert_eq!(seen.len(), kinds);
     }
 }

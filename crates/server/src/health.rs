@@ -1,4 +1,4 @@
-//! gRPC health: this node serves when it can, which takes a leader that hears from a majority.
+//! gRPC health reporting. A node reports `SERVING` only while there is a leader in contact with a majority.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use tonic_health::server::HealthReporter;
 
 use counterfoil_replication::Replica;
 
-/// The services whose health is told, besides the node's as a whole (the empty name).
+/// The services whose health is reported, in addition to the whole node (the empty name).
 pub const SERVICES: &[&str] = &[
     "counterfoil.v1.CommandService",
     "counterfoil.v1.QueryService",
@@ -20,14 +20,15 @@ pub const SERVICES: &[&str] = &[
     "counterfoil.v1.AccessService",
 ];
 
-/// What is healthy as long as the process does its work, also while it waits for the others. Who restarts what is not healthy
-/// has to ask for this: a node that is restarted because the others are away would be away when they come.
+/// The service name for liveness probes. It stays healthy while the process works, even when the node is waiting for
+/// its peers. A supervisor that restarts unhealthy nodes must probe this name: a node that is restarted because its
+/// peers are down could be down itself when they return.
 pub const LIVENESS: &str = "liveness";
 
-/// Between two looks: that a leader falls silent is no event.
+/// The polling interval. Polling is needed because no notification arrives when a leader goes silent.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
-/// Keeps the health that is told in step with whether clients can be served. Runs until the replica stops.
+/// Keeps the reported health in sync with the node's ability to serve clients. Runs until the replica stops.
 pub async fn report_health(reporter: HealthReporter, replica: Replica) {
     reporter.set_service_status(LIVENESS, ServingStatus::Serving).await;
     let mut leadership = replica.leadership();
@@ -44,7 +45,7 @@ pub async fn report_health(reporter: HealthReporter, replica: Replica) {
     }
 }
 
-/// Tells one status for the node and all its services.
+/// Reports the same status for the node and all of its services.
 pub async fn tell(reporter: &HealthReporter, status: ServingStatus) {
     for service in std::iter::once(&"").chain(SERVICES) {
         reporter.set_service_status(*service, status).await;

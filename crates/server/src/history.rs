@@ -1,8 +1,8 @@
-//! Reads of journal and index, off the async runtime: they may touch the disk.
+//! Reads of the journal and the index. They may block on the disk, so they run off the async runtime.
 //!
-//! As many as the limit allows run at a time; more wait for a place. A read ends when nobody waits for
-//! its answer any more, be it that the call's deadline has passed or that the client has gone. A fault
-//! of the disk is reported to the node, which ends: a reader is never answered from damaged data.
+//! A semaphore limits concurrent reads, and further reads wait for a permit. A read is cancelled when its caller stops
+//! waiting, because the deadline expired or the client disconnected. A storage fault is reported to the node, which
+//! then stops, so corrupt data is never served.
 
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ use counterfoil_store::candles::RecentCandles;
 use counterfoil_store::engine::Readers;
 use counterfoil_store::index::{IndexReader, POSTINGS_APART};
 
-/// The history of this node. Cheap to clone.
+/// Read access to this node's history. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct History {
     readers: Readers,
@@ -29,22 +29,22 @@ pub struct History {
 }
 
 impl History {
-    /// The history behind these readers, read by at most `reads_max` at a time.
+    /// Creates a handle that allows at most `reads_max` concurrent reads.
     #[must_use]
     pub fn new(readers: Readers, reads_max: usize, faults: FaultCell) -> Self {
         Self { readers, places: Arc::new(Semaphore::new(reads_max)), faults }
     }
 
-    /// The same history with places of its own: what reads by it waits for no other reader.
+    /// Returns a handle to the same history with its own permits, so its reads never wait for those of other handles.
     #[must_use]
     pub fn apart(&self, reads_max: usize) -> Self {
         Self { places: Arc::new(Semaphore::new(reads_max)), ..self.clone() }
     }
 
-    /// Runs `look` on a thread that may block. Dropping the future ends it at its next step.
+    /// Runs `look` on the blocking pool. Dropping the future cancels the read at its next step.
     ///
     /// # Errors
-    /// What `look` refuses; a fault of the disk, which ends the node.
+    /// Returns the error of `look`, or [`Refusal::Faulty`] after a storage fault, which also stops the node.
     pub async fn read<T: Send + 'static>(
         &self,
         look: impl FnOnce(&Reading) -> Result<T, ReadFault> + Send + 'static,
@@ -71,21 +71,21 @@ impl History {
     }
 }
 
-/// Why a read of the history gives nothing.
+/// An error from reading the history.
 #[derive(Debug, thiserror::Error)]
 pub enum ReadFault {
-    /// The request is at fault.
+    /// The request was refused.
     #[error(transparent)]
     Refused(#[from] Refusal),
-    /// Nobody waits for the answer.
-    #[error("nobody waits for the answer")]
+    /// The caller stopped waiting for the result.
+    #[error("the read was cancelled")]
     Abandoned,
-    /// The disk is.
+    /// The storage failed.
     #[error(transparent)]
     Store(#[from] StoreError),
 }
 
-/// One read of the history, under way.
+/// A history read in progress.
 #[derive(Debug)]
 pub struct Reading {
     readers: Readers,
@@ -93,77 +93,78 @@ pub struct Reading {
 }
 
 impl Reading {
-    /// Ends the read when nobody waits for it any more. To be asked at every step of a long one.
+    /// Checks for cancellation. A long read must call this at every step.
     ///
     /// # Errors
-    /// When nobody does.
+    /// Returns [`ReadFault::Abandoned`] if the caller has stopped waiting.
     pub fn check(&self) -> Result<(), ReadFault> {
         if self.asker.is_cancelled() { Err(ReadFault::Abandoned) } else { Ok(()) }
     }
 
-    /// The index.
+    /// Returns the index.
     #[must_use]
     pub fn index(&self) -> &IndexReader {
         &self.readers.index
     }
 
-    /// What the last trades came to.
+    /// Returns the candles of the most recent trades.
     #[must_use]
     pub fn candles(&self) -> &RecentCandles {
         &self.readers.candles
     }
 
-    /// The last event before a time, of those up to `last`; zero when there was none.
+    /// Returns the last event before `time`, capped at `last`, or zero if there is none.
     ///
     /// # Errors
-    /// When the journal cannot be read.
+    /// Returns an error if the journal cannot be read.
     pub fn last_before(&self, time: Timestamp, last: Sequence) -> Result<Sequence, ReadFault> {
         let Some(latest) = time.0.checked_sub(1) else { return Ok(Sequence(0)) };
         Ok(self.readers.journal.sequence_at_time(Timestamp(latest))?.unwrap_or_default().min(last))
     }
 
-    /// Records in order, from the one that holds the event `from`: at most `records_max`, and as many as
-    /// fit `bytes_max` but at least one.
+    /// Returns consecutive records, starting with the one that contains event `from`. The result is limited to
+    /// `records_max` records and `bytes_max` bytes, but the first record is returned even if it is larger.
     ///
     /// # Errors
-    /// When the journal cannot be read.
+    /// Returns an error if the journal cannot be read.
     pub fn records(&self, from: Sequence, records_max: usize, bytes_max: usize) -> Result<Vec<Record>, ReadFault> {
         Ok(self.readers.journal.read(from, records_max, bytes_max)?)
     }
 }
 
-/// Records that a reader keeps: neighbours often stand in one, what happened to orders that one command
-/// ended alternates between its record and their own, and a balance's postings in order are found backwards.
+/// The number of records that a reader caches. Adjacent events often share a record; reading the orders that one
+/// command ended alternates between that command's record and the orders' own; and a balance's postings are found
+/// backwards even when they are listed in ascending order.
 const RECORDS_KEPT: usize = POSTINGS_APART as usize + 4;
 
-/// Events in the small records that it keeps.
+/// The maximum total number of events in the cached small records.
 const EVENTS_KEPT_MAX: usize = 4_000;
 
-/// Of records with more events than this one alone is kept: they take much room.
+/// A record with more events than this is large. Only one large record is cached, to bound memory.
 const SMALL_EVENTS_MAX: usize = 1_000;
 
-/// Reads events by their numbers.
+/// Reads events by sequence, with a small cache of records.
 #[derive(Debug)]
 pub struct EventReader<'a> {
     reading: &'a Reading,
-    /// The records read last, the newest first.
+    /// The cached records, most recently used first.
     kept: Vec<Record>,
-    /// Events in the records that were read.
+    /// The total number of events in the records read from the journal.
     events: usize,
 }
 
 impl<'a> EventReader<'a> {
-    /// A reader that has read nothing yet.
+    /// Creates a reader with an empty cache.
     #[must_use]
     pub fn new(reading: &'a Reading) -> Self {
         Self { reading, kept: Vec::new(), events: 0 }
     }
 
-    /// The record that holds this event.
+    /// Returns the record that contains this event.
     ///
     /// # Errors
-    /// When the journal cannot be read; also when it has no such event, since whoever asks has its
-    /// number from the index or knows that it is not above the last one. When nobody waits for the answer any more.
+    /// Returns an error if the read was cancelled or the journal cannot be read. A missing event is a fault too,
+    /// because callers take the sequence from the index or know that it is not after the last event.
     pub fn record(&mut self, sequence: Sequence) -> Result<&Record, ReadFault> {
         self.reading.check()?;
         let holds = |record: &Record| record.sequence <= sequence && sequence <= record.view().last_sequence();
@@ -189,23 +190,23 @@ impl<'a> EventReader<'a> {
         self.kept.first().ok_or(ReadFault::Refused(Refusal::Faulty))
     }
 
-    /// The event with this number, its record and its postings.
+    /// Returns the event with this sequence, with its record and its postings.
     ///
     /// # Errors
-    /// As [`Self::record`].
+    /// Same as [`Self::record`].
     pub fn event(&mut self, sequence: Sequence) -> Result<(&Record, &EventBody, &[Posting]), ReadFault> {
         let record = self.record(sequence)?;
         let (body, postings) = record.view().event(sequence).ok_or(ReadFault::Refused(Refusal::Faulty))?;
         Ok((record, body, postings))
     }
 
-    /// The index.
+    /// Returns the index.
     #[must_use]
     pub fn index(&self) -> &IndexReader {
         self.reading.index()
     }
 
-    /// How many events the records had that were read from the journal: what the reading cost.
+    /// Returns the number of events in the records read from the journal, as a measure of the read's cost.
     #[must_use]
     pub fn events_read(&self) -> usize {
         self.events
@@ -220,8 +221,8 @@ mod tests {
     use counterfoil_store::engine::{Engine, EngineOptions};
 
     fn history(reads_max: usize) -> (tempfile::TempDir, History) {
-        let folder = tempfile::tempdir().expect("a folder");
-        let (engine, _) = Engine::open(folder.path(), EngineOptions::default()).expect("a new store");
+        let folder = tempfile::tempdir().expect("create a temporary directory");
+        let (engine, _) = Engine::open(folder.path(), EngineOptions::default()).expect("open a new store");
         (folder, History::new(engine.readers(), reads_max, FaultCell::default()))
     }
 
@@ -235,7 +236,7 @@ mod tests {
         });
         assert!(tokio::time::timeout(Duration::from_millis(50), endless).await.is_err());
         let next = tokio::time::timeout(Duration::from_secs(30), history.read(|_| Ok(7)));
-        assert_eq!(next.await.expect("the place is free again"), Ok(7));
+        assert_eq!(next.await.expect("the permit was released"), Ok(7));
     }
 
     #[tokio::test]
@@ -251,7 +252,7 @@ mod tests {
         }
         let other = history.apart(1);
         let apart = tokio::time::timeout(Duration::from_secs(30), other.read(|_| Ok(7)));
-        assert_eq!(apart.await.expect("it has places of its own"), Ok(7));
+        assert_eq!(apart.await.expect("the other handle has its own permits"), Ok(7));
         drop(end);
         assert_eq!(busy.await.expect("no panic"), Ok(true));
     }

@@ -1,13 +1,18 @@
-//! The client API: gRPC services over the replica.
+//! The client API: gRPC services on top of a replica.
 //!
-//! A request passes [`admission`], is checked and translated by [`counterfoil_proto::convert`], and then either goes
-//! through the [`sequencer`] into the log (commands; on a follower [`forward`] sends it to the
-//! leader) or is answered from the live state ([`reads`]) and the history ([`history`]). Streams are
-//! projections of the journal ([`feed`]). [`errors`] turns every refusal into a status, [`limits`]
-//! names every bound.
+//! Every request passes [`admission`] control and [`auth`], and [`counterfoil_proto::convert`] validates and converts
+//! it. It then follows one of three paths:
 //!
-//! It may call replication, the store's readers and the core. Nothing here spawns a long-lived task:
-//! [`Service`] gives the node the bodies to run.
+//! - Commands (`commands`, `session`) go through the [`sequencer`] into the log, and `results` builds their responses.
+//!   A follower sends them to the leader (`forward`).
+//! - Queries (`query`, `market`) read the live state (`reads`) and the journal and index (`history`).
+//! - Streams (`watch`, `market`) are projections of the journal (`feed`).
+//!
+//! `cluster`, `backup` and `health` implement the operational services. [`errors`] maps every error to a gRPC status,
+//! and [`limits`] defines every bound. [`metrics`] and [`trace`] provide telemetry.
+//!
+//! This crate may call the replication crate, the store's readers and the core. It spawns no long-lived tasks:
+//! [`Service`] hands the node the futures to run.
 
 pub mod admission;
 pub mod auth;
@@ -80,49 +85,49 @@ use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::ClusterId;
 use counterfoil_store::journal::JournalReader;
 
-/// What the service is made of.
+/// The dependencies of the service.
 #[derive(Debug, Clone)]
 pub struct Parts {
-    /// The cluster.
+    /// The cluster id.
     pub cluster: ClusterId,
-    /// This node's part in it.
+    /// This node's replica.
     pub replica: Replica,
-    /// Who cares for the backups, where there is a target.
+    /// The backup manager, if a backup target is configured.
     pub keeper: Option<BackupManager>,
-    /// Journal and index.
+    /// The journal and index readers.
     pub readers: Readers,
-    /// Where a fault of the disk is told.
+    /// Receives storage faults.
     pub faults: FaultCell,
-    /// The limits.
+    /// The server's limits.
     pub config: ServerConfig,
-    /// How much room its disk has.
+    /// Reports the free space on the data disk.
     pub disk: DiskSpace,
-    /// Changes which log lines this process writes.
+    /// Changes this process's log filter.
     pub log_filter: ChangeLogFilter,
-    /// What traces calls, where that is on.
+    /// Traces calls, if tracing is enabled.
     pub tracer: Tracer,
 }
 
-/// Changes which log lines a process writes; answers the filter that holds now and the one before, or what is wrong with it.
+/// Changes the process's log filter. Returns the new and the previous filter, or a message if the filter is invalid.
 pub type ChangeLogFilter = fn(&str) -> Result<(String, String), String>;
 
-/// The service of one node, ready to be run: [`Self::sequencer`] and [`Self::health`] as tasks,
+/// The service of one node, ready to run. Run [`Self::sequencer`], [`Self::health`] and [`Self::audit`] as tasks, and
 /// [`Self::server`] with a listener.
 #[derive(Debug)]
 pub struct Service {
     /// The sequencer's task.
     pub sequencer: SequencerTask,
-    /// The health report.
+    /// The task that reports health.
     pub health: HealthTask,
-    /// What tells the audit trail.
+    /// The task that writes audit entries.
     pub audit: AuditTask,
-    /// The services.
+    /// The gRPC server.
     pub server: Server,
-    /// What they have to do.
+    /// The server's load counters and permit pools.
     pub load: Load,
 }
 
-/// Keeps the health that is told in step with whether clients can be served, and learns which ledger it is.
+/// The task that keeps the reported health current and determines the ledger id.
 #[derive(Debug)]
 pub struct HealthTask {
     reporter: HealthReporter,
@@ -140,7 +145,7 @@ impl HealthTask {
     }
 }
 
-/// The services and what they are served with.
+/// The gRPC server: the services and their transport settings.
 #[derive(Debug)]
 pub struct Server {
     routes: Routes,
@@ -152,22 +157,22 @@ pub struct Server {
     stopping: CancellationToken,
 }
 
-/// Why the service ended.
+/// An error that stops the service or prevents it from starting.
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
     /// The transport failed.
     #[error("the client service failed: {0}")]
     Transport(#[from] tonic::transport::Error),
-    /// The descriptors that the build made cannot be read.
-    #[error("the API's descriptors cannot be read: {0}")]
+    /// The protobuf descriptors generated by the build cannot be read.
+    #[error("failed to read the API's protobuf descriptors: {0}")]
     Descriptors(#[from] tonic_reflection::server::Error),
 }
 
 impl Service {
-    /// Puts the services together.
+    /// Assembles the services.
     ///
     /// # Errors
-    /// When the API's descriptors cannot be read.
+    /// Returns [`ServeError::Descriptors`] if the protobuf descriptors cannot be read.
     pub fn new(parts: Parts) -> Result<Self, ServeError> {
         let Parts { cluster, replica, keeper, readers, faults, config, disk, log_filter, tracer } = parts;
         let load = Load::new(&config, disk);
@@ -189,7 +194,7 @@ impl Service {
             config: config.clone(),
         };
         let (reporter, health_service) = tonic_health::server::health_reporter();
-        // The reporter begins by saying that all is well. Nobody else has it yet, so that this does not wait.
+        // A new reporter starts as `SERVING`. Nothing else holds it yet, so this call completes without waiting.
         let _ = health::tell(&reporter, tonic_health::ServingStatus::NotServing).now_or_never();
         let mut routes = Routes::new(health_service);
         routes = add_reflection(routes)?;
@@ -248,18 +253,18 @@ fn add_reflection(routes: Routes) -> Result<Routes, ServeError> {
 }
 
 impl Server {
-    /// The same services behind the same access check, to be called in this process by what comes on other ways. A request has
-    /// the [`connection::Link`] on which it came among its extensions, which [`connection::incoming`] gives.
+    /// Returns the same services, with the same admission control, for in-process calls from other transports. Each
+    /// request must carry its connection's [`connection::Link`], from [`connection::incoming`], in its extensions.
     #[must_use]
-    pub fn api(&self) -> access::Access<Routes> {
+    pub fn api(&self) -> admission::Access<Routes> {
         self.access.layer(self.routes.clone().prepare())
     }
 
-    /// Serves until `shutdown` completes: then says NOT_SERVING, takes no more connections, ends the
-    /// streams, and gives calls their grace.
+    /// Serves until `shutdown` completes. Then reports `NOT_SERVING`, stops accepting connections, ends the streams and
+    /// gives in-flight calls a grace period.
     ///
     /// # Errors
-    /// When the transport fails.
+    /// Returns [`ServeError::Transport`] if the transport fails.
     pub async fn serve<L: Listener>(self, listener: L, shutdown: impl Future<Output = ()>) -> Result<(), ServeError> {
         let Self { routes, access, patrol, reporter, config, load, stopping } = self;
         let incoming = connection::incoming_to(listener, load.connections);
@@ -283,7 +288,7 @@ impl Server {
     }
 }
 
-/// The transport with every limit set that it leaves open by default.
+/// Returns a transport builder with every limit set that tonic leaves open by default.
 fn transport(config: &ServerConfig) -> tonic::transport::Server {
     tonic::transport::Server::builder()
         .max_concurrent_streams(config.streams_per_connection_max)
@@ -292,9 +297,9 @@ fn transport(config: &ServerConfig) -> tonic::transport::Server {
         .max_frame_size(config.frame_bytes_max)
         .http2_max_header_list_size(config.header_bytes_max)
         .http2_max_pending_accept_reset_streams(Some(config.pending_reset_streams_max))
-        // h2 counts these over the whole life of a connection, and ends it at the limit. What comes for a call whose
-        // deadline has passed makes one, so that any limit ends a connection that lives long enough. What a client can
-        // have under way is bounded by places for calls and streams instead.
+        // h2 counts these resets over a connection's lifetime and closes the connection at the limit. A frame that
+        // arrives for an expired call causes one, so any limit would eventually close a long-lived connection. The call
+        // and stream permits bound a client's in-flight work instead.
         .http2_max_local_error_reset_streams(None)
         .http2_keepalive_interval(Some(config.keepalive_interval))
         .http2_keepalive_timeout(Some(config.keepalive_timeout))

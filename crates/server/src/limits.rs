@@ -1,104 +1,105 @@
-//! Every limit and time-out of the client API, in one place, each with its default.
+//! Every limit and timeout of the client API, with its default.
 
 use std::time::Duration;
 
 use crate::auth::quota::QuotaConfig;
 
-/// The bounds of the service. Nothing that a client can grow is without one.
+/// The limits of the service. Every resource that a client can consume is bounded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerConfig {
-    /// The largest request, in bytes. A batch of the most commands allowed fits.
+    /// The maximum request size in bytes. A batch with the maximum number of commands fits.
     pub request_bytes_max: usize,
-    /// The largest answer, in bytes: that to a batch of commands each of which touched many balances.
+    /// The maximum response size in bytes, sized for a batch in which every command touches many balances.
     pub response_bytes_max: usize,
-    /// Commands in one request.
+    /// The maximum number of commands in one request.
     pub batch_commands_max: usize,
-    /// Connections open at the same time; more wait to be accepted.
+    /// The maximum number of open connections. Further connections wait to be accepted.
     pub connections_max: usize,
-    /// Streams and calls open on one connection at the same time.
+    /// The maximum number of concurrent streams and calls on one connection.
     pub streams_per_connection_max: u32,
-    /// Unary calls carried out at the same time; one more is refused. Health checks do not count: a node
-    /// that has much to do is not dead.
+    /// The maximum number of concurrent unary calls. Further calls are refused. Health checks are exempt, so that a
+    /// busy node does not look dead.
     pub calls_max: usize,
-    /// Sessions, watches and market data streams open at the same time; one more is refused.
+    /// The maximum number of open sessions, watches and market data streams. Further streams are refused.
     pub streams_max: usize,
-    /// The longest a unary call may take; a client's own deadline counts when it is shorter.
+    /// The timeout of a unary call. The client's deadline applies if it is shorter.
     pub call_timeout: Duration,
-    /// How long a read that has to wait for its event waits at most.
+    /// How long a read waits for the node to apply the requested sequence.
     pub read_timeout: Duration,
-    /// How long a linearizable read waits for a leader while there is none, as during a failover. Short
-    /// enough that a client of a node that is cut off can still ask another one.
+    /// How long a linearizable read waits for a leader, for example during a failover. It is short enough that a client
+    /// of a partitioned node still has time to try another node.
     pub leader_wait: Duration,
-    /// Requests of one session that may be unanswered at the same time; more are refused.
+    /// The maximum number of in-flight requests per session. Further requests are refused.
     pub session_requests_in_flight_max: usize,
-    /// Commands of one session that may be unanswered at the same time; beyond it large requests wait, and small ones
-    /// are refused.
+    /// The maximum number of in-flight commands per session. Above it, large requests wait and small ones are refused.
     pub session_commands_in_flight_max: usize,
-    /// How long a reader of a stream may leave an answer lying. One that comes back later is told so and
-    /// ended; one that does not come back for twice as long loses its connection.
+    /// How long a client may leave a stream message unread. If it resumes reading later, the stream ends with an error.
+    /// If it does not resume within twice this time, its connection is closed.
     pub slow_reader_timeout: Duration,
-    /// Bytes of journal that one step of a stream reads.
+    /// The number of journal bytes that a stream reads per step.
     pub stream_step_bytes: usize,
-    /// History reads of queries carried out at the same time; more wait.
+    /// The maximum number of concurrent history reads for queries. Further reads wait.
     pub query_reads_max: usize,
-    /// History reads for the answers to commands sent again; they wait for no query.
+    /// The maximum number of concurrent history reads for the results of retried commands. They do not wait for
+    /// queries.
     pub answer_reads_max: usize,
-    /// History reads of streams carried out at the same time; they wait for no query.
+    /// The maximum number of concurrent history reads for streams. They do not wait for queries.
     pub stream_reads_max: usize,
     /// The flow-control window of one stream, in bytes.
     pub stream_window_bytes: u32,
-    /// The flow-control window of one connection, in bytes. h2 charges small frames that wait to be read against half of it
-    /// and then ends the connection: it is so large that a session may send a whole window of them at once.
+    /// The flow-control window of one connection, in bytes. h2 charges unread small frames against half of it, and
+    /// closes the connection when they exceed that. The default lets a session send a whole window of small frames at
+    /// once.
     pub connection_window_bytes: u32,
-    /// The largest block of request headers, in bytes.
+    /// The maximum size of a request's headers, in bytes.
     pub header_bytes_max: u32,
-    /// The largest HTTP/2 frame accepted, in bytes.
+    /// The maximum HTTP/2 frame size, in bytes.
     pub frame_bytes_max: u32,
-    /// Streams that a client may reset before they are accepted.
+    /// The maximum number of streams that a client may reset before they are accepted.
     pub pending_reset_streams_max: usize,
-    /// How often a quiet connection is asked whether it lives.
+    /// The interval between keepalive pings on an idle connection.
     pub keepalive_interval: Duration,
-    /// How long its answer may take.
+    /// How long to wait for a keepalive acknowledgement.
     pub keepalive_timeout: Duration,
-    /// How long calls may go on after the service was told to stop.
+    /// How long in-flight calls may continue after shutdown begins.
     pub shutdown_grace: Duration,
-    /// How the leader gathers commands.
+    /// The leader's batching limits.
     pub sequencer: SequencerConfig,
-    /// How requests to a follower reach the leader.
+    /// The limits for forwarding from a follower to the leader.
     pub forward: ForwardConfig,
-    /// What each principal may take of all that.
+    /// The per-principal limits.
     pub quota: QuotaConfig,
 }
 
-/// How the leader gathers commands into proposals.
+/// The limits for batching commands into proposals on the leader.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SequencerConfig {
-    /// Commands without an answer, waiting or in a proposal; a request beyond it is refused. It bounds the
-    /// requests too, each of which has at least one command.
+    /// The maximum number of queued or in-flight commands. Further requests are refused. This also bounds the number of
+    /// requests, because each has at least one command.
     pub queue_commands_max: usize,
-    /// Commands in one proposal, unless a single chain is longer.
+    /// The maximum number of commands in a proposal, unless a single chain is longer.
     pub proposal_commands_max: usize,
-    /// Bytes in one proposal, unless a single chain is larger.
+    /// The maximum size of a proposal in bytes, unless a single chain is larger.
     pub proposal_bytes_max: usize,
-    /// Proposals in flight.
+    /// The maximum number of proposals in flight.
     pub window: usize,
-    /// Proposals in flight at which one that is not full waits for more commands.
+    /// The number of in-flight proposals at which a partly filled proposal waits for more commands.
     pub window_partial: usize,
 }
 
-/// How requests to a follower reach the leader.
+/// The limits for forwarding requests from a follower to the leader.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ForwardConfig {
-    /// How long connecting to the leader may take.
+    /// The timeout for connecting to the leader.
     pub connect_timeout: Duration,
-    /// Calls forwarded at the same time; one more is refused.
+    /// The maximum number of concurrent forwarded calls. Further calls are refused.
     pub calls_max: usize,
-    /// How long a call whose leader died or handed over waits for the next one.
+    /// How long a call waits for a new leader after a leader failure or a leadership transfer.
     pub failover_patience: Duration,
 }
 
 impl ServerConfig {
-    /// Whether a session with so much unanswered may have one more request.
+    /// Returns whether a session with this many in-flight requests and commands may accept another request.
     pub(crate) const fn has_room(&self, requests: usize, commands: usize) -> bool {
         requests < self.session_requests_in_flight_max && commands < self.session_commands_in_flight_max
     }
@@ -161,81 +162,81 @@ impl Default for ForwardConfig {
     }
 }
 
-/// The largest message of a stream, in bytes: below the 4 MiB that gRPC clients take by default.
+/// The maximum size of a stream message in bytes, below the default 4 MiB limit of gRPC clients.
 pub const STREAM_MESSAGE_BYTES_MAX: usize = 3 << 20;
-/// Levels or orders of a book in one message of a stream, each of which takes 64 bytes at most.
+/// The maximum number of book levels or orders in one stream message, at up to 64 bytes each.
 pub const STREAM_MESSAGE_ITEMS_MAX: usize = STREAM_MESSAGE_BYTES_MAX / 64;
-/// Events that one list reads from the journal, but for the item at which it comes to so many: the page
-/// ends there, and may be short. The largest records, which one command can make, fit a few times.
+/// The number of journal events after which a list query finishes its current item and ends the page, which may then be
+/// short. It is a few times the size of the largest record that one command can produce.
 pub const LIST_EVENTS_MAX: usize = 400_000;
-/// Open orders that one look at the live state goes through.
+/// The maximum number of open orders scanned in one read of the live state.
 pub const LOOK_ORDERS_MAX: usize = 20_000;
-/// Items that one look at the live state goes through.
+/// The maximum number of items scanned in one read of the live state.
 pub const LOOK_ITEMS_MAX: usize = 20_000;
-/// Lists: the size of a page when none is asked for.
+/// The default page size of a list.
 pub const PAGE_SIZE_DEFAULT: usize = 100;
-/// Lists: the largest page.
+/// The maximum page size of a list.
 pub const PAGE_SIZE_MAX: usize = 1_000;
-/// An account's holds in one answer.
+/// The maximum number of an account's holds in one response.
 pub const HOLDS_MAX: usize = 1_000;
-/// An order's fills in one answer.
+/// The maximum number of an order's fills in one response.
 pub const FILLS_MAX: usize = 1_000;
-/// The state of production: entries of each of its lists in one answer.
+/// The maximum number of entries in each list of a production state response.
 pub const STATE_ITEMS_MAX: usize = 1_000;
-/// Lots that one trace follows.
+/// The maximum number of lots that one lot trace follows.
 pub const TRACE_LOTS_MAX: usize = 1_000;
-/// Movements of lots in one answer.
+/// The maximum number of lot movements in one response.
 pub const TRACE_MOVES_MAX: usize = 20_000;
-/// Calculations of requirements carried out at the same time; more wait. Each takes a core, and up to a
-/// gigabyte.
+/// The maximum number of concurrent requirements calculations. Further ones wait. Each uses a core and up to 1 GB.
 pub const CALCULATIONS_MAX: usize = 2;
-/// Lines of demand, and versions, that one what-if brings.
+/// The maximum number of demand lines, and of BOM versions, in one what-if calculation.
 pub const WHAT_IF_MAX: usize = 1_000;
-/// Requirements: days of a bucket when none are asked for.
+/// Requirements: the default bucket length, in days.
 pub const BUCKET_DAYS_DEFAULT: usize = 7;
-/// Requirements: the largest bucket, in days.
+/// Requirements: the maximum bucket length, in days.
 pub const BUCKET_DAYS_MAX: usize = 366;
-/// Requirements: buckets when no number is asked for.
+/// Requirements: the default number of buckets.
 pub const BUCKETS_DEFAULT: usize = 26;
-/// Requirements: the most buckets.
+/// Requirements: the maximum number of buckets.
 pub const BUCKETS_MAX: usize = 366;
-/// Requirements: buckets of all items in one answer.
+/// Requirements: the maximum number of buckets in one response, summed over all items.
 pub const REQUIREMENT_ROWS_MAX: usize = 50_000;
 
-/// A page of items ends when it has so many bytes: a thousand with long details would pass what clients take by default.
+/// The size at which a page of items ends. 1,000 items with long details would exceed the default limit of gRPC
+/// clients.
 pub const ITEM_PAGE_BYTES: usize = 1 << 20;
 
-/// A page of stock values ends when it has so many days.
+/// The number of days at which a page of stock values ends.
 pub const VALUE_DAYS_MAX: usize = 50_000;
-/// Requirements: planned orders in one answer.
+/// Requirements: the maximum number of planned orders in one response.
 pub const REQUIREMENT_ORDERS_MAX: usize = 100_000;
-/// Requirements: lines of demand that are short in one answer.
+/// Requirements: the maximum number of demand lines with a shortage in one response.
 pub const REQUIREMENT_SHORTAGES_MAX: usize = 10_000;
-/// Requirements: how many causes of a row or an order are told apart when no number is asked for.
+/// Requirements: the default number of pegs listed separately for a row or an order.
 pub const PEGS_DEFAULT: usize = 10;
-/// Requirements: the most causes of a row or an order that are told apart.
+/// Requirements: the maximum number of pegs listed separately for a row or an order.
 pub const PEGS_MAX: usize = 1_000;
-/// Requirements: pegs in one answer.
+/// Requirements: the maximum number of pegs in one response.
 pub const REQUIREMENT_PEGS_MAX: usize = 1_000_000;
-/// Book levels per side when no depth is asked for.
+/// The default number of book levels per side.
 pub const BOOK_DEPTH_DEFAULT: usize = 10;
-/// The largest depth of a book.
+/// The maximum number of book levels per side.
 pub const BOOK_DEPTH_MAX: usize = 1_000;
-/// Orders per side when no limit is asked for.
+/// The default number of orders per side.
 pub const BOOK_ORDERS_DEFAULT: usize = 1_000;
-/// Orders per side in one answer.
+/// The maximum number of orders per side in one response.
 pub const BOOK_ORDERS_MAX: usize = 10_000;
-/// Candles of a minute that a node keeps to answer sooner: of a year's trading, every minute. Each takes 72 bytes.
+/// The maximum number of cached one-minute candles, at 72 bytes each: enough for a year with trades in every minute.
 pub const CANDLES_KEPT_MAX: usize = 600_000;
-/// The least time between two messages of a stream that tells the newest alone.
+/// The minimum interval between messages of a conflated stream, which sends only the latest value.
 pub const NEWS_INTERVAL: Duration = Duration::from_millis(250);
-/// The longest filter of log lines, in bytes.
+/// The maximum length of a log filter, in bytes.
 pub const LOG_FILTER_BYTES_MAX: usize = 1_000;
-/// How long a principal that is beyond its limits waits to be told so. One that sends again at once then costs little.
-/// It loses nothing by it, since what is left over of a second may be taken at once.
+/// How long the error for a principal that is over its quota is delayed, so that immediate retries cost little. The
+/// principal loses no throughput, because the unused allowance of a second is available as a burst.
 pub const QUOTA_PAUSE: Duration = Duration::from_millis(500);
-/// In a session it waits for as long as its commands of before still count, up to this: less than the two seconds after which
-/// clients take a silent session for a dead one.
+/// The maximum delay of a quota error in a session, which otherwise lasts until earlier commands are paid off. It is
+/// below the 2 s after which clients consider a silent session dead.
 pub const QUOTA_PAUSE_MAX: Duration = Duration::from_millis(1_500);
-/// Ids in one list of an event filter.
+/// The maximum number of ids in each list of an event filter.
 pub const FILTER_IDS_MAX: usize = 1_000;

@@ -1,4 +1,4 @@
-//! How much a node has to do, and how much room it has: what it counts, the places that clients take, its disk.
+//! A node's load and capacity: request counters, permit pools and free disk space.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use crate::limits::ServerConfig;
 use crate::metrics::counters::RequestCounters;
 use counterfoil_store::Disk;
 
-/// Places of one kind. Cheap to clone; clones share them.
+/// A pool of permits for one resource. Cheap to clone; clones share the permits.
 #[derive(Debug, Clone)]
 pub struct Pool {
     free: Arc<Semaphore>,
@@ -17,74 +17,74 @@ pub struct Pool {
 }
 
 impl Pool {
-    /// As many free places.
+    /// Creates a pool with `size` permits.
     #[must_use]
     pub fn new(size: usize) -> Self {
         let size = size.min(Semaphore::MAX_PERMITS);
         Self { free: Arc::new(Semaphore::new(size)), size }
     }
 
-    /// Takes places, until what it returns is dropped; `None` when there are not so many.
+    /// Acquires `count` permits, held until the result is dropped. Returns `None` if too few are free.
     #[must_use]
     pub fn take(&self, count: usize) -> Option<OwnedSemaphorePermit> {
         self.free.clone().try_acquire_many_owned(u32::try_from(count).ok()?).ok()
     }
 
-    /// Takes one place, once there is one.
+    /// Waits for one permit and acquires it.
     pub async fn wait(&self) -> Option<OwnedSemaphorePermit> {
         self.free.clone().acquire_owned().await.ok()
     }
 
-    /// How many there are, taken or not.
+    /// Returns the total number of permits.
     #[must_use]
     pub const fn size(&self) -> usize {
         self.size
     }
 
-    /// How many are taken.
+    /// Returns the number of permits in use.
     #[must_use]
     pub fn taken(&self) -> usize {
         self.size.saturating_sub(self.free.available_permits())
     }
 }
 
-/// Tells how much room there is on a node's disk. Cheap to clone.
+/// Reports the free space on a node's disk. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct DiskSpace {
     /// The disk.
     pub disk: Disk,
-    /// The data folder.
+    /// The data directory.
     pub folder: PathBuf,
 }
 
 impl DiskSpace {
-    /// Bytes that are free; `None` when the system does not say. It knows without asking the disk, so that this takes
-    /// a microsecond.
+    /// Returns the free bytes, or `None` if the operating system does not report them. This needs no disk I/O and takes
+    /// about 1 µs.
     #[must_use]
     pub fn free(&self) -> Option<u64> {
         self.disk.free_bytes(&self.folder).ok()
     }
 }
 
-/// What a node has to do, and with what. Cheap to clone.
+/// A node's load and capacity. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Load {
-    /// What was counted.
+    /// The request counters.
     pub tally: RequestCounters,
-    /// Connections of clients by gRPC.
+    /// Permits for gRPC client connections.
     pub connections: Pool,
-    /// Calls under way.
+    /// Permits for in-flight calls.
     pub calls: Pool,
-    /// Streams.
+    /// Permits for open streams.
     pub streams: Pool,
-    /// Commands that wait for their outcome at the leader; a large one takes several places.
+    /// Permits for commands that await their outcome on the leader. A large command holds several.
     pub commands: Pool,
-    /// Its disk.
+    /// The data disk.
     pub disk: DiskSpace,
 }
 
 impl Load {
-    /// Of a node with these limits.
+    /// Creates the counters and pools for a node with these limits.
     #[must_use]
     pub fn new(config: &ServerConfig, disk: DiskSpace) -> Self {
         Self {
@@ -97,7 +97,7 @@ impl Load {
         }
     }
 
-    /// Every pool by its name.
+    /// Returns every pool with its name.
     #[must_use]
     pub const fn pools(&self) -> [(&'static str, &Pool); 4] {
         [

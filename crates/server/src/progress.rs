@@ -1,6 +1,5 @@
-//! Streams of picked records: what a reader wants of the journal, and how far the looking has come,
-//! so that it can resume behind it even when nothing was picked. No message is larger than clients take
-//! by default.
+//! Filtered journal streams. Each message reports how far the journal has been scanned, so a client can resume after
+//! that point even if nothing matched. Messages stay within the default size limit of gRPC clients.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -18,27 +17,27 @@ use counterfoil_core::types::Sequence;
 use counterfoil_machine::Instant;
 use counterfoil_proto::convert::request::Consistency;
 
-/// How often a reader is told how far the looking has come, when there is nothing else to tell.
+/// The interval between progress messages while no record matches.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Something that was picked.
+/// An item selected for the stream.
 #[derive(Debug)]
 pub struct Item<T> {
-    /// What.
+    /// The item.
     pub value: T,
-    /// What it adds to a message, in bytes.
+    /// The item's encoded size in a message, in bytes.
     pub bytes: usize,
-    /// Whoever has it has seen everything up to this event.
+    /// A client that has received this item has seen everything up to this event.
     pub through: Sequence,
 }
 
-/// Picks items out of the journal's records.
+/// Selects items from the journal's records and tracks the scan position.
 pub struct Progress<T, P> {
     feed: Feed,
     pick: P,
     resume: Resume,
     told: Instant,
-    /// What was picked and not yet told.
+    /// Items that were selected but not yet sent.
     picked: VecDeque<Item<T>>,
 }
 
@@ -47,15 +46,15 @@ where
     T: Send + 'static,
     P: FnMut(&Record, &mut VecDeque<Item<T>>) + Send + 'static,
 {
-    /// Items that `pick` finds in the records of the feed.
+    /// Creates a stream of the items that `pick` selects from the records of `feed`.
     pub fn new(feed: Feed, pick: P) -> Self {
         let resume = Resume::default();
         resume.set(feed.position());
         Self { feed, pick, resume, told: Instant::now(), picked: VecDeque::new() }
     }
 
-    /// The stream of answers, each made of items and the sequence that was looked at last; and where
-    /// its reader can resume.
+    /// Returns the response stream and its resume position. `answer` builds each response from the items and the last
+    /// scanned sequence.
     pub fn answers<A: Send + 'static>(
         self,
         answer: impl Fn(Vec<T>, Sequence) -> A + Send + 'static,
@@ -80,7 +79,7 @@ where
             let records = if is_told {
                 self.feed.next().await?
             } else {
-                // Nothing may come any more behind what was looked at in vain, and its reader waits to hear of it.
+                // Records were scanned without a match. No more may arrive, so time out and report the progress anyway.
                 let rest = PROGRESS_INTERVAL.saturating_sub(self.told.elapsed());
                 match tokio::time::timeout(rest, self.feed.next()).await {
                     Ok(records) => records?,
@@ -95,7 +94,7 @@ where
             }
         }
         let (items, through) = fill(&mut self.picked);
-        // With the last of them everything is told that was looked at.
+        // Once the last selected item is sent, the client has seen everything that was scanned.
         let through = through.filter(|_| !self.picked.is_empty()).unwrap_or(Sequence(self.feed.position().0 - 1));
         self.told = Instant::now();
         self.resume.set(through.plus(1));
@@ -103,7 +102,7 @@ where
     }
 }
 
-/// Takes as many items as fit a message, one at least; and through which event they lead.
+/// Removes as many items as fit in a message, but at least one if any. Returns them and the last event that they cover.
 fn fill<T>(picked: &mut VecDeque<Item<T>>) -> (Vec<T>, Option<Sequence>) {
     let (mut items, mut bytes, mut through) = (Vec::new(), 0, None);
     while let Some(item) =
@@ -116,11 +115,11 @@ fn fill<T>(picked: &mut VecDeque<Item<T>>) -> (Vec<T>, Option<Sequence>) {
     (items, through)
 }
 
-/// Where a stream begins that was asked for from `asked` on: zero is behind the last event. A node
-/// that is behind waits for the event; one that nobody has is refused.
+/// Returns the first sequence of a stream requested from `asked`. Zero means after the last event. A lagging node
+/// catches up before it decides that the event does not exist.
 ///
 /// # Errors
-/// When the event lies beyond the next one, or nobody can say.
+/// Returns an error if `asked` is after the next event, or if the node cannot confirm that it is up to date.
 pub async fn first_event(reads: &Reads, asked: Sequence, field: &'static str) -> Result<Sequence, Refusal> {
     if asked == Sequence(0) {
         return Ok(reads.last().plus(1));

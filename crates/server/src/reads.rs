@@ -1,4 +1,4 @@
-//! Reads of the live state, as fresh as was asked for.
+//! Reads of the live state at the requested consistency level.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::{Leadership, Published, ReadError, Replica};
 
-/// The live state of this node. Cheap to clone.
+/// Read access to this node's live state. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Reads {
     replica: Replica,
@@ -22,33 +22,32 @@ pub struct Reads {
     leader_wait: Duration,
 }
 
-/// How long to wait for news of the leader before it is asked again: one that is known may not answer.
+/// How long to wait for a leadership change before retrying. A known leader may still fail to respond.
 const LEADER_PAUSE: Duration = Duration::from_millis(50);
 
-/// What was read, and at which point.
+/// A value read from the live state, with the position at which it was read.
 #[derive(Debug, Clone, Copy)]
 pub struct Seen<T> {
-    /// What was read.
+    /// The value.
     pub value: T,
-    /// The last event it takes in.
+    /// The last event that the value reflects.
     pub sequence: Sequence,
-    /// Its position for the answer.
+    /// The position to report in the response.
     pub position: pb::Position,
 }
 
 impl Reads {
-    /// Reads of this replica; one that has to wait for an event waits at most `timeout`, one that has to
-    /// wait for a leader at most `leader_wait`.
+    /// Creates a reader for this replica. A read waits at most `timeout` for an event and `leader_wait` for a leader.
     #[must_use]
     pub fn new(replica: &Replica, timeout: Duration, leader_wait: Duration) -> Self {
         let (published, leadership) = (replica.published(), replica.leadership());
         Self { replica: replica.clone(), published, leadership, timeout, leader_wait }
     }
 
-    /// Waits until this node is as fresh as the consistency asks for.
+    /// Waits until this node's state satisfies `consistency`.
     ///
     /// # Errors
-    /// When it does not become so in time, or nobody leads.
+    /// Returns an error if the node does not catch up in time, or if there is no leader.
     pub async fn freshen(&self, consistency: Consistency) -> Result<(), Refusal> {
         match consistency {
             Consistency::Linearizable => self.barrier().await,
@@ -59,8 +58,8 @@ impl Reads {
         }
     }
 
-    /// Confirms with the leader that this node sees everything acknowledged until now. While there is no
-    /// leader, as during a failover, it waits for one.
+    /// Confirms with the leader that this node has applied everything acknowledged so far. If there is no leader, for
+    /// example during a failover, waits for one.
     async fn barrier(&self) -> Result<(), Refusal> {
         let until = Instant::now() + self.leader_wait;
         let mut leadership = self.leadership.clone();
@@ -70,23 +69,23 @@ impl Reads {
                 Err(ReadError::NoLeader) if Instant::now() < until => {}
                 confirmed => return Ok(confirmed?),
             }
-            // A leader that is known and did not answer is asked again without news.
+            // Retry even without a leadership change, because the known leader may just have failed to respond.
             drop(tokio::time::timeout(LEADER_PAUSE, leadership.changed()).await);
         }
     }
 
-    /// Waits as [`Self::freshen`], then looks at the live state. Keep `look` short: nothing is applied
-    /// meanwhile.
+    /// Waits like [`Self::freshen`], then runs `look` on the live state. Keep `look` short, because it blocks the apply
+    /// thread.
     ///
     /// # Errors
-    /// As [`Self::freshen`], and when too many reads wait.
+    /// Same as [`Self::freshen`]. Also fails if too many reads are queued.
     pub async fn look<T: Send + 'static>(
         &self,
         consistency: Consistency,
         look: impl FnOnce(&Ledger) -> T + Send + 'static,
     ) -> Result<Seen<T>, Refusal> {
         self.freshen(consistency).await?;
-        // The ledger knows its sequence, the log position at or before it is the published one.
+        // The sequence comes from the ledger. The log position is the last published one, at or before that sequence.
         let before = *self.published.borrow();
         let (value, sequence) = self.replica.state().read(move |ledger| (look(ledger), ledger.sequence())).await?;
         let position = pb::Position { term: before.term.0, index: before.index.0, sequence: sequence.0 };
@@ -96,18 +95,18 @@ impl Reads {
     /// Waits until this node has applied the event.
     ///
     /// # Errors
-    /// When it does not come in time.
+    /// Returns an error if the event is not applied in time.
     pub async fn reach(&self, sequence: Sequence) -> Result<(), Refusal> {
         self.freshen(Consistency::AtLeast(sequence)).await
     }
 
-    /// The last event that can be read from the journal.
+    /// Returns the last event that can be read from the journal.
     #[must_use]
     pub fn last(&self) -> Sequence {
         self.published.borrow().sequence
     }
 
-    /// What is published, and each change of it.
+    /// Returns a receiver for the published position and its changes.
     #[must_use]
     pub fn published(&self) -> watch::Receiver<Published> {
         self.published.clone()

@@ -1,8 +1,9 @@
-//! Answers to commands, each made of its record alone: of the record that was just made, or for a
-//! command sent again of the one in the journal.
+//! Builds command results. Each result is derived from the command's record: the new record, or the original one in the
+//! journal for a retried command.
 //!
-//! One thing is added. The ledger keeps no ended orders, so that the record of a command that came too late for its
-//! order does not say what became of that. The order's own last event does, and never changes.
+//! There is one addition. The ledger does not keep ended orders, so the record of a command that arrived after its
+//! order ended does not show the order's final state. That state is taken from the order's last event, which never
+//! changes.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -24,7 +25,7 @@ use counterfoil_core::{Effects, Rejection};
 use counterfoil_proto::Encoded;
 use counterfoil_proto::convert::result::{ResultWriter, WithResults};
 
-/// Makes answers. Cheap to clone.
+/// Builds responses to command requests. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Answers {
     history: History,
@@ -34,16 +35,16 @@ pub struct Answers {
 }
 
 impl Answers {
-    /// Answers from this history, with what is known of the last orders. What they say is counted.
+    /// Creates a builder that reads from `history` and the `recent` cache, and counts the results in `tally`.
     #[must_use]
     pub fn new(history: History, reads: Reads, recent: Endings, tally: RequestCounters) -> Self {
         Self { history, reads, recent, tally }
     }
 
-    /// The answer to a request, which has the results of its commands beside what `head` says.
+    /// Builds the response to a request: the fields of `head`, plus the result of each command.
     ///
     /// # Errors
-    /// When the record of a duplicate cannot be read.
+    /// Returns an error if the original record of a duplicate cannot be read.
     pub async fn answer<M: WithResults>(
         &self,
         head: M,
@@ -70,7 +71,7 @@ impl Answers {
                     let refused = summary.rejection.map_or(Became::Accepted, Became::Rejected);
                     run.add(kind, if duplicate { Became::Duplicate } else { refused });
                     if reads_in_part {
-                        // What others have after a transfer to them is not its sender's to know.
+                        // The sender of a transfer must not learn the recipient's balance without permission.
                         summary.balances.retain(|balance| caller.reads(balance.account));
                     }
                     if summary.order.is_none() {
@@ -96,10 +97,12 @@ impl Answers {
         Ok(results.finish())
     }
 
-    /// The parts with duplicates for the commands that their own sender gave before; none when no id was taken.
+    /// Returns a copy of `parts` in which `IdReused` becomes `Duplicate` for commands that the same principal sent
+    /// before. Returns `None` if there is no `IdReused` outcome.
     ///
-    /// The ledger does not know who used an id, so it says "taken" to whoever lacks the right for the command now. The
-    /// record knows. Its sender is owed the first answer, be it the refusal or what was done before the right was revoked.
+    /// The ledger does not know who used an id, so it reports `IdReused` to any sender that is not currently permitted
+    /// to send the command. The record does name the sender. The original sender must get the original result, whether
+    /// that was a rejection or a success from before the permission was revoked.
     async fn with_own_answers(&self, parts: &[Part], asked: &Asked) -> Result<Option<Vec<Part>>, Refusal> {
         let places = parts.iter().enumerate().flat_map(|(at, part)| (0..part.count).map(move |place| (at, place)));
         let mut taken = Vec::new();
@@ -126,7 +129,8 @@ impl Answers {
         self.history.read(read).await
     }
 
-    /// What became of orders that were not open any more, by the places of the commands that named them.
+    /// Returns the final state of each order that was no longer open, with the index of the command that referred to
+    /// it.
     async fn endings(&self, late: Vec<TooLate>) -> Result<Vec<(usize, Option<OrderSummary>)>, Refusal> {
         let recent = |late: &TooLate| match late.named.order {
             OrderRef::OrderId(id) => self.recent.find(late.named.account, id),
@@ -154,7 +158,7 @@ impl Answers {
         self.history.read(read).await
     }
 
-    /// The answers that the journal holds, by the first events of their records.
+    /// Reads original results from the journal, keyed by the first sequence of their records.
     async fn past_summaries(&self, mut past: Vec<Sequence>) -> Result<HashMap<Sequence, Summary>, Refusal> {
         past.sort_unstable();
         past.dedup();
@@ -169,15 +173,15 @@ impl Answers {
     }
 }
 
-/// A command that was refused since its order is not open any more.
+/// A command that was rejected because its order was no longer open.
 #[derive(Debug, Clone, Copy)]
 struct TooLate {
     named: NamedOrder,
-    /// Its refusal.
+    /// The sequence of the rejection event.
     at: Sequence,
 }
 
-/// The commands that came too late for the orders that they name.
+/// Returns the commands that arrived after their orders had ended.
 fn too_late(parts: &[Part], past: &HashMap<Sequence, Summary>, named: &[NamedOrder]) -> Vec<TooLate> {
     let refused_at = |effects: &Effects, outcome: &Outcome| {
         let record = match *outcome {
@@ -210,7 +214,7 @@ fn outcomes(part: &Part) -> &[Outcome] {
     &part.applied.effects.outcomes[part.first..part.first + part.count]
 }
 
-/// The records that answer duplicates and are not part of what was applied now.
+/// Returns the sequences of the duplicates' original records, except those in the proposals just applied.
 fn past_sequences(parts: &[Part]) -> Vec<Sequence> {
     let mut past = Vec::new();
     for part in parts {
@@ -225,7 +229,7 @@ fn past_sequences(parts: &[Part]) -> Vec<Sequence> {
     past
 }
 
-/// The record that begins at this sequence, when it is one of these.
+/// Returns the record in `effects` that starts at this sequence, if any.
 fn find(effects: &Effects, sequence: Sequence) -> Option<RecordView<'_>> {
     let (mut low, mut high) = (0, effects.record_count());
     while low < high {

@@ -1,15 +1,15 @@
-//! A session: requests in, answers out in the same order, neither waiting for the other.
+//! Pipelined sessions: requests stream in, and responses stream out in the same order.
 //!
-//! It is driven by its reader: nothing is read or answered while answers lie unread, so that a slow
-//! client holds back itself alone. The number of unanswered requests and commands is bounded; what comes beyond
-//! it is read, and refused. Left unread it would end the connection, with every other call on it: h2 charges each small
-//! frame that nobody reads against half of the connection's window (`too_many_data_frames`). Large requests cost
-//! nothing there, and wait. A burst that comes faster than it is read has room in the connection's window.
+//! The response stream drives the session. While responses are unread, no request is read or processed, so a slow
+//! client applies backpressure only to itself. In-flight requests and commands are bounded. Small requests above the
+//! bound are read and refused. Leaving them unread would close the connection and every other call on it, because h2
+//! charges each unread small frame against half of the connection window (`too_many_data_frames`). Large requests are
+//! not charged, so they wait. The connection window absorbs bursts that arrive faster than they are read.
 //!
-//! Requests that came together are queued as one. A bad request is answered with an error and the session goes
-//! on; bytes that are no request end it. After a request that was refused for the node's sake (it does not lead, it
-//! has no room) every later one is refused too, so that none overtakes it when it is sent again. A caller that is beyond
-//! its commands a second is told so after a pause, in which no large request is read: it would send them all again.
+//! Requests that arrive together are queued as one batch. An invalid request gets an error response and the session
+//! continues, but undecodable bytes end it. After a server-side error (not the leader, overloaded), every later request
+//! is refused too, so that none overtakes the retry. A caller over its command rate limit gets the error after a pause.
+//! No large request is read during the pause, because the client would have to retry all of them.
 
 use std::collections::VecDeque;
 
@@ -27,17 +27,17 @@ use crate::trace::OpenSpan;
 use counterfoil_machine::Instant;
 use counterfoil_proto::{Encoded, v1 as pb};
 
-/// Commands at which the requests that came together are queued, and those behind them later. What it costs to queue
-/// them is little for each then, and the sequencer need not wait for more.
+/// The number of commands at which coalesced requests are queued without reading further. At this size the queueing
+/// cost per command is small, and the sequencer need not wait for more.
 const GATHERED_COMMANDS: usize = 128;
 
-/// What a request is called in traces.
+/// The span name of a session request.
 const REQUEST: &str = "/counterfoil.v1.CommandService/Session request";
 
-/// What a session has too many of when it is refused.
-const IN_FLIGHT: &str = "requests of the session without an answer";
+/// The resource named in the error when a session is over its limits.
+const IN_FLIGHT: &str = "in-flight requests in this session";
 
-/// A request of so many commands waits for room. Its frames are larger than the 256 bytes below which h2 charges them.
+/// A request with at least this many commands waits for room. Its frames exceed 256 bytes, so h2 does not charge them.
 const LARGE_COMMANDS: usize = 8;
 
 /// One session of one client.
@@ -47,49 +47,50 @@ pub struct Session {
     commands: Commands,
     caller: Caller,
     lane: Lane,
-    /// Requests without an answer, oldest first.
+    /// Requests that await a response, oldest first.
     entries: VecDeque<Entry>,
-    /// Commands of these.
+    /// The number of commands in `entries`.
     in_flight: usize,
     gathered: Gathered,
     calls: Calls,
-    /// Commands that were queued, oldest first.
+    /// Batches submitted to the sequencer, oldest first.
     queued: VecDeque<Queued>,
-    /// A large request for which there is no room yet.
+    /// A large request that is waiting for room.
     held: Option<pb::SessionRequest>,
-    /// Requests without an answer that were refused for want of room.
+    /// The number of `entries` that were refused because of a limit.
     refused: usize,
-    /// One was: no later one is carried out. The lane stays open for those before it, which may not be proposed yet.
+    /// Set once a request was refused because of a limit, after which no request is executed. The lane stays open for
+    /// earlier requests, which may not have been proposed yet.
     is_closed: bool,
-    /// Until when that is not told.
+    /// The time until which error responses are delayed after a rate limit was hit.
     paused_until: Option<Instant>,
-    /// How the session ends, once everything is answered.
+    /// The session's final status, sent after all responses.
     ended: Option<Result<(), Status>>,
-    /// No more requests come.
+    /// The request stream has ended.
     drained: bool,
 }
 
-/// A request that was not answered.
+/// A request that awaits its response.
 #[derive(Debug)]
 struct Entry {
     number: u64,
     asked: Asked,
     /// `None` until its commands have their outcomes.
     answer: Option<Answer>,
-    /// There was no room for it.
+    /// The request was refused because of a limit.
     refused: bool,
-    /// Its trace, if it is traced.
+    /// The request's span, if it is traced.
     span: Option<OpenSpan>,
 }
 
-/// The commands of the last requests, not queued yet.
+/// The coalesced commands of the latest requests, not yet queued.
 #[derive(Debug, Default)]
 struct Gathered {
     batch: Batch,
     requests: usize,
 }
 
-/// The commands of some requests, queued as one.
+/// The commands of several requests, queued as one batch.
 #[derive(Debug)]
 struct Queued {
     waiting: Waiting,
@@ -97,7 +98,7 @@ struct Queued {
 }
 
 impl Session {
-    /// A session over these requests.
+    /// Creates a session that reads from `requests`.
     #[must_use]
     pub fn new(requests: Streaming<pb::SessionRequest>, commands: Commands, caller: Caller) -> Self {
         let lane = commands.sequencer.lane();
@@ -120,9 +121,9 @@ impl Session {
         }
     }
 
-    /// The answers, in the order of the requests.
+    /// Returns the stream of responses, in request order.
     pub fn answers(self) -> impl Stream<Item = Result<Encoded<pb::SessionResponse>, Status>> + Send {
-        // It is moved with every answer.
+        // Boxed because the session is moved for every response.
         futures::stream::unfold(Box::new(self), async |mut session| {
             let answer = session.next().await?;
             Some((answer, session))
@@ -172,12 +173,12 @@ impl Session {
         }
     }
 
-    /// Whether another request is to be read, should one come.
+    /// Returns whether the session should read another request.
     fn reads(&self) -> bool {
         !self.drained && self.held.is_none()
     }
 
-    /// What becomes of a request of so many commands that comes now.
+    /// Decides how to handle a new request with `commands` commands.
     fn admission(&self, commands: usize) -> Admission {
         let load = Load {
             requests: self.entries.len() - self.refused,
@@ -189,10 +190,10 @@ impl Session {
         load.admission(commands, &self.commands.config)
     }
 
-    /// Takes a request in, or notes that no more come.
+    /// Handles the next request, or the end of the request stream.
     fn take(&mut self, request: Result<Option<pb::SessionRequest>, Status>) {
         match request {
-            // Nothing more is answered: what still comes is read and dropped.
+            // The session is ending, so further requests are read and discarded.
             Ok(Some(_)) if self.ended.is_some() => {}
             Ok(Some(request)) => match self.admission(request.commands.len()) {
                 Admission::Accepted => self.accept(request),
@@ -211,9 +212,9 @@ impl Session {
         }
     }
 
-    /// Refuses a request for which there is no room, and with it those behind it.
+    /// Refuses a request that exceeds a limit, and closes the session to later requests.
     fn refuse(&mut self, number: u64, why: Refusal) {
-        // Those before it are carried out.
+        // Earlier requests are still executed.
         self.queue();
         let refusal = if std::mem::replace(&mut self.is_closed, true) { Refusal::SessionClosed } else { why };
         self.refused += 1;
@@ -221,9 +222,9 @@ impl Session {
         self.entries.push_back(Entry { number, asked, answer, refused: true, span: None });
     }
 
-    /// Calls again for the accounts that would lose their orders. Nobody waits for the answer: what is missed is made up for by
-    /// the next call. A node that leads no more cannot call, and ends the session: a client with nothing to send would not
-    /// learn otherwise that it has to go to another.
+    /// Renews the session's cancel-on-disconnect timers without waiting for the result, because the next renewal makes
+    /// up for a lost one. A node that is no longer the leader cannot renew and ends the session. Otherwise an idle
+    /// client would not learn that it must reconnect.
     fn call(&mut self) {
         let commands = self.calls.make();
         if let Err(refusal) = self.commands.sequencer.check_serving() {
@@ -246,7 +247,7 @@ impl Session {
                 self.gathered.requests += 1;
                 (asked, None)
             }
-            // It is to be sent again, and nothing may overtake it.
+            // The client will retry this request, so later requests must not overtake it.
             Err(refusal @ Refusal::Overloaded(_)) => {
                 let pause = self.caller.commands_owed().clamp(QUOTA_PAUSE, QUOTA_PAUSE_MAX);
                 self.paused_until = Some(Instant::now() + pause);
@@ -258,7 +259,7 @@ impl Session {
         self.entries.push_back(Entry { number, asked, answer, refused: false, span });
     }
 
-    /// Queues what was gathered.
+    /// Submits the coalesced commands to the sequencer.
     fn queue(&mut self) {
         let Gathered { batch, requests } = std::mem::take(&mut self.gathered);
         if requests > 0 {
@@ -267,7 +268,7 @@ impl Session {
         }
     }
 
-    /// Gives the outcome of what was queued first to its requests.
+    /// Distributes the outcome of the oldest queued batch to its requests.
     fn settle(&mut self, outcome: Answer) {
         let requests = self.queued.pop_front().map_or(0, |queued| queued.requests);
         let mut outcome = outcome.map(VecDeque::from);
@@ -293,31 +294,31 @@ impl Session {
     }
 }
 
-/// What a session has under way.
+/// A session's in-flight work.
 #[derive(Debug, Clone, Copy)]
 struct Load {
-    /// Requests without an answer, but for those that were refused.
+    /// The number of in-flight requests, excluding refused ones.
     requests: usize,
-    /// Commands of these.
+    /// The number of commands in those requests.
     commands: usize,
-    /// Requests that were refused for want of room, and whose answer waits for those before.
+    /// The number of requests refused because of a limit whose error is queued after earlier responses.
     refused: usize,
-    /// One was refused, now or earlier.
+    /// A request has been refused because of a limit.
     is_closed: bool,
-    /// Its caller waits to be told.
+    /// A rate limit error is being delayed.
     is_paused: bool,
 }
 
-/// What becomes of a request.
+/// The admission decision for a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Admission {
-    /// It is carried out.
+    /// The request is executed.
     Accepted,
-    /// It waits for room, or for the end of a pause, and everything behind it.
+    /// The request, and every later one, waits for room or for the end of a pause.
     Held,
-    /// There is no room for it.
+    /// The request is refused because the session is full or closed.
     Refused,
-    /// There is not even room to refuse it: the session ends.
+    /// There is no room even to queue an error, so the session ends.
     Last,
 }
 
@@ -335,7 +336,7 @@ impl Load {
     }
 }
 
-/// The outcome of what was queued first; never when nothing is.
+/// Waits for the outcome of the oldest queued batch. Never completes if there is none.
 async fn outcome(first: Option<&mut Queued>) -> Answer {
     match first {
         Some(queued) => (&mut queued.waiting).await,
@@ -343,16 +344,16 @@ async fn outcome(first: Option<&mut Queued>) -> Answer {
     }
 }
 
-/// The end of a pause; never when there is none.
+/// Waits for the end of a pause. Never completes if there is none.
 async fn end_of(pause: Option<Instant>) {
     match pause {
-        // In a box: few sessions ever pause, and what waits for a session's next answer is moved with each.
+        // Boxed to keep the session's future small: it is moved for every response, and few sessions ever pause.
         Some(until) => Box::pin(tokio::time::sleep_until(until)).await,
         None => std::future::pending().await,
     }
 }
 
-/// The outcomes of the next `count` commands.
+/// Removes and returns the outcomes of the next `count` commands.
 fn take_parts(parts: &mut VecDeque<Part>, mut count: usize) -> Vec<Part> {
     let mut taken = Vec::with_capacity(1);
     while let Some(part) = parts.front_mut().filter(|_| count > 0) {
@@ -399,24 +400,24 @@ mod tests {
         };
         let become_of =
             |requests, commands, refused, asked| load(requests, commands, refused).admission(asked, &config);
-        assert_eq!(become_of(2, 19, 0, 500), Admission::Accepted, "whatever it holds");
+        assert_eq!(become_of(2, 19, 0, 500), Admission::Accepted, "size does not matter while there is room");
         for (requests, commands) in [(3, 3), (1, 20)] {
             assert_eq!(become_of(requests, commands, 0, LARGE_COMMANDS), Admission::Held);
             assert_eq!(become_of(requests, commands, 0, 1), Admission::Refused);
-            assert_eq!(become_of(requests, commands, 1, LARGE_COMMANDS), Admission::Refused, "it overtakes none");
+            assert_eq!(become_of(requests, commands, 1, LARGE_COMMANDS), Admission::Refused, "must not overtake");
             assert_eq!(become_of(requests, commands, 3, 1), Admission::Last);
         }
-        assert_eq!(become_of(0, 0, 1, 1), Admission::Refused, "nor where there is room again");
+        assert_eq!(become_of(0, 0, 1, 1), Admission::Refused, "the session stays closed when there is room again");
         let paused = Load { is_paused: true, ..load(0, 0, 1) };
         assert_eq!(paused.admission(LARGE_COMMANDS, &config), Admission::Held);
-        assert_eq!(paused.admission(1, &config), Admission::Refused, "unread it would end the connection");
+        assert_eq!(paused.admission(1, &config), Admission::Refused, "leaving it unread would close the connection");
     }
 
     #[test]
     fn a_window_full_of_the_smallest_requests_ends_no_connection() {
-        // What h2 0.4 charges a frame that waits to be read: what it lacks to this size.
+        // h2 0.4 charges an unread frame the difference between its size and this size.
         const FRAME_BYTES: usize = 256;
-        // In front of each message of gRPC.
+        // The length prefix of each gRPC message.
         const PREFIX_BYTES: usize = 5;
         let freeze = pb::SetAccountState { account_id: 1, state: pb::AccountState::Frozen.into() };
         let body = Some(pb::command::Body::SetAccountState(freeze));
@@ -434,7 +435,7 @@ mod tests {
             let stamp = Stamp { term: Term(1), index: LogIndex(index), time: Timestamp(9) };
             Part { applied: Applied { stamp, effects: Arc::new(Effects::default()) }, first, count }
         };
-        // Of eight commands five stand at the end of one proposal, and three at the beginning of the next.
+        // Eight commands: five at the end of one proposal, and three at the start of the next.
         let mut parts = VecDeque::from([part(7, 10, 5), part(8, 0, 3)]);
         let mut next = |count| {
             let taken = take_parts(&mut parts, count);

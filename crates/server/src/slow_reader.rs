@@ -1,5 +1,5 @@
-//! Watches the readers of streams. A stream is driven by its reader, so that one whose reader has stopped
-//! is never asked for anything and cannot end itself: somebody else has to look at the clock.
+//! The slow-reader watchdog. A stream is driven by its client, so a stream whose client has stopped reading is never
+//! polled and cannot time itself out. A separate task has to do that.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -9,14 +9,14 @@ use std::time::Duration;
 use crate::connection::HangUp;
 use counterfoil_machine::Instant;
 
-/// How often the streams are looked at.
+/// The interval between scans of the streams.
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 
-/// The streams under watch. Cheap to clone.
+/// The registry of watched streams. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub struct SlowReaderWatchdog(Arc<Mutex<Streams>>);
 
-/// As many as may be open at a time.
+/// The watched streams, bounded by the limit on open streams.
 #[derive(Debug, Default)]
 struct Streams {
     last: u64,
@@ -27,14 +27,14 @@ struct Streams {
 struct Gauge {
     limit: Duration,
     opened: Instant,
-    /// Since when an answer lies unread, in microseconds after the opening; [`READ`] when none does.
+    /// When the unread response was sent, in microseconds after `opened`, or [`READ`] if none is unread.
     lying_since: AtomicU64,
     hang_up: HangUp,
 }
 
 const READ: u64 = u64::MAX;
 
-/// A stream under watch, until it is dropped.
+/// A guard that keeps a stream registered with the watchdog.
 #[derive(Debug)]
 pub struct Watched {
     number: u64,
@@ -44,11 +44,11 @@ pub struct Watched {
 
 impl SlowReaderWatchdog {
     fn lock(&self) -> MutexGuard<'_, Streams> {
-        // Nothing panics while it holds the lock.
+        // No code panics while holding the lock.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Watches a stream: when an answer lies unread for longer than `limit`, its connection is ended.
+    /// Registers a stream. Its connection is closed if a response stays unread for longer than `limit`.
     #[must_use]
     pub fn watch(&self, limit: Duration, hang_up: HangUp) -> Watched {
         let gauge = Arc::new(Gauge { limit, opened: Instant::now(), lying_since: AtomicU64::new(READ), hang_up });
@@ -59,7 +59,7 @@ impl SlowReaderWatchdog {
         Watched { number, gauge, patrol: self.clone() }
     }
 
-    /// Looks after the streams; never ends.
+    /// Scans the streams periodically. Never returns.
     pub async fn walk(self) {
         loop {
             tokio::time::sleep(LOOK_INTERVAL).await;
@@ -82,12 +82,12 @@ impl Gauge {
 }
 
 impl Watched {
-    /// An answer was handed out.
+    /// Records that a response was passed to the transport.
     pub fn handed_out(&self) {
         self.gauge.lying_since.store(self.gauge.now(), Ordering::Relaxed);
     }
 
-    /// The reader came back for the next one.
+    /// Records that the client is ready for the next response.
     pub fn read(&self) {
         self.gauge.lying_since.store(READ, Ordering::Relaxed);
     }
@@ -116,7 +116,7 @@ mod tests {
         over.handed_out();
         drop(over);
         let walk = tokio::time::timeout(LOOK_INTERVAL * 3, patrol.clone().walk());
-        assert!(walk.await.is_err(), "a patrol never ends");
+        assert!(walk.await.is_err(), "the watchdog must keep running");
         assert!(gone.was_cut());
         assert!(!reads.was_cut() && !waits.was_cut() && !ended.was_cut());
         drop(watched);

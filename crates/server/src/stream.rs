@@ -1,5 +1,5 @@
-//! The streams that the service answers with: driven by their readers, with a place among the
-//! streams that may be open, and ended when the reader leaves an answer lying for too long.
+//! Response streams. A stream is driven by its client, holds a stream permit, and ends if the client leaves a response
+//! unread for too long.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -17,39 +17,39 @@ use crate::slow_reader::Watched;
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::Instant;
 
-/// A stream of answers.
+/// A stream of responses.
 pub struct AnswerStream<T> {
     answers: BoxStream<'static, Result<T, Status>>,
     patience: Option<Patience>,
     place: Option<StreamPermit>,
 }
 
-/// How long a reader may leave an answer lying.
+/// The slow-reader timeout of a stream.
 struct Patience {
     limit: Duration,
-    /// When the last answer was handed out, unless the reader came back for more since.
+    /// When the last response was sent. `None` once the client has polled for the next one.
     handed_out: Option<Instant>,
-    /// Where the reader can go on; what it was handed out last does not count as read.
+    /// The position from which the client can resume. The last response sent does not count as read.
     resume_from: Resume,
-    /// Ends the connection of a reader that does not come back at all.
+    /// Closes the connection of a client that never resumes reading.
     watched: Option<Watched>,
 }
 
-/// How many times its patience a stream waits until the reader loses its connection: one that is slow is
-/// told so, and one that has stopped cannot be told anything.
+/// The multiple of the slow-reader timeout after which the connection is closed. A slow client gets an error first, but
+/// a stalled client cannot receive one.
 const PATIENCE_TIMES: u32 = 2;
 
-/// Where a reader can go on, kept by what makes its stream.
+/// The position from which a client can resume. The stream's producer updates it.
 #[derive(Debug, Clone, Default)]
 pub struct Resume(Arc<AtomicU64>);
 
 impl Resume {
-    /// Everything before this event was handed out.
+    /// Records that everything before this event has been sent.
     pub fn set(&self, sequence: Sequence) {
         self.0.store(sequence.0, Ordering::Relaxed);
     }
 
-    /// The event to go on with.
+    /// Returns the sequence from which to resume.
     #[must_use]
     pub fn get(&self) -> Sequence {
         Sequence(self.0.load(Ordering::Relaxed))
@@ -63,8 +63,8 @@ impl<T> std::fmt::Debug for AnswerStream<T> {
 }
 
 impl<T> AnswerStream<T> {
-    /// A stream whose reader may take its time. It ends when the service stops, and when its caller loses a right that it
-    /// takes.
+    /// Creates a stream without a slow-reader timeout. It ends when the service stops or the caller loses the required
+    /// permission.
     pub fn new(answers: impl Stream<Item = Result<T, Status>> + Send + 'static, place: Option<StreamPermit>) -> Self
     where
         T: Send + 'static,
@@ -76,7 +76,7 @@ impl<T> AnswerStream<T> {
         Self { answers, patience: None, place }
     }
 
-    /// The same stream, ended when its reader leaves an answer lying for longer than `limit`.
+    /// Adds a timeout that ends the stream if a response stays unread for longer than `limit`.
     #[must_use]
     pub fn with_patience(mut self, limit: Duration, resume_from: Resume) -> Self {
         let watched = self.place.as_ref().map(|place| place.watched(limit.saturating_mul(PATIENCE_TIMES)));
@@ -86,7 +86,7 @@ impl<T> AnswerStream<T> {
 }
 
 impl Patience {
-    /// Notes that an answer was handed out, or that the reader came back; what was noted before.
+    /// Records that a response was sent (`Some`) or that the client polled again (`None`). Returns the previous value.
     fn set_handed_out(&mut self, now: Option<Instant>) -> Option<Instant> {
         if now.is_none() && self.handed_out.is_none() {
             return None;
@@ -100,14 +100,14 @@ impl Patience {
     }
 }
 
-/// The answers until the stream has to end, and then why there are no more.
+/// Yields `answers` until the permit ends the stream, and then an error with the reason.
 fn until_ended<T: Send + 'static>(
     answers: impl Stream<Item = Result<T, Status>> + Send + 'static,
     place: StreamPermit,
 ) -> impl Stream<Item = Result<T, Status>> + Send + 'static {
     let ended = place.ended().boxed().shared();
     let why = ended.clone();
-    // What ends the answers otherwise leaves nobody to be told.
+    // Append an error only if the permit ended the stream. Other endings need no extra status.
     let last = async move { why.now_or_never().map(|refusal| Err(Status::from(refusal))) };
     answers.take_until(ended).chain(futures::stream::once(last).filter_map(std::future::ready))
 }
@@ -147,7 +147,7 @@ mod tests {
         assert_eq!(stream.next().await.map(Result::ok), Some(Some(1)));
         assert_eq!(stream.next().await.map(Result::ok), Some(Some(2)));
         tokio::time::sleep(Duration::from_millis(60)).await;
-        let status = stream.next().await.expect("told why").expect_err("ended");
+        let status = stream.next().await.expect("a final status").expect_err("a slow-reader error");
         assert_eq!(status.code(), Code::ResourceExhausted);
         assert!(status.message().contains("sequence 7"), "{}", status.message());
         assert!(stream.next().await.is_none());

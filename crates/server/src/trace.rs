@@ -1,8 +1,8 @@
-//! Traces: where the time of one call goes, on each node that it passes.
+//! Distributed tracing: where a call spends its time, on each node that handles it.
 //!
-//! A call is traced when its client asks for that by a `traceparent` (W3C Trace Context), or when it is the n-th. The node that
-//! passes it on names its own span to the leader. While traces are off, a call costs one look at an [`Option`]. Spans leave
-//! the node by [`Spans`]; who does not take them in time loses them.
+//! A call is traced if its client requests that with a `traceparent` header (W3C Trace Context), or if it is sampled (1
+//! in n). A forwarding node propagates its span to the leader. With tracing disabled, a call costs one check of an
+//! [`Option`]. Spans are exported through [`Spans`], and are dropped if the exporter falls behind.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,37 +15,37 @@ use tonic::metadata::MetadataValue;
 
 use counterfoil_machine::{self as machine, Instant};
 
-/// The header that names the span of which a call is a part.
+/// The header that identifies a call's parent span.
 const PARENT_HEADER: &str = "traceparent";
 
-/// Finished spans that wait to be exported; what comes beyond is lost.
+/// The capacity of the export queue. Further spans are dropped.
 const SPANS_MAX: usize = 8_192;
 
-/// Finished spans.
+/// The receiver of finished spans.
 pub type Spans = mpsc::Receiver<Span>;
 
-/// A part of a trace, once it has ended.
+/// A finished span.
 #[derive(Debug, Clone)]
 pub struct Span {
-    /// The trace that it is part of.
+    /// The trace id.
     pub trace: u128,
-    /// Its own id.
+    /// The span id.
     pub id: u64,
-    /// The span in which it began.
+    /// The id of the parent span.
     pub parent: Option<u64>,
-    /// What was done.
+    /// The name of the operation.
     pub name: &'static str,
-    /// When it began.
+    /// The start time.
     pub began: SystemTime,
-    /// How long it took.
+    /// The duration.
     pub took: Duration,
-    /// How a call ended; `None` for what is no call.
+    /// The call's status code, or `None` if the span is not a call.
     pub code: Option<Code>,
-    /// How many commands it was about.
+    /// The number of commands that the span covers.
     pub commands: usize,
 }
 
-/// Begins traces. Cheap to clone.
+/// Samples calls and starts traces. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub struct Tracer(Option<Arc<Sampler>>);
 
@@ -56,7 +56,7 @@ struct Sampler {
     calls: AtomicU64,
 }
 
-/// A span that lasts: others can begin in it. Cheap to clone.
+/// The context of an open span, used to start child spans. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Within {
     sampler: Arc<Sampler>,
@@ -76,14 +76,14 @@ pub struct OpenSpan {
 }
 
 impl Tracer {
-    /// Traces one call of so many, besides those whose clients ask for it.
+    /// Creates a tracer that samples one in `one_in` calls, plus all calls whose clients request a trace.
     #[must_use]
     pub fn new(one_in: u64) -> (Self, Spans) {
         let (spans, exported) = mpsc::channel(SPANS_MAX);
         (Self(Some(Arc::new(Sampler { spans, one_in: one_in.max(1), calls: AtomicU64::new(0) }))), exported)
     }
 
-    /// The span of a call with these headers, if it is traced. It counts as cancelled unless it is told how it ended.
+    /// Starts the span of a call with these headers, if it is traced. Its status is `CANCELLED` unless one is set.
     #[must_use]
     pub fn call(&self, headers: &HeaderMap, name: &'static str) -> Option<OpenSpan> {
         let sampler = self.0.as_ref()?;
@@ -94,7 +94,7 @@ impl Tracer {
         is_sampled.then(|| OpenSpan::begin(sampler, trace, Some(span), name, Some(Code::Cancelled)))
     }
 
-    /// The span of a request that comes without headers, if it is traced.
+    /// Starts the span of a request without trace headers, if it is sampled.
     #[must_use]
     pub fn request(&self, name: &'static str, code: Option<Code>) -> Option<OpenSpan> {
         let sampler = self.0.as_ref()?;
@@ -105,13 +105,13 @@ impl Tracer {
 }
 
 impl Within {
-    /// A span inside of this one, about so many commands.
+    /// Starts a child span that covers `commands` commands.
     #[must_use]
     pub fn span(&self, name: &'static str, commands: usize) -> OpenSpan {
         OpenSpan::begin(&self.sampler, self.trace, Some(self.span), name, None).about(commands)
     }
 
-    /// Names this span to the node that a request goes to.
+    /// Propagates this span as the parent of an outgoing request.
     pub fn pass_on<T>(&self, request: &mut tonic::Request<T>) {
         let text = format!("00-{:032x}-{:016x}-01", self.trace, self.span);
         if let Ok(value) = MetadataValue::try_from(text) {
@@ -126,18 +126,18 @@ impl OpenSpan {
         Self { within, parent, name, began: (machine::time_of_day(), Instant::now()), code, commands: 0 }
     }
 
-    /// What begins in this span.
+    /// Returns the context for child spans.
     #[must_use]
     pub fn within(&self) -> Within {
         self.within.clone()
     }
 
-    /// How a call ended.
+    /// Ends the span with the call's status code.
     pub fn end(mut self, code: Code) {
         self.code = Some(code);
     }
 
-    /// The same, about so many commands.
+    /// Sets the number of commands that the span covers.
     #[must_use]
     pub fn about(mut self, commands: usize) -> Self {
         self.commands = commands;
@@ -149,7 +149,7 @@ impl Drop for OpenSpan {
     fn drop(&mut self) {
         let (began, since) = self.began;
         let Within { sampler, trace, span: id } = &self.within;
-        // Whoever exports is behind, or has ended.
+        // The span is dropped if the exporter is lagging or has stopped.
         let _ = sampler.spans.try_send(Span {
             trace: *trace,
             id: *id,
@@ -170,7 +170,7 @@ struct Parent {
     is_sampled: bool,
 }
 
-/// Reads `VERSION-TRACE-SPAN-FLAGS`, all in hexadecimal. Later versions may have more behind it.
+/// Parses `VERSION-TRACE-SPAN-FLAGS`, all in hexadecimal. Later versions may append more fields.
 fn parent(text: &str) -> Option<Parent> {
     let mut parts = text.split('-');
     let mut part = |digits: usize| {
@@ -221,14 +221,14 @@ mod tests {
         while spans.try_recv().is_ok() {}
 
         let headers =
-            |text: &str| HeaderMap::from_iter([(PARENT_HEADER.parse().expect("a name"), text.parse().expect("text"))]);
+            |text: &str| HeaderMap::from_iter([(PARENT_HEADER.parse().expect("name"), text.parse().expect("value"))]);
         assert!(tracer.call(&headers(&SAMPLED.replace("-01", "-00")), "call").is_none());
-        let call = tracer.call(&headers(SAMPLED), "call").expect("it is asked for");
+        let call = tracer.call(&headers(SAMPLED), "call").expect("the client requested a trace");
         drop(call.within().span("part", 7));
         call.end(Code::Ok);
         let (part, call) = (spans.try_recv().expect("ended"), spans.try_recv().expect("ended"));
         assert_eq!((part.parent, part.trace, part.commands), (Some(call.id), call.trace, 7));
         assert_eq!((call.parent, call.code), (Some(0xb7ad_6b71_6920_3331), Some(Code::Ok)));
-        assert!(Tracer::default().call(&headers(SAMPLED), "call").is_none(), "it is off");
+        assert!(Tracer::default().call(&headers(SAMPLED), "call").is_none(), "tracing is disabled");
     }
 }

@@ -1,4 +1,4 @@
-//! The event service: every record, from any of them on, on any node.
+//! `EventService`: streams journal records from any sequence, on any node.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -29,7 +29,7 @@ pub struct Events {
 }
 
 impl Events {
-    /// Events of this history.
+    /// Creates the service on top of this history.
     #[must_use]
     pub fn new(reads: Reads, history: History, config: Arc<ServerConfig>) -> Self {
         Self { reads, history, config }
@@ -42,7 +42,7 @@ impl Events {
         let filter = filter(admitted.asked.filter.take())?;
         let from = first_event(&self.reads, Sequence(admitted.asked.from_sequence), "from_sequence").await?;
         let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
-        // Whoever could ask which records are another's would learn whose orders are met.
+        // Filtering by an account requires permission to read it. Otherwise the filter would reveal counterparties.
         for account in &filter.accounts {
             admitted.caller.check(Need::to_read(Over::Account(*account)))?;
         }
@@ -67,7 +67,7 @@ impl pb::event_service_server::EventService for Events {
     }
 }
 
-/// A record from the event `from` on, in parts that fit a message.
+/// Splits a record, from event `from` onwards, into parts that each fit in a message.
 fn parts(record: &Record, from: Sequence) -> impl Iterator<Item = Item<pb::Record>> {
     let parts = event::record_parts(record.view(), from, STREAM_MESSAGE_BYTES_MAX - FRAME_BYTES);
     parts.into_iter().map(|(part, bytes)| {
@@ -76,5 +76,5 @@ fn parts(record: &Record, from: Sequence) -> impl Iterator<Item = Item<pb::Recor
     })
 }
 
-/// What a message adds to each of its records, at most.
+/// The maximum encoding overhead per record in a message.
 const FRAME_BYTES: usize = 16;

@@ -1,4 +1,4 @@
-//! The deadline of a call, from its `grpc-timeout` header and the server's own limit.
+//! Call deadlines, derived from the `grpc-timeout` header and the server's own limit.
 
 use std::time::Duration;
 
@@ -7,35 +7,35 @@ use tonic::codegen::http;
 
 use counterfoil_machine::Instant;
 
-/// When a call has to be answered.
+/// The time by which a call must complete.
 #[derive(Debug, Clone, Copy)]
 pub struct Deadline(pub(super) Instant);
 
 impl Deadline {
-    /// The deadline that the layer set for this request.
+    /// Returns the deadline that the admission layer set for this request.
     #[must_use]
     pub fn of<T>(request: &tonic::Request<T>) -> Option<Self> {
         request.extensions().get::<Self>().copied()
     }
 
-    /// The time that is left.
+    /// Returns the time remaining.
     #[must_use]
     pub fn left(self) -> Duration {
         self.0.saturating_duration_since(Instant::now())
     }
 }
 
-/// How long before a client's deadline a call is ended. The transport keeps the same deadline, by a timer of its own, and says
-/// that the call was cancelled: whichever of two timers of one time fires first would be chance.
+/// How long before the client's deadline a call is ended. The transport enforces the same deadline with its own timer
+/// and reports the call as cancelled. Without this margin the two timers would race.
 const TRANSPORT_LEAD: Duration = Duration::from_millis(2);
 
-/// The time that a client gives its request, if it names one.
+/// Returns the timeout that the client set on its request, if any.
 pub(super) fn requested_timeout(request: &http::Request<Body>) -> Option<Duration> {
     let time = grpc_timeout(request.headers().get("grpc-timeout")?.as_bytes())?;
     Some(time.saturating_sub(TRANSPORT_LEAD))
 }
 
-/// The value of a `grpc-timeout` header: up to eight digits and a unit.
+/// Parses a `grpc-timeout` header value: up to eight digits and a unit.
 fn grpc_timeout(text: &[u8]) -> Option<Duration> {
     let (unit, digits) = text.split_last()?;
     if digits.is_empty() || digits.len() > 8 {

@@ -2,24 +2,24 @@
 
 use crate::auth::authenticate::Need;
 
-/// What an RPC is for, and so what it takes whatever is asked.
+/// The purpose of an RPC. It sets the permission that every request to the RPC requires, whatever its content.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Purpose {
-    /// Ask whether the service is there, what it speaks, and for whom it takes one.
+    /// Checks health, lists the services (reflection) or reports the caller's identity.
     Probe,
-    /// Read the ledger, its history and its streams.
+    /// Reads the ledger, its history and its streams.
     Read,
-    /// Ask how the cluster is, as a node's health check does by the node's own certificate.
+    /// Reads the cluster status. A node's health check does this with the node's own certificate.
     Inquire,
-    /// Give commands.
+    /// Submits commands.
     Command,
-    /// Look after the cluster.
+    /// Monitors the cluster, such as its backups.
     Oversee,
-    /// Run the cluster.
+    /// Operates the cluster.
     Operate,
-    /// Say who may do what.
+    /// Manages access control.
     Administer,
-    /// Look at what others did, which is noted.
+    /// Reads the audit trail. The read is itself audited.
     Audit,
 }
 
@@ -35,19 +35,19 @@ impl Purpose {
     }
 }
 
-/// How long an RPC lives.
+/// Whether an RPC is unary or streaming.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// One request, one answer, a deadline.
+    /// A unary call: one request and one response, with a deadline.
     Call,
-    /// A stream, as long as both sides like.
+    /// A stream, which stays open until either side closes it.
     Stream,
 }
 
-/// An RPC: what it is called, what it is for, and how long it lives.
+/// An RPC's path, purpose and kind.
 pub type Rpc = (&'static str, Purpose, Kind);
 
-/// Every RPC of the client port. The ones that come most often stand first.
+/// Every RPC of the client port, with the most frequent first.
 pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.CommandService/Execute", Purpose::Command, Kind::Call),
     ("/counterfoil.v1.CommandService/Submit", Purpose::Command, Kind::Call),
@@ -136,7 +136,7 @@ mod tests {
 
     #[test]
     fn every_rpc_of_the_client_api_is_classified() {
-        let files = FileDescriptorSet::decode(counterfoil_proto::FILE_DESCRIPTOR_SET).expect("the build made it");
+        let files = FileDescriptorSet::decode(counterfoil_proto::FILE_DESCRIPTOR_SET).expect("valid descriptors");
         let mut expected = BTreeMap::new();
         for file in files.file.iter().filter(|file| file.package() == "counterfoil.v1") {
             for service in &file.service {
@@ -149,7 +149,7 @@ mod tests {
         }
         let listed = RPCS.iter().filter(|(path, ..)| path.starts_with("/counterfoil."));
         let listed: BTreeMap<_, _> = listed.map(|(path, _, kind)| ((*path).to_owned(), *kind)).collect();
-        assert!(expected.len() > 20, "the descriptors were read");
+        assert!(expected.len() > 20, "too few RPCs in the descriptors");
         assert_eq!(listed, expected);
     }
 }

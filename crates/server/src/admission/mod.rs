@@ -1,8 +1,9 @@
-//! The one place that every RPC passes.
+//! Admission control: the layer that every RPC passes through.
 //!
-//! A layer around all services looks the RPC up in [`RPCS`], refuses what is not listed there, finds out who asks and
-//! whether that one may ask for such things at all, counts the request against the limits, keeps its deadline, and puts
-//! the [`Caller`] into the request. What a request takes by its content is asked where it is answered.
+//! The layer looks the RPC up in [`RPCS`] (`methods`) and refuses unlisted ones. It authenticates the caller, checks
+//! the permission that the RPC requires, applies concurrency and rate limits, enforces the [`Deadline`] (`deadline`)
+//! and attaches the [`Caller`] to the request. A stream also gets a [`StreamPermit`] (`stream_permit`). Permissions
+//! that depend on a request's content are checked by its handler: see [`crate::auth`].
 
 mod deadline;
 mod methods;
@@ -41,13 +42,14 @@ use counterfoil_machine::Instant;
 use counterfoil_replication::Principals;
 use counterfoil_store::identity::ClusterId;
 
-/// The request metadata that names the cluster the client means, in hexadecimal.
+/// The request metadata key for the id of the cluster that the client expects, in hexadecimal.
 pub const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
 
-/// The metadata that names the ledger, of answers to who does not know it yet, and of requests that are for it alone.
+/// The metadata key for the ledger id. A request that carries it is valid only for that ledger. A request that omits it
+/// gets the id in its response.
 pub const LEDGER_METADATA: &str = "counterfoil-ledger-id";
 
-/// A place among the calls that may be carried out, where one is needed.
+/// The concurrency permits of a call, if it needs any.
 type CallPermits = Option<Permits>;
 
 /// The state that all connections share.
@@ -65,14 +67,14 @@ struct Gate {
     call_timeout: Duration,
 }
 
-/// Puts [`Access`] around the services.
+/// Wraps the services in [`Access`].
 #[derive(Debug, Clone)]
 pub struct AccessLayer {
     gate: Arc<Gate>,
 }
 
 impl AccessLayer {
-    /// The layer of this ledger's service; `stopping` ends its streams, `patrol` watches them.
+    /// Creates the layer for this ledger. `stopping` ends its streams, and `patrol` checks them for slow readers.
     #[must_use]
     pub fn new(
         (cluster, ledger): (ClusterId, LedgerId),
@@ -105,7 +107,7 @@ impl<S> tower::Layer<S> for AccessLayer {
     }
 }
 
-/// The services behind the access check.
+/// The services, wrapped in admission control.
 #[derive(Debug, Clone)]
 pub struct Access<S> {
     inner: S,
@@ -127,7 +129,7 @@ where
     }
 
     fn call(&mut self, mut request: http::Request<Body>) -> Self::Future {
-        // Who names the ledger knows it.
+        // A client that sends the ledger id does not need it in the response.
         let id = if request.headers().contains_key(LEDGER_METADATA) { None } else { self.gate.ledger.header() };
         let Admitted { place, counted, audited, span, pause } = self.gate.admit(&mut request);
         let ended = move |mut response: http::Response<Body>| {
@@ -165,7 +167,7 @@ where
         };
         let Some(pause) = pause else { return answer };
         Box::pin(async move {
-            // It has given its places back by then.
+            // The call has released its permits by the time the pause starts.
             let response = answer.await?;
             if code_of(&response) == Code::ResourceExhausted {
                 tokio::time::sleep(pause).await;
@@ -175,31 +177,31 @@ where
     }
 }
 
-/// A call comes back with its place and the time it has, a stream with the time until it is open.
+/// The permits and timeout of a unary call. For a stream, only the timeout for opening it, if the client set one.
 type Admission = Result<Option<(CallPermits, Duration)>, Status>;
 
-/// What the check of a request comes to.
+/// The outcome of the admission check.
 struct Admitted {
     place: Admission,
-    /// What counts it, once it has ended.
+    /// Counts the call when it ends.
     counted: Option<CountedCall>,
-    /// What tells the audit trail of it.
+    /// Records the call in the audit trail.
     audited: Option<AuditedCall>,
-    /// Its part of a trace, if it is traced.
+    /// The call's span, if it is traced.
     span: Option<OpenSpan>,
-    /// How long its caller waits to be told that it asks for too much, where principals have limits.
+    /// How long to delay a `RESOURCE_EXHAUSTED` response, if per-principal quotas are set.
     pause: Option<Duration>,
 }
 
 impl Admitted {
-    /// Refused before it was known who asks.
+    /// Returns the outcome for a request that was refused before authentication.
     const fn refused(status: Status) -> Self {
         Self { place: Err(status), counted: None, audited: None, span: None, pause: None }
     }
 }
 
 impl Gate {
-    /// Checks a request.
+    /// Authenticates a request, authorizes it and applies the limits.
     fn admit(&self, request: &mut http::Request<Body>) -> Admitted {
         let path = request.uri().path();
         let Some((method, rpc)) = RPCS.iter().enumerate().find(|(_, (rpc, ..))| *rpc == path) else {
@@ -210,13 +212,14 @@ impl Gate {
         }
         let link = request.extensions().get::<Link>().cloned().unwrap_or_default();
         let caller = Caller::identify(request.headers(), &link.peer, &self.principals);
-        // Anybody can write the mark: it counts of members alone.
+        // Any client can set this header, so it is trusted only from cluster members.
         let is_passed_on = is_member(&link) && request.headers().contains_key(FORWARDED_METADATA);
         let is_audited = self.principals.measure().asks && !is_passed_on;
         let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, caller.as_ref().ok()));
         let span = self.tracer.call(request.headers(), rpc.0);
         let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
-        // The node that a client asks makes it wait: at the leader it would hold a stream of a connection that all share.
+        // The node that the client called applies the delay. At the leader it would occupy a stream of the shared
+        // forwarding connection.
         let pauses = self.quotas.are_counted() && !is_passed_on && caller.as_ref().is_ok_and(|it| it.name().is_some());
         let pause = pauses.then(|| requested_timeout(request).map_or(QUOTA_PAUSE, |time| QUOTA_PAUSE.min(time / 2)));
         let place = caller.map_err(Status::from).and_then(|caller| self.place(method, request, caller, link));
@@ -227,8 +230,8 @@ impl Gate {
         Admitted { place, counted: Some(counted), audited, span, pause }
     }
 
-    /// Finds a place for the request of a caller who may make it. Who asks whether the node is there needs none: a node that
-    /// has much to do is not to be taken for a dead one.
+    /// Authorizes the request and acquires its permits. Probes need no permit, so that a busy node is not mistaken for
+    /// a dead one.
     fn place(&self, method: usize, request: &mut http::Request<Body>, caller: Caller, link: Link) -> Admission {
         let (_, purpose, kind) = &RPCS[method];
         let quota = caller.name().and_then(|name| self.quotas.of(name));
@@ -260,11 +263,11 @@ impl Gate {
             request.extensions_mut().insert(StreamPermit { _permit: permit, caller, need, stopping, patrol, hang_up });
         }
         request.extensions_mut().insert(caller);
-        // Until it is open; then it is as long as both sides like.
+        // The timeout only covers opening the stream. An open stream has no deadline.
         Ok(asked.map(|time| (None, time)))
     }
 
-    /// Refuses what is for another cluster or ledger.
+    /// Refuses requests that are addressed to another cluster or ledger.
     fn check_meant(&self, headers: &http::HeaderMap) -> Result<(), Refusal> {
         if headers.get(LEDGER_METADATA).is_some_and(|theirs| self.ledger.is_other(theirs)) {
             return Err(Refusal::WrongLedger);
@@ -278,17 +281,17 @@ impl Gate {
     }
 }
 
-/// Whether the other end of a connection has shown a member's certificate.
+/// Returns whether the peer presented a cluster member's certificate.
 fn is_member(link: &Link) -> bool {
     link.peer.identity().is_some_and(|identity| identity.is_member)
 }
 
-/// How a call ended, or whether a stream was opened: only a refusal has its status in the headers of the answer.
+/// Returns the status code of a call, or of opening a stream. Only errors carry a status in the response headers.
 fn code_of(response: &http::Response<Body>) -> Code {
     response.headers().get(Status::GRPC_STATUS).map_or(Code::Ok, |code| Code::from_bytes(code.as_bytes()))
 }
 
-/// Gives the transport's own refusals the reason that every other one carries.
+/// Adds a machine-readable reason to errors raised by the transport, which every other error already has.
 fn with_reason(response: http::Response<Body>) -> http::Response<Body> {
     if code_of(&response) == Code::Ok {
         return response;

@@ -12,10 +12,10 @@ use crate::errors::Refusal;
 use crate::metrics::counters::CountedStream;
 use crate::slow_reader::{SlowReaderWatchdog, Watched};
 
-/// A place among all, and one among the caller's own where these are counted.
+/// A node-wide permit, plus a per-principal permit if quotas are set.
 pub(super) type Permits = (OwnedSemaphorePermit, Option<OwnedSemaphorePermit>);
 
-/// A place among the streams that may be open. Kept by the stream, given back when it ends.
+/// A permit for one open stream. The stream holds it and releases it when it ends.
 #[derive(Debug, Clone)]
 pub struct StreamPermit {
     pub(super) _permit: Arc<(Permits, CountedStream)>,
@@ -27,19 +27,19 @@ pub struct StreamPermit {
 }
 
 impl StreamPermit {
-    /// The place that the layer found for this request.
+    /// Returns the permit that the admission layer acquired for this request.
     #[must_use]
     pub fn of<T>(request: &tonic::Request<T>) -> Option<Self> {
         request.extensions().get::<Self>().cloned()
     }
 
-    /// The same place, of a stream that takes something.
+    /// Sets the permission that the caller must keep while the stream is open.
     #[must_use]
     pub fn needing(self, need: Need) -> Self {
         Self { need, ..self }
     }
 
-    /// Waits until the stream has to end: the service stops, or its caller no longer has what it takes.
+    /// Waits until the stream must end: the service is stopping, or the caller has lost the required permission.
     pub async fn ended(self) -> Refusal {
         let Self { caller, need, stopping, .. } = self;
         tokio::select! {
@@ -49,7 +49,8 @@ impl StreamPermit {
         }
     }
 
-    /// Has the stream watched: who leaves an answer lying for longer than `limit` loses the connection.
+    /// Registers the stream with the slow-reader watchdog, which closes the connection if a response stays unread for
+    /// longer than `limit`.
     #[must_use]
     pub fn watched(&self, limit: Duration) -> Watched {
         self.patrol.watch(limit, self.hang_up.clone())

@@ -1,9 +1,9 @@
-//! The audit trail, as far as it is no command: who ran the cluster, who read the trail, and who was refused.
+//! Audit entries for actions that are not commands: cluster operations, reads of the audit trail, and denied requests.
 //!
-//! The ledger tells of commands by itself. Everything else each node notes as it answers, while rights are asked for, and has
-//! carried out as a command of its own: so it stands in the log and in the hash chain like the rest. What is alike is counted
-//! together, so that whoever floods a node with what is refused fills no journal. A node that dies takes the notes of its last
-//! second along.
+//! The ledger records commands itself. While access control is enabled, each node buffers the other actions as it
+//! responds and submits them as commands of its own, so they enter the log and the hash chain like any other command.
+//! Identical entries are merged and counted, so that a flood of denied requests cannot fill the journal. A node that
+//! crashes loses the entries of its last second.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -23,10 +23,10 @@ use counterfoil_net::Peer;
 use counterfoil_proto::{convert, v1 as pb};
 use counterfoil_replication::{Leadership, NodeId, Principals};
 
-/// Different notes that wait at a time. What comes beyond is counted as one.
+/// The maximum number of distinct buffered entries. Further entries are counted under one overflow entry per action.
 const NOTES_MAX: usize = 64;
 
-/// For so long notes are gathered.
+/// How long entries are buffered before they are submitted.
 const GATHERED_FOR: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,20 +38,20 @@ struct Note {
     why: Text,
 }
 
-/// Takes notes. Cheap to clone.
+/// The buffer of pending audit entries. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub struct Audit(Arc<AuditInner>);
 
 #[derive(Debug, Default)]
 struct AuditInner {
-    /// With how often each was made.
+    /// Each entry with its number of occurrences.
     notes: Mutex<BTreeMap<Note, u32>>,
     noted: Notify,
 }
 
 impl Audit {
     fn note(&self, note: Note) {
-        // Nothing panics while it holds the lock.
+        // No code panics while holding the lock.
         let mut notes = self.0.notes.lock().unwrap_or_else(PoisonError::into_inner);
         let note = if notes.len() < NOTES_MAX || notes.contains_key(&note) { note } else { others(note.act) };
         let count = notes.entry(note).or_default();
@@ -63,7 +63,7 @@ impl Audit {
         std::mem::take(&mut *self.0.notes.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// A call whose end is to be noted. What another node passes on that one notes.
+    /// Starts auditing a call. A forwarded call is audited by the node that forwarded it instead.
     pub fn call(&self, rpc: &'static Rpc, peer: &Peer, caller: Option<&Caller>) -> AuditedCall {
         let identity = peer.identity().cloned().unwrap_or_default();
         let name = caller.and_then(Caller::name).map(|name| name.to_string()).or(identity.name).unwrap_or_default();
@@ -72,13 +72,13 @@ impl Audit {
     }
 }
 
-/// What is noted of those for whom there was no room.
+/// Returns the overflow entry, which counts the entries that did not fit in the buffer.
 fn others(act: AuditAct) -> Note {
     let none = Text::default();
     Note { act, principal: none.clone(), address: none.clone(), what: Text::cut("others"), why: none }
 }
 
-/// A call whose end is noted.
+/// A call whose outcome may be audited.
 #[derive(Debug)]
 pub struct AuditedCall {
     audit: Audit,
@@ -88,7 +88,7 @@ pub struct AuditedCall {
 }
 
 impl AuditedCall {
-    /// Notes how it ended, if that is of interest.
+    /// Records the outcome if the call was denied, operated the cluster or read the audit trail.
     pub fn end(self, response: &http::Response<Body>) {
         let Self { audit, rpc, principal, address } = self;
         let refused = Status::from_header_map(response.headers());
@@ -109,29 +109,29 @@ impl AuditedCall {
     }
 }
 
-/// What a call was about, for the audit trail.
+/// A description of a call's subject, for the audit trail.
 #[derive(Debug, Clone)]
 struct Said(String);
 
-/// An answer that says for the audit trail what the call was about.
+/// Builds a response that carries a description of the call for the audit trail.
 pub fn saying<T>(answer: T, what: String) -> Response<T> {
     let mut response = Response::new(answer);
     response.extensions_mut().insert(Said(what));
     response
 }
 
-/// Has the notes carried out as commands.
+/// The task that submits buffered audit entries as commands.
 #[derive(Debug)]
 pub struct AuditTask {
-    /// The notes.
+    /// The buffered entries.
     pub audit: Audit,
-    /// What carries commands out.
+    /// The command service that executes them.
     pub commands: Commands,
-    /// Whom the node takes for whom.
+    /// This node's view of the principals.
     pub principals: Principals,
-    /// Who leads.
+    /// The current leadership.
     pub leadership: watch::Receiver<Leadership>,
-    /// This node.
+    /// This node's id.
     pub me: NodeId,
 }
 
@@ -146,7 +146,7 @@ impl AuditTask {
         }
     }
 
-    /// Whether there is something to tell, once there is.
+    /// Waits for a buffered entry. Returns `false` if the replica stops first.
     async fn wait(&mut self) -> bool {
         loop {
             tokio::select! {
@@ -167,11 +167,11 @@ impl AuditTask {
         let id = (u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1));
         let id = id.to_be_bytes().to_vec().into();
         let message = pb::ExecuteRequest { command: Some(pb::Command { id, linked: false, body: Some(body) }) };
-        // Sent again under one id it is there once.
+        // Retries use the same id, so the entry is recorded only once.
         while let Err(status) = self.commands.carry_out(message.clone(), &caller, false, GATHERED_FOR * 5).await {
             let may_pass = [Code::Unavailable, Code::DeadlineExceeded, Code::ResourceExhausted, Code::Aborted];
             if !may_pass.contains(&status.code()) || self.leadership.has_changed().is_err() {
-                tracing::warn!(%status, ?entry, "the audit trail lacks an entry");
+                tracing::warn!(%status, ?entry, "failed to write an entry to the audit trail");
                 return;
             }
             tokio::time::sleep(GATHERED_FOR).await;

@@ -1,7 +1,8 @@
-//! Who asks, and what they may: by certificate, by token, or by what a node says that passes a request on.
+//! Authentication and permission checks. A caller is identified by a certificate, by a token, or by the node that
+//! forwards the request.
 //!
-//! What a command does the ledger asks itself, where it is carried out. Everything else is asked here, of a copy of the
-//! ledger's principals ([`Principals`]) that is as new as what this node answers from.
+//! The ledger authorizes commands itself when it applies them. All other requests are authorized here, against a copy
+//! of the ledger's principals ([`Principals`]) that is as fresh as the state that this node serves.
 
 use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
@@ -21,20 +22,21 @@ use counterfoil_net::Peer;
 use counterfoil_proto::convert::access::TOKEN_PREFIX;
 use counterfoil_replication::{Measure, Principals};
 
-/// The metadata in which a node says who sent a request that it passes on; empty of what it asks for itself.
+/// The metadata key in which a forwarding node names the original caller. The value is empty for the node's own
+/// requests.
 const CALLER_METADATA: &str = "counterfoil-caller-bin";
 
-/// Who sent a request.
+/// The sender of a request.
 #[derive(Debug, Clone)]
 pub struct Caller {
     principals: Principals,
     who: Option<Who>,
-    /// Came by TLS, and showed nothing.
+    /// The caller connected over TLS but presented neither a certificate nor a token.
     is_stranger: bool,
-    /// A node of the cluster, for itself.
+    /// The caller is a cluster node acting on its own behalf.
     is_node: bool,
     quota: Option<Arc<Quota>>,
-    /// The span of the request, if it is traced.
+    /// The request's span, if it is traced.
     within: Option<Within>,
 }
 
@@ -44,54 +46,54 @@ struct Who {
     shown: Shown,
 }
 
-/// By what somebody is known.
+/// The credential that identified a caller.
 #[derive(Debug, Clone, Copy)]
 enum Shown {
-    /// A certificate that is valid until then, in seconds since the Unix epoch.
+    /// A certificate, with its expiry time in seconds since the Unix epoch.
     Certificate(u64),
     Token(CommandId),
-    /// The word of a node, which has seen either.
+    /// The assertion of a forwarding node, which has verified a certificate or token.
     Word,
 }
 
-/// What a request takes, besides what its commands do.
+/// The permission that a request requires, in addition to what its commands require.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Need {
-    /// Nothing: everybody who is let in may ask.
+    /// No permission: any caller that can connect is allowed.
     Nothing,
-    /// Any role. What is shown then is what the caller may read.
+    /// Any role. The response is limited to what the caller may read.
     AnyRole,
-    /// A right.
+    /// A specific permission.
     Right(Right),
-    /// To read any plant: what is made of what is common to all.
+    /// Read permission on at least one plant, for data that all plants share.
     AnyPlant,
 }
 
 impl Need {
-    /// To read something.
+    /// Returns the permission to read `over`.
     #[must_use]
     pub const fn to_read(over: Over) -> Self {
         Self::Right(Right { role: Role::Reader, over })
     }
 
-    /// To read everything.
+    /// The permission to read everything.
     pub const TO_READ_ALL: Self = Self::to_read(Over::Everything);
-    /// To run the cluster.
+    /// The permission to operate the cluster.
     pub const TO_OPERATE: Self = Self::Right(Right { role: Role::Operator, over: Over::Everything });
-    /// To say who may do what.
+    /// The permission to manage access control.
     pub const TO_ADMINISTER: Self = Self::Right(Right { role: Role::Administrator, over: Over::Everything });
 }
 
 impl Caller {
-    /// Who sent a request on this connection.
+    /// Authenticates the sender of a request on this connection.
     ///
     /// # Errors
-    /// When it has a token that is none, or comes without TLS.
+    /// Returns [`Refusal::Unauthenticated`] if the request has a token that is invalid or was sent without TLS.
     pub fn identify(headers: &http::HeaderMap, peer: &Peer, principals: &Principals) -> Result<Self, Refusal> {
         let identity = peer.identity();
         let who = if let Some(token) = bearer(headers) {
             if identity.is_none() {
-                return Err(Refusal::Unauthenticated("a token is taken over TLS alone"));
+                return Err(Refusal::Unauthenticated("tokens are accepted only over TLS"));
             }
             Some(by_token(token, principals)?)
         } else if identity.is_some_and(|identity| identity.is_member) && headers.contains_key(FORWARDED_METADATA) {
@@ -111,90 +113,91 @@ impl Caller {
         Ok(Self { principals: principals.clone(), who, is_stranger, is_node: false, quota: None, within: None })
     }
 
-    /// This node, or another one of the cluster, for itself.
+    /// Returns the caller for a cluster node that acts on its own behalf.
     #[must_use]
     pub const fn node(principals: Principals) -> Self {
         Self { principals, who: None, is_stranger: false, is_node: true, quota: None, within: None }
     }
 
-    /// Whether it is a node, for itself.
+    /// Returns whether the caller is a node acting on its own behalf.
     #[must_use]
     pub const fn is_node(&self) -> bool {
         self.is_node
     }
 
-    /// The caller that the layer found.
+    /// Returns the caller that the admission layer authenticated.
     ///
     /// # Errors
-    /// When the request did not come through it.
+    /// Returns [`Refusal::NotAllowed`] if the request did not pass through that layer.
     pub fn of<T>(request: &tonic::Request<T>) -> Result<Self, Refusal> {
-        request.extensions().get::<Self>().cloned().ok_or(Refusal::NotAllowed("go around the access check"))
+        request.extensions().get::<Self>().cloned().ok_or(Refusal::NotAllowed("bypass the access check"))
     }
 
-    /// Nobody in particular, where no rights are asked for.
+    /// Returns an anonymous caller, with access control disabled.
     #[cfg(any(test, feature = "testing"))]
     #[must_use]
     pub fn anybody() -> Self {
         Self { is_node: false, ..Self::node(Principals::default()) }
     }
 
-    /// The same, whose commands are counted.
+    /// Sets the quota that the caller's commands are charged to.
     #[must_use]
     pub fn with_quota(self, quota: Option<Arc<Quota>>) -> Self {
         Self { quota, ..self }
     }
 
-    /// The same, whose request is this span of a trace.
+    /// Sets the trace span of the caller's request.
     #[must_use]
     pub fn within(self, within: Option<Within>) -> Self {
         Self { within, ..self }
     }
 
-    /// A part of the request's trace, about so many commands, if it is traced.
+    /// Starts a child span that covers `commands` commands, if the request is traced.
     #[must_use]
     pub fn span(&self, name: &'static str, commands: usize) -> Option<OpenSpan> {
         self.within.as_ref().map(|within| within.span(name, commands))
     }
 
-    /// Takes commands of what the caller may give.
+    /// Charges `commands` commands to the caller's rate limit.
     ///
     /// # Errors
-    /// When there have been too many.
+    /// Returns [`Refusal::Overloaded`] if the caller is over the limit.
     pub fn take(&self, commands: usize) -> Result<(), Refusal> {
         self.quota.as_ref().map_or(Ok(()), |quota| quota.take(commands))
     }
 
-    /// How long it is until the caller may give commands again.
+    /// Returns how long the caller must wait before the rate limit admits more commands.
     #[must_use]
     pub fn commands_owed(&self) -> Duration {
         self.quota.as_ref().map_or(Duration::ZERO, |quota| quota.commands_owed())
     }
 
-    /// What certificate or token show.
+    /// Returns the principal name from the certificate or token.
     #[must_use]
     pub fn name(&self) -> Option<PrincipalName> {
         self.who.map(|who| who.name)
     }
 
-    /// The caller's number; zero for whom nothing was ever granted.
+    /// Returns the caller's principal id, or zero if nothing was ever granted to the caller.
     #[must_use]
     pub fn id(&self) -> PrincipalId {
         self.name().map(|name| self.principals.id_of(name)).unwrap_or_default()
     }
 
-    /// What requests are measured by now.
+    /// Returns the settings that requests are checked against: the feature level, and whether access control is
+    /// enabled.
     #[must_use]
     pub fn measure(&self) -> Measure {
         self.principals.measure()
     }
 
-    /// All principals.
+    /// Returns all principals.
     #[must_use]
     pub const fn principals(&self) -> &Principals {
         &self.principals
     }
 
-    /// Names the caller to the leader, and the trace.
+    /// Adds the caller's identity and trace context to a request that is forwarded to the leader.
     pub fn pass_on<T>(&self, request: &mut tonic::Request<T>) {
         if let Some(within) = &self.within {
             within.pass_on(request);
@@ -206,21 +209,22 @@ impl Caller {
         }
     }
 
-    /// Whether the caller has what a request takes. Everybody has, as long as rights are not asked for.
+    /// Checks that the caller has the required permission. While access control is disabled, no permissions are
+    /// required.
     ///
     /// # Errors
-    /// What is missing.
+    /// Returns an error if the caller is unauthenticated, is suspended or does not have the permission.
     pub fn check(&self, need: Need) -> Result<(), Refusal> {
         if need == Need::Nothing || self.is_node {
             return Ok(());
         }
         if self.is_stranger {
-            return Err(Refusal::Unauthenticated("the caller shows neither a certificate nor a token"));
+            return Err(Refusal::Unauthenticated("authentication required: present a certificate or a token"));
         }
         if !self.measure().asks {
             return Ok(());
         }
-        let unnamed = "rights are asked for here, and the caller shows neither a certificate with a name nor a token";
+        let unnamed = "access control is enabled: present a certificate with a principal name, or a token";
         let who = self.who.ok_or(Refusal::Unauthenticated(unnamed))?;
         who.check_shown(&self.principals)?;
         if self.principals.named(who.name).is_some_and(|entry| entry.is_suspended()) {
@@ -238,32 +242,32 @@ impl Caller {
         Err(Refusal::RightMissing { principal: who.name.to_string(), missing })
     }
 
-    /// Whether the caller could say who may do what, though rights were asked for.
+    /// Returns whether the caller would be an administrator with access control enabled.
     #[must_use]
     pub fn administers(&self) -> bool {
         let right = Right { role: Role::Administrator, over: Over::Everything };
         self.name().is_some_and(|name| self.principals.may(name, right))
     }
 
-    /// Whether rights are asked for, and the caller may not read everything.
+    /// Returns whether responses must be redacted because the caller may not read everything.
     #[must_use]
     pub fn reads_in_part(&self) -> bool {
         self.check(Need::TO_READ_ALL).is_err()
     }
 
-    /// Whether the caller may read an account.
+    /// Returns whether the caller may read an account.
     #[must_use]
     pub fn reads(&self, account: AccountId) -> bool {
         self.check(Need::to_read(Over::Account(account))).is_ok()
     }
 
-    /// Whether the caller may read a plant.
+    /// Returns whether the caller may read a plant.
     #[must_use]
     pub fn reads_plant(&self, plant: PlantId) -> bool {
         self.check(Need::to_read(Over::Plant(plant))).is_ok()
     }
 
-    /// Waits until the caller no longer has what a stream takes.
+    /// Waits until the caller loses the permission that a stream requires.
     pub async fn loses(&self, need: Need) -> Refusal {
         let mut changes = self.principals.changes();
         loop {
@@ -287,11 +291,11 @@ impl Caller {
     }
 }
 
-/// A stream looks again this often at least whether what its caller has shown has ended.
+/// The longest interval between two checks of whether a stream's credential has expired.
 const LOOK_MAX: Duration = Duration::from_secs(60 * 60);
 
 impl Who {
-    /// Whether what was shown still counts.
+    /// Checks that the credential is still valid.
     fn check_shown(self, principals: &Principals) -> Result<(), Refusal> {
         match (self.shown, self.left(principals)) {
             (Shown::Certificate(_), Some(Duration::ZERO)) => {
@@ -302,7 +306,7 @@ impl Who {
         }
     }
 
-    /// How long what was shown still counts; `None` for ever.
+    /// Returns how long the credential remains valid, capped at `LOOK_MAX`, or `None` if it never expires.
     fn left(self, principals: &Principals) -> Option<Duration> {
         let until = match self.shown {
             Shown::Word => return None,
@@ -316,27 +320,28 @@ impl Who {
     }
 }
 
-const TOKEN_ENDED: &str = "the token is unknown, or it has ended";
+const TOKEN_ENDED: &str = "the token is unknown, expired or revoked";
 
 fn now() -> Timestamp {
     let since = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
     Timestamp(u64::try_from(since.as_nanos()).unwrap_or(u64::MAX))
 }
 
-/// The token that a request brings. Another service's is none of ours, and was never looked at.
+/// Returns the request's bearer token. Tokens without our prefix belong to another service and have always been
+/// ignored.
 fn bearer(headers: &http::HeaderMap) -> Option<&str> {
     let value = headers.get(http::header::AUTHORIZATION)?.to_str().ok()?;
     let (scheme, token) = value.split_once(' ')?;
     scheme.eq_ignore_ascii_case("bearer").then(|| token.trim().strip_prefix(TOKEN_PREFIX))?
 }
 
-/// Who has a token: its id and its secret, in hexadecimal.
+/// Authenticates a token, which consists of an id and a secret in hexadecimal.
 fn by_token(token: &str, principals: &Principals) -> Result<Who, Refusal> {
     let ended = || Refusal::Unauthenticated(TOKEN_ENDED);
     let (id, secret) = token.split_once('_').ok_or_else(ended)?;
     let id = CommandId(u128::from_str_radix(id, 16).map_err(|_| ended())?);
     let (name, known) = principals.token(id).ok_or_else(ended)?;
-    // It takes as long whatever the secret is.
+    // `blake3::Hash` compares in constant time.
     let is_it = blake3::hash(secret.as_bytes()) == blake3::Hash::from_bytes(known.hash);
     let who = Who { name, shown: Shown::Token(id) };
     if is_it { who.check_shown(principals).map(|()| who) } else { Err(ended()) }

@@ -1,4 +1,4 @@
-//! A request whose caller may make it, and the answers that may be shown to that one.
+//! Authorized requests, and redacted response streams for them.
 
 use futures::{Stream, StreamExt as _};
 use tonic::{Request, Status};
@@ -10,21 +10,21 @@ use crate::auth::redact::{Shown, shown};
 use crate::errors::Refusal;
 use crate::stream::AnswerStream;
 
-/// A request whose caller may make it.
+/// A request that has passed authorization.
 #[derive(Debug)]
 pub struct Admitted<T> {
-    /// What is asked.
+    /// The request message.
     pub asked: T,
-    /// Who asks.
+    /// The authenticated caller.
     pub caller: Caller,
     place: Option<StreamPermit>,
 }
 
 impl<T: Needs> Admitted<T> {
-    /// The request, when its caller has what it takes.
+    /// Checks that the caller has the permission that the request requires.
     ///
     /// # Errors
-    /// What is missing.
+    /// Returns the error of [`Caller::check`] if the caller does not.
     pub fn of(request: Request<T>) -> Result<Self, Refusal> {
         let (caller, place) = (Caller::of(&request)?, StreamPermit::of(&request));
         let asked = request.into_inner();
@@ -33,7 +33,8 @@ impl<T: Needs> Admitted<T> {
         Ok(Self { asked, caller, place: place.map(|place| place.needing(need)) })
     }
 
-    /// A stream of what the caller may see of these answers. It ends when the caller loses what the request takes.
+    /// Returns a stream of `answers`, redacted for the caller. The stream ends if the caller loses the required
+    /// permission.
     pub fn answer<M: Shown + Send + 'static>(
         self,
         answers: impl Stream<Item = Result<M, Status>> + Send + 'static,

@@ -1,4 +1,8 @@
 //! Authentication, authorization, response redaction, per-principal quotas and the audit trail.
+//!
+//! [`authenticate`] identifies the caller. `permissions` lists the permission that each request requires, and
+//! `authorized` checks it. `redact` removes what the caller may not read from responses. [`quota`] limits each
+//! principal's load. `audit` records actions that are not commands. `service` implements `AccessService`.
 
 pub(crate) mod audit;
 pub mod authenticate;

@@ -1,16 +1,16 @@
-//! What each request takes: the one table that says it. A request without a row does not compile where it is answered.
+//! The permission that each request requires. Every request type must be listed here, or its handler does not compile.
 
 use crate::auth::authenticate::Need;
 use counterfoil_core::types::{AccountId, MarketId, Over, PlantId};
 use counterfoil_proto::v1 as pb;
 
-/// A request that says what it takes.
+/// A request that declares the permission that it requires.
 pub trait Needs {
-    /// What it takes.
+    /// Returns the required permission.
     fn needs(&self) -> Need;
 
-    /// The account that it asks about, if whoever may read a plant may ask so about the plant's locations; and how fresh the
-    /// answer is to be.
+    /// Returns the queried account and the requested consistency, if a plant's readers may also make this request for
+    /// the plant's locations.
     fn location(&self) -> Option<(AccountId, Option<&pb::Consistency>)> {
         None
     }
@@ -40,7 +40,7 @@ macro_rules! needs {
     )*};
 }
 
-/// To read an account; what is asked about all of them takes `or`.
+/// Returns the permission to read an account, or `or` if the request names no account.
 fn account(id: u64, or: Need) -> Need {
     if id == 0 { or } else { Need::to_read(Over::Account(AccountId(id))) }
 }
@@ -49,13 +49,13 @@ const fn market(id: u32) -> Need {
     Need::to_read(Over::Market(MarketId(id)))
 }
 
-/// To read a plant; what is asked about all of them takes any.
+/// Returns the permission to read a plant. A request that names no plant requires read permission on any plant.
 const fn plant(id: u32) -> Need {
     if id == 0 { Need::AnyPlant } else { Need::to_read(Over::Plant(PlantId(id))) }
 }
 
 needs! {
-    // What is traded, and where, is known to whoever may do anything.
+    // Assets and markets are visible to every principal that has a role.
     GetAssetRequest { |_| Need::AnyRole }
     ListAssetsRequest { |_| Need::AnyRole }
     GetMarketRequest { |_| Need::AnyRole }
@@ -85,7 +85,7 @@ needs! {
     ListStockPoliciesRequest { |it| plant(it.plant_id) }
     GetWorkOrderRequest { |_| Need::AnyPlant }
     ListWorkOrdersRequest { |it| plant(it.plant_id) }
-    // A lot goes through accounts of anybody's.
+    // A lot can pass through any account.
     TraceLotRequest { |_| Need::TO_READ_ALL }
     GetRecallRequest { |_| Need::TO_READ_ALL }
     ListExpiringLotsRequest { |it| plant(it.plant_id) }

@@ -1,4 +1,4 @@
-//! What one principal may take of a node, so that one that floods leaves the others their part.
+//! Per-principal concurrency and rate limits, so that one principal cannot starve the others.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -11,30 +11,30 @@ use crate::errors::Refusal;
 use counterfoil_core::types::PrincipalName;
 use counterfoil_machine::Instant;
 
-/// The limits of each principal; 0 is none besides those of all together.
+/// The limits for each principal. A value of 0 means that only the node-wide limits apply.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct QuotaConfig {
-    /// Calls under way at once.
+    /// Concurrent unary calls.
     pub calls: usize,
-    /// Streams open at once.
+    /// Concurrently open streams.
     pub streams: usize,
-    /// Commands a second, over each second.
+    /// Commands per second, averaged over one second.
     pub commands_per_second: u64,
-    /// Other calls a second, and streams that are opened.
+    /// Other calls and newly opened streams per second.
     pub reads_per_second: u64,
 }
 
-/// Names that are remembered without anything under way.
+/// The number of tracked principals above which idle ones are evicted.
 const IDLE_MAX: usize = 4_096;
 
-/// What every principal takes.
+/// The quotas of all principals.
 #[derive(Debug, Default)]
 pub struct Quotas {
     config: QuotaConfig,
     used: Mutex<HashMap<PrincipalName, Arc<Quota>>>,
 }
 
-/// What one principal takes.
+/// The quota of one principal.
 #[derive(Debug)]
 pub struct Quota {
     calls: Arc<Semaphore>,
@@ -43,37 +43,37 @@ pub struct Quota {
     reads: Rate,
 }
 
-/// How many of something may be taken in a second.
+/// A rate limiter that allows a burst of one second's worth.
 #[derive(Debug)]
 struct Rate {
-    /// How long one counts, in nanoseconds; 0 when they are not counted.
+    /// The cost of one unit in nanoseconds, or 0 if there is no limit.
     interval: u64,
     began: Instant,
-    /// Until when those that were taken count, as [`Self::now`] tells it.
+    /// The time at which past usage is paid off, on the clock of [`Self::now`].
     taken_until: AtomicU64,
 }
 
 const SECOND_NS: u64 = 1_000_000_000;
 
 impl Quotas {
-    /// With these limits.
+    /// Creates quotas with these limits.
     #[must_use]
     pub fn new(config: QuotaConfig) -> Self {
         Self { config, used: Mutex::default() }
     }
 
-    /// Whether there is any limit.
+    /// Returns whether any limit is set.
     #[must_use]
     pub fn are_counted(&self) -> bool {
         self.config != QuotaConfig::default()
     }
 
-    /// What this principal takes; `None` where nothing is counted.
+    /// Returns this principal's quota, or `None` if no limit is set.
     pub fn of(&self, name: PrincipalName) -> Option<Arc<Quota>> {
         if !self.are_counted() {
             return None;
         }
-        // Nothing panics while it holds the lock.
+        // No code panics while holding the lock.
         let mut used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
         if used.len() > IDLE_MAX && !used.contains_key(&name) {
             used.retain(|_, quota| Arc::strong_count(quota) > 1 || quota.owes());
@@ -93,42 +93,42 @@ impl Quota {
         }
     }
 
-    /// A place for a call.
+    /// Acquires a permit for a call.
     ///
     /// # Errors
-    /// When there is none left.
+    /// Returns [`Refusal::Overloaded`] if no permit is available.
     pub fn call(&self) -> Result<OwnedSemaphorePermit, Refusal> {
-        self.calls.clone().try_acquire_owned().map_err(|_| Refusal::Overloaded("calls of this principal"))
+        self.calls.clone().try_acquire_owned().map_err(|_| Refusal::Overloaded("concurrent calls for this principal"))
     }
 
-    /// A place for a stream.
+    /// Acquires a permit for a stream.
     ///
     /// # Errors
-    /// As [`Self::call`].
+    /// Same as [`Self::call`].
     pub fn stream(&self) -> Result<OwnedSemaphorePermit, Refusal> {
-        self.streams.clone().try_acquire_owned().map_err(|_| Refusal::Overloaded("streams of this principal"))
+        self.streams.clone().try_acquire_owned().map_err(|_| Refusal::Overloaded("open streams for this principal"))
     }
 
-    /// Takes commands.
+    /// Charges commands to the rate limit.
     ///
     /// # Errors
-    /// When those of before still count.
+    /// Returns [`Refusal::Overloaded`] if earlier commands are not yet paid off.
     pub fn take(&self, commands: usize) -> Result<(), Refusal> {
-        self.commands.take(commands).then_some(()).ok_or(Refusal::Overloaded("commands a second of this principal"))
+        self.commands.take(commands).then_some(()).ok_or(Refusal::Overloaded("commands per second for this principal"))
     }
 
-    /// For how long the commands that were taken still count.
+    /// Returns the time until earlier commands are paid off.
     #[must_use]
     pub fn commands_owed(&self) -> Duration {
         self.commands.owed()
     }
 
-    /// Takes a request that gives no commands.
+    /// Charges a request without commands to the read rate limit.
     ///
     /// # Errors
-    /// As [`Self::take`].
+    /// Same as [`Self::take`].
     pub fn read(&self) -> Result<(), Refusal> {
-        self.reads.take(1).then_some(()).ok_or(Refusal::Overloaded("reads a second of this principal"))
+        self.reads.take(1).then_some(()).ok_or(Refusal::Overloaded("reads per second for this principal"))
     }
 
     fn owes(&self) -> bool {
@@ -142,7 +142,7 @@ impl Rate {
         Self { interval, began: Instant::now(), taken_until: AtomicU64::new(0) }
     }
 
-    /// In nanoseconds, since a second before the beginning: who is new has a whole second left over.
+    /// Returns the time in nanoseconds. The clock starts at one second, so a new principal has a full burst allowance.
     fn now(&self) -> u64 {
         u64::try_from(self.began.elapsed().as_nanos()).unwrap_or(u64::MAX).saturating_add(SECOND_NS)
     }
@@ -151,8 +151,8 @@ impl Rate {
         Duration::from_nanos(self.taken_until.load(Ordering::Relaxed).saturating_sub(self.now()))
     }
 
-    /// Takes so many, unless those of before still count. What was left over of the last second may be taken at once, and a
-    /// batch may be larger than that: then the next one waits longer.
+    /// Charges `count` units, unless earlier usage is not yet paid off. The unused allowance of the last second is
+    /// available as a burst. A batch may exceed it, in which case the next request waits longer.
     fn take(&self, count: usize) -> bool {
         if self.interval == 0 {
             return true;
@@ -173,29 +173,29 @@ mod tests {
     #[test]
     fn one_that_floods_is_held_back_and_the_others_are_not() {
         let quotas = Quotas::new(QuotaConfig { calls: 1, commands_per_second: 1_000, ..QuotaConfig::default() });
-        let of = |name| quotas.of(PrincipalName::new(name).expect("a name")).expect("it is counted");
-        let place = of("ann").call().expect("the first");
-        assert_eq!(of("ann").call().err(), Some(Refusal::Overloaded("calls of this principal")));
+        let of = |name| quotas.of(PrincipalName::new(name).expect("valid name")).expect("a limit is set");
+        let place = of("ann").call().expect("the first call is admitted");
+        assert_eq!(of("ann").call().err(), Some(Refusal::Overloaded("concurrent calls for this principal")));
         assert!(of("bob").call().is_ok() && of("ann").stream().is_ok());
         drop(place);
         assert!(of("ann").call().is_ok());
-        assert_eq!(of("ann").take(5_000_000), Ok(()), "one batch, more than an hour's worth");
-        assert_eq!(of("ann").take(1), Err(Refusal::Overloaded("commands a second of this principal")));
+        assert_eq!(of("ann").take(5_000_000), Ok(()), "one batch may exceed an hour's allowance");
+        assert_eq!(of("ann").take(1), Err(Refusal::Overloaded("commands per second for this principal")));
         assert!(of("ann").commands_owed() > Duration::from_secs(3_600) && of("bob").commands_owed().is_zero());
         assert_eq!((of("bob").take(1), of("ann").read()), (Ok(()), Ok(())));
-        assert!(Quotas::default().of(PrincipalName::new("ann").expect("a name")).is_none());
+        assert!(Quotas::default().of(PrincipalName::new("ann").expect("valid name")).is_none());
     }
 
     #[tokio::test(start_paused = true)]
     async fn what_is_left_over_of_a_second_may_be_taken_at_once() {
         let quota = Quota::new(QuotaConfig { reads_per_second: 10, ..QuotaConfig::default() });
         let at_once = || (0..100).filter(|_| quota.read().is_ok()).count();
-        // Ten that were left over, and the one that is due.
+        // The burst allowance of ten, plus the one that is due now.
         assert_eq!(at_once(), 11);
-        assert_eq!(quota.read(), Err(Refusal::Overloaded("reads a second of this principal")));
+        assert_eq!(quota.read(), Err(Refusal::Overloaded("reads per second for this principal")));
         tokio::time::advance(Duration::from_millis(500)).await;
         assert_eq!(at_once(), 5);
         tokio::time::advance(Duration::from_secs(60)).await;
-        assert_eq!(at_once(), 11, "no more is saved up");
+        assert_eq!(at_once(), 11, "the burst allowance is capped at one second");
     }
 }

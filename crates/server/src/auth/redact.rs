@@ -1,8 +1,7 @@
-//! What of an answer its caller may see: the one table that says it. An answer without a row does not compile where it
-//! is given.
+//! Response redaction. Every response type must implement [`Shown`], or its handler does not compile.
 //!
-//! Of trades and books everything is shown but whose the orders are; of lists what the caller may read; and what is
-//! asked for by its number is, for who may not read it, not there.
+//! Trades and books hide the owners of orders. Lists omit rows that the caller may not read, and a lookup by id of such
+//! a row returns `NOT_FOUND`.
 
 use crate::auth::authenticate::Caller;
 use crate::errors::Refusal;
@@ -10,24 +9,24 @@ use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, Over, PlantId, PrincipalId, Role};
 use counterfoil_proto::v1 as pb;
 
-/// An answer that knows what not to show.
+/// A response that can be redacted.
 pub trait Shown: Sized {
-    /// Takes out what the caller may not read, who may not read everything.
+    /// Removes what the caller may not read. Called only for callers that may not read everything.
     ///
     /// # Errors
-    /// When nothing would be left.
+    /// Returns [`Refusal::NotFound`] if the caller may not read any of the response.
     fn shown_to(self, caller: &Caller) -> Result<Self, Refusal>;
 }
 
-/// The answer, as its caller may see it.
+/// Returns the response, redacted for the caller if necessary.
 ///
 /// # Errors
-/// As [`Shown::shown_to`].
+/// Same as [`Shown::shown_to`].
 pub fn shown<T: Shown>(answer: T, caller: &Caller) -> Result<T, Refusal> {
     if caller.reads_in_part() { answer.shown_to(caller) } else { Ok(answer) }
 }
 
-/// What is asked for was checked, and the answer has nothing else.
+/// Declares responses that need no redaction, because authorizing the request covers everything in them.
 macro_rules! as_they_are {
     ($($answer:ident)*) => {$(
         impl Shown for pb::$answer {
@@ -68,11 +67,11 @@ in_part! {
         for entry in &mut it.postings {
             let account = entry.posting.as_ref().map_or(0, |posting| posting.account_id);
             if !is_of(caller, entry.principal_id, account) {
-                // What comes from others does so by an order or a transfer of theirs.
+                // The posting results from another principal's order or transfer, so hide its origin.
                 entry.principal_id = 0;
                 entry.command_id.clear();
             }
-            // With whom one has traded is nobody's to know.
+            // Counterparties are confidential unless the caller may read their accounts.
             entry.counterparty_ids.retain(|id| reads(caller, *id));
         }
         Ok(it)
@@ -96,13 +95,13 @@ in_part! {
     } }
     GetTransferResponse { |it, caller| {
         let transfer = it.transfer.clone().unwrap_or_default();
-        // Of one that was refused there is nothing but that.
+        // The response for a rejected transfer contains only the rejection.
         let is_shown = it.transfer.is_none() || reads(caller, transfer.debit_account_id) || reads(caller, transfer.credit_account_id);
         let gone = || Refusal::NotFound { what: "transfer", key: hex(&it.transfer_id) };
         if is_shown { Ok(it) } else { Err(gone()) }
     } }
     GetCommandResultResponse { |mut it, caller| {
-        // Whoever knows an id that somebody else has made learns nothing by it.
+        // Knowing another principal's command id must not reveal anything.
         let id = it.result.as_ref().map(|result| hex(&result.id)).unwrap_or_default();
         if it.principal_id == 0 || PrincipalId(it.principal_id) != caller.id() {
             return Err(Refusal::NotFound { what: "command", key: id });
@@ -172,7 +171,7 @@ fn reads(caller: &Caller, account: u64) -> bool {
     caller.reads(AccountId(account))
 }
 
-/// Whether somebody is the caller, or acts for an account as the caller does.
+/// Returns whether `principal` is the caller, or has the trader role on `account`.
 fn is_of(caller: &Caller, principal: u32, account: u64) -> bool {
     let principal = PrincipalId(principal);
     let right = Right { role: Role::Trader, over: Over::Account(AccountId(account)) };
@@ -190,7 +189,7 @@ fn hide_owner(order: &mut pb::BookOrder, caller: &Caller) {
     }
 }
 
-/// Leaves of a trade's sides what the caller may read: of the other one not even the order, which would be known again.
+/// Hides each side of a trade that the caller may not read. The order id is hidden too, because it would link trades.
 fn hide_others(trade: &mut pb::Trade, caller: &Caller) {
     if !reads(caller, trade.maker_account_id) {
         (trade.maker_account_id, trade.maker_order_id, trade.maker_fee, trade.maker_open) = (0, 0, 0, 0);
@@ -200,21 +199,21 @@ fn hide_others(trade: &mut pb::Trade, caller: &Caller) {
     }
 }
 
-/// Leaves of a record what the caller may read. Returns whether there is anything.
+/// Removes what the caller may not read from a record. Returns whether anything remains.
 fn show_record(record: &mut pb::Record, caller: &Caller) -> bool {
     let by = record.principal_id;
     let is_own = by != 0 && PrincipalId(by) == caller.id();
     record.events.retain_mut(|event| show_event(event, is_own, caller));
     let mut postings = record.events.iter().flat_map(|event| &event.postings);
     if !is_own && !postings.any(|posting| is_of(caller, by, posting.account_id)) {
-        // Another's command, of which this is a consequence.
+        // The visible events result from another principal's command, so hide its origin.
         record.command_id.clear();
         record.principal_id = 0;
     }
     !record.events.is_empty()
 }
 
-/// Leaves of an event what the caller may read. Returns whether there is anything.
+/// Removes what the caller may not read from an event. Returns whether anything remains.
 fn show_event(event: &mut pb::Event, is_own: bool, caller: &Caller) -> bool {
     use pb::event::Body;
     event.postings.retain(|posting| reads(caller, posting.account_id));
@@ -222,7 +221,7 @@ fn show_event(event: &mut pb::Event, is_own: bool, caller: &Caller) -> bool {
     let has_postings = !event.postings.is_empty();
     match event.body.as_mut() {
         None => has_postings,
-        // What was refused says neither of whom nor what.
+        // A rejection event names no account or other subject, so only the command's sender sees it.
         Some(Body::Rejected(_) | Body::RightMissing(_)) => is_own,
         Some(Body::AssetCreated(_) | Body::MarketPhaseSet(_) | Body::FeatureLevelRaised(_)) => true,
         Some(Body::MarketCreated(_) | Body::MarketScheduleSet(_) | Body::PriceBandsSet(_)) => true,
@@ -254,7 +253,8 @@ fn show_event(event: &mut pb::Event, is_own: bool, caller: &Caller) -> bool {
         Some(Body::CalendarSet(it)) => plant(it.plant_id),
         Some(Body::StockPolicySet(it)) => plant(it.plant_id),
         Some(Body::WorkCentreSet(it)) => plant(it.plant_id),
-        // Which plant these are of the event does not say. Its stock is read by the plant, its history by who may read all.
+        // These events do not name their plant. A plant's readers can query its stock, but the full history requires
+        // permission to read everything.
         Some(Body::StockMoved(_) | Body::LotsMoved(_)) => has_postings,
         Some(Body::WorkOrderCreated(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),
         Some(Body::WorkOrderReleased(it)) => it.work_order.as_ref().is_some_and(|it| plant(it.plant_id)),

@@ -1,4 +1,4 @@
-//! The access service: for whom the node takes a caller, and who may do what.
+//! `AccessService`: reports the caller's identity, and lists the principals and the audit trail.
 
 use tonic::{Request, Response, Status};
 
@@ -20,7 +20,7 @@ pub struct Access {
 }
 
 impl Access {
-    /// The principals of this state, and what this history says of them.
+    /// Creates the service. It reads principals from `reads` and the audit trail from `history`.
     #[must_use]
     pub const fn new(reads: Reads, history: History) -> Self {
         Self { reads, history }

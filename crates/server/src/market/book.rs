@@ -1,5 +1,5 @@
-//! A market's book as a projection of the journal: a snapshot at a sequence, and what each record
-//! behind it changes. No I/O; the streams feed it.
+//! A market's book as a projection of the journal: a snapshot at a sequence, updated by each later record. This module
+//! does no I/O; the streams feed it.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -12,39 +12,39 @@ use counterfoil_core::types::{AccountId, MarketId, OrderId, Phase, Price, Quanti
 /// A resting order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Resting {
-    /// Whose.
+    /// The owning account.
     pub account: AccountId,
-    /// Which way.
+    /// The order side.
     pub side: Side,
-    /// Its limit.
+    /// The limit price.
     pub price: Price,
-    /// What is open, as far as it is shown.
+    /// The displayed open quantity.
     pub open: Quantity,
-    /// What is open besides.
+    /// The hidden open quantity.
     hidden: Quantity,
-    /// Its place among the orders at its price: the event that put it at the end of the queue.
+    /// The time priority at the order's price: the event that moved it to the back of the queue.
     pub priority: Sequence,
 }
 
-/// An order as it is after a record.
+/// The state of an order after a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct OrderChange {
-    /// Which.
+    /// The order id.
     pub order: OrderId,
-    /// Its terms now; gone when nothing is open.
+    /// The order's new state. An open quantity of zero means that it has left the book.
     pub now: Resting,
-    /// It went to the end of its price's queue.
+    /// The order moved to the back of the queue at its price.
     pub requeued: bool,
 }
 
-/// What a record changed in the book.
+/// The changes that one record made to the book.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BookChange {
     /// The record's last event.
     pub sequence: Sequence,
-    /// The orders that changed, each once, in the order in which they began to.
+    /// The changed orders, each listed once. Newly queued orders come last, in queue order.
     pub orders: Vec<OrderChange>,
-    /// The levels that changed, as they are now; one of quantity zero is gone.
+    /// The new state of each changed level. A quantity of zero means that the level was removed.
     pub levels: Vec<(Side, BookLevel)>,
     /// The price of the last trade, if there was one.
     pub last_price: Option<Price>,
@@ -52,7 +52,7 @@ pub struct BookChange {
     pub phase: Option<Phase>,
 }
 
-/// A level as the projection keeps it.
+/// The totals of one price level.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct Level {
     quantity: u64,
@@ -66,24 +66,24 @@ pub struct BookProjection {
     orders: HashMap<OrderId, Resting>,
     bids: BTreeMap<Price, Level>,
     asks: BTreeMap<Price, Level>,
-    /// What the record at hand has touched, in the order in which it began to.
+    /// The orders that the current record has touched, in order of first change.
     touched: Vec<Touched>,
-    /// Where in `touched` an order stands. A record may touch as many as a mass cancel ends.
+    /// Each order's index in `touched`. A mass cancel can touch too many orders for a linear search.
     touched_at: HashMap<OrderId, usize>,
 }
 
-/// An order that the record at hand has touched.
+/// An order that the current record has touched.
 #[derive(Debug, Clone, Copy)]
 struct Touched {
     order: OrderId,
-    /// What it was before the record; nothing when it was not in the book.
+    /// The order's state before the record, or `None` if it was not in the book.
     before: Option<Resting>,
-    /// It was queued anew.
+    /// The order was requeued.
     requeued: bool,
 }
 
 impl BookProjection {
-    /// The book that a snapshot shows.
+    /// Builds the book from a snapshot of its orders.
     #[must_use]
     pub fn new(market: MarketId, orders: impl IntoIterator<Item = (OrderId, Resting)>) -> Self {
         let mut book = Self {
@@ -103,7 +103,7 @@ impl BookProjection {
         book
     }
 
-    /// The orders of a side in the order in which they would trade.
+    /// Returns the orders of one side in matching priority.
     #[must_use]
     pub fn queue(&self, side: Side) -> Vec<(OrderId, Resting)> {
         let of_side = self.orders.iter().filter(|(_, resting)| resting.side == side);
@@ -115,7 +115,7 @@ impl BookProjection {
         queue
     }
 
-    /// The levels of a side, best first.
+    /// Returns the levels of one side, best first.
     pub fn levels(&self, side: Side) -> Box<dyn Iterator<Item = BookLevel> + '_> {
         let read = |(price, level): (&Price, &Level)| BookLevel {
             price: *price,
@@ -128,9 +128,9 @@ impl BookProjection {
         }
     }
 
-    /// Takes the next record in; what it changed, or nothing when it is not about this book. Events say what
-    /// an order is after them, so that a record may be taken in that some of the orders have behind them
-    /// already, if all that follow are taken in too.
+    /// Applies the next record and returns its changes, or `None` if it does not affect this book. Events carry an
+    /// order's resulting state, so it is safe to apply a record that some orders already reflect, provided that all
+    /// later records are applied too.
     pub fn take(&mut self, record: RecordView<'_>) -> Option<BookChange> {
         let mut last_price = None;
         let mut phase = None;
@@ -141,7 +141,7 @@ impl BookProjection {
                     let before = self.orders.insert(order.id, Resting::of(&order));
                     self.touch(order.id, before);
                 }
-                // It waits, and nobody is to see it.
+                // The order is waiting for its trigger and must stay hidden.
                 EventBody::OrderTermsSet(set) if set.market == self.market && OrderTerms::of(&set.terms).waits() => {
                     self.set_open(set.order, Quantity(0));
                 }
@@ -150,7 +150,7 @@ impl BookProjection {
                     let resting = Resting { account, side, price, open, hidden: Quantity(0), priority: sequence };
                     let before = self.orders.insert(order, resting);
                     self.touch(order, before);
-                    // By its stop leg it leaves the place that it had.
+                    // Triggering the stop leg of a resting order loses its queue position.
                     if before.is_some() {
                         self.queue_anew(order, sequence);
                     }
@@ -184,7 +184,7 @@ impl BookProjection {
         self.settle(record.last_sequence(), last_price, phase)
     }
 
-    /// Puts an order behind the others of its price.
+    /// Moves an order to the back of the queue at its price.
     fn queue_anew(&mut self, order: OrderId, sequence: Sequence) {
         let Some(resting) = self.orders.get_mut(&order) else { return };
         resting.priority = sequence;
@@ -193,7 +193,7 @@ impl BookProjection {
         }
     }
 
-    /// Notes what is open of an order in all. What it does not show is told apart.
+    /// Updates an order from its total open quantity. The hidden quantity is tracked separately.
     fn set_open(&mut self, id: OrderId, open: Quantity) {
         let Some(resting) = self.orders.get_mut(&id) else { return };
         let before = *resting;
@@ -201,7 +201,7 @@ impl BookProjection {
         self.touch(id, Some(before));
     }
 
-    /// Notes what an order was, unless the record at hand has touched it before.
+    /// Saves an order's previous state the first time that the current record touches it.
     fn touch(&mut self, order: OrderId, before: Option<Resting>) {
         self.touched_at.entry(order).or_insert_with(|| {
             self.touched.push(Touched { order, before, requeued: false });
@@ -209,11 +209,11 @@ impl BookProjection {
         });
     }
 
-    /// Turns what was touched into changes of orders and levels.
+    /// Converts the touched orders into order changes and level changes.
     fn settle(&mut self, sequence: Sequence, last_price: Option<Price>, phase: Option<Phase>) -> Option<BookChange> {
         let mut orders = Vec::with_capacity(self.touched.len());
         let mut levels = BTreeSet::new();
-        // A map keeps its size when it is cleared, and clearing a large one for every small record is slow.
+        // Drop the map instead of clearing it: it would keep its capacity, and clearing a large map per record is slow.
         drop(std::mem::take(&mut self.touched_at));
         for Touched { order: id, before, requeued } in std::mem::take(&mut self.touched) {
             let Some(now) = self.orders.get(&id).copied() else { continue };
@@ -232,7 +232,7 @@ impl BookProjection {
                 orders.push((queued, OrderChange { order: id, now, requeued }));
             }
         }
-        // Of those that went behind others at one price, the last one stands last.
+        // List newly queued orders by priority, so that clients append them in queue order.
         orders.sort_by_key(|(queued, _)| *queued);
         let orders: Vec<OrderChange> = orders.into_iter().map(|(_, change)| change).collect();
         if orders.is_empty() && last_price.is_none() && phase.is_none() {
@@ -277,7 +277,7 @@ impl BookProjection {
 }
 
 impl Resting {
-    /// An open order of the book.
+    /// Converts an open order of the ledger's book.
     #[must_use]
     pub fn of(order: &Order) -> Self {
         let price = order.limit().unwrap_or_default();
@@ -299,7 +299,7 @@ mod tests {
     use counterfoil_core::fixture::{ANN, BOB, BOLT_USD, Exchange};
     use counterfoil_core::types::{CancelReason, LogIndex, SelfTradePrevention, Stamp, Term, TimeInForce, Timestamp};
 
-    /// A book as a client keeps it from the snapshot and the changes alone.
+    /// A book as a client maintains it, from only the snapshot and the changes.
     #[derive(Debug, Default, PartialEq, Eq)]
     struct ClientBook(BTreeMap<(u8, Price), Vec<(OrderId, Quantity)>>);
 
@@ -356,7 +356,7 @@ mod tests {
         )
     }
 
-    /// What can happen to a book; `nth` picks one of the open orders.
+    /// Generates a command that may change the book, and an index that selects an open order for it.
     fn step() -> impl Strategy<Value = (Body, usize)> {
         let owner = || prop_oneof![Just(ANN), Just(BOB)];
         let order = OrderRef::OrderId(OrderId(0));
@@ -374,7 +374,7 @@ mod tests {
         (body, any::<prop::sample::Index>()).prop_map(|(body, nth)| (body, nth.index(1_000)))
     }
 
-    /// Aims a command at one of the open orders.
+    /// Points a replace or cancel command at one of the open orders.
     fn aim(ledger: &Ledger, body: Body, nth: usize) -> Body {
         let open: Vec<(OrderId, AccountId)> =
             ledger.market_orders(BOLT_USD).map(|order| (order.id, order.account)).collect();
@@ -388,7 +388,7 @@ mod tests {
     }
 
     fn levels_of(ledger: &Ledger, side: Side) -> Vec<BookLevel> {
-        ledger.book(BOLT_USD).expect("the market").levels(side).collect()
+        ledger.book(BOLT_USD).expect("the market exists").levels(side).collect()
     }
 
     proptest! {
@@ -453,14 +453,14 @@ mod tests {
             let mut book = BookProjection::new(BOLT_USD, orders);
             records.iter().for_each(|record| drop(book.take(record.view())));
             for side in [Side::Buy, Side::Sell] {
-                let live = exchange.ledger.book(BOLT_USD).expect("the market").orders(side);
+                let live = exchange.ledger.book(BOLT_USD).expect("the market exists").orders(side);
                 prop_assert_eq!(book.queue(side), live.map(|order| (order.id, Resting::of(order))).collect::<Vec<_>>());
                 prop_assert_eq!(&book.levels(side).collect::<Vec<_>>(), &levels_of(&exchange.ledger, side));
             }
         }
     }
 
-    /// One record can end as many orders as an account has. Looking for each among all would take hours.
+    /// One record can end all of an account's orders. A linear search for each of them would take hours.
     #[test]
     fn a_mass_cancel_of_very_many_orders_is_taken_in_at_once() {
         const ORDERS: u64 = 300_000;
@@ -481,11 +481,11 @@ mod tests {
         let stamp = Stamp { term: Term(1), index: LogIndex(1), time: Timestamp(1) };
         let sequence = Sequence(ORDERS + 1);
         let record = Record { sequence, stamp, origin: None, events: events.collect(), postings: Vec::new() };
-        let change = book.take(record.view()).expect("it changes the book");
+        let change = book.take(record.view()).expect("the record changes the book");
         assert_eq!((change.orders.len() as u64, change.levels.len() as u64), (ORDERS, ORDERS));
         assert!(book.levels(Side::Buy).next().is_none());
         for id in [1, ORDERS / 2, ORDERS] {
-            let (body, postings) = record.view().event(Sequence(ORDERS + id)).expect("it is in the record");
+            let (body, postings) = record.view().event(Sequence(ORDERS + id)).expect("the event is in the record");
             assert!(matches!(body, EventBody::OrderCancelled(it) if it.order == OrderId(id)) && postings.is_empty());
         }
         assert_eq!(record.view().event(Sequence(2 * ORDERS + 1)), None);

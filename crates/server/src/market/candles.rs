@@ -1,8 +1,8 @@
-//! What a market's trades came to, interval by interval.
+//! Candles: a market's trades aggregated by time interval.
 //!
-//! Candles are made a market's day at a time and by the minute; longer intervals are made of minutes. The store has the
-//! newest minutes ready, and older ones are made of the journal's trades. What was made is kept, so that a day that is asked
-//! for again costs its new minutes alone.
+//! One-minute candles are built for one market and day at a time, and merged into longer intervals. The store provides
+//! the newest minutes, and older ones are built from the journal's trades. Days are cached, so a repeated query only
+//! pays for the new minutes.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -21,38 +21,38 @@ const NANOSECONDS: u64 = 1_000_000_000;
 const MINUTE: u64 = 60;
 const DAY: u64 = 24 * 60 * MINUTE;
 
-/// Trades that are looked for in the index together.
+/// The number of trades fetched per index scan.
 const STEP_TRADES: usize = 1_000;
 
-/// How long candles are, in seconds.
+/// The length of a candle, in seconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Interval(u64);
 
 impl Interval {
-    /// A day.
+    /// One day.
     pub const DAY: Self = Self(DAY);
 
-    /// Checks an interval that was asked for; a minute when none was.
+    /// Validates a requested interval. The default is one minute.
     pub fn of(seconds: u32, field: &str) -> Result<Self, Invalid> {
         let seconds = if seconds == 0 { MINUTE } else { u64::from(seconds) };
         let is_whole = seconds.is_multiple_of(MINUTE) && DAY.is_multiple_of(seconds);
         let refusal =
-            || Invalid::new(field, Reason::OutOfRange, "must be whole minutes that divide a day, such as 3600");
+            || Invalid::new(field, Reason::OutOfRange, "must be whole minutes that divide a day evenly, such as 3600");
         if is_whole { Ok(Self(seconds)) } else { Err(refusal()) }
     }
 
-    /// When the interval began that a time lies in.
+    /// Returns the start of the interval that contains `time`.
     pub const fn begin_of(self, time: Timestamp) -> Timestamp {
         Timestamp(time.0 - time.0 % (self.0 * NANOSECONDS))
     }
 }
 
-/// When a candle begins, in seconds.
+/// Returns a candle's start time, in seconds.
 const fn begin(candle: &Candle) -> u64 {
     candle.time.0 / NANOSECONDS
 }
 
-/// The candle as clients see it.
+/// Converts a candle to its protobuf message.
 pub fn to_wire(candle: &Candle) -> pb::Candle {
     pb::Candle {
         time: candle.time.0,
@@ -67,14 +67,14 @@ pub fn to_wire(candle: &Candle) -> pb::Candle {
     }
 }
 
-/// Puts a candle behind others, or into the last one when both begin together.
+/// Appends a candle, or merges it into the last one if both have the same start time.
 fn append(candles: &mut Vec<Candle>, next: Candle) {
     if !candles.last_mut().is_some_and(|last| last.absorb(&next)) {
         candles.push(next);
     }
 }
 
-/// The same trades by longer intervals.
+/// Merges one-minute candles into a longer interval.
 fn merged<'a>(minutes: impl Iterator<Item = &'a Candle>, interval: Interval) -> Vec<Candle> {
     let mut candles = Vec::new();
     for minute in minutes {
@@ -83,16 +83,16 @@ fn merged<'a>(minutes: impl Iterator<Item = &'a Candle>, interval: Interval) -> 
     candles
 }
 
-/// The trades of one market and day, by the minute.
+/// The one-minute candles of one market and day.
 #[derive(Debug, Clone, Default)]
 struct Day {
     minutes: Vec<Candle>,
-    /// All events up to this one have been looked at. When the day has ended, there is no more to look at.
+    /// The last event scanned, or `ENDED` once the day is complete.
     through: Sequence,
 }
 
 impl Day {
-    /// Takes in complete candles, which reach up to the event `through`.
+    /// Appends complete candles that cover the events up to `through`.
     fn extend(&mut self, candles: Vec<Candle>, through: Sequence) {
         candles.into_iter().for_each(|candle| append(&mut self.minutes, candle));
         self.through = through;
@@ -101,13 +101,13 @@ impl Day {
 
 const ENDED: Sequence = Sequence(u64::MAX);
 
-/// Whose day it is, and which, counted from 1970.
+/// A market and a day number, counted from 1970-01-01.
 type DayKey = (MarketId, u64);
 
-/// The days that were asked for last.
+/// An LRU cache of days.
 #[derive(Debug, Default)]
 struct Kept {
-    /// Each with the number of the question that it answered last.
+    /// Each day with the number of the lookup that last used it.
     days: BTreeMap<DayKey, (u64, Arc<Day>)>,
     candles: usize,
     questions: u64,
@@ -121,7 +121,8 @@ impl Kept {
         Some(day.clone())
     }
 
-    /// Keeps a day, unless another reader came further; and lets those go that nobody has asked for lately.
+    /// Caches a day, unless another reader has cached more of it. Evicts the least recently used days if the cache is
+    /// full.
     fn put(&mut self, key: DayKey, day: &Arc<Day>) {
         let before = self.days.get(&key).map(|(_, known)| (known.through, known.minutes.len()));
         if before.is_some_and(|(through, _)| through > day.through) {
@@ -142,7 +143,7 @@ impl Kept {
 #[derive(Debug, Clone)]
 pub struct Candles {
     kept: Arc<Mutex<Kept>>,
-    /// Events of the journal that one question reads of a day.
+    /// The maximum number of journal events that one query reads per day.
     events_max: usize,
 }
 
@@ -152,19 +153,20 @@ impl Default for Candles {
     }
 }
 
-/// Which candles are asked for.
+/// A query for candles.
 #[derive(Debug, Clone, Copy)]
 pub struct Asked {
     market: MarketId,
     interval: Interval,
-    /// When the first one may begin, and when none may any more: multiples of the interval, in seconds.
+    /// The range of start times, `from..until`, in seconds. Both are multiples of the interval.
     from: u64,
     until: u64,
     last: Sequence,
 }
 
 impl Asked {
-    /// A market's candles that begin at `from` or later, and before `until`; of the trades up to the event `last` at least.
+    /// Creates a query for a market's candles that start in `from..until`, covering at least the trades up to event
+    /// `last`.
     pub fn new(
         market: MarketId,
         interval: Interval,
@@ -178,12 +180,12 @@ impl Asked {
 
 impl Candles {
     fn kept(&self) -> std::sync::MutexGuard<'_, Kept> {
-        // Whoever panicked while it held the days left them whole: each is replaced at once.
+        // Poisoning is harmless: each day is replaced in one step, so the cache stays consistent.
         self.kept.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A page of candles. It can be short, and still have a next one. The keys of its cursors are seconds: where the next page
-    /// begins, or before which it ends.
+    /// Returns a page of candles. A short page may still have a next page. Cursor keys are times in seconds: the start
+    /// of the next page, or its exclusive end when descending.
     pub fn page(&self, reading: &Reading, asked: Asked, page: &PageQuery) -> Result<(Vec<Candle>, String), ReadFault> {
         let mut left = asked;
         if let Some(after) = page.after {
@@ -193,7 +195,7 @@ impl Candles {
         let mut candles = Vec::new();
         while let Some(date) = next_date(reading, &left, page.descending)? {
             let (mut found, is_whole) = self.day(reading, &asked, date)?;
-            // Of a day that was read in part the last candle is not complete, and of those behind it nothing is known.
+            // If the day was only partly read, its last candle is incomplete and later candles are unknown.
             let cut = (!is_whole).then(|| found.pop().map_or(date * DAY, |candle| begin(&candle)));
             found.retain(|candle| (left.from..left.until).contains(&begin(candle)));
             if let Some(cut) = cut.filter(|cut| *cut < left.until) {
@@ -221,7 +223,7 @@ impl Candles {
         Ok((candles, String::new()))
     }
 
-    /// A day's candles as far as one question may read, and whether that is all of them.
+    /// Returns a day's candles, as far as one query may read, and whether they are complete.
     fn day(&self, reading: &Reading, asked: &Asked, date: u64) -> Result<(Vec<Candle>, bool), ReadFault> {
         let key = (asked.market, date);
         let known = self.kept().get(key);
@@ -253,7 +255,7 @@ impl Candles {
         Ok((merged(day.minutes.iter().chain(&growing), asked.interval), is_whole))
     }
 
-    /// Takes in the journal's trades that a day does not have yet, up to the event `last`. Answers whether these were all.
+    /// Adds the journal's trades up to event `last` to `day`. Returns `false` if it stopped early at the read limit.
     fn read_on(
         &self,
         reading: &Reading,
@@ -289,7 +291,7 @@ impl Candles {
     }
 }
 
-/// The next day with trades between `from` and `until`, from either end.
+/// Returns the first day with trades in `from..until`, or the last such day if `descending`.
 fn next_date(reading: &Reading, asked: &Asked, descending: bool) -> Result<Option<u64>, ReadFault> {
     if asked.from >= asked.until {
         return Ok(None);
@@ -325,17 +327,17 @@ mod tests {
 
     const MARKET: MarketId = MarketId(1);
 
-    /// An engine to which trades come at times of the test's choice.
+    /// An engine that executes trades at times chosen by the test.
     struct Trading {
         engine: Engine,
         index: u64,
-        /// Of each trade: its second, price, quantity and event.
+        /// Each trade's time in seconds, price, quantity and sequence.
         trades: Vec<(u64, u64, u64, Sequence)>,
     }
 
     impl Trading {
         fn new(folder: &std::path::Path) -> Self {
-            let (mut engine, _) = Engine::open(folder, EngineOptions::default()).expect("a new store");
+            let (mut engine, _) = Engine::open(folder, EngineOptions::default()).expect("open a new store");
             for index in 0..2 {
                 let entry = Workload(1).entry(index);
                 engine.apply(entry.position, entry.payload()).expect("applied");
@@ -343,7 +345,7 @@ mod tests {
             Self { engine, index: 1, trades: Vec::new() }
         }
 
-        /// Two orders that meet.
+        /// Applies two orders that match each other.
         fn trade(&mut self, seconds: u64, price: u64, quantity: u64) {
             self.index += 1;
             let position = Position { term: Term(1), index: LogIndex(self.index) };
@@ -360,7 +362,7 @@ mod tests {
             self.trades.extend(traded.map(|(at, _)| (seconds, price, quantity, at)));
         }
 
-        /// What the trades come to, counted in another way.
+        /// Computes the expected candles independently of the code under test.
         fn expected(&self, interval: u64, from: u64, until: u64) -> Vec<pb::Candle> {
             let mut by_interval = BTreeMap::<u64, Vec<_>>::new();
             for trade in &self.trades {
@@ -381,7 +383,7 @@ mod tests {
         }
     }
 
-    /// All pages, one behind the other. The second is of another node, which has read nothing yet.
+    /// Reads and concatenates all pages. The second page comes from an empty cache, as if from another node.
     fn all(candles: &Candles, reading: &Reading, asked: Asked, size: u32, descending: bool) -> Vec<pb::Candle> {
         let (mut all, mut token, mut pages) = (Vec::new(), String::new(), 0);
         let other = Candles { kept: Arc::default(), ..*candles };
@@ -389,7 +391,7 @@ mod tests {
             pages += 1;
             let candles = if pages == 2 { &other } else { candles };
             let page = pb::Page { size, token, descending };
-            let page = PageQuery::of(Some(&page), "candles", &[]).expect("a page");
+            let page = PageQuery::of(Some(&page), "candles", &[]).expect("valid page");
             let (found, next) = candles.page(reading, asked, &page).expect("read");
             assert!(found.len() <= size as usize);
             all.extend(found.iter().map(to_wire));
@@ -402,7 +404,7 @@ mod tests {
 
     #[tokio::test]
     async fn candles_are_what_the_trades_come_to() {
-        // Of the journal alone, of both, and of the store's recent ones alone.
+        // Cover candles from the journal only, from both sources, and from the store's recent candles only.
         for recent in [0, 1, 4, 25, 1_000] {
             compare_with_the_trades(recent, LIST_EVENTS_MAX).await;
             compare_with_the_trades(recent, 10).await;
@@ -410,7 +412,7 @@ mod tests {
     }
 
     async fn compare_with_the_trades(recent: usize, events_max: usize) {
-        let folder = tempfile::tempdir().expect("a folder");
+        let folder = tempfile::tempdir().expect("create a temporary directory");
         let mut trading = Trading::new(folder.path());
         trading.engine.readers().candles.keep(recent);
         let history = History::new(trading.engine.readers(), 1, FaultCell::default());
@@ -418,7 +420,7 @@ mod tests {
         let (mut random, mut seconds) = (Rng::new(7), 20_000 * DAY + 7 * MINUTE);
         for round in 0..40 {
             for _ in 0..10 {
-                // Some trades come at once, and now and then there is none for days.
+                // Some trades are simultaneous, and some are separated by long gaps.
                 seconds += [0, 1, 20, 90, 4_000, 30_000][random.below(6) as usize] * (1 + random.below(2));
                 trading.trade(seconds, 90 + random.below(20), 1 + random.below(5));
             }

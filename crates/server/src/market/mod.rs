@@ -1,7 +1,8 @@
-//! Market data: a book as a snapshot, then every change of it; trades, and what they came to.
+//! `MarketDataService`: books, trades, statistics and candles.
 //!
-//! A stream is a snapshot of the live state at some sequence and a projection of the journal behind
-//! it, so that it has no gap and every node serves it alike.
+//! A book stream is a snapshot of the live state at some sequence, followed by a projection of the journal after that
+//! sequence. It therefore has no gaps, and every node serves the same data. `book` is the projection, `streams` serves
+//! books and trades, `candles` aggregates trades, and `statistics` serves candles and daily statistics.
 
 mod book;
 mod candles;
@@ -37,7 +38,7 @@ pub struct MarketData {
 }
 
 impl MarketData {
-    /// Market data of this state and its history.
+    /// Creates the service on top of the live state and the history.
     #[must_use]
     pub fn new(reads: Reads, history: History, config: Arc<ServerConfig>) -> Self {
         Self { reads, history, candles: Candles::default(), config }
@@ -62,7 +63,7 @@ impl MarketData {
     }
 }
 
-/// The first levels of each side.
+/// Returns the best `depth` levels of each side.
 fn book_by_price(ledger: &Ledger, market: MarketId, depth: usize) -> Option<pb::GetBookResponse> {
     let book = ledger.book(market)?;
     let Market { last_price, phase, .. } = *ledger.market(market)?;
@@ -77,7 +78,7 @@ fn book_by_price(ledger: &Ledger, market: MarketId, depth: usize) -> Option<pb::
     })
 }
 
-/// The first orders of each side.
+/// Returns the best `limit` orders of each side.
 fn book_by_order(ledger: &Ledger, market: MarketId, limit: usize) -> Option<pb::GetOrderBookResponse> {
     let book: BookView<'_> = ledger.book(market)?;
     let orders = |side| book.orders(side).take(limit).map(state::book_order).collect();

@@ -1,6 +1,6 @@
-//! What a market's trades came to, asked for or as it changes: the statistics of the day, and candles.
+//! Queries and streams for a market's daily statistics and candles.
 //!
-//! These streams tell the newest alone. Who reads them wants to know what is, and of many changes in a moment the last.
+//! These streams are conflated: of several changes in quick succession, only the latest value is sent.
 
 use futures::stream::try_unfold;
 use tokio::sync::watch;
@@ -24,7 +24,7 @@ use counterfoil_replication::Published;
 use counterfoil_store::candles::Candle;
 use counterfoil_store::index::{Direction, HistoryKey};
 
-/// What only the live state tells of a market, and the ledger's time.
+/// Returns the statistics that come from the live state, and the ledger's time.
 fn live(ledger: &Ledger, market: MarketId) -> Option<(pb::MarketStatistics, Timestamp)> {
     let (known, book) = (ledger.market(market)?, ledger.book(market)?);
     let best = |side| book.levels(side).next().map(level);
@@ -52,7 +52,7 @@ fn live(ledger: &Ledger, market: MarketId) -> Option<(pb::MarketStatistics, Time
     Some((statistics, ledger.time()))
 }
 
-/// The price of the last trade before a time; zero when there was none.
+/// Returns the price of the last trade before `time`, or zero if there is none.
 fn close_before(reading: &Reading, market: MarketId, time: Timestamp, last: Sequence) -> Result<u64, ReadFault> {
     let before = reading.last_before(time, last)?;
     let trades = reading.index().scan(HistoryKey::TradesIn(market), before, Direction::Backward, 1)?;
@@ -63,10 +63,10 @@ fn close_before(reading: &Reading, market: MarketId, time: Timestamp, last: Sequ
     }
 }
 
-/// When there is something to tell: the ledger has gone on, and the last message is not a moment ago.
+/// Throttles a conflated stream: an update is due when there are new events and `NEWS_INTERVAL` has passed.
 struct News {
     published: watch::Receiver<Published>,
-    /// What was looked at last.
+    /// The last event already examined.
     through: Sequence,
     looked: Option<Instant>,
 }
@@ -99,21 +99,21 @@ impl MarketData {
         let (today, last) = (Interval::DAY.begin_of(now), seen.sequence);
         let previous_close = self.history.read(move |reading| close_before(reading, market, today, last)).await?;
         let asked = Asked::new(market, Interval::DAY, (today, None), last);
-        // Many trades from before the node began take several steps when they are asked for first.
+        // The first query may take several steps if the day has many trades from before the node started.
         let day = loop {
             let (day, is_whole) = self.candles_from(asked).await?;
             if is_whole {
                 break day;
             }
         };
-        // The day may have trades that came since the look, and the last price is that of its last.
+        // The candle may include trades that are newer than the state read above. Its close is then the last price.
         let last_price = day.first().filter(|day| day.last > last).map_or(statistics.last_price, |day| day.close.0);
         let day = day.first().map(to_wire);
         let value = pb::MarketStatistics { day, previous_close, last_price, ..statistics };
         Ok(Seen { value, sequence: seen.sequence, position: seen.position })
     }
 
-    /// The first candles of those asked for, and whether these are all.
+    /// Returns the first page of the requested candles, and whether it is the only page.
     async fn candles_from(&self, asked: Asked) -> Result<(Vec<Candle>, bool), Refusal> {
         let (candles, page) = (self.candles.clone(), PageQuery::largest("candles"));
         let (found, next) = self.history.read(move |reading| candles.page(reading, asked, &page)).await?;
@@ -192,7 +192,7 @@ impl MarketData {
                 let last = data.reads.last();
                 let (mut candles, is_whole) =
                     data.candles_from(Asked::new(market, interval, (from, None), last)).await?;
-                // The one that was told last is there again.
+                // The query returns the last sent candle again. Skip it if it is unchanged.
                 if candles.first() == told.as_ref() {
                     candles.drain(..candles.len().min(1));
                 }

@@ -1,4 +1,4 @@
-//! The streams of a market: its book by price and by order, and its trades.
+//! The streams of a market: its book by price level, its book by order, and its trades.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -23,12 +23,12 @@ use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::{event, request, state};
 use counterfoil_proto::v1 as pb;
 
-/// What one look at the live state takes of a market for a snapshot.
+/// The part of a book snapshot that one read of the live state returns.
 struct Look {
     orders: Vec<(OrderId, Resting)>,
     last_price: Option<Price>,
     phase: i32,
-    /// The places for orders that are to be gone through still.
+    /// The order slots that remain to be scanned.
     left: Range<u32>,
 }
 
@@ -41,18 +41,18 @@ struct Snapshot {
     position: pb::Position,
 }
 
-/// A book that follows the journal.
+/// A book that is updated from the journal.
 struct BookFeed {
     feed: Feed,
     book: BookProjection,
     ready: VecDeque<BookChange>,
-    /// The sequence of what was handed out last.
+    /// The sequence of the last snapshot or change sent.
     previous: Sequence,
     resume: Resume,
 }
 
 impl BookFeed {
-    /// The next change, and the sequence of the one before.
+    /// Returns the next change and the sequence of the previous one.
     async fn next(&mut self) -> Result<(BookChange, Sequence), Refusal> {
         loop {
             if let Some(change) = self.ready.pop_front() {
@@ -67,8 +67,8 @@ impl BookFeed {
     }
 }
 
-/// A part of a market's orders: all of them at once when they are few, otherwise those in the next places,
-/// so that nothing is held up for long.
+/// Reads a market's orders: all of them if there are few, or otherwise those in the next range of slots, so that the
+/// apply thread is not blocked for long.
 fn look(ledger: &Ledger, market: MarketId, left: Option<Range<u32>>) -> Option<Look> {
     let book = ledger.book(market)?;
     let known = ledger.market(market)?;
@@ -77,7 +77,7 @@ fn look(ledger: &Ledger, market: MarketId, left: Option<Range<u32>>) -> Option<L
     let (orders, left) = match left {
         None if few => (ledger.market_orders(market).map(taken).collect(), 0..0),
         left => {
-            // Places are added at the end alone: what is entered into them comes by the journal.
+            // New slots are only appended, and orders placed in them arrive through the journal.
             let Range { start, end } = left.unwrap_or(0..ledger.order_places());
             let next = start.saturating_add(LOOK_ORDERS_MAX as u32).min(end);
             (ledger.market_orders_in(market, start..next).map(taken).collect(), next..end)
@@ -87,16 +87,16 @@ fn look(ledger: &Ledger, market: MarketId, left: Option<Range<u32>>) -> Option<L
 }
 
 impl MarketData {
-    /// A snapshot of the book and what follows it.
+    /// Returns a snapshot of the book and a feed of later changes.
     ///
-    /// A large book is taken in several looks, between which it goes on. An order is as it was at the look
-    /// that met it; the records since the first look lead all of them to one point.
+    /// A large book is read in several steps and can change between them. Each order is captured as of the step that
+    /// read it. Replaying the records since the first step brings all orders to the same sequence.
     async fn follow(&self, market: MarketId) -> Result<(Snapshot, BookFeed), Refusal> {
         let mut orders = Vec::new();
         let mut left = None;
         let mut first: Option<Sequence> = None;
         let last: Seen<Look> = loop {
-            // Stale is enough: the stream catches up by itself.
+            // A stale read is enough, because the stream catches up from the journal.
             let seen = self.reads.look(Consistency::Stale, move |ledger| look(ledger, market, left)).await?;
             let mut value = seen.value.ok_or_else(|| no_market(market))?;
             first.get_or_insert(seen.sequence);
@@ -172,7 +172,7 @@ impl MarketData {
         Ok(admitted.answer(answers).with_patience(self.config.slow_reader_timeout, resume))
     }
 
-    /// Refuses a market that there is not, before a stream begins.
+    /// Checks that the market exists before a stream starts.
     pub(super) async fn check_known(&self, market: MarketId) -> Result<(), Refusal> {
         let exists = self.reads.look(Consistency::Stale, move |ledger| ledger.market(market).is_some()).await?;
         if exists.value { Ok(()) } else { Err(no_market(market)) }
@@ -204,7 +204,7 @@ impl MarketData {
     }
 }
 
-/// The parts of the snapshot, then those of every change.
+/// Yields the parts of the snapshot, then the parts of each change.
 fn updates<U: Send + 'static>(
     first: Vec<U>,
     feed: BookFeed,
@@ -232,8 +232,7 @@ fn answers<U, T>(
     updates.map(move |update| update.map(&answer).map_err(Status::from))
 }
 
-/// Bids and asks in as many messages as it takes for none to hold too many; each but the last says that
-/// another one continues it.
+/// Splits bids and asks into messages within the item limit. Every message but the last has `continues` set.
 fn in_parts<T, U>(bids: Vec<T>, asks: Vec<T>, make: impl Fn(Vec<T>, Vec<T>, bool) -> U) -> Vec<U> {
     let (mut bids, mut asks) = (bids.into_iter(), asks.into_iter());
     let mut parts = Vec::with_capacity(1);
@@ -248,7 +247,7 @@ fn in_parts<T, U>(bids: Vec<T>, asks: Vec<T>, make: impl Fn(Vec<T>, Vec<T>, bool
     }
 }
 
-/// What a change's part follows: the first one the change before, the others this one.
+/// Returns a part's `previous_sequence`: the previous change for the first part, and this change for the other parts.
 fn follows(part: usize, change: &BookChange, previous: Sequence) -> u64 {
     if part == 0 { previous.0 } else { change.sequence.0 }
 }
@@ -321,6 +320,6 @@ mod tests {
         assert_eq!(parts[0].0, [7, 8, 9]);
         assert_eq!(parts.into_iter().flat_map(|part| part.1).collect::<Vec<_>>(), asks);
         let nothing = in_parts(Vec::<u64>::new(), Vec::new(), |_, _, continues| continues);
-        assert_eq!(nothing, [false], "nothing is told by one message");
+        assert_eq!(nothing, [false], "an empty book is sent as one message");
     }
 }

@@ -1,8 +1,8 @@
-//! What a node counts while it serves: calls, and what became of commands.
+//! Counters for calls and command results.
 //!
-//! This is on the way of every command. So a count is one addition to a number that stands in its place from the start: no
-//! lock, no search, no allocation. A batch adds once for each run of commands of one kind with one result. Nothing is
-//! computed before somebody looks ([`RequestCounters::calls`] and the other reads).
+//! These are on the hot path of every command, so counting is one atomic addition to a preallocated slot, with no lock,
+//! lookup or allocation. A batch needs one addition per run of commands with the same kind and result. Nothing is
+//! computed until the counters are read ([`RequestCounters::calls`] and the other accessors).
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -16,27 +16,27 @@ use counterfoil_core::command::Body;
 use counterfoil_core::types::PrincipalId;
 use counterfoil_machine::Instant;
 
-/// The upper bounds of a histogram's buckets, in microseconds; one more bucket has what took longer.
+/// The upper bounds of the histogram buckets, in microseconds. A final bucket holds longer durations.
 pub const BOUNDS_US: [u64; 16] = [
     100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000, 2_000_000,
     5_000_000, 10_000_000,
 ];
 
-/// The method of sessions.
+/// The RPC path of sessions.
 pub const SESSION: &str = "/counterfoil.v1.CommandService/Session";
 
-/// Principals whose commands are counted apart, by their numbers; those of the others are counted together.
+/// Principals with an id below this have their own command counter. All others share one.
 const PRINCIPALS_MAX: usize = 1_000;
 
-/// The codes of gRPC, which are numbered from 0.
+/// The number of gRPC status codes, which start at 0.
 const CODES: usize = 17;
 
-/// What became of a command, by its place among the counts of its kind. A rejection stands at its number, which is never 0.
+/// Result indexes within the counters of one command kind. A rejection's index is its number, which is never 0.
 const ACCEPTED: usize = 0;
 const DUPLICATE: usize = u8::MAX as usize + 1;
 const RESULTS: usize = DUPLICATE + 1;
 
-/// One more than the largest tag of a command.
+/// One more than the largest command tag.
 const KINDS: usize = {
     let (mut place, mut largest) = (0, 0);
     while place < Body::VARIANTS.len() {
@@ -65,7 +65,7 @@ fn counts(length: usize) -> Box<[Count]> {
     std::iter::repeat_with(Count::default).take(length).collect()
 }
 
-/// How often something took how long.
+/// A latency histogram.
 #[derive(Debug, Default)]
 struct Histogram {
     buckets: [Count; BOUNDS_US.len() + 1],
@@ -73,7 +73,7 @@ struct Histogram {
 }
 
 impl Histogram {
-    /// Adds `times` that took as long.
+    /// Records `times` observations of the same duration.
     fn add(&self, took: Duration, times: u64) {
         let us = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
         self.buckets[BOUNDS_US.partition_point(|bound| *bound < us)].add(times);
@@ -85,17 +85,17 @@ impl Histogram {
     }
 }
 
-/// How often something took how long, at one moment.
+/// A snapshot of a latency histogram.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Times {
-    /// One for each of [`BOUNDS_US`], and one for what took longer.
+    /// One count for each of [`BOUNDS_US`], and one for longer durations.
     pub buckets: [u64; BOUNDS_US.len() + 1],
-    /// All of it together.
+    /// The sum of all durations.
     pub sum: Duration,
 }
 
 impl Times {
-    /// How often.
+    /// Returns the number of observations.
     #[must_use]
     pub fn count(&self) -> u64 {
         self.buckets.iter().sum()
@@ -106,7 +106,7 @@ impl Times {
 struct Method {
     codes: [Count; CODES],
     times: Histogram,
-    /// Streams that were opened, and those of them that ended.
+    /// The numbers of streams opened and closed.
     opened: Count,
     closed: Count,
 }
@@ -115,13 +115,13 @@ struct Method {
 struct Counts {
     /// In the order of [`RPCS`].
     methods: Box<[Method]>,
-    /// For each kind what became of its commands.
+    /// The result counters for each command kind.
     commands: Box<[Count]>,
     principals: Box<[Count]>,
     waits: Histogram,
 }
 
-/// The counts of one node. Cheap to clone.
+/// The request counters of one node. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct RequestCounters(Arc<Counts>);
 
@@ -142,7 +142,7 @@ impl Default for RequestCounters {
     }
 }
 
-/// A call that is counted when it ends: as cancelled where nobody waits for its answer any more.
+/// A guard that counts a call when dropped. A call that is dropped without a status counts as cancelled.
 #[derive(Debug)]
 pub struct CountedCall {
     tally: RequestCounters,
@@ -153,12 +153,12 @@ pub struct CountedCall {
 }
 
 impl CountedCall {
-    /// How it ended.
+    /// Counts the call with this status code.
     pub fn end(mut self, code: Code) {
         self.code = code;
     }
 
-    /// How long it takes says nothing.
+    /// Excludes the call from the latency histogram.
     pub fn without_time(&mut self) {
         self.is_timed = false;
     }
@@ -174,7 +174,7 @@ impl Drop for CountedCall {
     }
 }
 
-/// A stream that counts as open until it is dropped.
+/// A guard that counts a stream as open until it is dropped.
 #[derive(Debug)]
 pub struct CountedStream {
     tally: RequestCounters,
@@ -187,18 +187,18 @@ impl Drop for CountedStream {
     }
 }
 
-/// What became of a command.
+/// The result of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Became {
-    /// It was carried out.
+    /// The command was applied.
     Accepted,
-    /// The ledger refused it.
+    /// The ledger rejected the command.
     Rejected(Rejection),
-    /// It had been sent before, and got its first answer again.
+    /// The command was a retry and received its original result.
     Duplicate,
 }
 
-/// Counts the commands of one answer: those behind each other of which the same became with one addition.
+/// Counts the commands of one response, with one addition for each run of the same kind and result.
 #[derive(Debug)]
 pub struct Run<'a> {
     tally: &'a RequestCounters,
@@ -207,7 +207,7 @@ pub struct Run<'a> {
 }
 
 impl Run<'_> {
-    /// One command of the kind with this tag.
+    /// Counts one command whose kind has the tag `kind`.
     pub fn add(&mut self, kind: u8, result: Became) {
         let result = match result {
             Became::Accepted => ACCEPTED,
@@ -237,21 +237,22 @@ impl Drop for Run<'_> {
 }
 
 impl RequestCounters {
-    /// A call of the method at this place of [`RPCS`] begins. Of a stream it is counted whether it was opened.
+    /// Starts counting a call of the method at this index of [`RPCS`]. For a stream, only the attempt to open it is
+    /// counted.
     #[must_use]
     pub fn call(&self, method: usize) -> CountedCall {
         let is_timed = RPCS[method].2 == Kind::Call;
         CountedCall { tally: self.clone(), method, began: Instant::now(), code: Code::Cancelled, is_timed }
     }
 
-    /// A stream of this method is open.
+    /// Counts a stream of this method as open.
     #[must_use]
     pub fn stream(&self, method: usize) -> CountedStream {
         self.0.methods[method].opened.add(1);
         CountedStream { tally: self.clone(), method }
     }
 
-    /// The commands of an answer to somebody.
+    /// Starts counting the commands of one response to principal `by`.
     #[must_use]
     pub fn run(&self, by: PrincipalId, commands: usize) -> Run<'_> {
         if by != PrincipalId(0) {
@@ -260,12 +261,12 @@ impl RequestCounters {
         Run { tally: self, place: 0, length: 0 }
     }
 
-    /// Commands had their outcome after so long.
+    /// Records that `commands` commands waited `time` for their outcome.
     pub fn waited(&self, time: Duration, commands: usize) {
         self.0.waits.add(time, commands as u64);
     }
 
-    /// How calls ended, by method and code: those that there were.
+    /// Returns the non-zero call counts by method and status code.
     pub fn codes(&self) -> impl Iterator<Item = (&'static str, Code, u64)> {
         let methods = RPCS.iter().zip(&self.0.methods);
         methods.flat_map(|((path, ..), method)| {
@@ -274,23 +275,23 @@ impl RequestCounters {
         })
     }
 
-    /// How long calls took, by method: of those that were called.
+    /// Returns the latency histogram of each method that has been called.
     pub fn calls(&self) -> impl Iterator<Item = (&'static str, Times)> {
         let methods = RPCS.iter().zip(&self.0.methods);
         methods.map(|((path, ..), method)| (*path, method.times.read())).filter(|(_, times)| times.count() > 0)
     }
 
-    /// Streams that are open, by method: of those that were ever opened.
+    /// Returns the number of open streams for each method that has ever had one.
     pub fn streams(&self) -> impl Iterator<Item = (&'static str, u64)> {
         let methods = RPCS.iter().zip(&self.0.methods).filter(|(_, method)| method.opened.get() > 0);
-        // What ended is read first: so it is never more than what was opened.
+        // Read `closed` first, so that it never exceeds `opened`.
         methods.map(|((path, ..), method)| {
             let closed = method.closed.get();
             (*path, method.opened.get().saturating_sub(closed))
         })
     }
 
-    /// What became of commands, by the name of their kind: of those that there were.
+    /// Returns the non-zero command counts by kind name and result.
     pub fn commands(&self) -> impl Iterator<Item = (&'static str, Became, u64)> {
         Body::VARIANTS.iter().flat_map(|(tag, name)| {
             let counts = &self.0.commands[usize::from(*tag) * RESULTS..][..RESULTS];
@@ -306,14 +307,14 @@ impl RequestCounters {
         })
     }
 
-    /// Commands by who gave them: of those who gave any. `None` are all who have no count of their own.
+    /// Returns the non-zero command counts by principal. `None` represents all principals without their own counter.
     pub fn principals(&self) -> impl Iterator<Item = (Option<PrincipalId>, u64)> {
         let counts = (0..).zip(self.0.principals.iter().map(Count::get));
         let of = |number: u32| (number < PRINCIPALS_MAX as u32).then_some(PrincipalId(number));
         counts.filter(|(_, count)| *count > 0).map(move |(number, count)| (of(number), count))
     }
 
-    /// How long commands waited for their outcome.
+    /// Returns the histogram of how long commands waited for their outcome.
     #[must_use]
     pub fn waits(&self) -> Times {
         self.0.waits.read()
@@ -373,7 +374,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "it measures, which says something of an optimised build alone"]
+    #[ignore = "benchmark: meaningful only in an optimised build"]
     fn what_counting_costs() {
         const TIMES: u32 = 1_000_000;
         let tally = RequestCounters::default();
@@ -387,7 +388,7 @@ mod tests {
             run.add(20, if refused { Became::Rejected(Rejection::AccountFrozen) } else { Became::Accepted });
         }
         drop(run);
-        println!("a call: {call:?}, a million commands of one batch: {:?}", began.elapsed());
+        println!("per call: {call:?}, per batch of a million commands: {:?}", began.elapsed());
         assert_eq!(tally.commands().map(|(.., count)| count).sum::<u64>(), u64::from(TIMES));
     }
 }

@@ -1,6 +1,7 @@
-//! What the node measures, as Prometheus text under `/metrics`, and whether it lives and can serve, on a port of its own.
+//! The telemetry port: Prometheus metrics at `/metrics`, and the `/livez` and `/readyz` probes.
 //!
-//! Every figure is read when it is asked for, so that there is one place where each is kept.
+//! Each value is read from its source at scrape time, so no value is stored twice. [`counters`] counts calls and
+//! commands, `exposition` defines the metrics, and `page` encodes them as text.
 
 pub mod counters;
 mod exposition;
@@ -25,31 +26,31 @@ use counterfoil_net::tls::Credentials;
 use counterfoil_replication::Replica;
 use counterfoil_replication::backup::BackupManager;
 
-/// Connections served at the same time; more wait.
+/// The maximum number of concurrent connections. Further connections wait.
 const CONNECTIONS_MAX: usize = 8;
 
-/// How long one may stay.
+/// The maximum lifetime of a connection.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// How long accepting pauses after it failed, as it does when there are no more file descriptors.
+/// The backoff after a failed accept, for example when file descriptors are exhausted.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
-/// The media type of the figures.
+/// The media type of the metrics.
 const FIGURES: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
-/// The media type of everything else.
+/// The media type of all other responses.
 const TEXT: &str = "text/plain; charset=utf-8";
 
-/// What the figures are read from.
+/// The sources of the metrics.
 #[derive(Debug)]
 pub struct Sources {
-    /// This node's part in the cluster.
+    /// This node's replica.
     pub replica: Replica,
-    /// What it has to do.
+    /// The node's load.
     pub load: Load,
-    /// Who cares for the backups, where there is a target.
+    /// The backup manager, if a backup target is configured.
     pub keeper: Option<BackupManager>,
-    /// What it shows, where connections are secured.
+    /// The node's certificates, if TLS is enabled.
     pub certificates: Option<Credentials>,
 }
 
@@ -69,16 +70,16 @@ impl Sources {
 fn answer(method: &Method, path: &str, sources: &Sources) -> Response<Full<Bytes>> {
     let (status, kind, text) = match path {
         _ if method != Method::GET && method != Method::HEAD => {
-            (StatusCode::METHOD_NOT_ALLOWED, TEXT, "this is read by GET\n".to_owned())
+            (StatusCode::METHOD_NOT_ALLOWED, TEXT, "method not allowed: use GET or HEAD\n".to_owned())
         }
         "/metrics" => (StatusCode::OK, FIGURES, sources.figures()),
-        // Who answers lives: whatever keeps a node from its work for good ends the process.
+        // A node that responds is alive, because any unrecoverable fault ends the process.
         "/livez" => (StatusCode::OK, TEXT, "ok\n".to_owned()),
         "/readyz" => match sources.replica.unready() {
             None => (StatusCode::OK, TEXT, "ok\n".to_owned()),
             Some(why) => (StatusCode::SERVICE_UNAVAILABLE, TEXT, format!("{why}\n")),
         },
-        _ => (StatusCode::NOT_FOUND, TEXT, "here are /metrics, /livez and /readyz\n".to_owned()),
+        _ => (StatusCode::NOT_FOUND, TEXT, "not found: use /metrics, /livez or /readyz\n".to_owned()),
     };
     let mut response = Response::new(Full::from(text));
     *response.status_mut() = status;
@@ -89,7 +90,7 @@ fn answer(method: &Method, path: &str, sources: &Sources) -> Response<Full<Bytes
     response
 }
 
-/// Serves the figures of a node until it is dropped.
+/// Serves a node's metrics and probes until the future is dropped.
 pub async fn serve(listener: TcpListener, sources: Sources) {
     let accepted = futures::stream::unfold(listener, async |listener| Some((listener.accept().await, listener)));
     let serve_one = async |accepted: std::io::Result<(tokio::net::TcpStream, std::net::SocketAddr)>| {
@@ -100,7 +101,7 @@ pub async fn serve(listener: TcpListener, sources: Sources) {
         let connection = hyper::server::conn::http1::Builder::new()
             .keep_alive(false)
             .serve_connection(TokioIo::new(stream), service);
-        // A scraper that goes away, or stays too long, is no matter of ours.
+        // Disconnects and timeouts of a scraper are not errors of this node.
         let _ = timeout(CONNECTION_TIMEOUT, connection).await;
     };
     accepted.for_each_concurrent(CONNECTIONS_MAX, serve_one).await;

@@ -1,4 +1,4 @@
-//! Figures of one moment as Prometheus text.
+//! Encodes the metrics of one scrape as Prometheus text.
 
 use std::fmt;
 use std::time::Duration;
@@ -9,21 +9,21 @@ use prometheus_client::registry::{Registry, Unit};
 
 use crate::metrics::counters::{BOUNDS_US, Times};
 
-/// What one figure of several with one name is about.
+/// The labels that identify one series of a metric.
 pub type Labels = Vec<(&'static str, String)>;
 
-/// What a figure says.
+/// The value of a series.
 #[derive(Debug, Clone, Copy)]
 pub enum Value {
-    /// A whole number.
+    /// An integer.
     Whole(u64),
-    /// Any number.
+    /// A floating-point number.
     Real(f64),
-    /// How often something took how long.
+    /// A latency histogram.
     Times(Times),
 }
 
-/// Figures of one name.
+/// All series of one metric.
 #[derive(Debug)]
 struct Rows {
     kind: MetricType,
@@ -67,11 +67,11 @@ impl EncodeMetric for Rows {
     }
 }
 
-/// Collects figures of one moment.
+/// Collects the metrics of one scrape.
 pub struct Page(Registry);
 
 impl Page {
-    /// A page of figures whose names begin alike.
+    /// Creates a page whose metric names all start with `prefix`.
     pub fn new(prefix: &str) -> Self {
         Self(Registry::with_prefix(prefix))
     }
@@ -86,52 +86,52 @@ impl Page {
         self.0.register(name, help, rows);
     }
 
-    /// What goes up and down, for each label.
+    /// Adds a gauge with one series per label set.
     pub fn gauges(&mut self, name: &str, help: &str, rows: impl IntoIterator<Item = (Labels, Value)>) {
         self.rows(name, help, MetricType::Gauge, rows);
     }
 
-    /// What goes up and down.
+    /// Adds a gauge without labels.
     pub fn gauge(&mut self, name: &str, help: &str, value: u64) {
         self.gauges(name, help, [(vec![], Value::Whole(value))]);
     }
 
-    /// What only grows, for each label.
+    /// Adds a counter with one series per label set.
     pub fn counts(&mut self, name: &str, help: &str, rows: impl IntoIterator<Item = (Labels, u64)>) {
         let rows = rows.into_iter().map(|(labels, count)| (labels, Value::Whole(count)));
         self.rows(name, help, MetricType::Counter, rows);
     }
 
-    /// What only grows.
+    /// Adds a counter without labels.
     pub fn count(&mut self, name: &str, help: &str, value: u64) {
         self.counts(name, help, [(vec![], value)]);
     }
 
-    /// How long things took, for each label.
+    /// Adds a latency histogram with one series per label set.
     pub fn times(&mut self, name: &str, help: &str, rows: impl IntoIterator<Item = (Labels, Value)>) {
         self.rows(name, help, MetricType::Histogram, rows);
     }
 
-    /// A time.
+    /// Adds a gauge in seconds.
     pub fn seconds(&mut self, name: &str, help: &str, value: Duration) {
         self.gauges(&format!("{name}_seconds"), help, [(vec![], Value::Real(value.as_secs_f64()))]);
     }
 
-    /// A time that only grows.
+    /// Adds a counter in seconds.
     pub fn seconds_total(&mut self, name: &str, help: &str, value: Duration) {
         let row = (vec![], Value::Real(value.as_secs_f64()));
         self.rows(&format!("{name}_seconds"), help, MetricType::Counter, [row]);
     }
 
-    /// An amount of memory or disk.
+    /// Adds a gauge in bytes.
     pub fn bytes(&mut self, name: &str, help: &str, value: u64) {
         self.gauge(&format!("{name}_bytes"), help, value);
     }
 
-    /// The page.
+    /// Returns the encoded page.
     pub fn text(&self) -> String {
         let mut text = String::new();
-        // Writing into a string does not fail.
+        // Writing to a string cannot fail.
         let _ = prometheus_client::encoding::text::encode(&mut text, &self.0);
         text
     }

@@ -1,4 +1,4 @@
-//! Every figure is there, with its help; docs, alerts and the dashboard name what there is.
+//! Checks that every metric is exported, and that the manual, the alerts and the dashboard match the metrics.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -13,7 +13,7 @@ use counterfoil_replication::repair::log_repair::{RepairStatus, UnderRepair};
 use counterfoil_replication::{Absence, Absent, Life, Measured, Node, PeerStatus, Spans};
 use counterfoil_store::Disk;
 
-/// A leader that knows everything that a node can know.
+/// Returns the status of a leader that has a value for every metric.
 fn status() -> Status {
     let spans = Spans { count: 2, last: Duration::from_millis(80), total: Duration::from_millis(300) };
     let life = Life { silence: Duration::from_millis(40), phi: Some(0.25) };
@@ -43,7 +43,7 @@ fn status() -> Status {
     }
 }
 
-/// The page of a node that has everything.
+/// Renders the metrics of a node with every feature enabled.
 fn page() -> String {
     let load = Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), folder: std::env::temp_dir() });
     load.tally.call(0).end(Code::Ok);
@@ -115,7 +115,7 @@ fn every_figure_is_told() {
     }
     assert!(text.ends_with("# EOF\n"));
     for released in include_str!("../../../../tests/released/shape/metrics.txt").lines() {
-        assert!(text.contains(&format!("# TYPE {released}\n")), "dashboards are made of {released}\n{text}");
+        assert!(text.contains(&format!("# TYPE {released}\n")), "released metric {released} is missing\n{text}");
     }
 }
 
@@ -145,15 +145,15 @@ fn the_manual_names_every_alert() {
     }
 }
 
-/// What is said of a figure: its name as it is asked for, its type, its labels and its help.
+/// Returns each metric's query name and its row in the manual: name, type, labels and help.
 fn documented(text: &str) -> Vec<(String, String)> {
     let mut rows = Vec::new();
     let mut lines = text.lines().peekable();
     while let Some(line) = lines.next() {
         let Some((name, help)) = line.strip_prefix("# HELP ").and_then(|rest| rest.split_once(' ')) else { continue };
-        let kind = lines.next().and_then(|line| line.rsplit(' ').next()).expect("a type");
+        let kind = lines.next().and_then(|line| line.rsplit(' ').next()).expect("a TYPE line");
         lines.next_if(|line| line.starts_with("# UNIT"));
-        let sample = lines.peek().expect("a sample");
+        let sample = lines.peek().expect("a sample line");
         let labels = sample.split_once('{').map_or("", |(_, labels)| labels.split('}').next().unwrap_or_default());
         let labels =
             labels.split("\",").filter_map(|label| label.split_once('=')).map(|(label, _)| format!("`{label}`"));
@@ -166,14 +166,14 @@ fn documented(text: &str) -> Vec<(String, String)> {
 
 #[test]
 fn the_manual_has_the_table_of_all_figures() {
-    let mut table = "| figure | type | labels | what it says |\n| --- | --- | --- | --- |\n".to_owned();
+    let mut table = "| metric | type | labels | description |\n| --- | --- | --- | --- |\n".to_owned();
     for (_, row) in documented(&page()) {
         let _ = write!(table, "{row}");
     }
     let manual = include_str!("../../../../docs/operations/monitoring.md");
     assert!(
         manual.contains(&format!("\n\n{table}\n")),
-        "docs/operations/monitoring.md has another table than this:\n{table}"
+        "the table in docs/operations/monitoring.md is out of date; expected:\n{table}"
     );
 }
 
@@ -194,7 +194,7 @@ fn alerts_and_the_dashboard_ask_for_figures_that_there_are() {
         for name in names {
             let of_times = ["_bucket", "_sum", "_count"].into_iter().find_map(|ending| name.strip_suffix(ending));
             let is_known = known.contains(name) || of_times.is_some_and(|name| known.contains(name));
-            assert!(is_known, "{file} asks for {name}, which no node tells");
+            assert!(is_known, "{file} uses {name}, which no node exports");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The audit trail, from the journal.
+//! Reads the audit trail from the journal.
 
 use super::paging::PageQuery;
 use super::trades::page_of;
@@ -10,7 +10,7 @@ use counterfoil_proto::convert::event;
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
-/// A page of the trail up to the event `last`: of each record what belongs to it, and that the command was refused.
+/// Returns a page of the audit trail up to event `last`. Each record keeps only the audited event and any rejection.
 pub fn audit_trail(
     reading: &Reading,
     page: &PageQuery,

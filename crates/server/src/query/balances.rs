@@ -1,4 +1,4 @@
-//! Balances, now and past.
+//! Current and historical balances.
 
 use super::Queries;
 use super::paging::PageQuery;
@@ -20,10 +20,10 @@ impl Queries {
         let consistency = request::consistency(asked.consistency.as_ref())?;
         let account = request::account_id(asked.account_id, "account_id")?;
         if asked.at_time != 0 && asked.at_sequence != 0 {
-            return Err(Invalid::not_allowed("at_time", "does not go with at_sequence").into());
+            return Err(Invalid::not_allowed("at_time", "cannot be combined with at_sequence").into());
         }
         let filters = [asked.account_id, asked.at_sequence, asked.at_time];
-        // Released clients know no pages, and get all.
+        // Released clients do not send a page, and receive all balances.
         let page = asked.page.as_ref().map(|page| PageQuery::of(Some(page), "balances", &filters)).transpose()?;
         let find = move |ledger: &Ledger| {
             ledger.account(account)?;
@@ -56,14 +56,14 @@ impl Queries {
     }
 }
 
-/// The balances as they were after the event `at`: each is what its last posting until then left.
+/// Returns the balances as of event `at`. Each is taken from its last posting at or before that event.
 fn balances_at(reading: &Reading, today: &[Balance], at: Sequence) -> Result<Vec<pb::Balance>, ReadFault> {
     let mut events = EventReader::new(reading);
     let mut past = Vec::new();
     for balance in today {
         reading.check()?;
         if balance.last_posting <= at {
-            // It is as it was then, unless it was not there yet.
+            // The balance has not changed since `at`. Omit it if it has no postings.
             past.extend((balance.postings > 0).then(|| state::balance(balance)));
             continue;
         }

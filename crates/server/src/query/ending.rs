@@ -1,4 +1,4 @@
-//! What became of an order that is not open any more: its last event says it.
+//! Looks up the final state of an ended order in its last event.
 
 use super::fold::PastOrder;
 use super::orders::past_order_id;
@@ -9,10 +9,10 @@ use counterfoil_core::reply::OrderSummary;
 use counterfoil_core::types::{AccountId, Quantity, Sequence};
 use counterfoil_store::index::{Direction, HistoryKey};
 
-/// How an account's order ended before the event `last`; `None` when it has no such order.
+/// Returns how an account's order ended, as of event `last`, or `None` if the account has no such ended order.
 ///
 /// # Errors
-/// When index or journal cannot be read.
+/// Returns an error if the index or the journal cannot be read.
 pub fn ending(
     reading: &Reading,
     events: &mut EventReader<'_>,
@@ -33,7 +33,7 @@ pub fn ending(
     let mut past = PastOrder::accepted(accepted_at, record.stamp.time, accepted);
     match reading.index().scan(HistoryKey::ChangesOf(id), last, Direction::Backward, 1)?.pop() {
         Some(end) => past.take(events.event(end)?.1),
-        // What its own command did to it is not in the index.
+        // Changes made by the order's own command are not indexed.
         None => {
             record.view().events().for_each(|(_, body, _)| past.take(body));
         }

@@ -1,32 +1,32 @@
-//! An order that has left the state, rebuilt from its events.
+//! Rebuilds an ended order from its events.
 
 use counterfoil_core::command::OrderTerms;
 use counterfoil_core::event::{EventBody, ExecType, OrderAccepted};
 use counterfoil_core::ledger::records::Order;
 use counterfoil_core::types::{CancelReason, Sequence, Timestamp};
 
-/// An order as its events tell it.
+/// An order rebuilt from its events.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PastOrder {
-    /// The order; an ended one holds nothing.
+    /// The order. An ended order has no reservation.
     pub order: Order,
-    /// Why it ended before all of its quantity was filled.
+    /// Why the order ended before it was completely filled.
     pub reason: Option<CancelReason>,
-    /// When it was accepted.
+    /// When the order was accepted.
     pub accepted_at: Timestamp,
-    /// What it has that few orders have.
+    /// The optional terms, which few orders have.
     pub terms: OrderTerms,
 }
 
 impl PastOrder {
-    /// The order at its acceptance by the event `sequence`.
+    /// Returns the order as it was when event `sequence` accepted it.
     #[must_use]
     pub fn accepted(sequence: Sequence, time: Timestamp, accepted: &OrderAccepted) -> Self {
         let order = Order::entered(sequence, accepted.id, &accepted.order);
         Self { order, reason: None, accepted_at: time, terms: OrderTerms::default() }
     }
 
-    /// Takes in the next event of this order.
+    /// Applies the order's next event.
     pub fn take(&mut self, event: &EventBody) {
         let id = self.order.id;
         if let EventBody::OrderTermsSet(set) = event

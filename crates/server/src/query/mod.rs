@@ -1,7 +1,8 @@
-//! The query services. What is live comes from the state on the apply thread, what is past from
-//! journal and index; one answer shows one point, and says which.
+//! The query services. Live data comes from the state on the apply thread, and past data from the journal and the
+//! index. Each response reflects one position in the history, and reports that position.
 //!
-//! The files beside this one answer the query service, those under `production` the production service.
+//! The modules in this directory implement `QueryService`, and those in `production` implement `ProductionService`.
+//! `paging` provides pagination for both.
 
 mod audit;
 mod balances;
@@ -41,18 +42,19 @@ use counterfoil_proto::v1 as pb;
 pub struct Queries {
     reads: Reads,
     history: History,
-    /// Places for calculations of requirements.
+    /// Permits for requirements and cost calculations.
     calculations: Arc<Semaphore>,
 }
 
 impl Queries {
-    /// Queries of this state and its history.
+    /// Creates the services on top of the live state and the history.
     #[must_use]
     pub fn new(reads: Reads, history: History) -> Self {
         Self { reads, history, calculations: Arc::new(Semaphore::new(CALCULATIONS_MAX)) }
     }
 
-    /// Whether a request is about a location of a plant that its caller may read. Whose a location is only the ledger knows.
+    /// Returns whether a request concerns a location of a plant that the caller may read. Only the ledger knows which
+    /// plant a location belongs to.
     async fn is_of_own_plant(&self, asked: &(impl Needs + Sync), caller: &Caller) -> Result<bool, Refusal> {
         let Some((location, consistency)) = asked.location().filter(|_| caller.check(Need::AnyPlant).is_ok()) else {
             return Ok(false);
@@ -65,7 +67,7 @@ impl Queries {
     }
 }
 
-/// Every RPC of a service is a function of the request in one of its files.
+/// Implements a service. Each RPC authorizes the request, calls the method of the same name and redacts the response.
 macro_rules! answered_by {
     ($service:path; $($(#[$doc:meta])* $rpc:ident($request:ident) -> $response:ident;)*) => {
         #[tonic::async_trait]

@@ -1,4 +1,4 @@
-//! Orders: open ones from the state, ended ones rebuilt from their events.
+//! Order queries. Open orders come from the state, and ended orders are rebuilt from their events.
 
 use std::collections::HashMap;
 
@@ -20,20 +20,19 @@ use counterfoil_proto::convert::{Invalid, Reason, event, request, state};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::{Direction, HistoryKey};
 
-/// Orders of an account that one page looks at when only some of them are wanted: it can be short, and
-/// still have a next one.
+/// The number of an account's orders that a filtered page scans. A short page may therefore still have a next page.
 const CANDIDATES_MAX: usize = 4_096;
 
-/// Events of one order read in one step.
+/// The number of an order's events fetched per index scan.
 const EVENTS_STEP: usize = 1_000;
 
-/// Which orders a list shows.
+/// The filter of an order list.
 #[derive(Debug, Clone, Copy)]
 struct Wanted {
     account: Option<AccountId>,
     market: Option<MarketId>,
     side: Option<Side>,
-    /// Ended ones too.
+    /// Whether to include ended orders.
     ended: bool,
 }
 
@@ -44,7 +43,7 @@ impl Wanted {
             && self.side.is_none_or(|side| side == order.side)
     }
 
-    /// How many orders of its account a page looks at.
+    /// Returns the number of the account's orders to scan for one page.
     fn candidates(&self, page: &PageQuery) -> usize {
         let all = self.ended && self.market.is_none() && self.side.is_none();
         if all { page.size + 1 } else { CANDIDATES_MAX }
@@ -78,7 +77,7 @@ impl Queries {
             };
             let mut fills = Vec::new();
             let mut events = EventReader::new(reading);
-            // What an open order has become stands in the state: of its events only the fills are shown.
+            // An open order's state comes from the ledger, so its events are needed only for the fills.
             let past = rebuild(reading, &mut events, id, last, |fill| {
                 if fills.len() < FILLS_MAX {
                     fills.push(fill);
@@ -86,7 +85,7 @@ impl Queries {
                 open.is_none() || fills.len() < FILLS_MAX
             })?;
             let Some(mut past) = past else { return Ok(None) };
-            // Where a trailing stop is now, no event says.
+            // No event records the current price of a trailing stop.
             past.terms.stop = past.terms.stop.or(stop);
             Ok(Some((shown(open, past), fills)))
         };
@@ -111,7 +110,7 @@ impl Queries {
                 return Err(Invalid::new("account_id", Reason::Missing, "is required with include_ended").into());
             }
             (None, None) => {
-                return Err(Invalid::new("account_id", Reason::Missing, "or a market_id is required").into());
+                return Err(Invalid::new("account_id", Reason::Missing, "or market_id is required").into());
             }
             _ => {}
         }
@@ -125,8 +124,7 @@ impl Queries {
             (Live::AskIndex, Some(account)) => return self.orders_of(account, wanted, page, seen.sequence).await,
             (Live::AskIndex, None) => {
                 let message = format!(
-                    "has more than {LOOK_ORDERS_MAX} open orders: name an account too, or read them by \
-                     StreamOrderBook"
+                    "has more than {LOOK_ORDERS_MAX} open orders: also specify an account, or use StreamOrderBook"
                 );
                 return Err(Invalid::new("market_id", Reason::TooMany, message).into());
             }
@@ -146,11 +144,11 @@ impl Queries {
         Ok(pb::ListOrdersResponse { orders, next_page_token, position: Some(seen.position) })
     }
 
-    /// A page of the orders that an account ever had, found by the index. `before` is an event that the
-    /// answer has to see.
+    /// Returns a page of an account's orders, found through the index. The response must reflect at least event
+    /// `before`.
     ///
-    /// The ids come from the index and what is open from the state, a bounded number of both. The state
-    /// moves on in between; the orders that came meanwhile are the account's newest.
+    /// A bounded number of ids is read from the index, and then a bounded number of open orders from the state. The
+    /// state can advance in between. Any orders entered meanwhile are the account's newest.
     async fn orders_of(
         &self,
         account: AccountId,
@@ -174,7 +172,7 @@ impl Queries {
         let seen = self.reads.look(request::Consistency::Stale, look).await?;
         let (open, last) = (seen.value, seen.sequence);
         if open.keys().filter(|id| id.0 > before.0).count() > CANDIDATES_MAX {
-            return Err(Refusal::Overloaded("orders entered while they were listed"));
+            return Err(Refusal::Overloaded("new orders while the list was being read"));
         }
         let read = move |reading: &Reading| past_orders(reading, account, wanted, &page, last, &open);
         let (orders, next_page_token) = self.history.read(read).await?;
@@ -182,15 +180,15 @@ impl Queries {
     }
 }
 
-/// What the live state has for a list.
+/// The result of listing orders from the live state.
 enum Live {
     /// A page of open orders.
     Page(Vec<Order>, String),
-    /// Nothing that one short look can tell: the orders are too many, or ended ones too are wanted.
+    /// The index is needed, because there are too many orders for one short read or ended orders are requested.
     AskIndex,
 }
 
-/// A page of open orders by id, where the state alone can tell it by one short look.
+/// Returns a page of open orders by id, if one short read of the state can produce it.
 fn open_orders(ledger: &Ledger, wanted: Wanted, page: &PageQuery) -> Result<Live, Refusal> {
     let count = match (wanted.account, wanted.market.and_then(|market| ledger.book(market))) {
         (Some(account), _) => ledger.order_count(account),
@@ -223,7 +221,7 @@ fn open_orders(ledger: &Ledger, wanted: Wanted, page: &PageQuery) -> Result<Live
     Ok(Live::Page(orders.into_iter().copied().collect(), token))
 }
 
-/// The id of an order that is not open, from either of its names.
+/// Resolves an order id or client order id to the id of an order that is not open.
 pub(super) fn past_order_id(
     reading: &Reading,
     named: OrderRef,
@@ -242,8 +240,8 @@ pub(super) fn past_order_id(
     }
 }
 
-/// The order as its events up to `last` tell it; `None` when there was no such order. It ends early when
-/// `on_fill` wants no more.
+/// Rebuilds an order from its events up to `last`, or returns `None` if there is no such order. Stops early if
+/// `on_fill` returns `false`.
 fn rebuild(
     reading: &Reading,
     events: &mut EventReader<'_>,
@@ -263,7 +261,7 @@ fn rebuild(
         past.take(body);
         if let EventBody::Trade(trade) = body { on_fill(event::trade(sequence, time, trade)) } else { true }
     };
-    // What its own command did to it is not in the index.
+    // Changes made by the order's own command are not indexed.
     for (sequence, body, _) in record.view().events() {
         let concerns = matches!(body, EventBody::OrderTermsSet(set) if set.order == id)
             || body.executions().any(|execution| execution.order == id);
@@ -287,7 +285,7 @@ fn rebuild(
     }
 }
 
-/// The order for the answer: what is live as it lives, what is past as it was rebuilt.
+/// Converts an order for the response, from the live state if it is open and from its rebuilt state otherwise.
 fn shown(open: Option<Order>, past: PastOrder) -> pb::Order {
     match open {
         Some(order) => live(&order, &past.terms, past.accepted_at),
@@ -295,7 +293,7 @@ fn shown(open: Option<Order>, past: PastOrder) -> pb::Order {
     }
 }
 
-/// An open order for the answer; of its events the first alone is read.
+/// Converts an open order for the response. Reads only the record that accepted it.
 fn show_open(events: &mut EventReader<'_>, order: &Order) -> Result<pb::Order, ReadFault> {
     let record = events.record(Sequence(order.id.0))?;
     let terms = record.view().events().find_map(|(_, body, _)| match body {
@@ -305,14 +303,14 @@ fn show_open(events: &mut EventReader<'_>, order: &Order) -> Result<pb::Order, R
     Ok(live(order, &terms.unwrap_or_default(), record.stamp.time))
 }
 
-/// An open order for the answer. Its total is without what self-trade prevention took off, also at feature level 1,
-/// where the ledger counts that in.
+/// Converts an open order for the response. The total quantity excludes what self-trade prevention removed, even at
+/// feature level 1, where the ledger includes it.
 fn live(order: &Order, terms: &OrderTerms, accepted_at: Timestamp) -> pb::Order {
     let quantity = Quantity(order.filled.0 + order.open.0);
     state::order(&Order { quantity, ..*order }, terms, None, accepted_at.0)
 }
 
-/// A page of the orders that an account had up to the event `last`, of which `open` still are.
+/// Returns a page of an account's orders as of event `last`. `open` holds those that are still open.
 fn past_orders(
     reading: &Reading,
     account: AccountId,

@@ -1,7 +1,7 @@
-//! Pages of lists: how many, from where, which way.
+//! Pagination: page size, cursor and direction.
 //!
-//! A page token says where the page before ended, and carries a digest of the query it belongs to:
-//! a token of another list, filter or direction is refused. Its text is nobody's business but ours.
+//! A page token holds the position at which the previous page ended and a digest of its query, so a token for another
+//! list, filter or direction is refused. Tokens are opaque to clients.
 
 use std::fmt::Write as _;
 use std::ops::Bound;
@@ -13,36 +13,36 @@ use counterfoil_core::types::Sequence;
 use counterfoil_proto::convert::{Invalid, Reason, request};
 use counterfoil_proto::v1 as pb;
 
-/// Where a page ended: its last item's key, and its place among the items of that key.
+/// The end of a page: the key of its last item, and that item's position among items with the same key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Cursor {
-    /// The key: an id, or a sequence.
+    /// An id or a sequence.
     pub key: u64,
-    /// How many items of the same key were shown.
+    /// The number of items with this key that were already returned.
     pub place: u32,
 }
 
-/// A page that was asked for.
+/// A validated page request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PageQuery {
-    /// The most items.
+    /// The maximum number of items.
     pub size: usize,
-    /// Newest first.
+    /// Whether to list the newest items first.
     pub descending: bool,
-    /// Where the page before ended.
+    /// The end of the previous page.
     pub after: Option<Cursor>,
-    /// What the list is.
+    /// A digest of the list's name, filters and direction.
     query: u32,
 }
 
-/// The bytes of a token before they are written in hexadecimal.
+/// The size of a token in bytes, before hexadecimal encoding.
 const TOKEN_BYTES: usize = 16;
 
 impl PageQuery {
-    /// Checks what was asked for. `list` is the list's name and its filters, as bytes.
+    /// Validates a page request. `list` and `filters` identify the query that the token must belong to.
     ///
     /// # Errors
-    /// When the size is too large, or the token belongs to another query.
+    /// Returns [`Invalid`] if the size is too large, or if the token is malformed or belongs to another query.
     pub fn of(wire: Option<&pb::Page>, list: &str, filters: &[u64]) -> Result<Self, Invalid> {
         let page = wire.cloned().unwrap_or_default();
         let size = request::size(page.size, "page.size", PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX)?;
@@ -54,19 +54,19 @@ impl PageQuery {
         Ok(Self { size, descending: page.descending, after, query })
     }
 
-    /// The first page of a list, as large as pages are.
+    /// Returns a request for the first page of a list, with the maximum size.
     #[must_use]
     pub fn largest(list: &str) -> Self {
         Self { size: PAGE_SIZE_MAX, descending: false, after: None, query: hash64(list.as_bytes()) as u32 }
     }
 
-    /// The same with another size, for who looks through more than is shown.
+    /// Returns the same request with another size, for queries that scan more items than they return.
     #[must_use]
     pub const fn sized(self, size: usize) -> Self {
         Self { size, ..self }
     }
 
-    /// The token of a page that ended here.
+    /// Returns the token for a page that ended at `end`.
     #[must_use]
     pub fn token(&self, end: Cursor) -> String {
         let mut text = String::with_capacity(2 * TOKEN_BYTES);
@@ -75,8 +75,8 @@ impl PageQuery {
         text
     }
 
-    /// Cuts a list of one item more than the page back to the page; the token is empty when there
-    /// was nothing more.
+    /// Truncates `items`, which may hold more than a page, to the page size. Returns the next page's token, or an empty
+    /// string if nothing was removed.
     pub fn cut<T>(&self, items: &mut Vec<T>, cursor: impl Fn(&T) -> Cursor) -> String {
         if items.len() <= self.size {
             return String::new();
@@ -85,11 +85,11 @@ impl PageQuery {
         items.last().map(|last| self.token(cursor(last))).unwrap_or_default()
     }
 
-    /// Where the page before ended, of a list whose keys are sequences up to `last`. A token is anybody's to
-    /// write, and its key may be any number; an honest one can lie beyond `last` on a node that is behind.
+    /// Returns the end of the previous page, for a list whose keys are sequences up to `last`. Clients can forge a
+    /// token with any key, and even a genuine key can be after `last` on a lagging node.
     ///
     /// # Errors
-    /// When it lies beyond.
+    /// Returns [`Refusal::SequenceOutOfRange`] if the key is after `last`.
     pub fn after_within(&self, last: Sequence) -> Result<Option<Cursor>, Refusal> {
         match self.after {
             Some(after) if after.key > last.0 => {
@@ -99,11 +99,11 @@ impl PageQuery {
         }
     }
 
-    /// A page of what is found by id in the live state. One look goes through a bounded number of them, so
-    /// that a page can be short. `from` gives those behind an id, in the page's direction.
+    /// Returns a page of items from the live state, by id. One read scans a bounded number of items, so the page may be
+    /// short. `from` yields the items after an id, in the page's direction.
     ///
     /// # Errors
-    /// When the page before ended beyond `last`.
+    /// Returns [`Refusal::SequenceOutOfRange`] if the previous page ended after `last`.
     pub fn look_through<T, I: Iterator<Item = T>>(
         &self,
         last: Sequence,
@@ -120,7 +120,7 @@ impl PageQuery {
         Ok((shown, token))
     }
 
-    /// A page of a list in the order of its cursors, of which some may have gone since the page before.
+    /// Returns a page of a list sorted by cursor. Items may have been removed since the previous page.
     pub fn pick<T>(&self, all: impl Iterator<Item = (Cursor, T)>) -> (Vec<T>, String) {
         let is_behind =
             |at: Cursor| self.after.is_none_or(|after| if self.descending { at < after } else { at > after });
@@ -133,15 +133,15 @@ impl PageQuery {
         (shown.into_iter().map(|(_, item)| item).collect(), token)
     }
 
-    /// A page of some of a list that stands in memory in a fixed order and only ever grows. One look goes through a
-    /// bounded number of its items, so that a page can be short.
+    /// Returns a filtered page of an append-only in-memory list. One read scans a bounded number of items, so the page
+    /// may be short.
     pub fn sift<T>(
         &self,
         all: impl DoubleEndedIterator<Item = T> + ExactSizeIterator,
         shows: impl Fn(&T) -> bool,
     ) -> (Vec<T>, String) {
         let count = all.len();
-        // The key is the place of the last item looked at, counted from 1.
+        // The key is the 1-based position of the last item scanned.
         let key = self.after.map(|after| usize::try_from(after.key).unwrap_or(usize::MAX));
         let looked_at = match key {
             None => 0,
@@ -168,19 +168,20 @@ impl PageQuery {
         (shown.into_iter().map(|(_, item)| item).collect(), token)
     }
 
-    /// The token of a page of [`Self::slice`] or [`Self::sift`] that ends early, before the item with this place among all.
+    /// Returns the token for a page of [`Self::slice`] or [`Self::sift`] that ends early, before the item at index
+    /// `place` of the whole list.
     #[must_use]
     pub fn token_before(&self, place: usize) -> String {
-        // A key is the place of the item shown last, counted from 1.
+        // A key is the 1-based position of the last item returned.
         self.token(Cursor::at(if self.descending { place + 2 } else { place } as u64))
     }
 
-    /// A page of a list that stands in memory in a fixed order and only ever grows.
+    /// Returns a page of an append-only in-memory list.
     pub fn slice<T>(&self, all: impl DoubleEndedIterator<Item = T> + ExactSizeIterator) -> (Vec<T>, String) {
         let count = all.len();
         let shown = self.after.map_or(0, |after| usize::try_from(after.key).unwrap_or(usize::MAX));
         if self.descending {
-            // The key is the place of the last item shown, counted from 1.
+            // The key is the 1-based position of the last item returned.
             let end = self.after.map_or(count, |_| shown.saturating_sub(1).min(count));
             let start = end.saturating_sub(self.size);
             let token = if start > 0 { self.token(Cursor::at(start as u64 + 1)) } else { String::new() };
@@ -195,7 +196,7 @@ impl PageQuery {
 }
 
 impl Cursor {
-    /// The end at an item whose key no other item has.
+    /// Returns the cursor for an item with a unique key.
     #[must_use]
     pub const fn at(key: u64) -> Self {
         Self { key, place: 0 }
@@ -203,7 +204,7 @@ impl Cursor {
 }
 
 fn read_token(text: &str, query: u32) -> Result<Cursor, Invalid> {
-    let malformed = || Invalid::new("page.token", Reason::Malformed, "is not a token of this service");
+    let malformed = || Invalid::new("page.token", Reason::Malformed, "is not a valid page token");
     if text.len() != 2 * TOKEN_BYTES || !text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
         return Err(malformed());
     }
@@ -230,7 +231,7 @@ mod tests {
             let mut seen = Vec::new();
             let mut token = String::new();
             loop {
-                let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("a good page");
+                let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("valid page");
                 let (mut items, next) = query.slice(all.iter().copied());
                 seen.append(&mut items);
                 token = next;
@@ -253,7 +254,7 @@ mod tests {
         for descending in [false, true] {
             let (mut seen, mut token, mut looks) = (Vec::new(), String::new(), Vec::new());
             loop {
-                let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("a good page");
+                let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("valid page");
                 let looked_at = std::cell::Cell::new(0);
                 let shows = |item: &usize| {
                     looked_at.set(looked_at.get() + 1);
@@ -279,14 +280,14 @@ mod tests {
             let mut all: Vec<u64> = (1..=23).collect();
             let (mut seen, mut token) = (Vec::new(), String::new());
             loop {
-                let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("a good page");
+                let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("valid page");
                 let (mut items, next) = query.pick(all.iter().map(|item| (Cursor::at(*item), *item)));
                 seen.append(&mut items);
                 token = next;
                 if token.is_empty() {
                     break;
                 }
-                // Of those that were shown and of those to come.
+                // Remove some items that were already returned and some that were not.
                 all.retain(|item| !matches!(item, 2 | 3 | 12 | 21 | 22));
             }
             let stays = |item: &u64| !matches!(item, 2 | 3 | 12 | 21 | 22);
@@ -301,7 +302,7 @@ mod tests {
 
     #[test]
     fn a_list_that_ends_with_its_page_has_no_further_token() {
-        let query = PageQuery::of(Some(&page(3, "", false)), "list", &[]).expect("a good page");
+        let query = PageQuery::of(Some(&page(3, "", false)), "list", &[]).expect("valid page");
         assert_eq!(query.slice([1, 2, 3].into_iter()), (vec![1, 2, 3], String::new()));
         let mut items = vec![1, 2, 3];
         assert_eq!(query.cut(&mut items, |item| Cursor::at(*item)), "");
@@ -309,9 +310,9 @@ mod tests {
 
     #[test]
     fn a_foreign_or_broken_token_is_refused() {
-        let query = PageQuery::of(Some(&page(1, "", false)), "orders", &[7]).expect("a good page");
+        let query = PageQuery::of(Some(&page(1, "", false)), "orders", &[7]).expect("valid page");
         let token = query.token(Cursor { key: 9, place: 2 });
-        let again = PageQuery::of(Some(&page(1, &token, false)), "orders", &[7]).expect("its own token");
+        let again = PageQuery::of(Some(&page(1, &token, false)), "orders", &[7]).expect("same query");
         assert_eq!(again.after, Some(Cursor { key: 9, place: 2 }));
         for (list, filters, descending) in
             [("orders", &[8][..], false), ("trades", &[7], false), ("orders", &[7], true)]
@@ -328,7 +329,7 @@ mod tests {
                 Err(Refusal::SequenceOutOfRange { field: "page.token", asked: Sequence(u64::MAX), last: Sequence(9) })
             ));
             let shown = forged.slice([1, 2, 3].into_iter()).0;
-            assert_eq!(shown, if descending { vec![3] } else { Vec::new() }, "of a list in memory it is its end");
+            assert_eq!(shown, if descending { vec![3] } else { Vec::new() }, "the key is clamped to the list's end");
         }
         for broken in ["x", "é".repeat(16).as_str(), &token[1..], &"+".repeat(32)] {
             let refused = PageQuery::of(Some(&page(1, broken, false)), "orders", &[7]).expect_err("broken");

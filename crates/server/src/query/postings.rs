@@ -1,8 +1,9 @@
-//! Pages of an account's postings, in order over all of its balances.
+//! Pages of an account's postings, ordered across all of its balances.
 //!
-//! There are two ways. The postings of each balance lead to one another, and the ways through all of them are merged: a
-//! balance that was not touched beyond where the page begins costs nothing, since it says where its last posting is. Where
-//! many were, finding the beginning of each would cost more than the page, and the journal is read in its order.
+//! There are two strategies. Each balance's postings form a linked chain, and the first strategy merges these chains. A
+//! balance with no postings after the page's start costs nothing, because it records where its last posting is. If many
+//! balances have later postings, seeking in each chain would cost more than the page itself, so the second strategy
+//! scans the journal sequentially.
 
 use std::collections::BTreeSet;
 
@@ -20,11 +21,11 @@ use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::{event, id_bytes, request};
 use counterfoil_proto::v1 as pb;
 
-/// Balances whose place in the history is looked for: each costs as much as some hundred events of the journal.
+/// The maximum number of balance chains to seek in. Each seek costs as much as scanning a few hundred journal events.
 const TRAILS_SOUGHT_MAX: usize = 128;
-/// Events of the journal that are looked at together, where it is read backwards.
+/// The number of events per step of a journal scan. Steps make it possible to scan backwards.
 const STEP_EVENTS: u64 = 4_096;
-/// Records and bytes that one read of the journal takes at most.
+/// The maximum number of records and bytes per journal read.
 const STEP_RECORDS_MAX: usize = 4_096;
 const STEP_BYTES_MAX: usize = 1 << 20;
 
@@ -35,7 +36,7 @@ impl Queries {
     ) -> Result<pb::ListPostingsResponse, Refusal> {
         let (from_time, until_time) = (asked.from_time, asked.until_time);
         let filters = [asked.account_id, u64::from(asked.asset_id), from_time, until_time];
-        // The tokens of a list without times are as they were.
+        // Omit unset times from the digest, so that tokens from before the time filters existed stay valid.
         let filters = if (from_time, until_time) == (0, 0) { &filters[..2] } else { &filters[..] };
         let page = PageQuery::of(asked.page.as_ref(), "postings", filters)?;
         let (shown, position) = self.read_postings(&asked, page, |_, _, shown| Ok(shown)).await?;
@@ -43,7 +44,8 @@ impl Queries {
         Ok(pb::ListPostingsResponse { postings, next_page_token, position: Some(position) })
     }
 
-    /// Reads a page of postings, and makes something of it while the history is at hand. That gets the last event that counts.
+    /// Reads a page of postings and passes it to `make` within the same history read, with the last event that the
+    /// response reflects.
     pub(super) async fn read_postings<T: Send + 'static>(
         &self,
         asked: &pb::ListPostingsRequest,
@@ -75,11 +77,10 @@ impl Queries {
     }
 }
 
-/// What is shown of the postings, and where the next page begins.
+/// A page of postings and the next page's token.
 pub(super) type Shown = (Vec<pb::PostingEntry>, String);
 
-/// A page of an account's postings, of these balances and of the events from `first` to `last`. It can be short, and still
-/// have a next one.
+/// Returns a page of the postings to `balances` in events `first..=last`. A short page may still have a next page.
 fn postings(
     reading: &Reading,
     (account, asset): (AccountId, Option<AssetId>),
@@ -100,7 +101,7 @@ fn postings(
     by_journal(reading, is_wanted, page, (from, first, last))
 }
 
-/// The entries of one event behind where the page before ended.
+/// Returns the entries of one event, skipping those that the previous page returned.
 fn entries(
     page: &PageQuery,
     sequence: Sequence,
@@ -125,7 +126,7 @@ fn entries(
     (1..).zip(postings).skip(shown).map(entry).collect()
 }
 
-/// Whose balances of the same asset went the other way in the same event.
+/// Returns the accounts whose balance of the same asset moved in the opposite direction in the same event.
 fn counterparties(posting: &Posting, all: &[Posting]) -> Vec<u64> {
     let others = all.iter().filter(|other| {
         other.asset == posting.asset
@@ -146,7 +147,7 @@ fn by_trails(
 ) -> Result<Shown, ReadFault> {
     let mut events = EventReader::new(reading);
     let mut trails = Vec::with_capacity(balances.len());
-    // The next event of each balance, with the balance's place.
+    // The next event of each balance, with the balance's index.
     let mut heads = BTreeSet::new();
     for (place, balance) in balances.iter().enumerate() {
         let mut trail = Trail::begin(balance, from, page.descending, &mut events)?;
@@ -157,7 +158,8 @@ fn by_trails(
         let head = if page.descending { heads.last() } else { heads.first() };
         head.map(|(event, _)| *event)
     };
-    // What it took to begin is not the page's: else a long beginning would leave room for one event.
+    // The initial seeks do not count against the page's read limit. Otherwise long seeks would leave room for only one
+    // event.
     let begun = events.events_read();
     let mut shown: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
     while let Some(sequence) = next(&heads).filter(|next| (first..=last).contains(next)) {
@@ -183,7 +185,7 @@ fn by_trails(
     Ok((shown.into_iter().map(|(_, entry)| entry).collect(), token))
 }
 
-/// Reads the events of the journal in the page's direction, from `from` on, of those between `first` and `last`.
+/// Scans the journal from `from` in the page's direction, within events `least..=last`.
 fn by_journal(
     reading: &Reading,
     is_wanted: impl Fn(&Posting) -> bool,
@@ -194,7 +196,7 @@ fn by_journal(
     let (mut at, mut read) = (from, 0);
     while at >= least && at <= last && shown.len() <= page.size {
         if read >= LIST_EVENTS_MAX as u64 {
-            // The event `at` is still to come, and the one before it has been shown whole.
+            // Event `at` has not been scanned yet, and the event before it has been returned completely.
             let before = if page.descending { at.0 + 1 } else { at.0 - 1 };
             let token = page.token(Cursor { key: before, place: u32::MAX });
             return Ok((shown.into_iter().map(|(_, entry)| entry).collect(), token));
@@ -212,7 +214,7 @@ fn by_journal(
     Ok((shown.into_iter().map(|(_, entry)| entry).collect(), token))
 }
 
-/// The entries of the events from `first` to `end`, in the page's direction.
+/// Returns the entries of events `first..=end`, in the page's direction.
 fn found(
     reading: &Reading,
     is_wanted: &impl Fn(&Posting) -> bool,
@@ -223,7 +225,7 @@ fn found(
     while next <= end {
         reading.check()?;
         let records = reading.records(next, STEP_RECORDS_MAX, STEP_BYTES_MAX)?;
-        // What is applied is in the journal.
+        // Every applied event is in the journal, so an empty read is a fault.
         next = records.last().map(|record| record.view().last_sequence().plus(1)).ok_or(Refusal::Faulty)?;
         for record in &records {
             let inside = record.view().events().filter(|(sequence, ..)| (first..=end).contains(sequence));

@@ -105,7 +105,7 @@ impl Queries {
     }
 }
 
-/// A page of accounts in the order of creation.
+/// Returns a page of accounts in creation order.
 fn accounts(ledger: &Ledger, page: &PageQuery) -> (Vec<pb::Account>, String) {
     let (after, limit) = (page.after.map(|after| AccountId(after.key)), page.size + 1);
     let mut accounts: Vec<_> = if page.descending {
@@ -117,7 +117,7 @@ fn accounts(ledger: &Ledger, page: &PageQuery) -> (Vec<pb::Account>, String) {
     (accounts, token)
 }
 
-/// The refusal for an account that there is not.
+/// Returns the `NOT_FOUND` error for an account.
 pub(super) fn no_account(id: AccountId) -> Refusal {
     Refusal::NotFound { what: "account", key: id.to_string() }
 }

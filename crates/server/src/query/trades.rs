@@ -23,7 +23,7 @@ impl Queries {
             (Some(account), _) => HistoryKey::TradesOf(account),
             (None, Some(market)) => HistoryKey::TradesIn(market),
             (None, None) => {
-                let message = "or a market_id is required";
+                let message = "or market_id is required";
                 return Err(Invalid::new("account_id", counterfoil_proto::convert::Reason::Missing, message).into());
             }
         };
@@ -42,7 +42,7 @@ impl Queries {
     }
 }
 
-/// Refuses an account or market that there is not.
+/// Checks that the account and the market exist, if they are given.
 pub(super) fn names_something(
     ledger: &counterfoil_core::Ledger,
     account: Option<AccountId>,
@@ -57,7 +57,8 @@ pub(super) fn names_something(
     Ok(())
 }
 
-/// A page of what `shown` makes of a history's events, up to the event `last`. It can be short, and still have a next one.
+/// Returns a page of the events indexed under `key` up to event `last`, filtered and converted by `shown`. A short page
+/// may still have a next page.
 pub(in crate::query) fn page_of<T>(
     reading: &Reading,
     key: HistoryKey,
@@ -85,7 +86,7 @@ pub(in crate::query) fn page_of<T>(
     Ok((items(found), String::new()))
 }
 
-/// Walks through a history from where a page begins.
+/// Scans the index from the start of a page.
 pub(in crate::query) struct Walk {
     from: Option<Sequence>,
     last: Sequence,
@@ -93,7 +94,7 @@ pub(in crate::query) struct Walk {
 }
 
 impl Walk {
-    /// A walk behind the page before, through events up to `last`.
+    /// Creates a scan that starts after the previous page and covers events up to `last`.
     pub(in crate::query) fn new(page: &PageQuery, last: Sequence) -> Result<Self, Refusal> {
         let direction = if page.descending { Direction::Backward } else { Direction::Forward };
         let first = if page.descending { last } else { Sequence(0) };
@@ -104,7 +105,7 @@ impl Walk {
         Ok(walk)
     }
 
-    /// The next events of the history; none when it is at its end.
+    /// Returns the next sequences indexed under `key`, or `None` at the end.
     pub(in crate::query) fn next(
         &mut self,
         reading: &Reading,

@@ -1,8 +1,8 @@
-//! The way through a balance's postings, from event to event.
+//! Follows the chain of a balance's postings from event to event.
 //!
-//! Each posting says where the one before it stands, and the balance where the last one does; the index names
-//! every eighth. So the newest postings are read one after the other, without a search, and any other
-//! place is found from the next entry of the index behind it.
+//! Each posting points to the previous one, and the balance points to the last. The index has an entry for every eighth
+//! posting. The newest postings can therefore be read without a search, and any other posting is reached by walking
+//! back from the next index entry after it.
 
 use crate::errors::Refusal;
 use crate::history::{EventReader, ReadFault};
@@ -11,30 +11,31 @@ use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::Sequence;
 use counterfoil_store::index::{Direction, HistoryKey};
 
-/// The events that changed one balance, in order or from the newest on.
+/// An iterator over the events that changed one balance, in either direction.
 #[derive(Debug)]
 pub struct Trail {
     balance: Balance,
     backward: bool,
-    /// Backward: the event that was given last. Forward: the first event that is still to be looked for.
+    /// Backward: the last event returned. Forward: the first event not yet searched for.
     at: Sequence,
-    /// Forward: events that were found already, the next one last.
+    /// Forward: events already found, with the next one last.
     found: Vec<Sequence>,
     begun: bool,
 }
 
 impl Trail {
-    /// Whether the balance itself says where its events from `from` on begin, in either direction, or that there are none.
+    /// Returns whether the balance alone determines where iteration from `from` starts, or that it is empty, with no
+    /// seek.
     #[must_use]
     pub fn is_known(balance: &Balance, from: Sequence, backward: bool) -> bool {
         let is_behind = if backward { balance.last_posting <= from } else { balance.last_posting < from };
         is_behind || balance.postings == 1
     }
 
-    /// The events of this balance from `from` on, in either direction, up to the balance's last posting.
+    /// Starts iterating over this balance's events from `from`, in either direction, up to its last posting.
     ///
     /// # Errors
-    /// When index or journal cannot be read.
+    /// Returns an error if the index or the journal cannot be read.
     pub fn begin(
         balance: &Balance,
         from: Sequence,
@@ -58,10 +59,10 @@ impl Trail {
         Ok(trail)
     }
 
-    /// The next event; `None` when there is none any more.
+    /// Returns the next event, or `None` at the end.
     ///
     /// # Errors
-    /// As [`Self::begin`].
+    /// Same as [`Self::begin`].
     pub fn next(&mut self, events: &mut EventReader<'_>) -> Result<Option<Sequence>, ReadFault> {
         if !self.backward {
             if self.found.is_empty() && self.at <= self.balance.last_posting {
@@ -76,7 +77,7 @@ impl Trail {
         Ok(Some(self.at).filter(|event| *event > Sequence(0)))
     }
 
-    /// Whether a posting is one of this balance.
+    /// Returns whether a posting belongs to this balance.
     pub fn is_of(&self, posting: &Posting) -> bool {
         (posting.account, posting.asset) == (self.balance.account, self.balance.asset)
     }
@@ -92,7 +93,7 @@ impl Trail {
         Ok(())
     }
 
-    /// The first event from `from` on that can be found without a walk, or the last of all.
+    /// Returns the first indexed event at or after `from`, or the balance's last event if there is none.
     fn last_known(&self, from: Sequence, events: &EventReader<'_>) -> Result<Sequence, ReadFault> {
         let Balance { account, asset, last_posting, .. } = self.balance;
         if from >= last_posting {
@@ -103,12 +104,12 @@ impl Trail {
         Ok(next.map_or(last_posting, |next| next.min(last_posting)))
     }
 
-    /// The event of the posting before those of this event; that of number zero when there is none.
+    /// Returns the event of the balance's last posting before `event`, or zero if there is none.
     fn before(&self, event: Sequence, events: &mut EventReader<'_>) -> Result<Sequence, ReadFault> {
         let (_, _, postings) = events.event(event)?;
         let first = postings.iter().find(|posting| self.is_of(posting));
         let before = first.and_then(|first| event.0.checked_sub(first.back)).map(Sequence);
-        // Where the trail leads nowhere the journal is not what the ledger wrote.
+        // A broken chain means that the journal differs from what the ledger wrote.
         Ok(before.filter(|before| *before < event).ok_or(Refusal::Faulty)?)
     }
 }
@@ -123,8 +124,8 @@ mod tests {
 
     #[tokio::test]
     async fn what_a_balance_says_itself_is_not_looked_for() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let (engine, _) = Engine::open(folder.path(), EngineOptions::default()).expect("a new store");
+        let folder = tempfile::tempdir().expect("create a temporary directory");
+        let (engine, _) = Engine::open(folder.path(), EngineOptions::default()).expect("open a new store");
         let history = History::new(engine.readers(), 1, FaultCell::default());
         let balance = |postings| Balance {
             account: AccountId(1),
@@ -136,7 +137,7 @@ mod tests {
             postings,
             last_posting: Sequence(7),
         };
-        // The journal is empty: whoever reads an event of it fails.
+        // The journal is empty, so any attempt to read an event fails.
         let walk = move |reading: &crate::history::Reading| {
             let mut events = EventReader::new(reading);
             let mut all = |postings, from, backward| {
@@ -147,7 +148,7 @@ mod tests {
             let once = [all(1, 1, false)?, all(1, 7, false)?, all(1, 8, false)?, all(1, 9, true)?, all(1, 6, true)?];
             Ok((once, [all(3, 8, false)?, all(3, 7, true)?]))
         };
-        let (once, often) = history.read(walk).await.expect("nothing was read");
+        let (once, often) = history.read(walk).await.expect("no event should be read");
         let (there, none) = ((Some(Sequence(7)), None), (None, None));
         assert_eq!(once, [there, there, none, there, none]);
         assert_eq!(often, [none, there]);

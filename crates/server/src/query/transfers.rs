@@ -1,4 +1,4 @@
-//! Transfers, and the answers that commands got.
+//! Queries for transfers and for the results of past commands.
 
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
@@ -26,7 +26,7 @@ impl Queries {
         Ok(pb::GetTransferResponse { position: Some(seen.position), ..answer })
     }
 
-    /// An account's transfers are found by its postings.
+    /// Lists an account's transfers by scanning its postings.
     pub(super) async fn list_transfers(
         &self,
         asked: pb::ListTransfersRequest,
@@ -36,7 +36,7 @@ impl Queries {
         let own = [user_data as u64, (user_data >> u64::BITS) as u64];
         let filters = [account_id, asset_id.into(), from_time, until_time, code.into(), own[0], own[1]];
         let page = PageQuery::of(asked.page.as_ref(), "transfers", &filters)?;
-        // Many postings are of other things.
+        // Scan a full page of postings, because many of them do not belong to transfers.
         let looked = page.sized(PAGE_SIZE_MAX);
         let postings = pb::ListPostingsRequest { account_id, asset_id, page: None, consistency, from_time, until_time };
         let is_asked = move |it: &pb::Transfer| {
@@ -56,7 +56,7 @@ impl Queries {
                     break;
                 }
             }
-            // A transfer has one posting of an account.
+            // A transfer has one posting per account.
             let end = |(sequence, _): &(u64, _)| Cursor { key: *sequence, place: 1 };
             let cut = page.cut(&mut found, end);
             let token = if cut.is_empty() { token } else { cut };
@@ -82,8 +82,8 @@ impl Queries {
     }
 }
 
-/// The transfer by which a posting gave or received something; nothing for other postings, and for the post of one that the same
-/// account has given before.
+/// Returns the transfer that a posting belongs to. Returns `None` for other postings, and for the sender's side of a
+/// posted pending transfer, which was already listed when it was created.
 fn transferred(events: &mut EventReader<'_>, entry: &pb::PostingEntry) -> Result<Option<CommandId>, ReadFault> {
     let (_, body, _) = events.event(Sequence(entry.sequence))?;
     let receives = entry.posting.is_some_and(|posting| posting.amount > 0);
@@ -94,7 +94,7 @@ fn transferred(events: &mut EventReader<'_>, entry: &pb::PostingEntry) -> Result
     })
 }
 
-/// The record that answers the command with this key, if it stands at or before `last`.
+/// Returns the record of the command with this key, if it is at or before event `last`.
 pub(super) fn answered(reading: &Reading, key: &CommandKey, last: Sequence) -> Result<Option<Record>, ReadFault> {
     match reading.index().find(key)? {
         Some(used) if used.sequence <= last => EventReader::new(reading).record(used.sequence).cloned().map(Some),
@@ -102,8 +102,8 @@ pub(super) fn answered(reading: &Reading, key: &CommandKey, last: Sequence) -> R
     }
 }
 
-/// What the history up to `last` says about a transfer; nothing when its command was none. `pending` is
-/// whether it waits still.
+/// Returns a transfer's state as of event `last`, or `None` if the id is not that of a transfer. `pending` is whether
+/// the transfer is still pending.
 fn transfer(
     reading: &Reading,
     id: CommandId,
@@ -149,7 +149,7 @@ fn transfer(
     Ok(Some(pb::GetTransferResponse { original_id: original.unwrap_or_default(), reversed_amount, ..answer }))
 }
 
-/// What its reversals up to `last` have left of a transfer; `None` when it has none.
+/// Returns the amount of a transfer that remains after its reversals up to `last`, or `None` if it has no reversals.
 fn left_of(reading: &Reading, id: CommandId, last: Sequence) -> Result<Option<u64>, ReadFault> {
     let newest = reading.index().scan(HistoryKey::ReversalsOf(id), last, Direction::Backward, 1)?.pop();
     let Some(newest) = newest else { return Ok(None) };
@@ -158,7 +158,7 @@ fn left_of(reading: &Reading, id: CommandId, last: Sequence) -> Result<Option<u6
     Ok(body.reversible(id, postings).map(|left| event::unsigned(left.amount)))
 }
 
-/// How a pending transfer ended that waits no longer.
+/// Adds the final state of a transfer that is no longer pending to `answer`.
 fn ended(
     reading: &Reading,
     id: CommandId,
@@ -166,7 +166,7 @@ fn ended(
 ) -> Result<pb::GetTransferResponse, ReadFault> {
     use pb::TransferState as State;
     let found = reading.index().scan(HistoryKey::EndOf(id), Sequence(0), Direction::Forward, 1)?.pop();
-    // The index has an entry for every end, so that one without is no index of this journal.
+    // The end of every pending transfer is indexed. A missing entry means that the index does not match the journal.
     let end = found.ok_or(ReadFault::Refused(Refusal::Faulty))?;
     let mut events = EventReader::new(reading);
     let (record, body, _) = events.event(end)?;

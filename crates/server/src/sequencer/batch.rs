@@ -1,19 +1,19 @@
-//! Commands of a client in their canonical bytes, ready to be put into proposals.
+//! A client's commands in canonical encoding, ready to be copied into proposals.
 
 use counterfoil_core::types::PrincipalId;
 use counterfoil_core::{Command, Encode};
 
-/// What cannot be cut: one command, or a chain of linked ones.
+/// A unit that cannot be split across proposals: one command, or a linked chain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Unit {
-    /// Where its bytes end; they begin where those of the unit before end.
+    /// The unit's end offset. It starts where the previous unit ends.
     pub end: usize,
-    /// How many commands it holds.
+    /// The number of commands in the unit.
     pub commands: usize,
 }
 
-/// The commands of one request, or of some of one session. Encoded by the client's own task, so that the
-/// sequencer copies bytes and nothing else.
+/// The commands of one request, or of several requests of one session. The client's task encodes them, so the sequencer
+/// only copies bytes.
 #[derive(Debug, Clone, Default)]
 pub struct Batch {
     by: PrincipalId,
@@ -23,11 +23,11 @@ pub struct Batch {
     chain_open: bool,
 }
 
-/// What most commands take, in bytes.
+/// The typical size of an encoded command, in bytes.
 const COMMAND_BYTES_TYPICAL: usize = 80;
 
 impl Batch {
-    /// An empty batch of somebody's, with room for as many commands.
+    /// Creates an empty batch for principal `by`, with capacity for `commands` commands.
     #[must_use]
     pub fn of(by: PrincipalId, commands: usize) -> Self {
         Self {
@@ -51,13 +51,13 @@ impl Batch {
         self.chain_open = command.linked;
     }
 
-    /// Adds the commands of another request behind these.
+    /// Appends the commands of another request.
     pub fn append(&mut self, other: Self) {
         if self.is_empty() {
             *self = other;
             return;
         }
-        // One session is one caller's, who may have had no number yet.
+        // A session has one caller, whose principal id may still have been zero for earlier requests.
         self.by = self.by.max(other.by);
         let start = self.bytes.len();
         self.bytes.extend_from_slice(&other.bytes);
@@ -66,19 +66,19 @@ impl Batch {
         self.chain_open = other.chain_open;
     }
 
-    /// How many commands it holds.
+    /// Returns the number of commands.
     #[must_use]
     pub fn len(&self) -> usize {
         self.commands
     }
 
-    /// Whether it holds none.
+    /// Returns whether the batch has no commands.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.commands == 0
     }
 
-    /// Who gave the commands.
+    /// Returns the principal that sent the commands.
     pub(super) const fn by(&self) -> PrincipalId {
         self.by
     }

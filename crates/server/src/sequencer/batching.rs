@@ -1,9 +1,9 @@
-//! Gathers requests into proposals and answers into requests. No I/O and no waiting: the loop in
-//! [`super`] drives it.
+//! Batches requests into proposals and routes the outcomes back to the requests. This module does no I/O and never
+//! waits: the loop in [`super`] drives it.
 //!
-//! A proposal takes commands of the requests in the order of their arrival, up to a number and a
-//! size, without cutting a chain. A request may span proposals and a proposal may hold requests.
-//! Proposals are answered in the order in which they were made.
+//! A proposal takes commands in arrival order, up to a count and a size limit, and never splits a chain. A request may
+//! span several proposals, and a proposal may hold several requests. Proposals complete in the order in which they were
+//! created.
 
 use std::collections::VecDeque;
 
@@ -17,44 +17,44 @@ use counterfoil_core::command::{CallerRun, Ticket, append_callers};
 use counterfoil_core::types::{PrincipalId, Term, Timestamp};
 use counterfoil_replication::Applied;
 
-/// Room for what stands before the commands of a proposal.
+/// Space reserved for the header of a proposal.
 const HEAD_BYTES: usize = 64;
 
-/// A request on its way from a client's task.
+/// A request from a client's task to the sequencer.
 #[derive(Debug)]
 pub(super) struct Request {
     pub batch: Batch,
     pub reply: oneshot::Sender<Answer>,
-    /// The session it belongs to, if it does to one.
+    /// The lane of the request's session, if it has one.
     pub lane: Option<Lane>,
-    /// Its share of the commands that may be queued, given back with it.
+    /// The request's share of the queue capacity, released with the request.
     pub permit: Option<OwnedSemaphorePermit>,
 }
 
-/// A request that has no answer yet.
+/// A request that is waiting for its response.
 #[derive(Debug)]
 struct Open {
     batch: Batch,
     lane: Option<Lane>,
-    /// The first unit that is in no proposal yet.
+    /// The first unit that has not been proposed.
     next_unit: usize,
-    /// Commands without an outcome.
+    /// The number of commands without an outcome.
     waiting: usize,
     parts: Vec<Part>,
-    /// Gone once answered.
+    /// `None` once the response has been sent.
     reply: Option<oneshot::Sender<Answer>>,
     _permit: Option<OwnedSemaphorePermit>,
 }
 
 impl Open {
-    /// What is in no proposal yet.
+    /// Returns the size of the part that has not been proposed.
     fn unproposed(&self) -> Unproposed {
         let units = &self.batch.units()[self.next_unit..];
         let start = self.next_unit.checked_sub(1).map_or(0, |last| self.batch.units()[last].end);
         Unproposed { commands: units.iter().map(|unit| unit.commands).sum(), bytes: self.batch.bytes().len() - start }
     }
 
-    /// Answers with a refusal; what is in no proposal yet never will be. Answers how much that was.
+    /// Fails the request and discards its unproposed part. Returns the size of that part.
     fn refuse(&mut self, refusal: &Refusal) -> Unproposed {
         let unproposed = self.unproposed();
         self.next_unit = self.batch.units().len();
@@ -62,7 +62,7 @@ impl Open {
             lane.close();
         }
         if let Some(reply) = self.reply.take() {
-            // Nobody listens any more when the client has gone away.
+            // The receiver is dropped if the client has disconnected.
             let _ = reply.send(Err(refusal.clone()));
         }
         unproposed
@@ -76,7 +76,7 @@ impl Unproposed {
     }
 }
 
-/// Which commands of a proposal are whose.
+/// The range of a proposal's commands that belongs to one request.
 #[derive(Debug, Clone, Copy)]
 struct Share {
     request: u64,
@@ -84,20 +84,20 @@ struct Share {
     count: usize,
 }
 
-/// Whose the commands of one proposal are.
+/// Maps the commands of one proposal to their requests.
 #[derive(Debug)]
 pub(super) struct Shares(Vec<Share>);
 
-/// The requests without an answer, in the order of their arrival.
+/// The batcher: holds the pending requests in arrival order.
 #[derive(Debug)]
 pub(super) struct Gatherer {
     config: SequencerConfig,
     open: VecDeque<Open>,
     /// The number of the first open request.
     first: u64,
-    /// The number of the first request with commands in no proposal yet.
+    /// The number of the first request that has unproposed commands.
     next: u64,
-    /// Commands in no proposal yet, and their bytes.
+    /// The count and size of the unproposed commands.
     unproposed: Unproposed,
 }
 
@@ -112,7 +112,7 @@ impl Gatherer {
         Self { config, open: VecDeque::new(), first: 0, next: 0, unproposed: Unproposed::default() }
     }
 
-    /// Takes a request in.
+    /// Enqueues a request.
     pub fn push(&mut self, request: Request) {
         self.unproposed.commands += request.batch.len();
         self.unproposed.bytes += request.batch.bytes().len();
@@ -127,20 +127,20 @@ impl Gatherer {
         });
     }
 
-    /// Whether there are commands in no proposal yet.
+    /// Returns whether there are unproposed commands.
     pub fn has_commands(&self) -> bool {
         self.next < self.first + self.open.len() as u64
     }
 
-    /// Whether these commands fill a proposal.
+    /// Returns whether the unproposed commands fill a proposal.
     pub fn fills_proposal(&self) -> bool {
         self.unproposed.commands >= self.config.proposal_commands_max
             || self.unproposed.bytes >= self.config.proposal_bytes_max
     }
 
-    /// The bytes of the next proposal of the leader of `term`, and whose its commands are. Without any
-    /// command it is a tick. Requests whose lane is closed are refused on the way. Who gave the commands is said when
-    /// `names_callers`, and anybody is known.
+    /// Encodes the next proposal for the leader of `term`, and returns it with the mapping of its commands to requests.
+    /// A proposal without commands is a tick. Requests with a closed lane are refused. The proposal records its senders
+    /// if `names_callers` is set and at least one sender has a principal id.
     pub fn next_proposal(
         &mut self,
         time: Timestamp,
@@ -182,8 +182,8 @@ impl Gatherer {
         (bytes, Shares(shares))
     }
 
-    /// Moves units of the next request into the proposal while there is room; how many commands
-    /// these were, and whether the request has no more.
+    /// Moves units of the next request into the proposal while they fit. Returns the number of commands moved, and
+    /// whether the request is now fully proposed.
     fn take_units(&mut self, bytes: &mut Vec<u8>, before: usize) -> (usize, bool) {
         let open = &mut self.open[(self.next - self.first) as usize];
         let units = open.batch.units();
@@ -207,10 +207,10 @@ impl Gatherer {
         (taken, true)
     }
 
-    /// Hands a proposal's outcomes to the requests it was made of.
+    /// Delivers a proposal's outcomes to its requests.
     pub fn settle(&mut self, shares: Shares, outcome: &Result<Applied, Refusal>) {
         for share in shares.0 {
-            // A request that was refused meanwhile is gone.
+            // A request that failed in the meantime has already been removed.
             let Some(place) = share.request.checked_sub(self.first) else { continue };
             let open = &mut self.open[place as usize];
             match outcome {
@@ -232,8 +232,8 @@ impl Gatherer {
         self.forget_answered();
     }
 
-    /// Refuses every request of which something is in no proposal yet. The others keep their place:
-    /// what is in flight has an answer to come.
+    /// Fails every request that still has unproposed commands. Fully proposed requests remain, because their outcome is
+    /// still to come.
     pub fn refuse_unproposed(&mut self, refusal: &Refusal) {
         let start = (self.next - self.first) as usize;
         for open in self.open.range_mut(start..) {
@@ -281,7 +281,7 @@ mod tests {
     }
 
     fn ids(bytes: &[u8]) -> Vec<u128> {
-        let proposal = Proposal::from_bytes(bytes).expect("a proposal's canonical bytes");
+        let proposal = Proposal::from_bytes(bytes).expect("valid proposal encoding");
         assert_eq!(proposal.time, Timestamp(9));
         proposal.commands.iter().map(|command| command.id.0).collect()
     }
@@ -308,11 +308,11 @@ mod tests {
         assert!(!gatherer.has_commands());
 
         gatherer.settle(shares, &applied());
-        let parts = first.try_recv().expect("answered").expect("applied");
+        let parts = first.try_recv().expect("response").expect("applied");
         assert_eq!(parts.iter().map(|part| (part.first, part.count)).collect::<Vec<_>>(), [(0, 3)]);
-        assert!(second.try_recv().is_err(), "half an answer is none");
+        assert!(second.try_recv().is_err(), "no response until all parts are applied");
         gatherer.settle(rest_shares, &applied());
-        let parts = second.try_recv().expect("answered").expect("applied");
+        let parts = second.try_recv().expect("response").expect("applied");
         assert_eq!(parts.iter().map(|part| (part.first, part.count)).collect::<Vec<_>>(), [(3, 1), (0, 2)]);
     }
 
@@ -358,9 +358,9 @@ mod tests {
         gatherer.push(two);
         let (_, rest) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         gatherer.settle(shares, &Err(Refusal::NoMajority));
-        assert_eq!(first.try_recv().expect("answered").err(), Some(Refusal::NoMajority));
+        assert_eq!(first.try_recv().expect("response").err(), Some(Refusal::NoMajority));
         gatherer.settle(rest, &applied());
-        assert_eq!(second.try_recv().expect("answered").expect("applied").len(), 1);
+        assert_eq!(second.try_recv().expect("response").expect("applied").len(), 1);
     }
 
     #[test]
@@ -373,8 +373,8 @@ mod tests {
         gatherer.push(cut);
         let (_, cut_shares) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         gatherer.refuse_unproposed(&Refusal::ShuttingDown);
-        assert!(first.try_recv().is_err(), "its answer is still to come");
-        assert_eq!(second.try_recv().expect("answered").err(), Some(Refusal::ShuttingDown));
+        assert!(first.try_recv().is_err(), "the first request is still in flight");
+        assert_eq!(second.try_recv().expect("response").err(), Some(Refusal::ShuttingDown));
         assert!(!gatherer.has_commands());
 
         let (later, mut third) = request(&[command(6, false)]);
@@ -384,8 +384,8 @@ mod tests {
         for shares in [whole_shares, cut_shares, later_shares] {
             gatherer.settle(shares, &applied());
         }
-        assert!(first.try_recv().expect("answered").is_ok());
-        assert!(third.try_recv().expect("answered").is_ok());
+        assert!(first.try_recv().expect("response").is_ok());
+        assert!(third.try_recv().expect("response").is_ok());
     }
 
     #[test]
@@ -402,7 +402,7 @@ mod tests {
         assert_eq!(ids(&bytes), [1]);
         gatherer.settle(lost, &Err(Refusal::NoMajority));
         let (bytes, _) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
-        assert!(ids(&bytes).is_empty(), "what follows the refused request is refused too");
+        assert!(ids(&bytes).is_empty(), "requests after a failed request must fail too");
         assert!(!gatherer.has_commands());
         assert!(answers.iter_mut().all(|answer| matches!(answer.try_recv(), Ok(Err(_)))));
     }

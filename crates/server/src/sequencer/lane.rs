@@ -1,9 +1,9 @@
-//! The order of a session's requests, kept over refusals.
+//! Preserves the order of a session's requests across errors.
 //!
-//! Requests of one session are sent without waiting for answers. When one of them is refused because
-//! the node does not lead for a moment, those behind it must not be carried out in its stead: its
-//! sender will send it again, and it would come late. So a lane holds for one term of one leader,
-//! and is closed by its first such refusal. Of what is proposed already, tickets keep the order.
+//! A session pipelines its requests. If one fails because the node is briefly not the leader, later requests must not
+//! be executed: the client will retry the failed request, which would then be applied out of order. A lane is therefore
+//! valid for one term of one leader, and the first such error closes it. Tickets preserve the order of commands that
+//! are already proposed.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::Term;
 
-/// A session's place in the sequencer. Clones share it.
+/// A session's ordering state in the sequencer. Clones share it.
 #[derive(Debug, Clone)]
 pub struct Lane {
     term: Term,
@@ -19,19 +19,19 @@ pub struct Lane {
 }
 
 impl Lane {
-    /// A lane for requests to the leader of this term.
+    /// Creates a lane for requests to the leader of `term`.
     #[must_use]
     pub fn new(term: Term) -> Self {
         Self { term, closed: Arc::default() }
     }
 
-    /// Whether requests may still be carried out, under the leader of `term`.
+    /// Returns whether the leader of `term` may still execute this lane's requests.
     #[must_use]
     pub fn is_open(&self, term: Term) -> bool {
         self.term == term && !self.closed.load(Ordering::Acquire)
     }
 
-    /// Lets nothing through any more.
+    /// Closes the lane to all further requests.
     pub fn close(&self) {
         self.closed.store(!injected_bugs::is_active(Bug::SessionGoesOn), Ordering::Release);
     }

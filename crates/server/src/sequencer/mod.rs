@@ -1,10 +1,12 @@
-//! The leader's sequencer: gathers the commands of all clients into proposals and stamps the time.
+//! The leader's sequencer: batches the commands of all clients into proposals and timestamps them.
 //!
-//! Requests come in by a bounded queue. An idle sequencer proposes at once; when proposals are in
-//! flight, what arrives meanwhile makes the next ones larger. Nothing waits for a clock. When
-//! leadership is lost every waiting request is told at once. Proposals carry tickets, so that one whose
-//! predecessor Raft refused is void and no command overtakes another. [`SequencerTask`] is the one task,
-//! which the node runs; [`Sequencer`] is the handle.
+//! Requests arrive on a bounded queue. An idle sequencer proposes immediately. While proposals are in flight, new
+//! requests accumulate into larger proposals; there is no batching timer. On loss of leadership, every queued request
+//! fails immediately. Proposals carry tickets: a proposal is void if Raft refused its predecessor, so commands are
+//! never reordered.
+//!
+//! The node runs the single [`SequencerTask`], and [`Sequencer`] is its handle. `batch` holds a request's encoded
+//! commands, `batching` builds proposals, and `lane` keeps a session's requests in order.
 
 mod batch;
 mod batching;
@@ -33,40 +35,40 @@ use counterfoil_core::types::{Term, Timestamp};
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_replication::{Applied, Leadership, NodeId, Pending, Principals, Published, Replica};
 
-/// How often an idle leader looks at the next deadline, at least.
+/// The longest interval between an idle leader's checks of the ledger's next deadline.
 const DEADLINE_LOOK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// How soon a tick that was refused is proposed again, at most.
+/// The minimum delay before a refused tick is proposed again.
 const TICK_RETRY: Duration = Duration::from_millis(5);
 
-/// The outcomes of some commands of a request: `count` from place `first` of what was applied.
+/// The outcomes of part of a request: `count` commands from index `first` of an applied proposal.
 #[derive(Debug, Clone)]
 pub struct Part {
-    /// What a whole proposal did.
+    /// The effects of the whole proposal.
     pub applied: Applied,
-    /// The place of the first command in the proposal.
+    /// The index of the first command in the proposal.
     pub first: usize,
-    /// How many commands.
+    /// The number of commands.
     pub count: usize,
 }
 
-/// The answer to a request: the outcomes of its commands, in order.
+/// The result of a request: the outcomes of its commands, in order.
 pub type Answer = Result<Vec<Part>, Refusal>;
 
-/// An answer on its way. Dropping it does not take the request back.
+/// A future for the result of a request. Dropping it does not cancel the request.
 #[derive(Debug)]
 pub struct Waiting {
     answer: oneshot::Receiver<Answer>,
-    /// What counts how long commands wait, since when, and how many; gone once counted.
+    /// The counters, start time and command count for the latency metric. `None` once recorded.
     counted: Option<(RequestCounters, Instant, usize)>,
 }
 
 impl Waiting {
-    /// The answer to a request that was not queued.
+    /// Returns a future that fails immediately, for a request that was not queued.
     #[must_use]
     pub fn refused(refusal: Refusal) -> Self {
         let (reply, answer) = oneshot::channel();
-        // It goes to the line below.
+        // Cannot fail: the receiver is stored on the next line.
         let _ = reply.send(Err(refusal));
         Self { answer, counted: None }
     }
@@ -84,7 +86,7 @@ impl Future for Waiting {
     }
 }
 
-/// Gives requests to the sequencer. Cheap to clone.
+/// A handle for submitting requests to the sequencer. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Sequencer {
     queue: mpsc::Sender<Request>,
@@ -95,27 +97,27 @@ pub struct Sequencer {
     endings: Endings,
 }
 
-/// Bytes of a command that take a place in the queue: more than most commands have.
+/// The number of command bytes that one queue permit covers. Most commands are smaller.
 const PLACE_BYTES: usize = 512;
 
 impl Sequencer {
-    /// How the last orders ended, of those that this node led.
+    /// Returns the cache of orders that recently ended while this node was the leader.
     #[must_use]
     pub fn endings(&self) -> Endings {
         self.endings.clone()
     }
 
-    /// A lane under the leader of now, for a session whose requests keep their order.
+    /// Creates a lane in the current term, which keeps a session's requests in order.
     #[must_use]
     pub fn lane(&self) -> Lane {
         Lane::new(self.leadership.borrow().term)
     }
 
-    /// Queues a request now; its answer comes later. Requests of one lane are carried out in their
-    /// order: after one that is refused here, none is.
+    /// Queues a request and returns a future for its result. Requests in one lane are executed in order. If one is
+    /// refused here, no later one is executed.
     ///
     /// # Errors
-    /// At once, when this node does not lead or too much is queued; nothing was queued then.
+    /// Fails immediately, with nothing queued, if this node is not the leader, the lane is closed or the queue is full.
     pub fn submit(&self, batch: Batch, lane: Option<&Lane>) -> Result<Waiting, Refusal> {
         let queued = self.try_submit(batch, lane);
         if let (Err(_), Some(lane)) = (&queued, lane) {
@@ -124,10 +126,10 @@ impl Sequencer {
         queued
     }
 
-    /// Whether this node takes commands now.
+    /// Checks that this node is accepting commands.
     ///
     /// # Errors
-    /// Who does instead, as far as it knows.
+    /// Returns an error if it is not. The error names the leader if another node is known to lead.
     pub fn check_serving(&self) -> Result<(), Refusal> {
         let leadership = self.leadership.borrow();
         if leadership.serving { Ok(()) } else { Err(not_serving(leadership.leader.as_ref(), self.me)) }
@@ -141,21 +143,21 @@ impl Sequencer {
                 return Err(Refusal::SessionClosed);
             }
         }
-        // A large command counts as many: the queue has a bound in memory, too.
+        // A large command takes several permits, so the queue's memory is bounded too.
         let places = batch.len().max(batch.bytes().len() / PLACE_BYTES).min(self.commands.size());
-        let permit = self.commands.take(places).ok_or(Refusal::Overloaded("commands queued"))?;
+        let permit = self.commands.take(places).ok_or(Refusal::Overloaded("queued commands"))?;
         let counted = Some((self.tally.clone(), Instant::now(), batch.len()));
         let (reply, answer) = oneshot::channel();
         let request = Request { batch, reply, lane: lane.cloned(), permit: Some(permit) };
         self.queue.try_send(request).map_err(|error| match error {
-            mpsc::error::TrySendError::Full(_) => Refusal::Overloaded("requests queued"),
+            mpsc::error::TrySendError::Full(_) => Refusal::Overloaded("queued requests"),
             mpsc::error::TrySendError::Closed(_) => Refusal::ShuttingDown,
         })?;
         Ok(Waiting { answer, counted })
     }
 }
 
-/// A proposal on its way, and whose commands it holds.
+/// An in-flight proposal, with the mapping of its commands to requests.
 #[derive(Debug)]
 struct Flight {
     pending: Pending,
@@ -163,7 +165,7 @@ struct Flight {
     ticket: Ticket,
 }
 
-/// The sequencer's one task.
+/// The sequencer's task.
 #[derive(Debug)]
 pub struct SequencerTask {
     me: NodeId,
@@ -174,22 +176,23 @@ pub struct SequencerTask {
     gatherer: Gatherer,
     flights: VecDeque<Flight>,
     config: SequencerConfig,
-    /// The next proposal's ticket, and the term it counts in: in each term a leader counts anew.
+    /// The next proposal's ticket and the term that it belongs to. Ticket numbers restart in each term.
     ticket: Ticket,
     term: Term,
-    /// A proposal of this run was refused: those behind it are void, and nothing more is proposed
-    /// until all of them are settled.
+    /// Set when a proposal of the current run was refused. Later proposals are void, and nothing is proposed until all
+    /// of them have completed.
     broken: bool,
-    /// The latest time proposed.
+    /// The latest timestamp proposed.
     time: Timestamp,
     endings: Endings,
     principals: Principals,
 }
 
-/// A sequencer over this replica, which counts in `load`: the handle, and the task for the node to run.
+/// Creates a sequencer for this replica that is accounted in `load`. Returns the handle and the task for the node to
+/// run.
 #[must_use]
 pub fn sequencer(replica: &Replica, config: &SequencerConfig, load: &Load) -> (Sequencer, SequencerTask) {
-    // A request has a command at least, so that the places of the commands bound the queue too.
+    // Each request has at least one command, so the command permits also bound the queue.
     let (sender, queue) = mpsc::channel(load.commands.size());
     let leadership = replica.leadership();
     let me = replica.status().node;
@@ -269,7 +272,7 @@ impl SequencerTask {
         }
     }
 
-    /// Makes proposals while there are commands and room for them.
+    /// Proposes while there are commands and the window has room.
     fn fill_window(&mut self) {
         while let Ok(request) = self.queue.try_recv() {
             self.gatherer.push(request);
@@ -287,8 +290,8 @@ impl SequencerTask {
         }
     }
 
-    /// A full proposal needs a place in the window. One that is not full waits, besides, until few
-    /// are in flight: under load the commands gather meanwhile, and a fuller proposal costs less.
+    /// Returns whether to propose now. A full proposal only needs room in the window. A partial proposal also waits
+    /// until few are in flight: under load it fills up meanwhile, and fuller proposals cost less per command.
     fn has_room(&self) -> bool {
         if self.broken {
             return false;
@@ -315,7 +318,7 @@ impl SequencerTask {
         }
     }
 
-    /// Whether every member can read who gave a command.
+    /// Returns whether the feature level lets proposals record their senders, so that every member can decode them.
     fn names_callers(&self) -> bool {
         self.principals.measure().level >= CALLERS_SINCE
     }
@@ -326,8 +329,8 @@ impl SequencerTask {
         }
     }
 
-    /// Tells every waiting request that it has to go elsewhere. Those in flight get their answer from
-    /// the replica, which may be their outcome still.
+    /// Fails every queued request because this node is not serving as leader. In-flight requests get their result from
+    /// the replica, and may still succeed.
     fn refuse_not_leader(&mut self) {
         while let Ok(request) = self.queue.try_recv() {
             self.gatherer.push(request);
@@ -336,21 +339,21 @@ impl SequencerTask {
         self.gatherer.refuse_unproposed(&refusal);
     }
 
-    /// The next deadline, unless something in flight takes care of it. What is refused does not: then
-    /// it is still to come when nothing is in flight any more.
+    /// Returns the ledger's next deadline, unless an in-flight proposal covers it. If that proposal is refused, the
+    /// deadline is returned again once nothing is in flight.
     fn next_deadline(&self) -> Option<Timestamp> {
         let covered = if self.flights.is_empty() { Timestamp(0) } else { self.time };
         let deadline = self.published.borrow().next_deadline.filter(|deadline| *deadline > covered);
         deadline.filter(|_| self.leadership.borrow().serving)
     }
 
-    /// How long until the next deadline has to be looked at.
+    /// Returns the time until the next deadline check.
     fn next_look(&self) -> Duration {
         let left = self.next_deadline().map(|deadline| Duration::from_nanos(deadline.0.saturating_sub(now().0)));
         left.map_or(DEADLINE_LOOK_INTERVAL, |left| left.clamp(TICK_RETRY, DEADLINE_LOOK_INTERVAL))
     }
 
-    /// Proposes an empty proposal, which ends what is due.
+    /// Proposes a tick (an empty proposal) if a deadline has passed, so that the ledger processes it.
     fn tick_if_due(&mut self) {
         if !self.broken && self.next_deadline().is_some_and(|deadline| deadline <= now()) {
             self.propose();
@@ -358,12 +361,12 @@ impl SequencerTask {
     }
 }
 
-/// A void proposal was carried out in no part: Raft refused one before it.
+/// Converts a void proposal to an error. Raft refused an earlier proposal, so none of its commands were applied.
 fn not_void(applied: Applied) -> Result<Applied, Refusal> {
     if applied.effects.void { Err(Refusal::NoMajority) } else { Ok(applied) }
 }
 
-/// The machine's clock, in nanoseconds since the Unix epoch.
+/// Returns the wall-clock time, in nanoseconds since the Unix epoch.
 fn now() -> Timestamp {
     let since = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
     Timestamp(u64::try_from(since.as_nanos()).unwrap_or(u64::MAX))

@@ -1,4 +1,4 @@
-//! Questions about requirements from the wire, and what was calculated to it, within the bounds of an answer.
+//! Validates requirements requests, and converts the results to responses within the size limits.
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -21,63 +21,63 @@ use counterfoil_proto::v1 as pb;
 
 type Checked<T> = Result<T, Invalid>;
 
-/// What is asked about requirements.
+/// A validated requirements request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Asked {
-    /// The plant; that of the draft when there is none.
+    /// The plant, or `None` to use the draft plan's plant.
     pub plant: Option<PlantId>,
-    /// What is to be calculated, for whatever plant.
+    /// The calculation's parameters, apart from the plant.
     question: Question,
-    /// What the answer is to show.
+    /// The content of the response.
     pub view: View,
 }
 
-/// What an answer about requirements shows.
+/// Selects the content of a requirements response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct View {
     buckets: Buckets,
-    /// These items alone, in order; all, when there are none.
+    /// The items to include, sorted. Empty means all items.
     items: Vec<AssetId>,
     pegs_max: usize,
     parts: Vec<pb::RequirementsPart>,
 }
 
 impl Asked {
-    /// The draft whose demand is to be met too.
+    /// Returns the draft plan whose demand is included.
     #[must_use]
     pub const fn draft(&self) -> Option<PlanId> {
         self.question.draft
     }
 
-    /// What is to be calculated for a plant.
+    /// Returns the calculation's parameters for a plant.
     #[must_use]
     pub fn question(&self, plant: PlantId) -> Question {
         Question { plant, ..self.question.clone() }
     }
 }
 
-/// A question about requirements.
+/// Validates a requirements request.
 ///
 /// # Errors
-/// The first field that has no meaning.
+/// Returns [`Invalid`] for the first invalid field.
 pub fn asked(wire: &pb::GetRequirementsRequest) -> Checked<Asked> {
     let draft = if wire.plan_id == 0 { None } else { Some(plan(wire.plan_id)?) };
     let of_plant = if wire.plant_id == 0 && draft.is_some() { None } else { Some(plant(wire.plant_id)?) };
     let days = request::size(wire.bucket_days, "bucket_days", BUCKET_DAYS_DEFAULT, BUCKET_DAYS_MAX)?;
     let count = request::size(wire.bucket_count, "bucket_count", BUCKETS_DEFAULT, BUCKETS_MAX)?;
     let planning_date = Day(wire.planning_day);
-    let no_days = || Invalid::new("planning_day", Reason::OutOfRange, "leaves no days for the horizon");
+    let no_days = || Invalid::new("planning_day", Reason::OutOfRange, "is too late: the horizon would overflow");
     let mut items = list(&wire.item_ids, FILTER_IDS_MAX, "item_ids", |item| asset(*item, "item_ids"))?;
     items.sort_unstable();
     let part = |part: &i32| {
         let known = pb::RequirementsPart::try_from(*part).ok();
-        let unknown = || Invalid::new("parts", Reason::UnknownValue, format!("has no value {part}"));
+        let unknown = || Invalid::new("parts", Reason::UnknownValue, format!("has unknown value {part}"));
         known.filter(|part| *part != pb::RequirementsPart::Unspecified).ok_or_else(unknown)
     };
     let version = |wire: &pb::ChosenVersion| Ok((asset(wire.product_id, "product_id")?, BomVersion(wire.version)));
     let parts: Vec<_> = wire.parts.iter().map(part).collect::<Checked<_>>()?;
     let is_scheduled = parts.contains(&pb::RequirementsPart::Load) || parts.contains(&pb::RequirementsPart::Schedule);
-    // The last bucket of the load ends, where the others' goes on.
+    // The load needs one more bound, because its last bucket is closed while the other last buckets are open-ended.
     let bounds =
         Buckets::regular(planning_date, days as u32, count as u32 + u32::from(is_scheduled)).ok_or_else(no_days)?;
     let question = Question {
@@ -98,7 +98,7 @@ pub fn asked(wire: &pb::GetRequirementsRequest) -> Checked<Asked> {
     Ok(Asked { plant: of_plant, question, view })
 }
 
-/// What was calculated, as it is to be shown. It can take long.
+/// Converts calculated requirements to a response. This can be slow.
 #[must_use]
 pub fn answer(found: &Requirements, plant: PlantId, view: &View) -> pb::GetRequirementsResponse {
     let mut answer = pb::GetRequirementsResponse {
@@ -151,11 +151,11 @@ impl View {
     }
 }
 
-/// What was found, on its way into an answer.
+/// Builds a response from calculated requirements.
 struct Shown<'a> {
     found: &'a Requirements,
     view: &'a View,
-    /// Made when it is needed: it takes longer than the calculation.
+    /// Computed lazily, because pegging takes longer than the calculation itself.
     pegging: OnceCell<Pegging<'a>>,
     pegs_left: usize,
 }
@@ -263,7 +263,7 @@ impl<'a> Shown<'a> {
         self.pegs(shares.into_iter().map(|share| (share.cause, share.quantity.0)).collect())
     }
 
-    /// The largest causes, and what is left of the others.
+    /// Returns pegs for the largest causes, and the total quantity of the other causes.
     fn pegs(&mut self, causes: BTreeMap<Cause, u64>) -> (Vec<pb::RequirementPeg>, u64) {
         let mut told: Vec<(Cause, u64)> = causes.iter().map(|(cause, quantity)| (*cause, *quantity)).collect();
         told.retain(|(cause, _)| *cause != Cause::Others);
@@ -373,7 +373,7 @@ mod tests {
     #[test]
     fn a_plan_knows_its_plant() {
         let wire = pb::GetRequirementsRequest { plan_id: 7, planning_day: 3, ..Default::default() };
-        let found = asked(&wire).expect("a good question");
+        let found = asked(&wire).expect("valid request");
         assert_eq!((found.plant, found.draft()), (None, Some(PlanId(7))));
         let question = found.question(PlantId(4));
         assert_eq!(question, Question { draft: Some(PlanId(7)), ..Question::new(PlantId(4), Day(3)) });

@@ -1,4 +1,5 @@
-//! What products cost: what is below one is copied in one look, and rolled up outside of it.
+//! Product cost roll-up. The product's structure is copied in one read of the state, and rolled up off the apply
+//! thread.
 
 use super::name_of;
 use crate::errors::Refusal;
@@ -33,7 +34,7 @@ impl Queries {
         });
         let costs = match calculated.await.map_err(|_| Refusal::ShuttingDown)? {
             Ok(costs) => costs,
-            // What the items are called is the ledger's to say.
+            // The error message needs item names from the ledger.
             Err(error) => {
                 let told = move |ledger: &Ledger| refusal(ledger, product, &error);
                 return Err(self.reads.look(Consistency::Stale, told).await?.value);

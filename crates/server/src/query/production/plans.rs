@@ -103,13 +103,13 @@ impl Queries {
     }
 }
 
-/// A purchase with what was agreed about it.
+/// Converts a purchase and its agreed terms to a protobuf message.
 pub(super) fn to_wire(ledger: &Ledger, purchase: &Purchase) -> pb::Purchase {
     let terms = ledger.purchase_terms(purchase.id).map(planning::purchase_terms);
     pb::Purchase { terms, ..planning::planned_purchase(purchase) }
 }
 
-/// The plan, or the refusal for one that there is not.
+/// Returns the plan, or a `NOT_FOUND` error.
 pub(super) fn known_plan(ledger: &Ledger, id: PlanId) -> Result<&ProductionPlan, Refusal> {
     ledger.plan(id).ok_or_else(|| Refusal::NotFound { what: "plan", key: id.to_string() })
 }

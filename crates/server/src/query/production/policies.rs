@@ -1,4 +1,4 @@
-//! Stock policies, and what has to be replenished by them.
+//! Stock policies and the quantities to replenish under them.
 
 use std::ops::Bound;
 
@@ -29,7 +29,7 @@ impl Queries {
                 if shown.len() == page.size || looked_at == LOOK_ITEMS_MAX {
                     return Ok((shown, page.token(last)));
                 }
-                // An item's id has the 32 bits of a cursor's place.
+                // A 32-bit item id fits in the cursor's `place`.
                 last = Cursor { key: key.location.unwrap_or_default().0, place: key.item.0 };
                 let kept = kept(ledger, key, policy).map_err(|error| too_large(ledger, error))?;
                 shown.extend((!only_wanted || kept.to_replenish > 0).then_some(kept));
@@ -42,7 +42,7 @@ impl Queries {
     }
 }
 
-/// A plant's policies behind those of the pages before.
+/// Returns a plant's policies after those of the previous pages.
 fn from_page_on<'a>(
     ledger: &'a Ledger,
     plant: PlantId,

@@ -1,4 +1,4 @@
-//! Recalls: where the units of a lot are now, and those of all that was made of it; and which lots expire.
+//! Recalls, which locate the units of a lot and of everything made from it, and lists of expiring lots.
 
 use std::collections::BTreeMap;
 
@@ -13,11 +13,11 @@ use counterfoil_core::types::{AccountId, AssetId, Code, Day};
 use counterfoil_proto::convert::{lots, request};
 use counterfoil_proto::v1 as pb;
 
-/// What an account is to a lot, and of which plant.
+/// The role and the plant of each plant account, by account id.
 type Places = BTreeMap<u64, (pb::LotPlace, u32)>;
 
 impl Queries {
-    /// The trace of the lot says who got how many units of each lot, and who gave them away again.
+    /// Traces the lot forward, and nets the units of each lot that each account received and passed on.
     pub(in crate::query) async fn get_recall(
         &self,
         asked: pb::GetRecallRequest,
@@ -39,7 +39,7 @@ impl Queries {
         }
         let lots = traced.into_iter().map(|lot| recalled(&lot, &places)).collect();
         let answer = pb::GetRecallResponse { lots, truncated, position: Some(seen.position) };
-        // What is known of the lots now; of a lot that was found in the history nothing may be.
+        // Add the current terms of each lot. A lot found in the history may have none.
         let known = move |ledger: &Ledger| with_terms(ledger, answer);
         Ok(self.reads.look(consistency, known).await?.value)
     }
@@ -65,12 +65,12 @@ impl Queries {
     }
 }
 
-/// What the accounts of plants are. One that several plants name is the first one's.
+/// Returns the role of each plant account. An account that several plants use is assigned to the first.
 fn places(ledger: &Ledger) -> Places {
     let mut places = Places::new();
     for plant in ledger.plants() {
         let locations = plant.locations.iter().map(|location| (*location, pb::LotPlace::Stock));
-        // An account may be all three: what passes through it was mostly made into something.
+        // One account may have all three roles. Production wins, because most units pass through for that purpose.
         let issuers = [
             (plant.production, pb::LotPlace::Production),
             (plant.scrap, pb::LotPlace::Scrap),
@@ -83,7 +83,7 @@ fn places(ledger: &Ledger) -> Places {
     places
 }
 
-/// Who has units of a lot: got more of them than he gave.
+/// Returns the accounts that hold units of a lot, meaning that they received more than they passed on.
 fn recalled(lot: &pb::TracedLot, places: &Places) -> pb::RecalledLot {
     let mut held: BTreeMap<u64, (i128, u64)> = BTreeMap::new();
     for moved in &lot.moves {

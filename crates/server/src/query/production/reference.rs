@@ -126,7 +126,8 @@ impl Queries {
         let find = move |ledger: &Ledger| -> Result<_, Refusal> {
             known_item(ledger, product)?;
             let too_much = |item| {
-                let message = format!("needs more of {} than can be counted", name_of(ledger, item));
+                let message =
+                    format!("is too large: the required quantity or cost of {} overflows", name_of(ledger, item));
                 Invalid::new("quantity", Reason::OutOfRange, message)
             };
             let needs = ledger.gross_needs(product, quantity, day).map_err(too_much)?;
@@ -162,7 +163,7 @@ impl Queries {
     }
 }
 
-/// A plant for the answer.
+/// Converts a plant to its protobuf message.
 pub(super) fn plant(ledger: &Ledger, plant: &Plant) -> pb::Plant {
     ledger.calendar(plant.id).map(|calendar| production_state::plant(plant, calendar)).unwrap_or_default()
 }

@@ -1,5 +1,5 @@
-//! What has to be made and bought: the state is copied in one look, and calculated with outside of it, so
-//! that nobody who trades waits for a plan.
+//! Material requirements. The state is copied in one read and the calculation runs off the apply thread, so planning
+//! never delays trading.
 
 use super::asked::{Asked, answer, asked};
 use super::plans::known_plan;
@@ -40,7 +40,7 @@ impl Queries {
     ) -> Result<pb::GetRequirementsResponse, Refusal> {
         let consistency = request::consistency(wire.consistency.as_ref())?;
         let asked = asked(&wire)?;
-        // A place first: a copy of the state that waits for one takes room.
+        // Acquire the permit first, so that no copy of the state occupies memory while it waits.
         let place = self.calculations.clone().acquire_owned().await.map_err(|_| Refusal::ShuttingDown)?;
         let view = asked.view.clone();
         let seen = self.reads.look(consistency, move |ledger| inquire(ledger, &asked)).await?;
@@ -51,7 +51,7 @@ impl Queries {
         });
         match calculated.await.map_err(|_| Refusal::ShuttingDown)? {
             Ok(answer) => Ok(pb::GetRequirementsResponse { position: Some(seen.position), ..answer }),
-            // What the items are called is the ledger's to say.
+            // The error message needs item names from the ledger.
             Err(error) => Err(self.reads.look(Consistency::Stale, move |ledger| refusal(ledger, &error)).await?.value),
         }
     }

@@ -1,4 +1,4 @@
-//! The load of work centres and the schedule to the wire, within the bounds of an answer.
+//! Converts work centre load and the schedule to protobuf messages, within the size limits of a response.
 
 use crate::limits::REQUIREMENT_ROWS_MAX;
 use counterfoil_core::production::mrp::{Job, Load, Schedule, Scheduled, ScheduledStep};

@@ -1,4 +1,4 @@
-//! The state of a plant's production in one look.
+//! An overview of a plant's production, from a single read of the state.
 
 use std::collections::BTreeMap;
 
@@ -43,7 +43,7 @@ fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse,
                 making.entry(order.product).or_default().add(order).map_err(too_large)?;
             }
             WorkOrderState::Completed => answer.completed_count += 1,
-            // One that has ended is in no table.
+            // Ended work orders are not kept in the state.
             WorkOrderState::Closed | WorkOrderState::Cancelled => {}
         }
         answer.held_count += u64::from(order.held);
@@ -81,7 +81,7 @@ fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse,
     Ok(answer)
 }
 
-/// The plans that are not closed, with as many lines of their demand as one answer has room for.
+/// Adds the open plans, with as many of their demand lines as fit in the response.
 fn add_plans(
     ledger: &Ledger,
     id: PlantId,
@@ -105,14 +105,14 @@ fn add_plans(
     }
 }
 
-/// How much of what was ordered for a plan has not ended.
+/// The numbers of a plan's open work orders and purchases.
 #[derive(Default, Clone, Copy)]
 struct UnderWay {
     work_order_count: u64,
     purchase_count: u64,
 }
 
-/// What orders in progress make of a product.
+/// The work in progress for one product.
 #[derive(Default)]
 struct Making {
     quantity: u128,
@@ -129,7 +129,7 @@ impl Making {
     }
 }
 
-/// Adds to a list that has an end.
+/// Appends to a bounded list, or sets `truncated` if the list is full.
 fn push<T>(list: &mut Vec<T>, truncated: &mut bool, item: impl FnOnce() -> T) {
     if list.len() < STATE_ITEMS_MAX {
         list.push(item());

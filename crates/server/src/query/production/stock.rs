@@ -55,7 +55,7 @@ impl Queries {
         let list = move |ledger: &Ledger| -> Result<_, Refusal> {
             let locations = &known_plant(ledger, plant)?.locations;
             let levels = Levels { ledger, plant, locations };
-            // By their places among all items, which stay: what has to be reordered changes from page to page.
+            // Page by position among all items. Positions are stable, while the set to reorder changes between pages.
             let (items, token) = page.sift(ledger.items(), |item| ledger.is_to_reorder(plant, item));
             Ok((items.into_iter().map(|item| levels.of(item)).collect::<Result<Vec<_>, _>>()?, token))
         };
@@ -100,7 +100,7 @@ impl Queries {
     }
 }
 
-/// Lots of one balance with their places in a list: by age, then as they stand.
+/// Assigns cursors to the lots of one balance: by age, and then in stored order.
 fn by_age<'a>(lots: impl Iterator<Item = &'a Lot>) -> impl Iterator<Item = (Cursor, &'a Lot)> {
     let mut last = Cursor::at(0);
     lots.map(move |lot| {
@@ -110,7 +110,7 @@ fn by_age<'a>(lots: impl Iterator<Item = &'a Lot>) -> impl Iterator<Item = (Curs
     })
 }
 
-/// What some locations have of items.
+/// Computes stock levels for a set of locations.
 pub(super) struct Levels<'a> {
     pub(super) ledger: &'a Ledger,
     pub(super) plant: PlantId,
@@ -118,7 +118,7 @@ pub(super) struct Levels<'a> {
 }
 
 impl Levels<'_> {
-    /// Of one item.
+    /// Returns the stock level of one item.
     pub(super) fn of(&self, item: &Item) -> Result<pb::StockLevel, Refusal> {
         let stock = self.ledger.stock_in(self.locations, item.asset);
         let balances = self.locations.iter().filter_map(|location| self.ledger.balance(*location, item.asset));
@@ -132,7 +132,7 @@ impl Levels<'_> {
     }
 }
 
-/// Whether there is or was any, or any is coming.
+/// Returns whether the item is in stock, was ever in stock, or is on order.
 pub(super) fn is_any(level: &pb::StockLevel) -> bool {
     !level.locations.is_empty() || level.on_order != 0
 }

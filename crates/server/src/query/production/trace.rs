@@ -1,8 +1,8 @@
-//! Traces of lots: from a lot to what it went into, or to what it was made of.
+//! Lot traces: forward to what a lot went into, or backward to what it was made from.
 //!
-//! The journal tells where units of a lot went, and the event before each such move tells why. A work
-//! order is where one lot ends and another begins: what it consumed comes from its location, and what it yielded does not.
-//! So is a disassembly, whose movements are all in one record.
+//! The journal records each movement of a lot's units, and the preceding event gives the cause. A work order links
+//! lots: units that leave its location are consumed, and other units are its yield. A disassembly also links lots, and
+//! has all of its movements in one record.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -18,7 +18,7 @@ use counterfoil_proto::convert::{Invalid, production_event, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::{Direction, HistoryKey};
 
-/// Events of one lot or work order read in one step.
+/// The number of events of one lot or work order fetched per index scan.
 const EVENTS_STEP: usize = 1_000;
 
 impl Queries {
@@ -50,7 +50,7 @@ impl Queries {
     }
 }
 
-/// A trace under way.
+/// A trace in progress.
 pub(super) struct Trace<'a> {
     reading: &'a Reading,
     events: EventReader<'a>,
@@ -61,7 +61,7 @@ pub(super) struct Trace<'a> {
     pub(super) truncated: bool,
 }
 
-/// A lot that is to be followed.
+/// A lot that is queued to be traced.
 #[derive(Debug, Clone, Copy)]
 struct Found {
     asset: AssetId,
@@ -70,25 +70,25 @@ struct Found {
     by: Option<WorkOrderId>,
 }
 
-/// Where the trace of a lot goes on.
+/// The links along which the trace of a lot continues.
 #[derive(Debug, Default)]
 struct Onward {
-    /// The work orders that consumed it, or yielded it.
+    /// The work orders that consumed or yielded the lot.
     orders: BTreeSet<(WorkOrderId, PlantId)>,
-    /// The lots that receivers counted it to.
+    /// The lots to which receiving accounts assigned its units.
     counted_to: BTreeSet<Code>,
     /// The lots on the other side of disassemblies.
     disassembled: BTreeSet<(AssetId, Code)>,
 }
 
-/// What a move of a lot was for a work order.
+/// The role of a lot movement in a work order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Passage {
-    /// The order took it.
+    /// The work order consumed the units.
     Consumed(WorkOrderId, PlantId),
-    /// The order made it.
+    /// The work order produced the units.
     Yielded(WorkOrderId, PlantId),
-    /// It is the same lot still, elsewhere.
+    /// The units only moved, and remain in the same lot.
     Moved,
 }
 
@@ -98,7 +98,7 @@ impl<'a> Trace<'a> {
         Self { reading, events, last, direction, lots: Vec::new(), moves: 0, truncated: false }
     }
 
-    /// Follows a lot and all that are found from it, the nearest first.
+    /// Traces a lot and all lots linked to it, breadth first.
     pub(super) fn follow(&mut self, asset: AssetId, number: Code) -> Result<(), ReadFault> {
         let mut known = BTreeSet::from([(asset, number)]);
         let mut waiting = VecDeque::from([Found { asset, number, depth: 0, by: None }]);
@@ -132,7 +132,7 @@ impl<'a> Trace<'a> {
         self.moves >= TRACE_MOVES_MAX || self.events.events_read() >= LIST_EVENTS_MAX
     }
 
-    /// Notes the movements of a lot; answers where to go on.
+    /// Records a lot's movements and returns the links to follow.
     fn lot(&mut self, found: &Found) -> Result<Onward, ReadFault> {
         let mut traced = pb::TracedLot {
             asset_id: found.asset.0,
@@ -153,7 +153,7 @@ impl<'a> Trace<'a> {
             let EventBody::LotsMoved(lots) = body else { continue };
             let mine = |moved: &&LotMove| (moved.asset, moved.lot) == (found.asset, found.number);
             let mine: Vec<LotMove> = lots.moves.iter().filter(mine).copied().collect();
-            // The event before is what moved them.
+            // The preceding event is the cause of the movement.
             let before = Sequence(sequence.0 - 1);
             let (record, cause, _) = self.events.event(before)?;
             if let EventBody::StockMoved(it) = cause
@@ -180,8 +180,8 @@ impl<'a> Trace<'a> {
         Ok(onward)
     }
 
-    /// The lots on the other side of a work order: what it yielded, of a trace forward, what it consumed
-    /// of one backward.
+    /// Returns the lots on the other side of a work order: its yield in a forward trace, or its inputs in a backward
+    /// trace.
     fn other_side(&mut self, order: WorkOrderId, plant: PlantId) -> Result<Vec<(AssetId, Code)>, ReadFault> {
         let forward = self.direction == pb::TraceDirection::Forward;
         let mut found = Vec::new();
@@ -202,7 +202,7 @@ impl<'a> Trace<'a> {
         Ok(found)
     }
 
-    /// The events of a history up to the last that the answer sees.
+    /// Returns the sequences indexed under `key`, up to the last event that the response reflects.
     fn sequences(&self, key: HistoryKey) -> Result<Vec<Sequence>, ReadFault> {
         let mut all = Vec::new();
         let mut from = Sequence(0);
@@ -220,7 +220,7 @@ impl<'a> Trace<'a> {
     }
 }
 
-/// The lots that an account gave in a record.
+/// Returns the lots that left account `giver` in a record.
 fn given_by(record: &Record, giver: AccountId) -> impl Iterator<Item = (AssetId, Code)> {
     let moves = record.events.iter().flat_map(|event| match &event.body {
         EventBody::LotsMoved(lots) => &lots.moves[..],
@@ -229,8 +229,8 @@ fn given_by(record: &Record, giver: AccountId) -> impl Iterator<Item = (AssetId,
     moves.filter(move |moved| moved.from == giver).map(|moved| (moved.asset, moved.lot))
 }
 
-/// What a move was for the work order that caused it, if one did. The order says where it takes from; its plant may have had
-/// other accounts then.
+/// Classifies a movement by the work order that caused it, if any. Uses the work order's own location, because the
+/// plant may have had different accounts at the time.
 fn passage(cause: &EventBody, moved: &LotMove) -> Passage {
     match cause.work_order() {
         None => Passage::Moved,

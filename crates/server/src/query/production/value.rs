@@ -1,4 +1,4 @@
-//! What a plant's stock was worth and is, and why: the journal says what changed each balance.
+//! The opening and closing value of a plant's stock and the causes of its changes, derived from the journal.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,14 +21,14 @@ use counterfoil_proto::convert::request;
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::{Direction, HistoryKey};
 
-/// An item that a plant has or had.
+/// An item that a plant stocks or has stocked.
 struct Kept {
-    /// Its place among all items.
+    /// The item's index among all items.
     place: usize,
     item: Item,
     standard: UnitCost,
     balances: Vec<Balance>,
-    /// Where it is traded for its currency.
+    /// The markets that trade the item against its currency.
     markets: Vec<MarketId>,
     /// The locations of all plants.
     everywhere: Arc<BTreeSet<AccountId>>,
@@ -97,14 +97,15 @@ impl Queries {
 }
 
 fn too_large(item: AssetId) -> Refusal {
-    Refusal::Incalculable(format!("what stock of item {item} is worth does not fit 63 bits"))
+    Refusal::Incalculable(format!("the stock value of item {item} does not fit in 63 bits"))
 }
 
-/// What there was at the end of each day on which it changed.
+/// The closing quantity and value for each day on which the stock changed.
 type Days = Vec<(Day, Worth)>;
 
 impl Kept {
-    /// From the event `first` until `end`. Only these are read: what there was before, the posting before them says.
+    /// Values the stock at standard cost over events `first..=end`. Reads only those events, and the preceding posting
+    /// for the opening balance.
     fn at_standard(
         &self,
         (first, end): (Sequence, Sequence),
@@ -138,7 +139,8 @@ impl Kept {
         Ok((StockValue::at_cost(opening, &changes, self.standard), days.collect()))
     }
 
-    /// The same at moving average cost, which follows from every change since the first, of all locations in one order.
+    /// Values the stock at moving average cost. This replays every change from the beginning, for all locations in
+    /// sequence order.
     fn at_average(
         &self,
         (first, end): (Sequence, Sequence),
@@ -153,7 +155,7 @@ impl Kept {
         while let Some(sequence) = trails.iter().filter_map(|(next, _)| *next).min().filter(|next| *next <= end) {
             let price = self.price(sequence, events)?;
             let (record, event, postings) = events.event(sequence)?;
-            // What goes from one location to another adds up to nothing.
+            // Movements between locations net to zero.
             let mut changes: BTreeMap<StockCause, i128> = BTreeMap::new();
             for posting in postings.iter().filter(|posting| trails.iter().any(|(_, trail)| trail.is_of(posting))) {
                 *changes.entry(self.cause(event, posting.amount)).or_default() += i128::from(posting.amount.0);
@@ -177,7 +179,7 @@ impl Kept {
         StockCause::of(event, amount, |account| self.everywhere.contains(&account))
     }
 
-    /// What one whole unit was bought for by an event, in the item's currency, if that is known.
+    /// Returns the purchase price per whole unit for an event, in the item's currency, if it is known.
     fn price(&self, sequence: Sequence, events: &mut EventReader<'_>) -> Result<Option<Price>, ReadFault> {
         let (record, event, _) = events.event(sequence)?;
         if let EventBody::Trade(trade) = event {

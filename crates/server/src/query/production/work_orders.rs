@@ -1,4 +1,4 @@
-//! Work orders: open ones from the state, ended ones rebuilt from their events.
+//! Work order queries. Open work orders come from the state, and ended ones are rebuilt from their events.
 
 use std::ops::Bound;
 
@@ -18,7 +18,7 @@ use counterfoil_proto::convert::{production_event, production_state, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::{Direction, HistoryKey};
 
-/// Events of one work order read in one step.
+/// The number of a work order's events fetched per index scan.
 const EVENTS_STEP: usize = 1_000;
 
 impl Queries {
@@ -42,10 +42,10 @@ impl Queries {
         }
         let missing = || Refusal::NotFound { what: "work order", key: id.to_string() };
         let past = self.history.read(move |reading| rebuild(reading, id, last)).await?.ok_or_else(missing)?;
-        // A version of a bill of materials never changes, so that any state since knows it.
+        // A version of a bill of materials is immutable, so any later state can supply it.
         let show = move |ledger: &Ledger| {
             let centres = work_centres(ledger, &past.order);
-            // Operations are told of when they are reported; an order that was never released has none.
+            // Operations appear in events only once reported. A work order that was never released has none.
             let nothing = OperationProgress { good: Quantity(0), scrap: Quantity(0) };
             let unreported = centres.len().saturating_sub(past.operations.len());
             let unreported = if past.order.parts > 0 { unreported } else { 0 };
@@ -89,9 +89,11 @@ impl Queries {
     }
 }
 
-/// What an order should take.
+/// Returns the standard material usage of a work order.
 fn standard(ledger: &Ledger, order: &WorkOrder) -> Result<Vec<pb::StandardMaterial>, Refusal> {
-    let unknown = |reason| Refusal::Incalculable(format!("what work order {} should take: {reason}", order.id));
+    let unknown = |reason| {
+        Refusal::Incalculable(format!("cannot calculate the standard materials of work order {}: {reason}", order.id))
+    };
     let materials = ledger.standard_materials(order, is_end(order.state)).map_err(unknown)?;
     materials
         .into_iter()
@@ -99,13 +101,13 @@ fn standard(ledger: &Ledger, order: &WorkOrder) -> Result<Vec<pb::StandardMateri
         .collect()
 }
 
-/// Whether a work order in this state is in the index alone.
+/// Returns whether a work order in this state has ended and can be found only through the index.
 const fn is_end(state: WorkOrderState) -> bool {
     matches!(state, WorkOrderState::Closed | WorkOrderState::Cancelled)
 }
 
-/// A page of all work orders that a plant ever had, as they were at the event `last`. What an order is, its
-/// last event says, be it open or ended. The page can be short, and still have a next one.
+/// Returns a page of all of a plant's work orders as of event `last`. Each one's state, open or ended, comes from its
+/// last event. A short page may still have a next page.
 fn past_page(
     reading: &Reading,
     plant: PlantId,
@@ -135,7 +137,7 @@ fn past_page(
     Ok((found, String::new()))
 }
 
-/// A page of open work orders.
+/// Returns a page of open work orders.
 fn page_of(
     ledger: &Ledger,
     page: &PageQuery,
@@ -153,7 +155,7 @@ fn page_of(
     Ok((orders.iter().map(production_event::work_order).collect(), token))
 }
 
-/// A work order with its parts for the answer.
+/// Converts a work order with its lines, yields and operations to a protobuf message.
 pub(super) fn detail(ledger: &Ledger, view: &WorkOrderView<'_>) -> pb::WorkOrderDetail {
     let (lines, yields) = (view.lines.iter().copied(), view.yields.iter().copied());
     let (operations, centres) = (view.operations.iter().copied(), work_centres(ledger, view.order));
@@ -166,7 +168,7 @@ fn work_centres(ledger: &Ledger, order: &WorkOrder) -> Vec<String> {
     operations.iter().map(|operation| operation.work_centre.to_string()).collect()
 }
 
-/// A work order as its events tell it.
+/// A work order rebuilt from its events.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct PastWorkOrder {
     order: WorkOrder,
@@ -176,12 +178,12 @@ struct PastWorkOrder {
 }
 
 impl PastWorkOrder {
-    /// As it is created.
+    /// Returns the work order as it was created.
     const fn new(order: WorkOrder) -> Self {
         Self { order, lines: Vec::new(), yields: Vec::new(), operations: Vec::new() }
     }
 
-    /// Takes in one event of the order.
+    /// Applies one of the work order's events.
     fn take(&mut self, body: &EventBody) {
         match body {
             EventBody::WorkOrderReleased(released) => {
@@ -235,8 +237,8 @@ impl PastWorkOrder {
     }
 }
 
-/// The order as its events up to `last` tell it; `None` when there was no such order. It has ended: it
-/// holds nothing any more.
+/// Rebuilds an ended work order from its events up to `last`, or returns `None` if there is no such work order. An
+/// ended work order has no reservations.
 fn rebuild(reading: &Reading, id: WorkOrderId, last: Sequence) -> Result<Option<PastWorkOrder>, ReadFault> {
     let mut events = EventReader::new(reading);
     let mut past: Option<PastWorkOrder> = None;
