@@ -1,5 +1,4 @@
-//! The books as the records alone tell them: balances as the fold of postings, orders as the fold of
-//! their events.
+//! Recomputes the books from the records alone: balances by folding postings, and orders by folding their events.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +7,7 @@ use counterfoil_core::event::{EventBody, Posting, RecordView};
 use counterfoil_core::reply::OrderSummary;
 use counterfoil_core::types::{AccountId, AssetId, CancelReason, OrderId, Quantity, Sequence};
 
-/// What was ordered, and what became of it.
+/// An order's total quantity, and how much of it is filled, open and cancelled.
 #[derive(Debug, Clone, Copy, Default)]
 struct Ordered {
     quantity: u64,
@@ -17,7 +16,7 @@ struct Ordered {
     cancelled: u64,
 }
 
-/// What the postings make of a balance.
+/// A balance computed from its postings.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct Folded {
     posted: i64,
@@ -26,7 +25,7 @@ struct Folded {
     last_posting: Sequence,
 }
 
-/// Balances and open orders, and how the others ended.
+/// The balances, the open orders, and the final state of ended orders.
 #[derive(Debug, Default)]
 pub(crate) struct Books {
     ended: BTreeMap<OrderId, Option<CancelReason>>,
@@ -35,7 +34,7 @@ pub(crate) struct Books {
 }
 
 impl Books {
-    /// Adds a record, or says what does not add up.
+    /// Applies a record. Returns a description of the first inconsistency, if any.
     pub(crate) fn add(&mut self, record: RecordView<'_>) -> Result<(), String> {
         for (sequence, body, postings) in record.events() {
             self.post(sequence, postings).map_err(|what| format!("event {sequence}: {what}"))?;
@@ -57,10 +56,10 @@ impl Books {
                 last_posting: event,
             };
             if (folded.posted, folded.reserved) != (posting.posted.0, posting.reserved.0) {
-                return Err(format!("{posting:?} tells another balance than {folded:?}"));
+                return Err(format!("the balance in {posting:?} differs from the computed {folded:?}"));
             }
             if folded.postings != posting.number || event.0.checked_sub(posting.back) != Some(before.0) {
-                return Err(format!("{posting:?} does not follow the posting of event {before}"));
+                return Err(format!("{posting:?} does not link to the previous posting, in event {before}"));
             }
         }
         match sums.iter().find(|(_, sum)| **sum != 0) {
@@ -82,7 +81,7 @@ impl Books {
                 self.fill(trade.taker, trade.quantity, trade.taker_open)
             }
             EventBody::OrderReplaced(replaced) => self.change(replaced.order, |order| {
-                // The new total counts what is filled, and not what self-trade prevention took.
+                // The new total includes the filled quantity, but not what self-trade prevention removed.
                 *order = Ordered {
                     quantity: replaced.quantity.0,
                     open: replaced.open.0,
@@ -117,16 +116,18 @@ impl Books {
         })
     }
 
-    /// Changes an order; `change` answers what the event says is open.
+    /// Updates an order and checks its quantities. `change` returns the open quantity according to the event.
     fn change(&mut self, id: OrderId, change: impl FnOnce(&mut Ordered) -> u64) -> Result<(), String> {
         let order = self.open.get_mut(&id).ok_or_else(|| format!("order {id} is not open"))?;
         let open = change(order);
         if order.open != open {
-            return Err(format!("order {id} has {} open, the event says {open}", order.open));
+            return Err(format!("order {id} has {} open, but the event reports {open}", order.open));
         }
         let all = u128::from(order.filled) + u128::from(order.open) + u128::from(order.cancelled);
         if all != u128::from(order.quantity) {
-            return Err(format!("order {id}: filled, open and cancelled are not what was ordered: {order:?}"));
+            return Err(format!(
+                "order {id}: filled, open and cancelled do not sum to the ordered quantity: {order:?}"
+            ));
         }
         if open == 0 {
             self.open.remove(&id);
@@ -135,12 +136,12 @@ impl Books {
         Ok(())
     }
 
-    /// What a command is told that came too late for an order.
+    /// Returns the order summary for a command that arrives after the order has ended.
     pub(crate) fn ending(&self, id: OrderId) -> Option<OrderSummary> {
         self.ended.get(&id).map(|reason| OrderSummary::ended(id, *reason))
     }
 
-    /// Compares with the state that the ledger keeps.
+    /// Compares the computed books with the ledger's state.
     pub(crate) fn compare(&self, ledger: &Ledger) -> Result<(), String> {
         for (&(account, asset), folded) in &self.balances {
             let kept = ledger.balance(account, asset).map(|balance| Folded {
@@ -151,14 +152,14 @@ impl Books {
             });
             if kept.unwrap_or_default() != *folded {
                 return Err(format!(
-                    "account {account}, asset {asset}: {kept:?} is not the fold of postings, {folded:?}"
+                    "account {account}, asset {asset}: the ledger has {kept:?}, but the postings give {folded:?}"
                 ));
             }
         }
         for (&id, folded) in &self.open {
             let kept = ledger.order(id).map(|order| (order.filled.0, order.open.0));
             if kept != Some((folded.filled, folded.open)) {
-                return Err(format!("order {id}: {kept:?} is not the fold of its events, {folded:?}"));
+                return Err(format!("order {id}: the ledger has {kept:?}, but its events give {folded:?}"));
             }
         }
         Ok(())

@@ -1,22 +1,23 @@
-//! Commands of others, made up from what they did: a cluster may have served before the run, and may
-//! serve others meanwhile.
+//! Reconstructs other clients' commands from their records. A cluster may have served other clients before the run, and
+//! may do so during it.
 //!
-//! A record that changed something says enough to do the same again. A refusal does not say what was
-//! refused, but it changed nothing: a command that is sure to be refused stands for it.
+//! A record that changed the state has enough information to repeat the command. A rejection does not record the
+//! command, but it changed nothing, so a stand-in command that is certain to be rejected replaces it.
 
 use api::command::Body;
 use api::event::Body as Event;
 use counterfoil_proto::v1 as api;
 
-/// A transfer that nobody made: ids are random.
+/// A transfer id that is never used, because real ids are random.
 const NO_TRANSFER: [u8; 16] = [u8::MAX; 16];
-/// BLAKE3 of a secret that no record tells. The state keeps it, and no event depends on it.
+/// A placeholder for a token's BLAKE3 secret hash, which no record reveals. The state stores it, but no event depends
+/// on it.
 const NO_HASH: [u8; 32] = [0; 32];
 
-/// In a second.
+/// Nanoseconds per second.
 const NANOSECONDS: u64 = 1_000_000_000;
 
-/// A command that makes the events of this record again; none for what time brought about.
+/// Returns a command that reproduces the record's events, or `None` for a record caused by the passage of time.
 pub(crate) fn command_of(record: &api::Record) -> Option<api::Command> {
     if record.command_id.is_empty() {
         return None;
@@ -29,17 +30,17 @@ pub(crate) fn command_of(record: &api::Record) -> Option<api::Command> {
     Some(api::Command { id: record.command_id.clone(), linked: false, body: Some(body) })
 }
 
-/// Whether the record is a refusal, whose reason the stand-in does not share.
+/// Returns whether the record is a rejection. Its stand-in is rejected for a different reason.
 pub(crate) fn is_refusal(record: &api::Record) -> bool {
     record.events.first().is_some_and(|event| matches!(event.body, Some(Event::Rejected(_))))
 }
 
-/// Whether a command was refused since its caller may not give it.
+/// Returns whether the command was rejected because its sender did not have the required permission.
 pub(crate) fn lacks_right(record: &api::Record) -> bool {
     record.events.iter().any(|event| matches!(event.body, Some(Event::RightMissing(_))))
 }
 
-/// A command that nobody may give who is not named, or one that anybody may, in vain.
+/// Returns a stand-in for a rejected command: one that an anonymous caller may not send, or one that always fails.
 fn refused(record: &api::Record) -> Body {
     if lacks_right(record) {
         return Body::SetAccess(api::SetAccess { enabled: true });
@@ -53,7 +54,7 @@ fn cancel_all_after(event: &Event, now: u64) -> Option<Body> {
     Some(Body::CancelAllAfter(api::CancelAllAfter { account_id: it.account_id, seconds, while_connected: false }))
 }
 
-/// The command of which this event is the sign.
+/// Reconstructs a command that this event alone identifies.
 fn by_itself(event: &Event) -> Option<Body> {
     Some(match event.clone() {
         Event::AssetCreated(it) => Body::CreateAsset(it),
@@ -197,22 +198,23 @@ fn material(moved: api::MaterialMoved) -> api::Material {
     api::Material { component_id: moved.component_id, quantity: moved.quantity, lot: moved.lot }
 }
 
-/// The command of which this event is the sign, together with the record's others.
+/// Reconstructs a command that this event identifies together with the record's other events.
 fn with_others(event: &Event, record: &api::Record) -> Option<Body> {
     match event {
         Event::PlanFirmed(firmed) => firm_plan(firmed, record),
-        // Stock may have been moved to the order before.
+        // Stock movements to the work order may precede this event.
         Event::WorkOrderReleased(it) => {
-            // What was reserved whole could have been reserved beyond what there is, by a credit limit.
+            // Use `partial` only if needed: a credit limit may have allowed a full reservation beyond the available
+            // stock.
             let partial = it.lines.iter().any(|line| line.issued + line.reserved < line.required);
             let work_order_id = it.work_order.as_ref()?.work_order_id;
             Some(Body::ReleaseWorkOrder(api::ReleaseWorkOrder { work_order_id, partial }))
         }
-        // Goods that are gone may have ended orders and transfers before.
+        // A write-off may first have cancelled orders and voided transfers.
         Event::StockMoved(it) if finds_gone(it) => stock(it.clone()),
-        // Who held a lot that was quarantined has given it up before.
+        // Holders of a quarantined lot release it before this event.
         Event::LotSet(it) => it.set.clone().map(Body::SetLot),
-        // What follows an order of the command may be another one's trigger.
+        // Later events may belong to other orders that this command's order triggered.
         Event::OrderTermsSet(it) => {
             let order = accepted(record)?;
             let api::OrderTermsSet { stop_price, display_quantity, trail, stop_limit_price, stop_worst_price, .. } =
@@ -233,7 +235,7 @@ fn with_others(event: &Event, record: &api::Record) -> Option<Body> {
                 transfer: back.transfer,
             }))
         }
-        // An order that buys a purchase is linked when it is accepted.
+        // An order that buys a purchase is linked to it on acceptance.
         Event::PurchaseLinked(it) => {
             let order = Some(accepted(record)?);
             Some(Body::BuyPurchase(api::BuyPurchase { purchase_id: it.purchase.as_ref()?.purchase_id, order }))
@@ -248,7 +250,7 @@ fn with_others(event: &Event, record: &api::Record) -> Option<Body> {
             let (purchase_id, quantity, replace) = (it.purchase.as_ref()?.purchase_id, it.quantity, it.replace);
             Some(Body::ReturnPurchase(api::ReturnPurchase { purchase_id, quantity, lot, reason, replace }))
         }
-        // A trade that is a receipt is told by the order's own events.
+        // A receipt through a trade is reconstructed from the order's own events.
         Event::PurchaseReceived(_) if record.events.iter().any(is_trade) => None,
         Event::PurchaseReceived(it) => {
             let receipt = record.events.iter().find_map(|event| match event.body.as_ref()? {
@@ -265,7 +267,7 @@ fn with_others(event: &Event, record: &api::Record) -> Option<Body> {
     }
 }
 
-/// The order that the command entered.
+/// Returns the order that the command entered.
 fn accepted(record: &api::Record) -> Option<api::NewOrder> {
     record.events.iter().find_map(|event| match event.body.as_ref()? {
         Event::OrderAccepted(it) => it.order,
@@ -327,7 +329,7 @@ fn firm_plan(firmed: &api::PlanFirmed, record: &api::Record) -> Option<Body> {
     Some(Body::FirmPlan(firm))
 }
 
-/// The product moves first, then each part.
+/// Reconstructs a disassembly. The product's movement comes first, then one for each part.
 fn disassemble(location_id: u64, record: &api::Record) -> Option<Body> {
     let mut materials = record.events.iter().filter_map(|event| match event.body.as_ref()? {
         Event::StockMoved(it) => {
@@ -339,7 +341,7 @@ fn disassemble(location_id: u64, record: &api::Record) -> Option<Body> {
     Some(Body::Disassemble(api::Disassemble { location_id, product, recovered: materials.collect() }))
 }
 
-/// One event tells each line.
+/// Reconstructs a purchase order, which has one event per line.
 fn place_purchase_order(record: &api::Record) -> Option<Body> {
     let mut order = api::PlacePurchaseOrder::default();
     for event in &record.events {
@@ -376,7 +378,7 @@ fn create_work_order(order: api::WorkOrder) -> Body {
     })
 }
 
-/// The command that moved this stock.
+/// Reconstructs the command that caused a stock movement.
 fn stock(moved: api::StockMoved) -> Option<Body> {
     use api::StockMoveKind as Kind;
     let api::StockMoved { location_id, asset_id, quantity, lot, reason, .. } = moved;
@@ -403,12 +405,12 @@ fn stock(moved: api::StockMoved) -> Option<Body> {
             let (from_location_id, to_location_id) = (moved.from_account_id, moved.to_account_id);
             Body::MoveStock(api::MoveStock { from_location_id, to_location_id, asset_id, quantity, lot })
         }
-        // Told by the purchase that the goods are of, and by all movements of the record.
+        // Returns are reconstructed from the purchase's event, and disassemblies from all of the record's movements.
         Kind::Return | Kind::Disassembly | Kind::Unspecified => return None,
     })
 }
 
-/// A cancelled order is the command's own when nothing else is.
+/// Reconstructs a cancel. This is the fallback, because other commands can cancel orders as a side effect.
 fn cancel(event: &Event) -> Option<Body> {
     match event {
         Event::OrderCancelled(it) => {

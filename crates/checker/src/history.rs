@@ -1,4 +1,4 @@
-//! What clients sent, read and were told, and when.
+//! The client history: the commands and reads that clients sent, their responses, and the times of both.
 
 use std::collections::BTreeMap;
 
@@ -7,56 +7,56 @@ use prost::Message as _;
 
 use counterfoil_client::{api, id_to_hex};
 
-/// A time of the run, by the one clock of whoever records: nanoseconds since it began.
+/// A time in nanoseconds since the start of the run, on the recorder's single clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub struct Moment(pub u64);
 
-/// One command of a history.
+/// Identifies one command in a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OperationId(pub(crate) usize);
 
-/// How fresh a read asked to be.
+/// The consistency level that a read requested.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReadLevel {
     /// Sees everything acknowledged before it was sent.
     Linearizable,
-    /// Sees at least this event.
+    /// Sees at least the event with this sequence.
     AtLeast(u64),
-    /// Sees what the node has.
+    /// Sees whatever the node has applied.
     Stale,
 }
 
-/// What was read.
+/// The response to a read.
 #[derive(Debug, Clone, PartialEq)]
 pub enum ReadKind {
-    /// An account with its balances and what holds its reservations.
+    /// An account with its balances and holds.
     Account(api::GetAccountResponse),
-    /// The book of a market by price, to at most `depth` levels a side.
+    /// A market's book by price level, with at most `depth` levels per side.
     Book {
-        /// Of which market.
+        /// The market id.
         market: u32,
-        /// How many levels were asked for.
+        /// The requested number of levels.
         depth: u32,
-        /// What was answered.
+        /// The response.
         book: api::GetBookResponse,
     },
 }
 
-/// A read that was answered. One that was not proves nothing and is not recorded.
+/// A completed read. A read without a response proves nothing and is not recorded.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Read {
-    /// How fresh it asked to be.
+    /// The requested consistency level.
     pub level: ReadLevel,
-    /// When it was sent first.
+    /// When the read was first sent.
     pub sent: Moment,
-    /// When it was answered.
+    /// When the response arrived.
     pub answered: Moment,
-    /// What it saw.
+    /// The response.
     pub saw: ReadKind,
 }
 
 impl Read {
-    /// Where in the log it was answered.
+    /// Returns the log position at which the read was served.
     #[must_use]
     pub fn position(&self) -> api::Position {
         match &self.saw {
@@ -66,7 +66,7 @@ impl Read {
     }
 }
 
-/// A command as it was sent. Kept encoded: a long run has millions.
+/// A command as it was sent. It is stored encoded, because a long run has millions.
 #[derive(Debug, Clone)]
 pub(crate) struct Operation {
     command: Box<[u8]>,
@@ -76,24 +76,24 @@ pub(crate) struct Operation {
 }
 
 impl Operation {
-    /// The command. What was encoded here decodes.
+    /// Returns the command. Decoding cannot fail, because this module encoded it.
     pub(crate) fn command(&self) -> api::Command {
         api::Command::decode(&*self.command).unwrap_or_default()
     }
 
-    /// Its id in hexadecimal, for people.
+    /// Returns the command id in hexadecimal, for messages.
     pub(crate) fn id(&self) -> String {
         id_to_hex(&self.command().id)
     }
 
-    /// What its sender was told.
+    /// Returns the result that the client received.
     pub(crate) fn told(&self) -> Option<api::CommandResult> {
         let (_, told) = self.answered.as_ref()?;
         api::CommandResult::decode(&**told).ok()
     }
 }
 
-/// What clients did and saw in one run.
+/// The operations and observations of all clients in one run.
 #[derive(Debug, Clone, Default)]
 pub struct History {
     operations: Vec<Operation>,
@@ -103,14 +103,13 @@ pub struct History {
 }
 
 impl History {
-    /// A history in which nothing has happened.
+    /// Creates an empty history.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Notes a command that is about to be sent. One that was sent before under its id, by whichever
-    /// client, is the same operation.
+    /// Records a command that is about to be sent. A retry with the same id, from any client, is the same operation.
     pub fn sent(&mut self, command: &api::Command, at: Moment) -> OperationId {
         if let Some(known) = self.by_id.get(&command.id) {
             return *known;
@@ -122,7 +121,7 @@ impl History {
         operation
     }
 
-    /// Notes what the sender was told. A second answer must say what the first one said.
+    /// Records the result that a client received. A later result for the same operation must agree with the first.
     pub fn answered(&mut self, operation: OperationId, result: &api::CommandResult, at: Moment) {
         let told = api::CommandResult { duplicate: false, ..result.clone() };
         let bytes = told.encode_to_vec().into_boxed_slice();
@@ -132,24 +131,24 @@ impl History {
             Some((_, first)) if *first != bytes => {
                 let before = api::CommandResult::decode(&**first).unwrap_or_default();
                 if !says(&told, &before) && !says(&before, &told) {
-                    self.contradictions.push((operation, format!("{told:?} after {before:?}")));
+                    self.contradictions.push((operation, format!("{told:?} after first returning {before:?}")));
                 }
             }
             Some(_) => {}
         }
     }
 
-    /// Notes that the command was refused for good, as one that can never be carried out.
+    /// Records that the command failed with a permanent error and must never be applied.
     pub fn refused(&mut self, operation: OperationId) {
         self.operations[operation.0].refused = true;
     }
 
-    /// Notes a read that was answered.
+    /// Records a completed read.
     pub fn read(&mut self, read: Read) {
         self.reads.push(read);
     }
 
-    /// How many commands were answered so far.
+    /// Returns the number of commands acknowledged so far.
     #[must_use]
     pub fn acknowledged(&self) -> usize {
         self.operations.iter().filter(|operation| operation.answered.is_some()).count()
@@ -167,13 +166,14 @@ impl History {
         &self.reads
     }
 
-    /// Second answers that differ from the first.
+    /// Returns the repeated results that differ from the first result.
     pub(crate) fn contradictions(&self) -> &[(OperationId, String)] {
         &self.contradictions
     }
 }
 
-/// Whether an answer says what the whole one does. Who was suspended before it was sent is not told the balances.
+/// Returns whether a received result matches the complete result. Balances may be missing: they are redacted for a
+/// principal that was suspended before the response was sent.
 pub(crate) fn says(told: &api::CommandResult, whole: &api::CommandResult) -> bool {
     let are_balances_of_it = told.balances.iter().all(|left| whole.balances.contains(left));
     are_balances_of_it && api::CommandResult { balances: whole.balances.clone(), ..told.clone() } == *whole

@@ -1,26 +1,23 @@
-//! The checker: whether what clients were told is what one ledger did, in an order that they could
-//! have seen.
+//! The consistency checker: verifies that the responses that clients received match the execution of a single ledger,
+//! in an order consistent with real time.
 //!
-//! One implementation for simulation, process and container tests and for `counterfoil chaos`. A
-//! [`History`] says what clients sent, read and were told, and when. A [`Checker`] takes that and
-//! every record of the journal from the first one on, replays the records in the order of the log
-//! through the core, and gives a [`Report`]:
+//! The simulation, the process and container tests and `counterfoil chaos` all use it. A [`History`] records the
+//! clients' commands, reads and responses, with their times. A [`Checker`] takes the history and the complete journal,
+//! replays the records in log order through the core, and produces a [`Report`]. It checks that:
 //!
-//! - the records are what the commands make, without a gap, and every result is what the client was
-//!   told;
-//! - what was answered before something else was sent stands before it in the log; with the replay
-//!   this proves linearizability in near-linear time;
-//! - every acknowledged command is there once, one without an answer at most once, a refused one not
-//!   at all;
-//! - a read shows the ledger as it was at the read's sequence; a linearizable one sees everything
-//!   that was answered before, and no read sees what was sent later;
-//! - in the end the invariants hold, the balances are the fold of the postings, filled, open and
-//!   cancelled make up what was ordered, and all nodes have one digest.
+//! - replaying the commands reproduces the records without gaps, and every result matches what the client received;
+//! - a command acknowledged before another was sent precedes it in the log. Together with the replay, this proves
+//!   linearizability in near-linear time;
+//! - an acknowledged command appears exactly once, an unacknowledged one at most once, and a refused one never;
+//! - a read shows the ledger as of the read's sequence, a linearizable read sees everything acknowledged before it was
+//!   sent, and no read sees a command that was sent later;
+//! - at the end, the invariants hold, each balance is the sum of its postings, each order's filled, open and cancelled
+//!   quantities sum to its total, and all nodes have the same digest.
 //!
-//! A run that was too quiet to prove anything is void; [`Demands`] says what is expected of it.
+//! A run with too little coverage to prove anything is void. [`Demands`] sets the required coverage.
 //!
-//! Knows no clock: a [`Moment`] comes from whoever records. May call the core, the conversion between
-//! core and wire, and the client's types.
+//! The checker has no clock: the recorder supplies each [`Moment`]. This crate may use the core, the protobuf
+//! conversions and the client's types.
 
 mod books;
 mod demands;
@@ -45,7 +42,8 @@ use replay::Replay;
 use counterfoil_core::types::{LogIndex, Sequence};
 use counterfoil_proto::v1 as api;
 
-/// The feature level before this record, if it raised it. A journal begins at the first of these.
+/// Returns the previous feature level if this record raised the level. The first such value is the journal's initial
+/// level.
 #[must_use]
 pub fn raised_from(record: &api::Record) -> Option<u32> {
     record.events.iter().find_map(|event| match &event.body {
@@ -58,11 +56,11 @@ pub fn raised_from(record: &api::Record) -> Option<u32> {
 #[derive(Debug)]
 pub struct Checker {
     history: History,
-    /// Where each operation stands in the journal.
+    /// The position of each operation in the journal.
     placed: Vec<Option<Placed>>,
     reads: PendingReads,
     replay: Replay,
-    /// The records of the log entry that is being read.
+    /// The records of the current log entry.
     group: Vec<api::Record>,
     last: api::Position,
     last_time: u64,
@@ -70,7 +68,7 @@ pub struct Checker {
 }
 
 impl Checker {
-    /// A checker of this history, before the first record. The journal begins at this feature level.
+    /// Creates a checker for `history`. `level` is the journal's initial feature level.
     #[must_use]
     pub fn new(history: History, level: u32) -> Self {
         let placed = vec![None; history.operations().len()];
@@ -87,7 +85,7 @@ impl Checker {
         }
     }
 
-    /// Takes the next record of the journal; the first one is that of sequence 1.
+    /// Checks the journal's next record. The first record must be the one with sequence 1.
     pub fn record(&mut self, record: api::Record) {
         let position = record.position.unwrap_or_default();
         self.check_place(&record, position);
@@ -107,7 +105,7 @@ impl Checker {
         self.group.push(record);
     }
 
-    /// Numbers without gaps, positions and times that never go back.
+    /// Checks that sequences have no gaps, and that log positions and times never decrease.
     fn check_place(&mut self, record: &api::Record, position: api::Position) {
         let (expected, found) = (Sequence(self.last.sequence + 1), Sequence(position.sequence));
         let numbers = record.events.iter().map(|event| event.sequence);
@@ -139,7 +137,7 @@ impl Checker {
         }
     }
 
-    /// A log entry is complete: replays it, compares, and looks at what was read behind it.
+    /// Finishes a log entry: checks the reads that preceded it, then replays it and compares the records.
     fn end_group(&mut self) {
         let group = std::mem::take(&mut self.group);
         let Some(position) = group.first().and_then(|record| record.position) else { return };
@@ -147,7 +145,8 @@ impl Checker {
         self.replay.apply(&group, &self.history, &mut self.report);
     }
 
-    /// The journal has been read to its end; `nodes` is what each node says of itself there.
+    /// Finishes the check after the journal's last record. `nodes` holds the state that each node reports at that
+    /// point.
     #[must_use]
     pub fn finish(mut self, nodes: &[NodeState]) -> Report {
         self.end_group();
@@ -182,12 +181,12 @@ impl Checker {
         }
         for (operation, told) in self.history.contradictions() {
             let id = self.history.operations()[operation.0].id();
-            self.report.add(Violation::ToldOtherwise { id, told: told.clone(), is: "its first answer".to_owned() });
+            self.report.add(Violation::ToldOtherwise { id, told: told.clone(), is: "the first result".to_owned() });
         }
     }
 }
 
-/// Every node that was looked at in quiet has all of the journal and the same state.
+/// Checks that, once the cluster is idle, every node has the whole journal and the same state.
 fn check_nodes(nodes: &[NodeState], end: Sequence, report: &mut Report) {
     let mut first: Option<&NodeState> = None;
     for node in nodes {

@@ -1,24 +1,24 @@
-//! Real-time order: what was answered before something else was sent comes before it.
+//! Checks real-time order: an operation that completed before another was sent must precede it.
 
 use crate::history::{History, Moment, ReadLevel};
 use crate::report::{Report, Violation};
 use counterfoil_core::types::{LogIndex, Sequence};
 
-/// Where a command stands in the journal.
+/// The position of a command in the journal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Placed {
     pub index: LogIndex,
     pub sequence: Sequence,
 }
 
-/// Walks the log backwards: nothing that stands at or behind a command was answered before it was
-/// sent.
+/// Walks the log backwards and checks, for each command, that no command in the same or a later entry was acknowledged
+/// before it was sent.
 pub(crate) fn check_commands(history: &History, placed: &[Option<Placed>], report: &mut Report) {
     let operations = history.operations();
     let mut in_log: Vec<(Placed, usize)> =
         placed.iter().enumerate().filter_map(|(operation, placed)| Some(((*placed)?, operation))).collect();
     in_log.sort_unstable_by_key(|(placed, _)| placed.sequence);
-    // The earliest answer at or behind the place, and whose it is.
+    // The earliest acknowledgement in this or a later entry, and its operation.
     let mut earliest: Option<(Moment, usize)> = None;
     for entry in in_log.chunk_by(|(one, _), (next, _)| one.index == next.index).rev() {
         for &(_, operation) in entry {
@@ -38,7 +38,7 @@ pub(crate) fn check_commands(history: &History, placed: &[Option<Placed>], repor
     }
 }
 
-/// The highest sequence answered so far, by the time of the answer.
+/// The highest sequence acknowledged so far, sorted by response time.
 struct HighestByTime(Vec<(Moment, u64)>);
 
 impl HighestByTime {
@@ -52,15 +52,15 @@ impl HighestByTime {
         Self(answers)
     }
 
-    /// Of all that was answered before this moment.
+    /// Returns the highest sequence acknowledged before `moment`.
     fn before(&self, moment: Moment) -> u64 {
         let count = self.0.partition_point(|(answered, _)| *answered < moment);
         count.checked_sub(1).map_or(0, |last| self.0[last].1)
     }
 }
 
-/// A linearizable read sees what was answered before it was sent; no read sees what was sent after
-/// it was answered.
+/// Checks that a linearizable read sees everything acknowledged before it was sent, and that no read sees a command
+/// sent after the read completed.
 pub(crate) fn check_reads(history: &History, placed: &[Option<Placed>], report: &mut Report) {
     let commands = history.operations().iter().zip(placed);
     let answers = commands.clone().filter_map(|(operation, placed)| {

@@ -1,4 +1,4 @@
-//! What a read shows is the ledger as it was at the read's sequence.
+//! Checks that each read shows the ledger as of the read's sequence.
 
 use crate::history::{History, Read, ReadKind};
 use crate::replay::Replay;
@@ -8,10 +8,10 @@ use counterfoil_core::types::{AccountId, MarketId, Sequence, Side};
 use counterfoil_proto::convert::state;
 use counterfoil_proto::v1 as api;
 
-/// Reads in the order of what they saw, until the replay has come so far.
+/// Reads, sorted by sequence, that wait for the replay to reach them.
 #[derive(Debug)]
 pub(crate) struct PendingReads {
-    /// The latest first, so that the next one is at the end.
+    /// Sorted in descending order, so the next read is at the end.
     rest: Vec<Read>,
 }
 
@@ -22,21 +22,21 @@ impl PendingReads {
         Self { rest }
     }
 
-    /// Compares the reads that saw less than `next`, the first event that the replay has not done.
+    /// Checks the reads whose sequence is before `next`, the first event not yet replayed.
     pub(crate) fn compare_before(&mut self, next: Sequence, replay: &Replay, report: &mut Report) {
         while let Some(read) = self.rest.pop_if(|read| read.position().sequence < next.0) {
             let Some(ledger) = replay.ledger() else { continue };
             let saw = Sequence(read.position().sequence);
             if saw != ledger.sequence() {
-                // Between two proposals there is a state to be read; within one there is none.
-                report.add(Violation::WrongRead { saw, what: "half of a log entry".to_owned() });
+                // A state is observable only between proposals, never in the middle of one.
+                report.add(Violation::WrongRead { saw, what: "a partly applied log entry".to_owned() });
             } else if let Some(what) = difference(&read.saw, ledger) {
                 report.add(Violation::WrongRead { saw, what });
             }
         }
     }
 
-    /// What is left saw more than there is.
+    /// Reports the remaining reads, which saw events after the end of the journal.
     pub(crate) fn refuse_rest(&mut self, end: Sequence, report: &mut Report) {
         for read in self.rest.drain(..) {
             let saw = Sequence(read.position().sequence);
@@ -45,7 +45,7 @@ impl PendingReads {
     }
 }
 
-/// What the read shows otherwise than the ledger has it.
+/// Describes how a read differs from the ledger, if it does.
 fn difference(saw: &ReadKind, ledger: &Ledger) -> Option<String> {
     match saw {
         ReadKind::Account(saw) => account_difference(saw, ledger),
@@ -57,7 +57,7 @@ fn account_difference(saw: &api::GetAccountResponse, ledger: &Ledger) -> Option<
     let shown = saw.account.as_ref()?;
     let id = AccountId(shown.account_id);
     if ledger.account(id).map(state::account).as_ref() != Some(shown) {
-        return Some(format!("account {id} otherwise than it is"));
+        return Some(format!("account {id} with the wrong attributes"));
     }
     let balances: Vec<_> = ledger.balances(id).map(state::balance).collect();
     if balances != saw.balances {
@@ -70,7 +70,7 @@ fn account_difference(saw: &api::GetAccountResponse, ledger: &Ledger) -> Option<
 }
 
 fn book_difference(market: MarketId, depth: usize, saw: &api::GetBookResponse, ledger: &Ledger) -> Option<String> {
-    let Some(book) = ledger.book(market) else { return Some(format!("market {market}, which is not there")) };
+    let Some(book) = ledger.book(market) else { return Some(format!("market {market}, which does not exist")) };
     for (side, shown) in [(Side::Buy, &saw.bids), (Side::Sell, &saw.asks)] {
         let levels = book.levels(side).take(depth);
         let levels: Vec<_> = levels

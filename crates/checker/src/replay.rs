@@ -1,4 +1,5 @@
-//! The journal, done again: the same commands at the same stamps must make the same records.
+//! Replays the journal. The core is deterministic, so the same commands with the same stamps must produce the same
+//! records.
 
 use bytes::Bytes;
 
@@ -14,20 +15,19 @@ use counterfoil_core::types::{LogIndex, OrderId, PrincipalId, Sequence, Stamp, T
 use counterfoil_core::{Ledger, MemoryHistory, Rejection};
 use counterfoil_proto::convert;
 
-/// The ledger that the journal makes.
+/// The ledger that results from replaying the journal.
 #[derive(Debug, Default)]
 pub(crate) struct Replay {
     ledger: Ledger,
     used: MemoryHistory,
     effects: Effects,
     books: Books,
-    /// The journal is not what the commands make, or has holes: from there on nothing can be
-    /// compared.
+    /// Set once the journal diverges from the replay or has a gap. Nothing after that point can be compared.
     given_up: bool,
 }
 
 impl Replay {
-    /// A replay of a journal that begins at this feature level.
+    /// Creates a replay for a journal that starts at this feature level.
     pub(crate) fn at_level(level: u32) -> Self {
         let mut replay = Self::default();
         let begin = Proposal { level: Some(level), ..Proposal::new(Timestamp(0), Vec::new()) };
@@ -36,17 +36,17 @@ impl Replay {
         replay
     }
 
-    /// The ledger as it is now; `None` when it no longer says anything.
+    /// Returns the current ledger, or `None` if the replay was abandoned.
     pub(crate) fn ledger(&self) -> Option<&Ledger> {
         (!self.given_up).then_some(&self.ledger)
     }
 
-    /// Stops replaying, for a reason that is reported already.
+    /// Abandons the replay. The caller has already reported the violation.
     pub(crate) fn give_up(&mut self) {
         self.given_up = true;
     }
 
-    /// Does the commands of one log entry again, and compares records and answers.
+    /// Replays the commands of one log entry, and compares the records and the results.
     pub(crate) fn apply(&mut self, group: &[api::Record], history: &History, report: &mut Report) {
         if self.given_up {
             return;
@@ -76,14 +76,18 @@ impl Replay {
         self.ledger.apply(stamp, &proposal, &mut self.used, &mut self.effects);
         if self.effects.record_count() != group.len() {
             let made = self.effects.record_count();
-            return Err(format!("log entry {} has {} records, its commands make {made}", position.index, group.len()));
+            return Err(format!(
+                "log entry {} has {} records, but the replay produced {made}",
+                position.index,
+                group.len()
+            ));
         }
         for (replayed, recorded) in self.effects.records().zip(group) {
             let made = convert::event::record(replayed);
             let own = history.find(&recorded.command_id);
             let stands_in = own.is_none() && foreign::is_refusal(recorded) && foreign::is_refusal(&made);
             if made != *recorded && !stands_in {
-                return Err(format!("the journal has {recorded:?}, its command makes {made:?}"));
+                return Err(format!("the journal has {recorded:?}, but the replay produced {made:?}"));
             }
             if let Some(operation) = own
                 && let Some(told) = history.operations()[operation.0].told()
@@ -99,10 +103,10 @@ impl Replay {
     fn compare_answer(&self, told: &api::CommandResult, id: &Bytes, record: RecordView<'_>, report: &mut Report) {
         let mut summary = Summary::of(record);
         if summary.rejection == Some(Rejection::OrderNotOpen) {
-            // The record does not say which order it was.
+            // The record does not identify the order.
             summary.order = told.order.and_then(|order| self.books.ending(OrderId(order.order_id)));
         }
-        // Nodes of the first release give no reason, and can lead while a cluster is upgraded.
+        // Nodes of the first release do not report an end reason, and one may be the leader during an upgrade.
         if told.order.is_some_and(|order| order.end_reason == 0)
             && let Some(order) = &mut summary.order
         {
@@ -115,7 +119,7 @@ impl Replay {
         }
     }
 
-    /// What must hold of the last state.
+    /// Checks the invariants of the final state.
     pub(crate) fn check_end(&self, report: &mut Report) {
         report.complete = !self.given_up;
         let Some(ledger) = self.ledger() else { return };
@@ -135,14 +139,14 @@ fn raised_level(event: &api::Event) -> Option<u32> {
     }
 }
 
-/// Who gave the command. What stands for one that its caller may not give is nobody's.
+/// Returns the command's sender. The stand-in for a command rejected for a missing permission is anonymous.
 fn caller(record: &api::Record, history: &History) -> CallerRun {
     let stands_in = foreign::lacks_right(record) && history.find(&record.command_id).is_none();
     let by = if stands_in { PrincipalId(0) } else { PrincipalId(record.principal_id) };
     CallerRun { by, commands: 1 }
 }
 
-/// The command that the record answers: as it was sent, or made up from what it did.
+/// Returns the record's command: the one in the history, or else one reconstructed from the record.
 fn command(record: &api::Record, history: &History) -> Result<Option<Command>, String> {
     let wire = match history.find(&record.command_id) {
         Some(operation) => Some(history.operations()[operation.0].command()),
@@ -150,5 +154,5 @@ fn command(record: &api::Record, history: &History) -> Result<Option<Command>, S
     };
     let Some(wire) = wire else { return Ok(None) };
     let checked = convert::command::command(&wire);
-    checked.map(Some).map_err(|invalid| format!("{wire:?} was carried out, and has no meaning: {invalid:?}"))
+    checked.map(Some).map_err(|invalid| format!("{wire:?} was applied, but is invalid: {invalid:?}"))
 }

@@ -1,4 +1,4 @@
-//! What the checker found.
+//! The checker's report: violations, counts and the verdict.
 
 use std::collections::BTreeMap;
 
@@ -6,149 +6,149 @@ use crate::history::Moment;
 use counterfoil_core::event::{EventBody, RecordView};
 use counterfoil_core::types::{LogIndex, Sequence};
 
-/// How many violations are kept word for word; all are counted.
+/// The number of violations kept in full. All violations are counted.
 const KEPT_MAX: usize = 20;
 
-/// What a node says of itself in quiet.
+/// The state that a node reports once the cluster is idle.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeState {
-    /// Which node.
+    /// The node id.
     pub node: u64,
-    /// The last log entry it has applied.
+    /// The last applied log index.
     pub applied: LogIndex,
-    /// The last event.
+    /// The sequence of the last event.
     pub sequence: Sequence,
-    /// The digest of its state there.
+    /// The digest of the node's state at that point.
     pub digest: String,
 }
 
-/// Something that must not be.
+/// A violation of a consistency guarantee.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Violation {
     /// An acknowledged command is not in the journal.
-    #[error("lost: command {id} was acknowledged and is not in the journal")]
+    #[error("lost: command {id} was acknowledged but is not in the journal")]
     Lost {
-        /// The command.
+        /// The command id.
         id: String,
     },
     /// A command took effect twice.
     #[error("doubled: command {id} took effect at {first} and again at {second}")]
     Doubled {
-        /// The command.
+        /// The command id.
         id: String,
-        /// Its first record.
+        /// The sequence of the command's first record.
         first: Sequence,
-        /// Its second record.
+        /// The sequence of the command's second record.
         second: Sequence,
     },
-    /// A command that was refused for good took effect.
-    #[error("command {id} was refused and took effect at {sequence}")]
+    /// A command that failed with a permanent error took effect.
+    #[error("command {id} was refused but took effect at {sequence}")]
     RefusedButDone {
-        /// The command.
+        /// The command id.
         id: String,
-        /// Its record.
+        /// The sequence of the command's record.
         sequence: Sequence,
     },
-    /// A client was told something else than what happened.
-    #[error("command {id} was told {told}, and is {is}")]
+    /// A client received a result that differs from what happened.
+    #[error("wrong result: command {id} returned {told}; expected {is}")]
     ToldOtherwise {
-        /// The command.
+        /// The command id.
         id: String,
-        /// What its client was told.
+        /// The result that the client received.
         told: String,
-        /// What the journal says.
+        /// The result according to the journal.
         is: String,
     },
-    /// A record is not what its command makes.
-    #[error("at {sequence} the journal is not what the commands make: {what}")]
+    /// A record differs from the one that replaying its command produces.
+    #[error("the journal diverges from the replay at {sequence}: {what}")]
     Diverged {
         /// The log entry's first event.
         sequence: Sequence,
         /// The difference.
         what: String,
     },
-    /// A command stands before another that was answered before it was sent.
-    #[error("reordered: {first} was answered before {second} was sent, and stands behind it")]
+    /// A command precedes, in the log, another command that was acknowledged before it was sent.
+    #[error("reordered: {first} was acknowledged before {second} was sent, but is not in an earlier log entry")]
     Reordered {
-        /// Answered first.
+        /// The command that was acknowledged first.
         first: String,
-        /// Sent later.
+        /// The command that was sent later.
         second: String,
     },
-    /// A read did not see what it must.
-    #[error("stale read: one sent at {} ns saw {saw} and not {needed}", sent.0)]
+    /// A read missed an event that its consistency level requires.
+    #[error("stale read: a read sent at {} ns saw sequence {saw}, but must see at least {needed}", sent.0)]
     StaleRead {
-        /// The last event it saw.
+        /// The last event that the read saw.
         saw: Sequence,
-        /// What had been answered before it was sent.
+        /// The last event that the read was required to see.
         needed: Sequence,
-        /// When it was sent.
+        /// When the read was sent.
         sent: Moment,
     },
-    /// A read saw what was sent only later, or what is in no journal.
-    #[error("a read saw {saw}, when {sent_later} had not been sent")]
+    /// A read saw a command that was sent later, or an event that is not in the journal.
+    #[error("a read saw sequence {saw} before the command at {sent_later} was sent")]
     FutureRead {
-        /// The last event it saw.
+        /// The last event that the read saw.
         saw: Sequence,
-        /// The first event of what was sent later.
+        /// The first event of the command that was sent later.
         sent_later: Sequence,
     },
-    /// A read shows what never was.
+    /// A read shows a state that never existed.
     #[error("a read at {saw} shows {what}")]
     WrongRead {
-        /// The last event it saw.
+        /// The last event that the read saw.
         saw: Sequence,
         /// The difference.
         what: String,
     },
-    /// The events are not numbered without gaps.
-    #[error("gap: event {found} follows where {expected} must")]
+    /// The event sequences have a gap.
+    #[error("gap: expected event {expected}, found event {found}")]
     Gap {
-        /// The number that must follow.
+        /// The expected sequence.
         expected: Sequence,
-        /// The number that does.
+        /// The actual sequence.
         found: Sequence,
     },
-    /// A record's position or time is before that of the record before it.
-    #[error("at {sequence} the journal runs backwards")]
+    /// A record's log position or time is earlier than that of the previous record.
+    #[error("the log position or time decreases at {sequence} in the journal")]
     Backwards {
-        /// The record.
+        /// The sequence of the record.
         sequence: Sequence,
     },
-    /// An invariant of the ledger does not hold in the end.
+    /// A ledger invariant does not hold in the final state.
     #[error("invariant broken: {what}")]
     Invariant {
-        /// Which.
+        /// A description of the broken invariant.
         what: String,
     },
-    /// A node does not have all of the journal in quiet.
-    #[error("node {node} is at {sequence} in quiet, the journal ends at {end}")]
+    /// A node does not have the whole journal once the cluster is idle.
+    #[error("node {node} is at {sequence} with the cluster idle, but the journal ends at {end}")]
     NodeBehind {
-        /// The node.
+        /// The node id.
         node: u64,
-        /// Its last event.
+        /// The node's last event.
         sequence: Sequence,
-        /// The journal's.
+        /// The journal's last event.
         end: Sequence,
     },
     /// Two nodes have different states.
     #[error("the states of two nodes differ: {one:?}, {other:?}")]
     NodesDiffer {
-        /// One.
+        /// The first node's state.
         one: NodeState,
-        /// The other.
+        /// The second node's state.
         other: NodeState,
     },
 }
 
-/// How a run ended.
+/// The outcome of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
-    /// Everything held, and enough happened to say so.
+    /// There were no violations, and coverage was sufficient.
     Ok,
-    /// Nothing was found, but too little happened.
+    /// There were no violations, but coverage was too low.
     Void,
-    /// Something that must not be.
+    /// There was at least one violation.
     Failed,
 }
 
@@ -162,38 +162,38 @@ impl std::fmt::Display for Verdict {
     }
 }
 
-/// What was found, and what was counted.
+/// The violations and counts of a run.
 #[derive(Debug, Clone, Default)]
 pub struct Report {
-    /// Records of the journal.
+    /// The number of journal records.
     pub records: u64,
-    /// Their events.
+    /// The number of events in those records.
     pub events: u64,
-    /// Records of commands that are not of this history.
+    /// Records of commands that are not in the history.
     pub foreign: u64,
-    /// Commands that were answered.
+    /// Commands that were acknowledged.
     pub acknowledged: u64,
-    /// Commands whose answer is not known.
+    /// Commands whose result is unknown.
     pub unknown: u64,
-    /// Of these, those that took effect.
+    /// Commands whose result is unknown and that took effect.
     pub unknown_done: u64,
-    /// Commands refused for good.
+    /// Commands that failed with a permanent error.
     pub refused: u64,
-    /// Reads that were answered.
+    /// Completed reads.
     pub reads: u64,
     /// Acknowledged commands that are not in the journal.
     pub lost: u64,
     /// Commands that took effect twice.
     pub doubled: u64,
-    /// Reads that saw too little, too much, or what never was.
+    /// Reads that were stale, saw the future or showed a state that never existed.
     pub misread: u64,
-    /// Everything that must not be, in number.
+    /// The total number of violations.
     pub violations: u64,
-    /// The first of them.
+    /// The first violations, in full.
     pub kept: Vec<Violation>,
-    /// How often each kind of event was seen.
+    /// The number of events of each kind.
     pub seen: BTreeMap<&'static str, u64>,
-    /// The whole journal was replayed.
+    /// Whether the whole journal was replayed.
     pub complete: bool,
 }
 
@@ -219,19 +219,19 @@ impl Report {
         }
     }
 
-    /// How often this kind of event was seen.
+    /// Returns the number of events of this kind.
     #[must_use]
     pub fn seen(&self, kind: &str) -> u64 {
         self.seen.get(kind).copied().unwrap_or_default()
     }
 
-    /// Whether nothing was found that must not be. A run may still be void.
+    /// Returns whether there were no violations. The run may still be void.
     #[must_use]
     pub fn holds(&self) -> bool {
         self.violations == 0
     }
 
-    /// The verdict, with what was too quiet.
+    /// Returns the verdict. `too_quiet` lists the unmet coverage requirements.
     #[must_use]
     pub fn verdict(&self, too_quiet: &[String]) -> Verdict {
         match (self.holds(), too_quiet.is_empty()) {

@@ -1,4 +1,4 @@
-//! Each kind of lie is caught, and the truth is not taken for one.
+//! Checks that every kind of violation is detected, and that a correct history passes.
 
 use api::command::Body;
 
@@ -13,7 +13,7 @@ use counterfoil_core::types::{AccountId, CommandId, LogIndex, Sequence, Stamp, T
 use counterfoil_core::{Ledger, MemoryHistory};
 use counterfoil_proto::convert;
 
-/// A ledger that answers at once, and a client that writes everything down.
+/// A ledger that responds immediately, and a client that records its history.
 #[derive(Default)]
 struct World {
     ledger: Ledger,
@@ -55,7 +55,7 @@ fn order(account_id: u64, side: api::Side, quantity: u64, price: u64) -> Body {
 }
 
 impl World {
-    /// Two assets, an issuer, two rich traders and a market.
+    /// Creates two assets, an issuer, two funded traders and a market.
     fn new() -> Self {
         let mut world = Self::default();
         for (asset_id, code) in [(USD, "USD"), (BOLT, "BOLT")] {
@@ -94,12 +94,12 @@ impl World {
         api::Command { id: id_to_bytes(CommandId(self.next_id)), linked: false, body: Some(body) }
     }
 
-    /// Applies commands as one log entry; their results.
+    /// Applies commands as one log entry and returns their results.
     fn apply(&mut self, commands: &[api::Command]) -> Vec<api::CommandResult> {
         self.index += 1;
         let time = Timestamp(self.index);
         let stamp = Stamp { term: Term(1), index: LogIndex(self.index), time };
-        let checked = commands.iter().map(|command| convert::command::command(command).expect("a command"));
+        let checked = commands.iter().map(|command| convert::command::command(command).expect("valid command"));
         let proposal = Proposal::new(time, checked.collect());
         let mut effects = Effects::default();
         self.ledger.apply(stamp, &proposal, &mut self.used, &mut effects);
@@ -109,12 +109,12 @@ impl World {
                 let summary = Summary::of(effects.record(*record as usize));
                 convert::result::result(command.id.clone(), &summary, false)
             }
-            other => panic!("not fresh: {other:?}"),
+            other => panic!("not newly applied: {other:?}"),
         };
         commands.iter().zip(&effects.outcomes).map(result).collect()
     }
 
-    /// Sends a command and gets its answer.
+    /// Sends a command and records its result.
     fn send(&mut self, body: Body) -> (OperationId, api::CommandResult) {
         let command = self.command(body);
         let at = self.tick();
@@ -160,7 +160,7 @@ impl World {
         checker.finish(&nodes)
     }
 
-    /// The one thing that is found.
+    /// Runs the checker and returns the only violation.
     fn found(self) -> Violation {
         let report = self.check();
         assert_eq!(report.violations, 1, "{:#?}", report.kept);
@@ -182,7 +182,7 @@ fn the_truth_holds() {
     }
     world.apply(&chain);
     world.send(Body::MassCancel(api::MassCancel { account_id: ANN, ..Default::default() }));
-    // A stale one may show the past.
+    // A stale read may show an old state.
     world.read(ReadLevel::Stale, resting);
     let report = world.check();
     assert!(report.holds() && report.complete, "{:#?}", report.kept);
@@ -228,7 +228,7 @@ fn what_others_did_is_replayed_from_what_they_did() {
     world.send(order(BOB, api::Side::Sell, 5, 12));
     world
         .send(Body::SetAccountState(api::SetAccountState { account_id: BOB, state: api::AccountState::Frozen.into() }));
-    // Nothing of it is known to the checker's history.
+    // Clear the history, so that all commands appear to come from other clients.
     world.history = History::new();
     let report = world.check();
     assert!(report.holds() && report.complete, "{:#?}", report.kept);
@@ -299,7 +299,7 @@ fn an_order_against_real_time_is_found() {
     let [first, second] = [1, 2].map(|amount| world.command(transfer(ANN, BOB, USD, amount)));
     let at = world.tick();
     let operation = world.history.sent(&first, at);
-    // The second stands before the first, and was sent after the first was answered.
+    // The second command precedes the first in the log, but was sent after the first was acknowledged.
     world.apply(std::slice::from_ref(&second));
     let result = world.apply(&[first]).remove(0);
     let at = world.tick();
@@ -345,7 +345,7 @@ fn reads_do_not_go_back() {
     world.history.sent(&command, at);
     let before = world.account(ANN);
     world.apply(&[command]);
-    // Nobody knows the command's answer; but one read has seen it, and the next has not.
+    // The command is unacknowledged, but one read sees it and the next does not.
     let after = world.account(ANN);
     world.read(ReadLevel::Linearizable, after);
     world.read(ReadLevel::Linearizable, before);

@@ -1,4 +1,4 @@
-//! What is answered: JSON, or a stream of events whose data is JSON.
+//! Responses: a JSON document, or a stream of server-sent events with JSON data.
 
 use std::convert::Infallible;
 use std::io;
@@ -19,17 +19,18 @@ use tonic::codec::Streaming;
 use crate::refusal::Refusal;
 use crate::text::Room;
 
-/// What an answer is sent as.
+/// The body of a response.
 pub type Body = UnsyncBoxBody<Bytes, Infallible>;
 
-/// The largest message that is put into JSON, in bytes. More than any list or stream has; a large plan can have more.
+/// The largest protobuf message that is converted to JSON, in bytes. Lists and streams stay below it, but a large plan
+/// can exceed it.
 pub const MESSAGE_BYTES_MAX: usize = 8 << 20;
 
-/// A stream in which nothing happens says so this often: whoever is between may take it for dead otherwise, and a reader who is
-/// gone is only missed when something is sent.
+/// The interval between keepalive comments on an idle stream. Proxies may otherwise close the stream, and a
+/// disconnected client is detected only on a write.
 const QUIET_MAX: Duration = Duration::from_secs(15);
 
-/// What the last event of a stream is called that was refused further ones.
+/// The name of the final event of a stream that ends with an error.
 const REFUSED: &str = "refused";
 
 fn response(status: StatusCode, kind: &'static str, body: Body) -> Response<Body> {
@@ -41,17 +42,17 @@ fn response(status: StatusCode, kind: &'static str, body: Body) -> Response<Body
     response
 }
 
-/// Text that is JSON.
+/// Returns a response with a JSON body.
 pub fn json(status: StatusCode, text: Bytes) -> Response<Body> {
     response(status, "application/json", Full::new(text).boxed_unsync())
 }
 
-/// Why there is no other answer.
+/// Returns the response for an error.
 pub fn refused(refusal: &Refusal) -> Response<Body> {
     let text = format!("{}\n", refusal.to_json());
     let mut response = json(refusal.status(), text.into());
     let said = match refusal.status() {
-        // HTTP wants these two said.
+        // HTTP requires these headers with these two statuses.
         StatusCode::UNAUTHORIZED => Some((WWW_AUTHENTICATE, "Bearer")),
         StatusCode::METHOD_NOT_ALLOWED => Some((ALLOW, refusal.allowed())),
         _ => None,
@@ -62,10 +63,10 @@ pub fn refused(refusal: &Refusal) -> Response<Body> {
     response
 }
 
-/// The answer to a call.
+/// Returns the response to a unary call.
 ///
 /// # Errors
-/// When it is too large, or there is no room for it.
+/// Returns an error if the message is too large or the memory budget is exhausted.
 pub async fn message(
     descriptor: MessageDescriptor,
     encoded: Bytes,
@@ -77,7 +78,8 @@ pub async fn message(
     Ok(json(StatusCode::OK, room.keep(text, Some(written))?))
 }
 
-/// The messages of a stream as server-sent events. Where a reader can go on behind a message, that has the id of its last event.
+/// Returns a stream's messages as server-sent events. A message after which a client can resume has the sequence of its
+/// last ledger event as its id.
 pub fn events(descriptor: MessageDescriptor, answers: Streaming<Bytes>, room: Room) -> Response<Body> {
     let events = futures::stream::unfold(Some(answers), move |answers| {
         let (descriptor, room) = (descriptor.clone(), room.clone());
@@ -108,7 +110,7 @@ async fn event(descriptor: MessageDescriptor, encoded: Bytes, room: &Room) -> Re
     room.keep([id.as_bytes(), b"data: ", &text, b"\n\n"].concat(), None)
 }
 
-/// A message as text, and the event behind which a reader goes on that had it.
+/// Converts a message to JSON. Also returns the sequence after which a client that received it can resume.
 async fn read(descriptor: MessageDescriptor, encoded: Bytes, room: &Room) -> Result<(Vec<u8>, Option<u64>), Refusal> {
     let bytes = encoded.len();
     if bytes > MESSAGE_BYTES_MAX {
@@ -120,11 +122,11 @@ async fn read(descriptor: MessageDescriptor, encoded: Bytes, room: &Room) -> Res
         let message = DynamicMessage::decode(descriptor, encoded).map_err(io::Error::other)?;
         Ok::<_, io::Error>((serde_json::to_vec(&message)?, sequence(&message)))
     };
-    // Both sides have the same descriptors.
+    // Decoding should not fail, because both sides use the same descriptors.
     room.work(bytes, work).await?.map_err(|_| Refusal::interrupted())
 }
 
-/// The last event of which a message of a stream tells. There is none where the next message goes on with the same events.
+/// Returns the last event that a stream message covers, or `None` if the next message continues the same events.
 fn sequence(message: &DynamicMessage) -> Option<u64> {
     let number = |name| message.get_field_by_name(name).and_then(|value| value.as_u64()).filter(|number| *number > 0);
     if message.get_field_by_name("continues").is_some_and(|continues| continues.as_bool() == Some(true)) {
@@ -134,7 +136,7 @@ fn sequence(message: &DynamicMessage) -> Option<u64> {
         let position = message.get_field_by_name("position")?;
         position.as_message()?.get_field_by_name("sequence")?.as_u64()
     };
-    // Updates of a book hold either a snapshot or a change.
+    // A book update holds either a snapshot or a change.
     let update = || {
         let mut fields = message.fields().filter(|(field, _)| field.containing_oneof().is_some());
         fields.find_map(|(_, value)| value.as_message().and_then(sequence))
@@ -151,8 +153,8 @@ mod tests {
     use crate::json::{PACKAGE, pool};
 
     fn id<M: Message>(name: &str, message: &M) -> Option<u64> {
-        let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("a message of the API");
-        sequence(&DynamicMessage::decode(descriptor, message.encode_to_vec().as_slice()).expect("the same"))
+        let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("known message type");
+        sequence(&DynamicMessage::decode(descriptor, message.encode_to_vec().as_slice()).expect("valid message"))
     }
 
     #[test]
@@ -165,7 +167,7 @@ mod tests {
             pb::StreamBookResponse { update: Some(pb::stream_book_response::Update::Snapshot(snapshot)) }
         };
         assert_eq!(id("StreamBookResponse", &snapshot(false)), Some(8));
-        assert_eq!(id("StreamBookResponse", &snapshot(true)), None, "half a snapshot is none");
+        assert_eq!(id("StreamBookResponse", &snapshot(true)), None, "a partial snapshot has no id");
         let change = pb::BookChange { sequence: 9, previous_sequence: 8, ..Default::default() };
         let change = pb::StreamBookResponse { update: Some(pb::stream_book_response::Update::Change(change)) };
         assert_eq!(id("StreamBookResponse", &change), Some(9));

@@ -1,4 +1,4 @@
-//! The way of a request: to whom it is sent, which call it is, what the services say.
+//! Request handling: checks the host name, routes the request to an RPC and converts the response.
 
 use std::net::IpAddr;
 use std::sync::{Arc, OnceLock};
@@ -21,13 +21,14 @@ use crate::refusal::Refusal;
 use crate::text::Room;
 use crate::{Api, Config, Names, Pages, openapi, request};
 
-/// How long an answer may take to be read, however large: whoever is slower loses the connection.
+/// The time allowed for reading a response of any size. A slower client loses its connection.
 pub const READING_MAX: Duration = Duration::from_secs(300);
 
-/// The largest message of the services, in bytes. They keep a bound of their own, and JSON a smaller one.
+/// The maximum size of a message from the services. It is unlimited here: the services and the JSON conversion have
+/// their own limits.
 const ENCODED_BYTES_MAX: usize = usize::MAX;
 
-/// Answers requests.
+/// Handles HTTP requests.
 pub struct Handler {
     api: Grpc<Api>,
     request_bytes_max: usize,
@@ -43,7 +44,8 @@ impl Handler {
         Self { api, request_bytes_max, names, pages, room: Room::default() }
     }
 
-    /// The answer to a request on a connection, about which the services find something in `about`, and which `hang_up` ends.
+    /// Handles a request. `about` holds the connection's information for the services, and `hang_up` closes the
+    /// connection.
     pub async fn answer(
         &self,
         request: Request<Incoming>,
@@ -61,7 +63,7 @@ impl Handler {
     ) -> Result<Response<Body>, Refusal> {
         self.check_name(&request)?;
         let path = request.uri().path();
-        // Who brings JSON means the API, and made a mistake in the path.
+        // A request with a JSON body is meant for the API, even if its path is wrong.
         let is_page = !path.starts_with(ROOT) && !request::brings_json(request.headers());
         if let Some(pages) = self.pages.as_ref().filter(|_| is_page) {
             return Ok(page(pages.clone(), request, about, hang_up).await);
@@ -93,7 +95,8 @@ impl Handler {
         let (room, bytes_max) = (self.room.clone(), self.request_bytes_max);
         let refused = Arc::new(OnceLock::new());
         let why = refused.clone();
-        // The services ask for the message when they have let its sender in: nobody else's is read.
+        // The services poll for the message only after admitting the caller, so the body of a refused request is never
+        // read.
         let message = async move {
             let message = request::message(method, request, &room, bytes_max).await;
             message.map_err(|refusal| why.set(refusal)).ok()
@@ -101,9 +104,9 @@ impl Handler {
         let message = futures::stream::once(message).filter_map(std::future::ready);
         let asked = tonic::Request::from_parts(metadata, about, message);
         let (path, output) = (method.grpc.clone(), method.descriptor.output());
-        // Without its message they can only say that there is none.
+        // If the message was invalid, the services only report that it is missing. Return the original error instead.
         let explain = |status| refused.get().cloned().unwrap_or_else(|| Refusal::from(status));
-        // They are always ready: what is too much for them is refused.
+        // The services are always ready: they refuse excess load instead of applying backpressure.
         let mut api = self.api.clone();
         if method.descriptor.is_server_streaming() {
             let answers = api.streaming(asked, path, Encoded).await.map_err(explain)?.into_inner();
@@ -113,17 +116,17 @@ impl Handler {
         answer::message(output, answer.into_inner(), &self.room, read_in_time(hang_up)).await
     }
 
-    /// Whether the request is sent to this node, and not to a name that somebody gave it.
+    /// Checks that the request's host is one of this node's names, to prevent DNS rebinding.
     fn check_name(&self, request: &Request<Incoming>) -> Result<(), Refusal> {
         let Some(names) = &self.names else { return Ok(()) };
         let named = request.headers().get(HOST).and_then(|host| host.to_str().ok());
-        // HTTP/2 says it with the path. Who says nothing is no browser.
+        // HTTP/2 carries the host in the URI. A request without a host does not come from a browser.
         let Some(host) = request.uri().authority().map(|authority| authority.as_str()).or(named) else { return Ok(()) };
         if is_own(host, names) { Ok(()) } else { Err(Refusal::other_host(host)) }
     }
 }
 
-/// What is at a path that is not the API's.
+/// Serves a path outside the API.
 async fn page(
     pages: Pages,
     mut request: Request<Incoming>,
@@ -136,7 +139,7 @@ async fn page(
         Ok(answer) => answer,
         Err(never) => match never {},
     };
-    // The guard goes with the last frame.
+    // The guard is dropped with the body, after the last frame.
     answer.map(|body| {
         body.map_frame(move |frame| {
             let _ = &written;
@@ -146,7 +149,7 @@ async fn page(
     })
 }
 
-/// Whether a host, with its port or without, is an address, this machine, or one of the names.
+/// Returns whether a host, with or without a port, is an IP address, `localhost` or one of `names`.
 fn is_own(host: &str, names: impl Fn() -> Vec<String>) -> bool {
     let name = match host.rsplit_once(':') {
         Some((name, port)) if port.bytes().all(|digit| digit.is_ascii_digit()) && !name.ends_with(':') => name,
@@ -157,7 +160,7 @@ fn is_own(host: &str, names: impl Fn() -> Vec<String>) -> bool {
     is_local || names().iter().any(|own| own.eq_ignore_ascii_case(name))
 }
 
-/// Ends the connection unless what is returned is dropped in time.
+/// Closes the connection unless the returned guard is dropped within [`READING_MAX`].
 fn read_in_time(hang_up: CancellationToken) -> DropGuard {
     let read = CancellationToken::new();
     let guard = read.clone().drop_guard();

@@ -1,8 +1,9 @@
-//! Messages of the API as JSON, by the mapping that protobuf defines: 64-bit integers are text, fields have either of their
-//! names, values of enums go by name, and what is 0, false or empty is left out.
+//! Converts API messages to and from JSON with the standard protobuf mapping: 64-bit integers are strings, fields
+//! accept either of their names, enum values are names, and zero, false and empty values are omitted.
 //!
-//! A request may have what people type besides. Fields of bytes are base64 there, which nobody types. All of them hold ids (or
-//! a hash), and may be hexadecimal, too: none of these texts is the base64 of as many bytes. And `BUY` will do for `SIDE_BUY`.
+//! Requests may also use forms that are easier to type. The mapping encodes bytes as base64, but every bytes field
+//! holds an id or a hash, so hexadecimal is accepted too. This is unambiguous, because no such string is the base64 of
+//! the same number of bytes. Enum prefixes are optional: `BUY` means `SIDE_BUY`.
 
 use std::sync::LazyLock;
 
@@ -15,35 +16,35 @@ use serde_path_to_error::Track;
 
 use crate::refusal::Refusal;
 
-/// The package of what clients speak.
+/// The protobuf package of the client API.
 pub const PACKAGE: &str = "counterfoil.v1";
 
-/// Digits of an id.
+/// The number of hexadecimal digits in an id.
 const ID_DIGITS: usize = 32;
-/// Digits of a hash.
+/// The number of hexadecimal digits in a hash.
 const HASH_DIGITS: usize = 64;
 
-/// Every message and service.
+/// Returns the descriptors of all messages and services.
 pub fn pool() -> &'static DescriptorPool {
     static POOL: LazyLock<DescriptorPool> =
         LazyLock::new(|| DescriptorPool::decode(counterfoil_proto::FILE_DESCRIPTOR_SET).unwrap_or_default());
     &POOL
 }
 
-/// A message of the API as JSON.
+/// Converts an API message to JSON.
 #[must_use]
 pub fn to_json<M: Message>(message: &M) -> Value {
-    // The Rust type of a message has the message's name.
+    // A message's Rust type has the same name as the message.
     let name = std::any::type_name::<M>().rsplit("::").next().unwrap_or_default();
     let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}"));
     let message = descriptor.and_then(|it| DynamicMessage::decode(it, message.encode_to_vec().as_slice()).ok());
     message.and_then(|message| serde_json::to_value(message).ok()).unwrap_or_default()
 }
 
-/// Reads a message.
+/// Parses a message from JSON.
 ///
 /// # Errors
-/// When it has a field that the message does not have, or a value that the field cannot have.
+/// Returns a `MALFORMED` error if a field is unknown or has an invalid value.
 pub fn read(descriptor: &MessageDescriptor, mut json: Value) -> Result<DynamicMessage, Refusal> {
     write_out(&Kind::Message(descriptor.clone()), &mut json);
     let mut track = Track::new();
@@ -55,12 +56,12 @@ pub fn read(descriptor: &MessageDescriptor, mut json: Value) -> Result<DynamicMe
     })
 }
 
-/// The field of this name, in either spelling.
+/// Returns the field with this JSON name or protobuf name.
 pub fn field(descriptor: &MessageDescriptor, name: &str) -> Option<FieldDescriptor> {
     descriptor.get_field_by_json_name(name).or_else(|| descriptor.get_field_by_name(name))
 }
 
-/// Puts in its full form what was typed in a shorter one.
+/// Expands hexadecimal bytes and short enum names to their standard forms.
 fn write_out(kind: &Kind, json: &mut Value) {
     match (kind, json) {
         (kind, Value::Array(list)) => list.iter_mut().for_each(|json| write_out(kind, json)),
@@ -88,7 +89,7 @@ fn write_out(kind: &Kind, json: &mut Value) {
     }
 }
 
-/// An id of 1 to 32 digits or as a UUID, or a hash of 64 digits.
+/// Parses an id (1 to 32 digits, or a UUID) or a hash (64 digits).
 fn from_hexadecimal(text: &str) -> Option<Vec<u8>> {
     let is_uuid =
         text.len() == 36 && text.bytes().enumerate().all(|(at, it)| (it == b'-') == [8, 13, 18, 23].contains(&at));
@@ -115,8 +116,8 @@ mod tests {
     use super::*;
 
     fn read_as<M: Message + Default>(name: &str, json: Value) -> Result<M, Refusal> {
-        let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("a message of the API");
-        read(&descriptor, json).map(|message| message.transcode_to().expect("the same message"))
+        let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("known message type");
+        read(&descriptor, json).map(|message| message.transcode_to().expect("same message type"))
     }
 
     fn order(id: &str) -> Value {
@@ -128,15 +129,15 @@ mod tests {
         let id = 0x0195_c6e0_1f2a_7cc3_98c4_dc0c_0c07_398f_u128;
         let base64 = BASE64_STANDARD.encode(id.to_be_bytes());
         for text in ["0195c6e0-1f2a-7cc3-98c4-dc0c0c07398f", "0195C6E01F2A7CC398C4DC0C0C07398F", &base64] {
-            let command: pb::Command = read_as("Command", order(text)).expect("it is good");
+            let command: pb::Command = read_as("Command", order(text)).expect("valid JSON");
             assert_eq!(command.id.as_ref(), id.to_be_bytes(), "{text}");
-            let Some(pb::command::Body::NewOrder(order)) = command.body else { panic!("an order") };
+            let Some(pb::command::Body::NewOrder(order)) = command.body else { panic!("not an order") };
             assert_eq!((order.account_id, order.market_id, order.quantity, order.side()), (7, 1, 10, pb::Side::Buy));
             assert_eq!(order.pricing, Some(pb::new_order::Pricing::LimitPrice(18_723)));
         }
         let mut short = order("1f");
         short["newOrder"]["side"] = "SELL".into();
-        let short: pb::Command = read_as("Command", short).expect("it is good");
+        let short: pb::Command = read_as("Command", short).expect("valid JSON");
         assert_eq!(short.id.as_ref(), 0x1f_u128.to_be_bytes());
         assert_eq!(to_json(&short)["newOrder"]["side"], "SIDE_SELL");
         assert_eq!(to_json(&short)["newOrder"]["quantity"], "10");
@@ -145,7 +146,7 @@ mod tests {
     #[test]
     fn a_hash_is_read_in_hexadecimal() {
         let digits = "0123456789abcdef".repeat(4);
-        let token: pb::AddToken = read_as("AddToken", json!({ "secretHash": digits })).expect("it is good");
+        let token: pb::AddToken = read_as("AddToken", json!({ "secretHash": digits })).expect("valid JSON");
         assert_eq!(token.secret_hash.len(), 32);
         assert_eq!(token.secret_hash[..2], [0x01, 0x23]);
     }
@@ -161,7 +162,7 @@ mod tests {
             (json!([]), "", "a map"),
             (json!({ "newOrder": {}, "transfer": {} }), "", "oneof"),
         ] {
-            let refusal = read_as::<pb::Command>("Command", json.clone()).expect_err("it is wrong");
+            let refusal = read_as::<pb::Command>("Command", json.clone()).expect_err("invalid message");
             assert_eq!(refusal.field(), field, "{json}");
             assert!(refusal.message().contains(word), "{json}: {}", refusal.message());
         }

@@ -1,9 +1,12 @@
-//! The client API as HTTP and JSON, for everybody who has no gRPC: each call at `/v1/SERVICE/CALL`, made of the descriptors.
+//! The client API over HTTP and JSON, for clients without gRPC. Each RPC is served at `/v1/SERVICE/CALL`.
 //!
-//! A request becomes the message that a gRPC client would send ([`request`], [`json`], [`query`]), and goes to the same
-//! services through the same access check, in this process. Its answer becomes JSON, or a stream of events ([`answer`]). So this
-//! knows messages by their descriptors alone, and nothing of what they mean. Paths outside of `/v1/` are free for others:
-//! [`Config::pages`] answers them.
+//! A request is converted to the message that a gRPC client would send (`request`, [`json`], `query`), and passed
+//! in-process to the same services through the same admission control (`handler`, `method`). The response is converted
+//! to JSON or to server-sent events (`answer`), and so are errors (`refusal`). `text` bounds the memory that
+//! conversions use, and `openapi` generates the OpenAPI document.
+//!
+//! This crate knows messages only by their protobuf descriptors, not by their meaning. [`Config::pages`] serves the
+//! paths outside `/v1/`.
 
 mod answer;
 mod handler;
@@ -41,43 +44,45 @@ pub use self::answer::Body;
 pub use self::handler::READING_MAX;
 use counterfoil_machine as machine;
 
-/// The services of gRPC, to be called in this process.
+/// The gRPC services, called in-process.
 pub type Api = BoxCloneSyncService<Request<tonic::body::Body>, Response<tonic::body::Body>, Infallible>;
 
-/// What answers at the paths outside of `/v1/`. A request has among its extensions what the services find there about the
-/// connection on which it came.
+/// The service for paths outside `/v1/`. A request's extensions hold the same connection information that the gRPC
+/// services receive.
 pub type Pages = BoxCloneSyncService<Request<Incoming>, Response<Body>, Infallible>;
 
-/// The names by which a node may be called.
+/// Returns the host names by which a node may be addressed.
 pub type Names = dyn Fn() -> Vec<String> + Send + Sync;
 
-/// What is served, and to whom.
+/// The configuration of the HTTP server.
 pub struct Config {
-    /// What answers.
+    /// The services that handle API requests.
     pub api: Api,
-    /// The largest request, in bytes of text.
+    /// The maximum size of a request body, in bytes.
     pub request_bytes_max: usize,
-    /// By which names a node answers besides its address, where it shows no certificate that would say so; by any when `None`.
+    /// The host names that the node accepts in addition to its address, for nodes without a certificate. `None` accepts
+    /// any name.
     ///
-    /// A web page can give its own name the address of a node, which a browser takes for a part of the page then: it may send
-    /// and read whatever it likes. The name in its requests is still the page's.
+    /// This prevents DNS rebinding. A web page can point its own name at a node's address, after which the browser
+    /// treats the node as the same origin and lets the page send and read anything. Those requests still carry the
+    /// page's host name.
     pub names: Option<Box<Names>>,
-    /// What is at other paths than the API's, if there is anything.
+    /// The service for paths outside the API, if any.
     pub pages: Option<Pages>,
 }
 
-/// The largest block of headers, in bytes, with the parameters of a GET.
+/// The maximum size of a request's headers in bytes, including the parameters of a GET.
 const HEADER_BYTES_MAX: usize = 64 << 10;
-/// Calls and streams at once on one connection of HTTP/2.
+/// The maximum number of concurrent calls and streams on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 256;
-/// How long a connection may say nothing before its first request, and one of HTTP/1 between two.
+/// The idle timeout before a connection's first request, and between HTTP/1 requests.
 const SILENCE_MAX: Duration = Duration::from_secs(60);
-/// How often a quiet connection of HTTP/2 is asked whether it lives, and how long the answer may take.
+/// The keepalive ping interval and timeout for idle HTTP/2 connections.
 const KEEPALIVE: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(10));
-/// How long requests may go on after the service was told to stop.
+/// How long in-flight requests may continue after shutdown begins.
 const GRACE: Duration = Duration::from_secs(2);
 
-/// Serves the connections that come in until `stopping` completes, and gives what is under way its grace.
+/// Serves incoming connections until `stopping` completes, then gives in-flight requests a grace period.
 pub async fn serve<S>(
     config: Config,
     incoming: impl Stream<Item = io::Result<S>> + Send,
@@ -85,7 +90,7 @@ pub async fn serve<S>(
 ) where
     S: AsyncRead + AsyncWrite + Connected<ConnectInfo: Clone + Send + Sync + 'static> + Unpin + Send + 'static,
 {
-    // Descriptors are read at first use, which takes longer than other nodes should have to wait for an answer.
+    // Load the descriptors on the blocking pool. Loading them on first use would delay responses to other nodes.
     let _ = machine::blocking(openapi::document).await;
     let handler = Arc::new(Handler::new(config));
     let (stop, mut connections) = (CancellationToken::new(), JoinSet::new());
@@ -95,7 +100,7 @@ pub async fn serve<S>(
             () = &mut stopping => break,
             next = incoming.next() => match next {
                 Some(Ok(stream)) => drop(connections.spawn(connection(stream, handler.clone(), stop.clone()))),
-                // Whoever accepts has told it.
+                // The acceptor has already logged the error.
                 Some(Err(_)) => {}
                 None => break,
             },
@@ -103,7 +108,7 @@ pub async fn serve<S>(
         }
     }
     stop.cancel();
-    // What is left then ends with the set.
+    // Dropping the set aborts any connections that remain after the grace period.
     let _ = timeout(GRACE, async { while connections.join_next().await.is_some() {} }).await;
 }
 
@@ -111,7 +116,7 @@ async fn connection<S>(stream: S, handler: Arc<Handler>, stop: CancellationToken
 where
     S: AsyncRead + AsyncWrite + Connected<ConnectInfo: Clone + Send + Sync + 'static> + Unpin + Send + 'static,
 {
-    // As the transport of gRPC does it: the services find there who asks.
+    // Like the gRPC transport, pass the connection information that the services use to authenticate the caller.
     let mut about = Extensions::new();
     about.insert(stream.connect_info());
     let (hang_up, has_spoken) = (CancellationToken::new(), Arc::new(AtomicBool::new(false)));
@@ -126,14 +131,14 @@ where
     let (mut silence, mut is_over, mut is_known) = (pin!(sleep(SILENCE_MAX)), false, false);
     loop {
         tokio::select! {
-            // How a connection ends is its client's business.
+            // Connection errors concern only the client.
             _ = serving.as_mut() => return,
             () = hang_up.cancelled() => return,
             () = stop.cancelled(), if !is_over => {
                 is_over = true;
                 serving.as_mut().graceful_shutdown();
             }
-            // Whether it has spoken is asked now: a condition is looked at when the wait begins.
+            // Check `has_spoken` here, because `select!` evaluates a precondition only when the wait starts.
             () = silence.as_mut(), if !is_known => {
                 if !has_spoken.load(Ordering::Relaxed) {
                     return;
@@ -144,7 +149,7 @@ where
     }
 }
 
-/// The transport with every limit set that it leaves open.
+/// Returns a connection builder with every limit set that hyper leaves open by default.
 fn builder() -> Builder<TokioExecutor> {
     let mut builder = Builder::new(TokioExecutor::new());
     let mut http1 = builder.http1();
@@ -168,7 +173,7 @@ mod tests {
 
     use super::*;
 
-    /// A node whose only page says something every half minute, for two minutes.
+    /// Returns a handler whose only page sends a word every 30 seconds for two minutes.
     fn handler() -> Arc<Handler> {
         let page = |_| async {
             let words = futures::stream::iter(0..4).then(|_| async {
@@ -185,7 +190,7 @@ mod tests {
 
     async fn all(mut client: DuplexStream) -> String {
         let mut text = String::new();
-        client.read_to_string(&mut text).await.expect("it ends");
+        client.read_to_string(&mut text).await.expect("read to the end");
         text
     }
 
@@ -200,7 +205,7 @@ mod tests {
         assert_eq!(all(open()).await, "");
         assert_eq!(begun.elapsed().as_secs(), SILENCE_MAX.as_secs());
         let mut client = open();
-        client.write_all(b"GET / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n").await.expect("it is open");
+        client.write_all(b"GET / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n").await.expect("write the request");
         assert_eq!(all(client).await.matches("word ").count(), 4);
     }
 }

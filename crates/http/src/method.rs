@@ -1,4 +1,4 @@
-//! The calls of the API by their paths, and what carries their messages to the services in this process.
+//! Maps HTTP paths to RPCs, and provides the pass-through codec for in-process calls.
 
 use std::collections::HashMap;
 use std::sync::LazyLock;
@@ -11,19 +11,18 @@ use tonic::codegen::http::uri::PathAndQuery;
 
 use crate::json::{PACKAGE, pool};
 
-/// What every path begins with.
+/// The prefix of every API path.
 pub const ROOT: &str = "/v1/";
 
-/// How calls begin that change nothing, as the API's own convention has it. They can be asked by GET; one that begins otherwise
-/// takes POST, as all do.
+/// The name prefixes of read-only RPCs, by the API's convention. These RPCs accept GET. Every RPC accepts POST.
 const READING: [&str; 7] = ["Explode", "Get", "List", "RollUp", "Stream", "Trace", "Watch"];
 
-/// A call.
+/// An RPC.
 #[derive(Debug, Clone)]
 pub struct Method {
-    /// What it takes and gives.
+    /// The RPC's descriptor, with its request and response types.
     pub descriptor: MethodDescriptor,
-    /// Where gRPC has it.
+    /// The gRPC path.
     pub grpc: PathAndQuery,
 }
 
@@ -33,32 +32,32 @@ impl Method {
         Some(Self { grpc: PathAndQuery::from_maybe_shared(path).ok()?, descriptor })
     }
 
-    /// Its path behind [`ROOT`].
+    /// Returns the HTTP path after [`ROOT`].
     pub fn path(&self) -> String {
         format!("{}/{}", self.descriptor.parent_service().name(), self.descriptor.name())
     }
 
-    /// Whether it changes nothing.
+    /// Returns whether the RPC is read-only.
     pub fn reads(&self) -> bool {
         READING.iter().any(|verb| self.descriptor.name().starts_with(verb))
     }
 }
 
-/// Every call.
+/// Returns every RPC of the client API.
 pub fn methods() -> impl Iterator<Item = Method> {
     let services = pool().services().filter(|service| service.package_name() == PACKAGE);
     let methods = services.flat_map(|service| service.methods().collect::<Vec<_>>());
     methods.filter_map(Method::of)
 }
 
-/// The call at a path behind [`ROOT`].
+/// Returns the RPC for a path relative to [`ROOT`].
 pub fn find(path: &str) -> Option<&'static Method> {
     static METHODS: LazyLock<HashMap<String, Method>> =
         LazyLock::new(|| methods().map(|method| (method.path(), method)).collect());
     METHODS.get(path)
 }
 
-/// Carries messages as they are: they are encoded before, and decoded after.
+/// A codec that passes already encoded messages through unchanged.
 #[derive(Debug, Default, Clone, Copy)]
 pub struct Encoded;
 
@@ -100,7 +99,7 @@ impl Decoder for Encoded {
 mod tests {
     use super::*;
 
-    /// A web page can have a browser send any GET to a node, with its user's certificate.
+    /// A web page can make a browser send any GET to a node, with the user's certificate (CSRF).
     #[test]
     fn what_changes_something_is_no_get() {
         let changes: Vec<String> = methods().filter(|method| !method.reads()).map(|it| it.path()).collect();
@@ -119,7 +118,7 @@ mod tests {
             "ClusterService/UpgradeCluster",
             "ClusterService/SetLogFilter",
         ];
-        assert_eq!(changes, expected, "a new call that reads needs a verb of `READING` to be a GET, too");
+        assert_eq!(changes, expected, "a new read-only RPC needs a prefix in `READING` to accept GET");
         assert!(
             find("QueryService/GetAccount")
                 .is_some_and(|method| method.grpc == "/counterfoil.v1.QueryService/GetAccount")

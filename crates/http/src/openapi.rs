@@ -1,4 +1,4 @@
-//! The OpenAPI document of what is served, made of the descriptors. Their comments are its descriptions.
+//! Generates the OpenAPI document from the protobuf descriptors. Their comments become its descriptions.
 
 use std::collections::HashMap;
 use std::sync::LazyLock;
@@ -10,14 +10,14 @@ use serde_json::{Map, Value, json};
 use crate::json::{PACKAGE, pool};
 use crate::method::{Method, ROOT, methods};
 
-/// Where it is served, behind [`ROOT`].
+/// The document's path, relative to [`ROOT`].
 pub const PATH: &str = "openapi.json";
 
-const ABOUT: &str = "Amounts, prices and quantities are integers in the smallest unit. Fields of 64 bits are text, and \
-requests may have them as numbers. What is 0, false or empty is left out. Requests may name fields as the .proto files do, \
-and have ids of 16 bytes in hexadecimal or as UUIDs.";
+const ABOUT: &str = "Amounts, prices and quantities are integers in the smallest unit. 64-bit fields are strings, but \
+    requests may also use numbers. Zero, false and empty values are omitted. Requests may use the field names of the \
+    .proto files, and may give 16-byte ids in hexadecimal or as UUIDs.";
 
-/// The document.
+/// Returns the document as JSON.
 pub fn document() -> Bytes {
     static DOCUMENT: LazyLock<Bytes> = LazyLock::new(|| format!("{:#}\n", describe()).into());
     DOCUMENT.clone()
@@ -58,9 +58,9 @@ fn operations(method: &Method, comments: &Comments) -> Value {
             "operationId": format!("{verb}{}", descriptor.name()),
             "tags": [descriptor.parent_service().name()],
             "responses": {
-                "200": { "description": "The answer", "content": { media: answer } },
+                "200": { "description": "A successful response", "content": { media: answer } },
                 "default": {
-                    "description": "A refusal",
+                    "description": "An error",
                     "content": { "application/json": { "schema": reference("Refusal") } },
                 },
             },
@@ -81,7 +81,7 @@ fn operations(method: &Method, comments: &Comments) -> Value {
     operations
 }
 
-/// Every field that a parameter can name, at whatever depth.
+/// Adds a query parameter for every field that one can set, at any depth.
 fn add_parameters(message: &MessageDescriptor, before: &str, comments: &Comments, parameters: &mut Vec<Value>) {
     for field in message.fields() {
         let name = format!("{before}{}", field.json_name());
@@ -96,7 +96,7 @@ fn add_parameters(message: &MessageDescriptor, before: &str, comments: &Comments
     }
 }
 
-/// The same with a description, if there is one.
+/// Adds `description` to a JSON object, unless it is empty.
 fn described(mut thing: Value, description: &str) -> Value {
     if !description.is_empty() {
         thing["description"] = description.into();
@@ -156,19 +156,19 @@ fn refusal() -> Value {
     let text = |description| json!({ "type": "string", "description": description });
     json!({
         "type": "object",
-        "description": "Why a request was refused as a whole.",
+        "description": "An error that applies to the whole request.",
         "required": ["code", "reason", "field", "message"],
         "properties": {
-            "code": text("The name of the google.rpc.Code, from which the HTTP status follows."),
-            "reason": text("For programs."),
+            "code": text("The name of the google.rpc.Code, which determines the HTTP status."),
+            "reason": text("The machine-readable reason."),
             "field": text("The offending field, or empty."),
-            "message": text("For people."),
+            "message": text("The human-readable message."),
             "metadata": { "type": "object", "additionalProperties": { "type": "string" } },
         },
     })
 }
 
-/// What stands before each thing in the .proto files, by file and by the thing's path there.
+/// The leading comments in the .proto files, by file name and descriptor path.
 struct Comments(HashMap<(String, Vec<i32>), String>);
 
 impl Comments {
@@ -195,9 +195,9 @@ mod tests {
 
     #[test]
     fn the_document_describes_what_is_served() {
-        let document: Value = serde_json::from_slice(&document()).expect("it is JSON");
+        let document: Value = serde_json::from_slice(&document()).expect("valid JSON");
         let execute = &document["paths"]["/v1/CommandService/Execute"];
-        assert_eq!(execute["post"]["description"], "Carries out one command.");
+        assert_eq!(execute["post"]["description"], "Executes one command.");
         assert!(execute.get("get").is_none() && document["paths"].get("/v1/CommandService/Session").is_none());
         let account = document["paths"]["/v1/QueryService/GetAccount"]["get"]["parameters"].as_array().expect("a list");
         let names: Vec<_> = account.iter().map(|parameter| parameter["name"].as_str().expect("a name")).collect();

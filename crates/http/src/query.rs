@@ -1,4 +1,4 @@
-//! The parameters of a GET as the JSON of a request: `accountId=7&page.size=10&consistency.stale=true`.
+//! Converts the query parameters of a GET to a JSON request: `accountId=7&page.size=10&consistency.stale=true`.
 
 use prost_reflect::{Kind, MessageDescriptor};
 use serde_json::{Map, Value};
@@ -6,10 +6,10 @@ use serde_json::{Map, Value};
 use crate::json::field;
 use crate::refusal::Refusal;
 
-/// What the parameters say. A list is given by naming its field again, and what lies deeper by the way there, with dots.
+/// Parses query parameters. A repeated parameter forms a list, and a dotted name addresses a nested field.
 ///
 /// # Errors
-/// When the request has no such field, or has it twice, or it is a list of messages.
+/// Returns a `MALFORMED` error if a field is unknown, is set twice or is a list of messages.
 pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, Refusal> {
     let mut request = Map::new();
     for (name, value) in form_urlencoded::parse(query.as_bytes()) {
@@ -18,7 +18,7 @@ pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, Refusa
     Ok(Value::Object(request))
 }
 
-/// Puts the value of the parameter `whole` into a message, of whose fields it names `rest`.
+/// Sets a field of `message` to `value`. `whole` is the parameter's full name, and `rest` is its path within `message`.
 fn put(
     descriptor: &MessageDescriptor,
     message: &mut Map<String, Value>,
@@ -27,22 +27,22 @@ fn put(
     value: &str,
 ) -> Result<(), Refusal> {
     let (name, inner) = rest.split_once('.').map_or((rest, None), |(name, inner)| (name, Some(inner)));
-    let field = field(descriptor, name).ok_or_else(|| Refusal::malformed(whole, "there is no such parameter"))?;
+    let field = field(descriptor, name).ok_or_else(|| Refusal::malformed(whole, "no such parameter"))?;
     let slot = message.entry(field.json_name());
     match (field.kind(), inner) {
         (Kind::Message(descriptor), Some(inner)) if !field.is_list() => {
             let slot = slot.or_insert_with(|| Value::Object(Map::new()));
-            let Value::Object(message) = slot else { return Err(Refusal::malformed(whole, "it is given twice")) };
+            let Value::Object(message) = slot else { return Err(Refusal::malformed(whole, "specified twice")) };
             put(&descriptor, message, whole, inner, value)
         }
         (Kind::Message(_), _) | (_, Some(_)) => {
-            Err(Refusal::malformed(whole, "it does not fit into a parameter: send the request as JSON, by POST"))
+            Err(Refusal::malformed(whole, "cannot be set by a query parameter; POST the request as JSON"))
         }
         (kind, None) => {
             let value = match (kind, value) {
                 (Kind::Bool, "true" | "1" | "") => Value::Bool(true),
                 (Kind::Bool, "false" | "0") => Value::Bool(false),
-                // Numbers and names of values may be text in JSON.
+                // The JSON mapping accepts numbers and enum names as strings.
                 _ => Value::from(value),
             };
             if field.is_list() {
@@ -51,7 +51,7 @@ fn put(
             } else if let serde_json::map::Entry::Vacant(slot) = slot {
                 slot.insert(value);
             } else {
-                return Err(Refusal::malformed(whole, "it is given twice"));
+                return Err(Refusal::malformed(whole, "specified twice"));
             }
             Ok(())
         }
@@ -66,7 +66,7 @@ mod tests {
     use crate::json::{PACKAGE, pool};
 
     fn read_as(name: &str, query: &str) -> Result<Value, Refusal> {
-        read(&pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("a message of the API"), query)
+        read(&pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("known message type"), query)
     }
 
     #[test]
@@ -91,7 +91,7 @@ mod tests {
             ("page=7", "page", "POST"),
             ("accountId.size=7", "accountId.size", "POST"),
         ] {
-            let refusal = read_as("ListOrdersRequest", query).expect_err("it is wrong");
+            let refusal = read_as("ListOrdersRequest", query).expect_err("invalid parameter");
             assert_eq!(refusal.field(), field);
             assert!(refusal.message().contains(word), "{query}: {}", refusal.message());
         }

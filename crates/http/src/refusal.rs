@@ -1,4 +1,4 @@
-//! Why a request is refused, as JSON: what gRPC's status says, and the HTTP status that belongs to its code.
+//! Errors as JSON: the content of a gRPC status, and the HTTP status for its code.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-/// A refused request.
+/// An error that applies to a whole request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Refusal {
     code: Code,
@@ -15,9 +15,9 @@ pub struct Refusal {
     reason: String,
     field: String,
     message: String,
-    /// What else a program can go by, such as the leader's address.
+    /// Further machine-readable details, such as the leader's address.
     metadata: BTreeMap<String, String>,
-    /// Which methods of HTTP the path takes, where another one is refused.
+    /// The HTTP methods that the path accepts, for a "method not allowed" error.
     allowed: &'static str,
 }
 
@@ -38,89 +38,89 @@ impl Refusal {
         Self { status, ..self }
     }
 
-    /// What was sent is no message of the method.
+    /// Returns the error for a request that is not a valid message of the RPC.
     pub fn malformed(field: &str, why: &str) -> Self {
         let field = shortened(field);
         let message = if field.is_empty() { shortened(why) } else { format!("{field}: {}", shortened(why)) };
         Self { field, ..Self::new(Code::InvalidArgument, "MALFORMED", message) }
     }
 
-    /// What was sent is not said to be JSON.
+    /// Returns the error for a body whose content type is not JSON.
     pub fn not_json() -> Self {
-        let message = "send JSON, and say so by the header Content-Type: application/json, as `curl --json` does";
+        let message = "send JSON with the header Content-Type: application/json, as `curl --json` does";
         Self::new(Code::InvalidArgument, "MALFORMED", message).with_status(StatusCode::UNSUPPORTED_MEDIA_TYPE)
     }
 
-    /// What was sent, or would be, is larger than is taken.
+    /// Returns the error for a request that exceeds a size limit.
     pub fn too_large(message: impl Into<String>) -> Self {
         Self::new(Code::InvalidArgument, "MESSAGE_TOO_LARGE", message).with_status(StatusCode::PAYLOAD_TOO_LARGE)
     }
 
-    /// The answer is larger than is put into JSON.
+    /// Returns the error for a response that is too large to convert to JSON.
     pub fn answer_too_large(bytes: usize, bytes_max: usize) -> Self {
         let message = format!(
-            "the answer has {bytes} bytes, and {bytes_max} are the most that is given as JSON: ask for less of it, or by gRPC"
+            "the response has {bytes} bytes, but the limit for JSON is {bytes_max}: request less data, or use gRPC"
         );
         Self::new(Code::OutOfRange, "ANSWER_TOO_LARGE", message)
     }
 
-    /// There is nothing at this path.
+    /// Returns the error for an unknown path.
     pub fn no_path(path: &str) -> Self {
         Self::new(
             Code::NotFound,
             "NOT_FOUND",
-            format!("there is nothing at {}; /v1/openapi.json lists what there is", shortened(path)),
+            format!("no such path: {}; /v1/openapi.json lists the available paths", shortened(path)),
         )
     }
 
-    /// The path takes other methods.
+    /// Returns the error for an HTTP method that the path does not accept.
     pub fn method(allowed: &'static str) -> Self {
-        let refusal = Self::new(Code::Unimplemented, "NOT_ALLOWED", format!("this takes {allowed}"));
+        let refusal = Self::new(Code::Unimplemented, "NOT_ALLOWED", format!("this path accepts only {allowed}"));
         Self { allowed, ..refusal.with_status(StatusCode::METHOD_NOT_ALLOWED) }
     }
 
-    /// The call needs gRPC.
+    /// Returns the error for an RPC that is available only over gRPC.
     pub fn needs_grpc() -> Self {
-        let message = "requests that go on while answers come need gRPC; send commands by Execute or Submit";
+        let message = "bidirectional streams require gRPC; send commands with Execute or Submit";
         Self::new(Code::Unimplemented, "NOT_ALLOWED", message)
     }
 
-    /// The request was sent to a name that is not this node's.
+    /// Returns the error for a host name that is not this node's.
     pub fn other_host(host: &str) -> Self {
         let message = format!(
-            "{} is no name of this node. Without certificates it answers to its address, to localhost and to the names \
-             in cluster.members alone, so that no web page can reach it by a name of its own",
+            "{} is not a name of this node. To prevent DNS rebinding, a node without TLS accepts only its address, \
+             localhost and the names in cluster.members",
             shortened(host)
         );
         Self::new(Code::PermissionDenied, "NOT_ALLOWED", message)
     }
 
-    /// More is under way than there is room for.
+    /// Returns the error for an exhausted resource.
     pub fn overloaded(what: &str) -> Self {
         Self::new(Code::ResourceExhausted, "OVERLOADED", format!("too many {what}"))
     }
 
-    /// The request did not arrive in time.
+    /// Returns the error for a request body that did not arrive in time.
     pub fn late() -> Self {
         Self::new(Code::DeadlineExceeded, "DEADLINE_EXCEEDED", "the request did not arrive in time")
     }
 
-    /// The node is stopping, or something in it failed.
+    /// Returns the error for a shutdown or an internal failure.
     pub fn interrupted() -> Self {
         Self::new(Code::Unavailable, "SHUTTING_DOWN", "the node is shutting down")
     }
 
-    /// The HTTP status.
+    /// Returns the HTTP status.
     pub fn status(&self) -> StatusCode {
         self.status
     }
 
-    /// The methods that the path takes, where another one was refused.
+    /// Returns the value of the `Allow` header for a "method not allowed" error.
     pub fn allowed(&self) -> &'static str {
         self.allowed
     }
 
-    /// As it is told.
+    /// Returns the error as JSON.
     pub fn to_json(&self) -> Value {
         let Self { code, reason, field, message, metadata, .. } = self;
         let mut json = json!({ "code": name(*code), "reason": reason, "field": field, "message": message });
@@ -155,7 +155,7 @@ impl From<Status> for Refusal {
     }
 }
 
-/// What a client sent is repeated to it, but not at any length.
+/// The maximum length of client input that an error message echoes.
 const REPEATED_BYTES_MAX: usize = 256;
 
 fn shortened(text: &str) -> String {
@@ -163,11 +163,12 @@ fn shortened(text: &str) -> String {
     if end < text.len() { format!("{}…", &text[..end]) } else { text.to_owned() }
 }
 
-/// The name of a code, and the HTTP status that google.rpc.Code maps it to.
+/// Returns the name of a code and the HTTP status that google.rpc.Code maps it to.
 const fn words(code: Code) -> (&'static str, StatusCode) {
     match code {
         Code::Ok => ("OK", StatusCode::OK),
-        // 499, "client closed request", is no status that HTTP knows. Calls end like this when their deadline has passed.
+        // The official mapping, 499 ("client closed request"), is not a standard HTTP status. Calls end with this code
+        // when their deadline expires.
         Code::Cancelled => ("CANCELLED", StatusCode::GATEWAY_TIMEOUT),
         Code::Unknown => ("UNKNOWN", StatusCode::INTERNAL_SERVER_ERROR),
         Code::InvalidArgument => ("INVALID_ARGUMENT", StatusCode::BAD_REQUEST),

@@ -1,8 +1,9 @@
-//! What is asked: the message of a call, from the parameters of a GET or the JSON of a POST.
+//! Builds an RPC's request message from the parameters of a GET or the JSON body of a POST.
 //!
-//! A POST has to say that it brings JSON. A web page of another origin can have a browser send a form or plain text here,
-//! with its user's certificate or from within the user's network, but JSON only after the browser has asked the node by an
-//! OPTIONS request, which is refused. What a GET can ask changes nothing, and other pages cannot read its answer.
+//! To prevent cross-site request forgery (CSRF), a POST must declare a JSON content type. A page from another origin
+//! can make a browser send a form or plain text here, with the user's certificate or from inside the user's network.
+//! JSON requires a CORS preflight (OPTIONS), which the node refuses. A GET changes nothing, and other origins cannot
+//! read its response.
 
 use std::time::Duration;
 
@@ -22,35 +23,36 @@ use crate::refusal::Refusal;
 use crate::text::{Place, Room};
 use crate::{json, query};
 
-/// How long a request may take to arrive.
+/// The timeout for receiving a request body.
 const ARRIVAL_MAX: Duration = Duration::from_secs(60);
 
-/// How many times the largest request is read of a larger one: who is cut off while it sends may not see why.
+/// How much of an oversized body is drained, as a multiple of the size limit. A client that is cut off while sending
+/// may not see the error.
 const READ_ON_TIMES: usize = 4;
 
-/// Objects in one request: several for each command of the largest batch. One takes two bytes of text, and while it is read up
-/// to two thousand of memory.
+/// The maximum number of JSON objects in a request: several per command of the largest batch. An object needs only 2
+/// bytes of text, but up to 2,000 bytes of memory during parsing.
 const OBJECTS_MAX: usize = 100_000;
 
-/// Headers that are for the services.
+/// The headers that are passed on to the services.
 const PASSED_ON: [&str; 5] =
     ["authorization", "grpc-timeout", "traceparent", "counterfoil-cluster-id", "counterfoil-ledger-id"];
 
-/// Where the reader of a stream was, as browsers say it when they come back.
+/// The header in which a reconnecting browser sends its position in a stream.
 const LAST_EVENT_ID: &str = "last-event-id";
-/// The field in which a stream takes that.
+/// The request field that sets where a stream starts.
 const FROM: &str = "from_sequence";
 
-/// The headers that are for the services.
+/// Returns the headers for the services as gRPC metadata.
 pub fn metadata(headers: &HeaderMap) -> MetadataMap {
     let passed = PASSED_ON.iter().filter_map(|name| Some((HeaderName::from_static(name), headers.get(*name)?.clone())));
     MetadataMap::from_headers(passed.collect())
 }
 
-/// The encoded message that a request brings, which has at most so many bytes of text.
+/// Reads a request, with a body of at most `bytes_max` bytes, and returns its encoded protobuf message.
 ///
 /// # Errors
-/// When it brings none, or what is no message of the method.
+/// Returns an error if the request does not contain a valid message of the RPC.
 pub async fn message(
     method: &Method,
     request: Request<Incoming>,
@@ -67,7 +69,10 @@ pub async fn message(
                 return Err(Refusal::not_json());
             }
             if !parameters.is_empty() {
-                return Err(Refusal::malformed("", "parameters are for GET: put them into the JSON"));
+                return Err(Refusal::malformed(
+                    "",
+                    "query parameters are allowed only with GET; put them in the JSON body",
+                ));
             }
             let arriving = timeout(ARRIVAL_MAX, read(request.into_body(), room, bytes_max));
             let (text, place) = arriving.await.map_err(|_| Refusal::late())??;
@@ -83,7 +88,7 @@ pub async fn message(
     }
 }
 
-/// Whether a request brings JSON, as it says.
+/// Returns whether a request declares a JSON content type.
 pub fn brings_json(headers: &HeaderMap) -> bool {
     headers.get(CONTENT_TYPE).is_some_and(is_json)
 }
@@ -95,14 +100,14 @@ fn is_json(content_type: &HeaderValue) -> bool {
 
 fn last_event(id: &HeaderValue) -> Result<u64, Refusal> {
     let number = id.to_str().ok().and_then(|id| id.trim().parse().ok());
-    number.ok_or_else(|| Refusal::malformed("Last-Event-ID", "it is no id of an event that came from here"))
+    number.ok_or_else(|| Refusal::malformed("Last-Event-ID", "not an event id issued by this API"))
 }
 
-/// All of a body, and its place in the room.
+/// Reads a whole body, and returns it with its share of the memory budget.
 async fn read(mut body: Incoming, room: &Room, bytes_max: usize) -> Result<(Vec<u8>, Place), Refusal> {
     let (mut text, mut place, mut bytes) = (Vec::new(), room.place(0)?, 0);
     while let Some(frame) = body.frame().await {
-        // The client is gone.
+        // An error means that the client has disconnected.
         let frame = frame.map_err(|error| Refusal::malformed("", &error.to_string()))?;
         let Ok(data) = frame.into_data() else { continue };
         bytes += data.len();
@@ -114,15 +119,15 @@ async fn read(mut body: Incoming, room: &Room, bytes_max: usize) -> Result<(Vec<
         }
     }
     if bytes > bytes_max {
-        return Err(Refusal::too_large(format!("a request has at most {bytes_max} bytes")));
+        return Err(Refusal::too_large(format!("the request exceeds the limit of {bytes_max} bytes")));
     }
     if text.iter().filter(|byte| **byte == b'{').count() > OBJECTS_MAX {
-        return Err(Refusal::too_large(format!("a request has at most {OBJECTS_MAX} objects")));
+        return Err(Refusal::too_large(format!("the request exceeds the limit of {OBJECTS_MAX} objects")));
     }
     Ok((text, place))
 }
 
-/// The message of this JSON. A stream goes on behind the event that its reader had last, where it can begin at any.
+/// Encodes a JSON request as protobuf. A stream that supports `from_sequence` resumes after event `last`.
 fn encode(descriptor: &MessageDescriptor, json: Value, last: Option<u64>) -> Result<Bytes, Refusal> {
     let mut message: DynamicMessage = json::read(descriptor, json)?;
     if let (Some(last), Some(from)) = (last, descriptor.get_field_by_name(FROM)) {

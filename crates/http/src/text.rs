@@ -1,8 +1,8 @@
-//! Room for what is read and written as text, and for turning it into messages and back.
+//! The memory and CPU budget for JSON requests and responses.
 //!
-//! JSON is several times as large as the message, and takes more memory again while it is read. So all that is held at one time
-//! has a bound here, whoever sends or asks for it; and large ones are worked on apart from the threads on which the node
-//! hears the others.
+//! JSON is several times larger than protobuf, and parsing it uses more memory still. The total held at one time is
+//! therefore bounded across all clients. Large messages are converted on the blocking pool, so that they do not delay
+//! the threads that handle peer traffic.
 
 use std::sync::Arc;
 
@@ -13,21 +13,21 @@ use tokio_util::sync::DropGuard;
 use crate::refusal::Refusal;
 use counterfoil_machine as machine;
 
-/// Bytes of requests and answers that are held at one time: several of the largest.
+/// The total size of requests and responses held at one time: several of the largest.
 const BYTES_MAX: usize = 256 << 20;
-/// Larger ones are worked on apart.
+/// Messages larger than this are converted on the blocking pool.
 const LARGE: usize = 64 << 10;
-/// Large ones that are worked on at one time; more wait.
+/// The maximum number of concurrent large conversions. Further ones wait.
 const LARGE_AT_ONCE: usize = 2;
 
-/// The room. Cheap to clone.
+/// The shared budget. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Room {
     bytes: Arc<Semaphore>,
     large: Arc<Semaphore>,
 }
 
-/// A place in the room, as long as it is kept.
+/// A share of the memory budget, released when dropped.
 pub type Place = OwnedSemaphorePermit;
 
 impl Default for Room {
@@ -37,20 +37,20 @@ impl Default for Room {
 }
 
 impl Room {
-    /// Takes a place for so many bytes.
+    /// Reserves `bytes` bytes of the budget.
     ///
     /// # Errors
-    /// When there is none.
+    /// Returns an `OVERLOADED` error if the budget is exhausted.
     pub fn place(&self, bytes: usize) -> Result<Place, Refusal> {
-        let full = || Refusal::overloaded("requests and answers under way");
+        let full = || Refusal::overloaded("requests and responses in flight");
         let count = u32::try_from(bytes).map_err(|_| full())?;
         self.bytes.clone().try_acquire_many_owned(count).map_err(|_| full())
     }
 
-    /// Does what takes as long as so many bytes do.
+    /// Runs a conversion of `bytes` bytes: inline if it is small, or else on the blocking pool.
     ///
     /// # Errors
-    /// When the node is stopping.
+    /// Returns an error if the node is stopping.
     pub async fn work<T: Send + 'static>(
         &self,
         bytes: usize,
@@ -63,10 +63,11 @@ impl Room {
         machine::blocking(work).await.map_err(|_| Refusal::interrupted())
     }
 
-    /// Text that keeps its place until it is written. `written` is dropped then, too.
+    /// Returns `text` as bytes that hold their share of the budget until they are written. `written` is dropped at the
+    /// same time.
     ///
     /// # Errors
-    /// When there is no place.
+    /// Returns an `OVERLOADED` error if the budget is exhausted.
     pub fn keep(&self, text: Vec<u8>, written: Option<DropGuard>) -> Result<Bytes, Refusal> {
         let place = self.place(text.len())?;
         Ok(Bytes::from_owner(Kept { text, _place: place, _written: written }))
@@ -92,10 +93,10 @@ mod tests {
     #[tokio::test]
     async fn what_is_kept_takes_its_place_until_it_is_written() {
         let room = Room::default();
-        let half = room.keep(vec![0; BYTES_MAX / 2 + 1], None).expect("there is room");
+        let half = room.keep(vec![0; BYTES_MAX / 2 + 1], None).expect("within the budget");
         assert!(room.place(BYTES_MAX / 2).is_err());
         drop(half.clone());
-        assert!(room.place(BYTES_MAX / 2).is_err(), "a part of it is still to be written");
+        assert!(room.place(BYTES_MAX / 2).is_err(), "the share is held until the last clone is dropped");
         drop(half);
         assert!(room.place(BYTES_MAX).is_ok());
         assert_eq!(room.work(LARGE + 1, || 7).await, Ok(7));
