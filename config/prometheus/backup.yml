@@ -1,19 +1,19 @@
-# Alert rules for backups, for Prometheus: name this file under `rule_files`. See docs/operations/backup.md.
-# Each cluster is a job of its own, and is judged by itself.
+# Prometheus alert rules for backups. List this file under `rule_files`. See docs/operations/backup.md.
+# Each cluster is a separate job and is evaluated separately.
 groups:
   - name: counterfoil-backup
     rules:
       - alert: BackupOverdueOrNotGood
-        # By the schedule in [backup] and `alarm_minutes`; every node says so by itself.
+        # Each node computes this itself, from the schedule in [backup] and `alarm_minutes`.
         expr: max by (job) (counterfoil_backup_alarm) == 1
         for: 5m
         labels:
           severity: page
         annotations:
-          summary: A backup is overdue, or was found not to be good
-          description: "`counterfoil ctl backup status` says which and why."
+          summary: A backup is overdue or failed verification
+          description: "Run `counterfoil ctl backup status` to see which backup and why."
       - alert: BackupsUnwatched
-        # Nodes without a target show none of the figures. The second line is for when no node answers at all.
+        # Nodes without a target export no backup metrics. The second line covers the case that all nodes are down.
         expr: |
           count by (job) (counterfoil_term) unless count by (job) (counterfoil_backup_alarm)
             or absent(counterfoil_backup_alarm) and absent(counterfoil_term)
@@ -21,19 +21,19 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: No node says anything about backups
+          summary: No node exports backup metrics
       - alert: BackupWorkFails
         expr: max by (job) (counterfoil_backup_failed) == 1
         for: 30m
         labels:
           severity: ticket
         annotations:
-          summary: The last work with backups failed on a node, and nothing has succeeded since
-          description: "`counterfoil ctl backup status` says what went wrong last."
+          summary: A backup job failed on a node, and none has succeeded there since
+          description: "Run `counterfoil ctl backup status` to see the last error."
       - alert: BackupTrialLosesEvents
         expr: min by (job) (counterfoil_backup_recovery_rate) < 1
         labels:
           severity: page
         annotations:
-          summary: Not every event could be given back at the last restore on trial
-          description: "`counterfoil backup verify` names what is damaged, and the newest point that can be restored."
+          summary: The last test restore did not recover every event
+          description: "Run `counterfoil backup verify` to find the corrupt data and the newest restorable point."

@@ -1,18 +1,18 @@
-# Alert rules for the cluster, for Prometheus: name this file under `rule_files`. See docs/operations/monitoring.md.
-# All nodes of one cluster are targets of one job. What pages somebody stops clients, or will soon.
+# Prometheus alert rules for the cluster. List this file under `rule_files`. See docs/operations/monitoring.md.
+# All nodes of a cluster must be targets of one job. Severity `page` means that clients are blocked, or soon will be.
 groups:
   - name: counterfoil-cluster
     rules:
       - alert: NoLeader
-        # Every node that answers says so.
+        # Every reachable node reports that it has no leader.
         expr: min by (job) (counterfoil_leaderless_now_seconds) > 5
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.job }} has no leader: nobody can trade"
-          description: "`counterfoil ctl cluster status` on any node says who is missing."
+          summary: "{{ $labels.job }} has no leader and cannot accept commands"
+          description: "Run `counterfoil ctl cluster status` on any node to see which nodes are missing."
       - alert: NoMajority
-        # When no node answers there is only the past that says how many there are.
+        # If all nodes are down, the number of members has to come from earlier samples.
         expr: |
           sum by (job) (up) <= on (job) (
             max by (job) (counterfoil_copies_wanted) or max by (job) (last_over_time(counterfoil_copies_wanted[1d]))
@@ -21,70 +21,70 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Too few nodes of {{ $labels.job }} answer for a majority: {{ $value }}"
-          description: Start the others. Only if they are gone for ever, docs/operations/cluster.md says how one goes on alone.
+          summary: "{{ $labels.job }} has no majority (quorum); nodes up: {{ $value }}"
+          description: Start the other nodes. Only if they are permanently lost, recover from one node (docs/operations/cluster.md).
       - alert: NodeWithoutLeader
-        # The others have one, or NoLeader would say so.
+        # Fires only if another node has a leader. Otherwise NoLeader fires.
         expr: |
           counterfoil_leaderless_now_seconds > 15
             unless on (job) min by (job) (counterfoil_leaderless_now_seconds) > 5
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.instance }} hears of no leader, and the others do: it is cut off"
+          summary: "{{ $labels.instance }} is partitioned: it has no leader, but other nodes do"
       - alert: MemberSilent
-        # As the leader hears it: who is cut off hears nobody.
+        # Uses only the leader's view, because a partitioned node sees all of its peers as silent.
         expr: counterfoil_peer_silence_seconds > 15 and on (job, instance) counterfoil_is_leader == 1
         labels:
           severity: page
         annotations:
-          summary: "Node {{ $labels.node }} of {{ $labels.job }} was not heard for {{ $value | humanizeDuration }}"
-          description: Until it is back, the cluster bears one failure less.
+          summary: "Node {{ $labels.node }} of {{ $labels.job }} has had no contact with the leader for {{ $value | humanizeDuration }}"
+          description: Until the node returns, the cluster tolerates one failure fewer.
       - alert: MemberMissing
         expr: max by (job) (counterfoil_absent_nodes) > 0
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.job }} misses {{ $value }} of its nodes"
-          description: "`counterfoil ctl cluster status` names them, with the reason."
+          summary: "{{ $labels.job }} is missing {{ $value }} of its nodes"
+          description: "Run `counterfoil ctl cluster status` to see which nodes and why."
       - alert: CopiesBehind
-        # The leader alone tells the first.
+        # Only the leader exports counterfoil_copies_in_sync.
         expr: counterfoil_copies_in_sync < counterfoil_copies_wanted
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: "Only {{ $value }} copies of the log of {{ $labels.job }} are in sync"
-          description: Stop no other node until they are.
+          summary: "Only {{ $value }} replicas of {{ $labels.job }} are in sync"
+          description: Do not stop another node until all replicas are in sync.
       - alert: ApplyingBehind
         expr: counterfoil_log_committed_index - counterfoil_log_applied_index > 1000
         for: 1m
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.instance }} is {{ $value }} entries behind with applying: what it answers is late"
+          summary: "{{ $labels.instance }} has not applied {{ $value }} committed entries, so its responses lag"
       - alert: LeaderChangesOften
         expr: max by (job) (increase(counterfoil_leaderless_total[1h])) > 5
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.job }} was without a leader {{ $value | humanize }} times within an hour"
-          description: A busy machine, a slow disk, or a timing in [raft] that is too short for the network.
+          summary: "{{ $labels.job }} was without a leader {{ $value | humanize }} times in the last hour"
+          description: Check for an overloaded machine, a slow disk, or [raft] timeouts that are too short for the network.
       - alert: UnderRepair
         expr: counterfoil_under_repair == 1
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.instance }} had damaged files and is under repair, without a vote"
-          description: Stop no other node until it is done. Then think of its disk.
+          summary: "{{ $labels.instance }} is repairing corrupt files and cannot vote"
+          description: Do not stop another node until the repair completes. Then check this node's disk.
       - alert: RepairDoesNotEnd
         expr: counterfoil_under_repair == 1
         for: 1h
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} is under repair for an hour"
+          summary: "{{ $labels.instance }} has been under repair for an hour"
   - name: counterfoil-machine
     rules:
       - alert: DiskNearlyFull
@@ -96,25 +96,25 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left"
       - alert: DiskFillsUp
-        # A new cluster writes much at once, which says nothing: the figures of three hours have to be there.
+        # Requires three hours of samples, because a new cluster's initial burst of writes would distort the trend.
         expr: predict_linear(counterfoil_disk_free_bytes[6h], 3 * 86400) < 0 and counterfoil_disk_free_bytes offset 3h
         for: 30m
         labels:
           severity: ticket
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full within three days, if it goes on like this"
+          summary: "The disk of {{ $labels.instance }} will be full within three days at the current rate"
       - alert: DiskSlow
-        # Every acknowledged command waits for a sync.
+        # Every acknowledged command waits for an fsync.
         expr: rate(counterfoil_log_sync_seconds_total[5m]) / rate(counterfoil_log_syncs_total[5m]) > 0.05
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: "A sync of the log takes {{ $value | humanizeDuration }} on {{ $labels.instance }}"
+          summary: "A log fsync takes {{ $value | humanizeDuration }} on average on {{ $labels.instance }}"
   - name: counterfoil-service
     rules:
       - alert: CallsFail
-        # By the node's fault, not by that of who called.
+        # Counts server-side failures only, not client errors.
         expr: |
           sum by (job) (rate(counterfoil_calls_total{code=~"Unavailable|ResourceExhausted|DeadlineExceeded|Internal|Unknown|DataLoss"}[5m]))
             / sum by (job) (rate(counterfoil_calls_total[5m])) > 0.01
@@ -129,12 +129,12 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "One command of a hundred waits {{ $value | humanizeDuration }} or longer on {{ $labels.job }}"
+          summary: "The p99 command latency is {{ $value | humanizeDuration }} on {{ $labels.job }}"
       - alert: NearlyFull
         expr: counterfoil_in_use / counterfoil_in_use_max > 0.8
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the places for {{ $labels.of }} on {{ $labels.instance }} are taken"
-          description: Who comes when all are taken is refused, or waits.
+          summary: "{{ $value | humanizePercentage }} of the capacity for {{ $labels.of }} on {{ $labels.instance }} is in use"
+          description: At the limit, clients are refused or have to wait.

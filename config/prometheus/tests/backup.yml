@@ -1,8 +1,8 @@
-# What the rules in ../backup.yml say, and when: `config/prometheus/check` runs this.
+# Unit tests for the rules in ../backup.yml. Run them with `config/prometheus/check`.
 rule_files: [../backup.yml]
 evaluation_interval: 15s
 tests:
-  - name: "A backup is overdue; every node says so."
+  - name: "Every node reports that a backup is overdue."
     interval: 1m
     input_series:
       - {series: 'counterfoil_backup_alarm{job="counterfoil", instance="node1:7600"}', values: "0 1+0x9"}
@@ -15,10 +15,10 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
-              summary: "A backup is overdue, or was found not to be good"
-              description: "`counterfoil ctl backup status` says which and why."
+              summary: "A backup is overdue or failed verification"
+              description: "Run `counterfoil ctl backup status` to see which backup and why."
       - {eval_time: 7m, alertname: BackupsUnwatched, exp_alerts: []}
-  - name: "No node answers."
+  - name: "All nodes are down."
     interval: 5m
     input_series:
       - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "0+0x9"}
@@ -29,8 +29,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "page"}
             exp_annotations:
-              summary: "No node says anything about backups"
-  - name: "One cluster of two has no target: the backups of the other do not hide that."
+              summary: "No node exports backup metrics"
+  - name: "One of two clusters has no target; the other cluster's backups do not mask it."
     interval: 5m
     input_series:
       - {series: 'counterfoil_term{job="counterfoil", instance="node1:7600"}', values: "1+0x9"}
@@ -43,8 +43,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: "other", severity: "page"}
             exp_annotations:
-              summary: "No node says anything about backups"
-  - name: "The work fails on one node, again and again."
+              summary: "No node exports backup metrics"
+  - name: "Backup jobs fail repeatedly on one node."
     interval: 5m
     input_series:
       - {series: 'counterfoil_backup_failed{job="counterfoil", instance="node1:7600"}', values: "0 1+0x11"}
@@ -57,9 +57,9 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "ticket"}
             exp_annotations:
-              summary: "The last work with backups failed on a node, and nothing has succeeded since"
-              description: "`counterfoil ctl backup status` says what went wrong last."
-  - name: "A restore on trial gave back 99 of 100 events."
+              summary: "A backup job failed on a node, and none has succeeded there since"
+              description: "Run `counterfoil ctl backup status` to see the last error."
+  - name: "A test restore recovered 99% of the events."
     interval: 1m
     input_series:
       - {series: 'counterfoil_backup_recovery_rate{job="counterfoil", instance="node1:7600"}', values: "1 0.99+0x5"}
@@ -72,5 +72,5 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
-              summary: "Not every event could be given back at the last restore on trial"
-              description: "`counterfoil backup verify` names what is damaged, and the newest point that can be restored."
+              summary: "The last test restore did not recover every event"
+              description: "Run `counterfoil backup verify` to find the corrupt data and the newest restorable point."

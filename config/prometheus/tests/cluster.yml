@@ -1,8 +1,8 @@
-# What the rules in ../cluster.yml say, and when: `config/prometheus/check` runs this.
+# Unit tests for the rules in ../cluster.yml. Run them with `config/prometheus/check`.
 rule_files: [../cluster.yml]
 evaluation_interval: 15s
 tests:
-  - name: "Nobody leads for ten seconds; then somebody does."
+  - name: "There is no leader for ten seconds; then one is elected."
     interval: 5s
     input_series:
       - {series: 'counterfoil_leaderless_now_seconds{job="counterfoil", instance="node1:7600"}', values: "0 5 10 15 0 0 0"}
@@ -15,11 +15,11 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
-              description: "`counterfoil ctl cluster status` on any node says who is missing."
-              summary: "counterfoil has no leader: nobody can trade"
+              description: "Run `counterfoil ctl cluster status` on any node to see which nodes are missing."
+              summary: "counterfoil has no leader and cannot accept commands"
       - {eval_time: 30s, alertname: NoLeader, exp_alerts: []}
       - {eval_time: 15s, alertname: NodeWithoutLeader, exp_alerts: []}
-  - name: "One node is cut off, and the others have a leader."
+  - name: "One node is partitioned, and the others have a leader."
     interval: 10s
     input_series:
       - {series: 'counterfoil_leaderless_now_seconds{job="counterfoil", instance="node1:7600"}', values: "0+0x6"}
@@ -32,9 +32,9 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", instance: "node3:7600", severity: "ticket"}
             exp_annotations:
-              summary: "node3:7600 hears of no leader, and the others do: it is cut off"
+              summary: "node3:7600 is partitioned: it has no leader, but other nodes do"
       - {eval_time: 30s, alertname: NoLeader, exp_alerts: []}
-  - name: "Two nodes of three stop, and then the last one."
+  - name: "Two of three nodes stop, and then the third."
     interval: 15s
     input_series:
       - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1 1 1 1 1 1 1 1 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0"}
@@ -48,16 +48,16 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
-              description: "Start the others. Only if they are gone for ever, docs/operations/cluster.md says how one goes on alone."
-              summary: "Too few nodes of counterfoil answer for a majority: 1"
+              description: "Start the other nodes. Only if they are permanently lost, recover from one node (docs/operations/cluster.md)."
+              summary: "counterfoil has no majority (quorum); nodes up: 1"
       - eval_time: 7m
         alertname: NoMajority
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
-              description: "Start the others. Only if they are gone for ever, docs/operations/cluster.md says how one goes on alone."
-              summary: "Too few nodes of counterfoil answer for a majority: 0"
-  - name: "All nodes stay away for hours: the alert stays."
+              description: "Start the other nodes. Only if they are permanently lost, recover from one node (docs/operations/cluster.md)."
+              summary: "counterfoil has no majority (quorum); nodes up: 0"
+  - name: "All nodes are down for hours; the alert keeps firing."
     interval: 5m
     input_series:
       - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1 0+0x30"}
@@ -68,9 +68,9 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
-              description: "Start the others. Only if they are gone for ever, docs/operations/cluster.md says how one goes on alone."
-              summary: "Too few nodes of counterfoil answer for a majority: 0"
-  - name: "Five members become three, and one of them stops: two are a majority now."
+              description: "Start the other nodes. Only if they are permanently lost, recover from one node (docs/operations/cluster.md)."
+              summary: "counterfoil has no majority (quorum); nodes up: 0"
+  - name: "The cluster shrinks from five members to three, and one stops; two are a majority."
     interval: 1m
     input_series:
       - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1+0x9"}
@@ -79,7 +79,7 @@ tests:
       - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "5 3+0x8"}
     alert_rule_test:
       - {eval_time: 8m, alertname: NoMajority, exp_alerts: []}
-  - name: "One node of three stops: two are a majority."
+  - name: "One of three nodes stops; two are a majority."
     interval: 15s
     input_series:
       - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1+0x9"}
@@ -88,7 +88,7 @@ tests:
       - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "3+0x9"}
     alert_rule_test:
       - {eval_time: 2m, alertname: NoMajority, exp_alerts: []}
-  - name: "The leader does not hear node 3; node 3 hears nobody, which counts for nothing."
+  - name: "The leader has no contact with node 3; node 3's own view is ignored."
     interval: 10s
     input_series:
       - {series: 'counterfoil_is_leader{job="counterfoil", instance="node1:7600"}', values: "1+0x6"}
@@ -103,9 +103,9 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", node: "3", severity: "page"}
             exp_annotations:
-              description: "Until it is back, the cluster bears one failure less."
-              summary: "Node 3 of counterfoil was not heard for 30s"
-  - name: "A configured node does not come."
+              description: "Until the node returns, the cluster tolerates one failure fewer."
+              summary: "Node 3 of counterfoil has had no contact with the leader for 30s"
+  - name: "A configured node never joins."
     interval: 1m
     input_series:
       - {series: 'counterfoil_absent_nodes{job="counterfoil", instance="node1:7600"}', values: "0 1+0x9"}
@@ -118,9 +118,9 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "ticket"}
             exp_annotations:
-              description: "`counterfoil ctl cluster status` names them, with the reason."
-              summary: "counterfoil misses 1 of its nodes"
-  - name: "A copy lags for longer than it takes to catch up."
+              description: "Run `counterfoil ctl cluster status` to see which nodes and why."
+              summary: "counterfoil is missing 1 of its nodes"
+  - name: "A replica lags for longer than a normal catch-up."
     interval: 1m
     input_series:
       - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "3+0x10"}
@@ -132,10 +132,10 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "ticket"}
             exp_annotations:
-              description: "Stop no other node until they are."
-              summary: "Only 2 copies of the log of counterfoil are in sync"
+              description: "Do not stop another node until all replicas are in sync."
+              summary: "Only 2 replicas of counterfoil are in sync"
       - {eval_time: 8m, alertname: CopiesBehind, exp_alerts: []}
-  - name: "A node knows what is committed, and does not get to apply it."
+  - name: "A node falls behind in applying committed entries."
     interval: 30s
     input_series:
       - {series: 'counterfoil_log_committed_index{job="counterfoil", instance="node1:7600"}', values: "5000+5000x8"}
@@ -149,7 +149,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "ticket"}
             exp_annotations:
-              summary: "node1:7600 is 16000 entries behind with applying: what it answers is late"
+              summary: "node1:7600 has not applied 16000 committed entries, so its responses lag"
   - name: "The leader changes every few minutes."
     interval: 5m
     input_series:
@@ -163,9 +163,9 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "ticket"}
             exp_annotations:
-              description: "A busy machine, a slow disk, or a timing in [raft] that is too short for the network."
-              summary: "counterfoil was without a leader 12 times within an hour"
-  - name: "A node repairs its files, and does not come to an end."
+              description: "Check for an overloaded machine, a slow disk, or [raft] timeouts that are too short for the network."
+              summary: "counterfoil was without a leader 12 times in the last hour"
+  - name: "A node's repair does not complete."
     interval: 1m
     input_series:
       - {series: 'counterfoil_under_repair{job="counterfoil", instance="node1:7600"}', values: "0 1+0x90"}
@@ -177,16 +177,16 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "ticket"}
             exp_annotations:
-              description: "Stop no other node until it is done. Then think of its disk."
-              summary: "node1:7600 had damaged files and is under repair, without a vote"
+              description: "Do not stop another node until the repair completes. Then check this node's disk."
+              summary: "node1:7600 is repairing corrupt files and cannot vote"
       - {eval_time: 30m, alertname: RepairDoesNotEnd, exp_alerts: []}
       - eval_time: 62m
         alertname: RepairDoesNotEnd
         exp_alerts:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "page"}
             exp_annotations:
-              summary: "node1:7600 is under repair for an hour"
-  - name: "A disk has room for minutes."
+              summary: "node1:7600 has been under repair for an hour"
+  - name: "A disk is nearly full."
     interval: 1m
     input_series:
       - {series: 'counterfoil_disk_free_bytes{job="counterfoil", instance="node1:7600"}', values: "4294967296+0x5"}
@@ -199,7 +199,7 @@ tests:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "page"}
             exp_annotations:
               summary: "The disk of node1:7600 has 4GiB left"
-  - name: "A disk of 100 GB loses two an hour, another one a tenth of that."
+  - name: "One 100 GB disk fills at 2 GB per hour, and another at 0.2 GB per hour."
     interval: 2m
     input_series:
       - {series: 'counterfoil_disk_free_bytes{job="counterfoil", instance="node1:7600"}', values: "100000000000-66666667x240"}
@@ -211,8 +211,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "ticket"}
             exp_annotations:
-              summary: "The disk of node1:7600 is full within three days, if it goes on like this"
-  - name: "Each sync takes a tenth of a second."
+              summary: "The disk of node1:7600 will be full within three days at the current rate"
+  - name: "Each fsync takes 100 ms."
     interval: 1m
     input_series:
       - {series: 'counterfoil_log_syncs_total{job="counterfoil", instance="node1:7600"}', values: "0+600x15"}
@@ -226,8 +226,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "ticket"}
             exp_annotations:
-              summary: "A sync of the log takes 100ms on node1:7600"
-  - name: "A node that is overloaded refuses some calls; that callers ask for what is not there is no fault."
+              summary: "A log fsync takes 100ms on average on node1:7600"
+  - name: "An overloaded node refuses some calls; NotFound errors do not count."
     interval: 1m
     input_series:
       - {series: 'counterfoil_calls_total{job="counterfoil", instance="node1:7600", method="CommandService/Execute", code="OK"}', values: "0+900x15"}
@@ -241,7 +241,7 @@ tests:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
               summary: "5% of the calls to counterfoil fail"
-  - name: "Callers alone are at fault."
+  - name: "All failed calls are client errors."
     interval: 1m
     input_series:
       - {series: 'counterfoil_calls_total{job="counterfoil", instance="node1:7600", method="QueryService/GetOrder", code="OK"}', values: "0+500x15"}
@@ -249,7 +249,7 @@ tests:
       - {series: 'counterfoil_calls_total{job="counterfoil", instance="node1:7600", method="QueryService/GetOrder", code="Unavailable"}', values: "0+0x15"}
     alert_rule_test:
       - {eval_time: 10m, alertname: CallsFail, exp_alerts: []}
-  - name: "Two commands of a hundred take between half a second and a second."
+  - name: "2% of commands take between 0.5 s and 1 s."
     interval: 1m
     input_series:
       - {series: 'counterfoil_command_seconds_bucket{job="counterfoil", instance="node1:7600", le="0.5"}', values: "0+980x15"}
@@ -262,8 +262,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "ticket"}
             exp_annotations:
-              summary: "One command of a hundred waits 750ms or longer on counterfoil"
-  - name: "Nearly all connections are taken."
+              summary: "The p99 command latency is 750ms on counterfoil"
+  - name: "The connection limit is nearly reached."
     interval: 1m
     input_series:
       - {series: 'counterfoil_in_use{job="counterfoil", instance="node1:7600", of="connections"}', values: "900+0x15"}
@@ -277,5 +277,5 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", of: "connections", severity: "ticket"}
             exp_annotations:
-              description: "Who comes when all are taken is refused, or waits."
-              summary: "87.89% of the places for connections on node1:7600 are taken"
+              description: "At the limit, clients are refused or have to wait."
+              summary: "87.89% of the capacity for connections on node1:7600 is in use"

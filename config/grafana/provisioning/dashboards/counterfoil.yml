@@ -1,4 +1,4 @@
-# Loads the dashboard, for the Grafana of docker-compose.yml.
+# Provisions the dashboard for the Grafana service in docker-compose.yml.
 apiVersion: 1
 providers:
   - name: counterfoil

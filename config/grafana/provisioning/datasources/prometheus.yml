@@ -1,4 +1,4 @@
-# Where the dashboard's figures come from, for the Grafana of docker-compose.yml.
+# Provisions the Prometheus data source for the Grafana service in docker-compose.yml.
 apiVersion: 1
 datasources:
   - name: Prometheus
