@@ -1,4 +1,4 @@
-//! The end of a run: when all is well, every node is asked for everything, and must say the same.
+//! The final audit: after all faults are healed, reads everything from every node and checks that the nodes agree.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -10,7 +10,7 @@ use counterfoil_core::types::{LogIndex, Sequence};
 use crate::operator::Membership;
 use crate::workload::{MARKET, accounts, client};
 
-/// What the nodes say in the end.
+/// The data read from the nodes at the end of a run.
 #[derive(Debug, Default)]
 pub struct Audit {
     /// Each node's state.
@@ -19,19 +19,19 @@ pub struct Audit {
     pub records: Vec<api::Record>,
     /// Linearizable reads of every account on every node.
     pub reads: Vec<Read>,
-    /// What is wrong.
+    /// Problems found by the audit.
     pub wrong: Vec<String>,
-    /// Nothing is missing.
+    /// Whether the audit ran to completion.
     pub complete: bool,
 }
 
-/// Between two looks, while the nodes are not equal yet.
+/// The polling interval while waiting for the nodes to converge.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
-/// The auditor: waits until the members are equal, then reads all there is.
+/// Waits until the members have converged, then reads all their data into `found`.
 ///
 /// # Errors
-/// When a node refuses what it must answer.
+/// Returns any client error other than a timeout.
 pub async fn audit(membership: Arc<Membership>, found: Arc<Mutex<Option<Audit>>>) -> turmoil::Result {
     let clients = membership.members().iter().map(|id| client(&[*id])).collect::<Result<Vec<_>, _>>()?;
     loop {
@@ -47,7 +47,7 @@ pub async fn audit(membership: Arc<Membership>, found: Arc<Mutex<Option<Audit>>>
     }
 }
 
-/// Everything, if the nodes are equal and stay so meanwhile.
+/// Reads all data. Returns `None` if the nodes are at different positions or advance during the read.
 async fn look(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>, ClientError> {
     let before = states(clients).await?;
     let place = |state: &NodeState| (state.applied, state.sequence);
@@ -60,7 +60,9 @@ async fn look(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>, Cli
         let records = records(client, end).await?;
         let (in_candles, in_records) = (traded_by_candles(client).await?, traded(&records));
         if in_candles != in_records {
-            audit.wrong.push(format!("node {node} has candles of {in_candles} shares, and trades of {in_records}"));
+            audit
+                .wrong
+                .push(format!("node {node}: its candles total {in_candles} shares, but its trades {in_records}"));
         }
         if audit.records.is_empty() {
             audit.records = records;
@@ -80,11 +82,11 @@ async fn look(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>, Cli
         members.push(voters(client).await?);
     }
     if let Some(other) = members.iter().find(|members| members != &expected) {
-        audit.wrong.push(format!("a node says that the voters are {other:?}; they are {expected:?}"));
+        audit.wrong.push(format!("a node reports the voters {other:?}; expected {expected:?}"));
     }
     audit.nodes = states(clients).await?;
     if audit.nodes.iter().any(|state| place(state) != place(&before[0])) {
-        // Somebody still works.
+        // Commands are still being applied.
         return Ok(None);
     }
     audit.complete = true;
@@ -105,7 +107,7 @@ async fn states(clients: &[Client]) -> Result<Vec<NodeState>, ClientError> {
     Ok(states)
 }
 
-/// Who votes, as a node sees it; it has to be every member.
+/// Returns the voters according to one node. Every member must be a voter.
 async fn voters(client: &Client) -> Result<Vec<u64>, ClientError> {
     let status = client.get_status(api::GetStatusRequest::default()).await?;
     let mut voters: Vec<u64> =
@@ -114,7 +116,8 @@ async fn voters(client: &Client) -> Result<Vec<u64>, ClientError> {
     Ok(voters)
 }
 
-/// What a node's candles come to. It made some while it applied the log again, and makes the others of its journal.
+/// Returns the total quantity of a node's candles, which it builds partly during log replay and partly from its
+/// journal.
 async fn traded_by_candles(client: &Client) -> Result<u64, ClientError> {
     let request = api::ListCandlesRequest { market_id: MARKET, interval_seconds: 3_600, ..Default::default() };
     Ok(client.list_candles(request).await?.candles.iter().map(|candle| candle.quantity).sum())

@@ -1,7 +1,7 @@
-//! A host's disk: the store's disk in memory, and around it the host's life and the disk's moods.
+//! A host's disk: the store's in-memory disk, wrapped to simulate crashes, latency and I/O errors.
 //!
-//! sled opens real files, so its folder is a real one, in memory (`/dev/shm`). It is never the only copy
-//! of anything, so a power cut may do to it what it likes: see [`HostDisk::power_cut`].
+//! sled opens real files, so its directory is a real one on `/dev/shm`. It never holds the only copy of any data, so a
+//! power cut may change it arbitrarily: see [`HostDisk::power_cut`].
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -16,22 +16,22 @@ use counterfoil_store::{Disk, StoreError, snapshot};
 
 use crate::lockstep;
 
-/// How a disk behaves now. Times are in microseconds.
+/// The current latency and error settings of a disk.
 #[derive(Debug)]
 struct Mood {
     random: Mutex<Rng>,
-    /// A sync takes up to twice this long.
+    /// Half of the maximum fsync latency, in microseconds.
     sync_us: AtomicU64,
-    /// The next change or sync on a thread of the node fails with this error number; 0 is none.
+    /// The errno with which the node's next write or fsync fails; 0 for none.
     fails_with: AtomicU64,
-    /// Errors that were returned.
+    /// The number of errors returned so far.
     failed: AtomicU64,
 }
 
-/// The usual time of a sync, in microseconds.
+/// The normal mean fsync latency, in microseconds.
 pub const SYNC_US: u64 = 500;
 
-/// A damaged file is shorter.
+/// The exclusive upper bound on the length of a corrupted file.
 const DAMAGED_BYTES_MAX: u64 = 2_048;
 
 impl Mood {
@@ -40,17 +40,17 @@ impl Mood {
     }
 }
 
-/// The disk of one host over all its lives.
+/// The disk of one host. It persists across restarts.
 #[derive(Debug, Clone)]
 pub struct HostDisk {
     memory: SimDisk,
     split: Arc<Split>,
     mood: Arc<Mood>,
-    /// An older copy of sled's folder, and whether there is one.
+    /// The path of an older copy of sled's directory, which may not exist.
     copy: PathBuf,
 }
 
-/// The disk as one life of the host sees it. After that life nothing of it reaches the disk.
+/// The disk as seen by one incarnation of the node. All I/O fails once that incarnation has ended.
 #[derive(Debug)]
 struct Life {
     disk: HostDisk,
@@ -58,7 +58,7 @@ struct Life {
 }
 
 impl HostDisk {
-    /// An empty disk. `data` is where the node's data folder lies.
+    /// Creates an empty disk for a node whose data directory is `data`.
     pub fn new(data: &Path, seed: u64) -> io::Result<Self> {
         std::fs::create_dir_all(data)?;
         let memory = SimDisk::default();
@@ -73,12 +73,12 @@ impl HostDisk {
         Ok(Self { memory, split, mood: Arc::new(mood), copy: data.with_extension("copy") })
     }
 
-    /// The disk for a life that lasts as long as `alive` says so.
+    /// Returns a handle to the disk that works while `alive` is true.
     pub fn live(&self, alive: Arc<AtomicBool>) -> Disk {
         Disk::new(Arc::new(Life { disk: self.clone(), alive }))
     }
 
-    /// What lies in a folder of the node's data, for people.
+    /// Lists a subdirectory of the data directory, for logging.
     pub fn names(&self, folder: &str) -> Vec<String> {
         let data = self.split.state.parent().unwrap_or(Path::new("/"));
         let mut names = self.split.list(&data.join(folder)).unwrap_or_default();
@@ -86,28 +86,28 @@ impl HostDisk {
         names
     }
 
-    /// From now on a sync takes up to twice this long.
+    /// Sets the mean fsync latency. An fsync takes up to twice this long.
     pub fn set_sync_us(&self, sync_us: u64) {
         self.mood.sync_us.store(sync_us, Ordering::Relaxed);
     }
 
-    /// The next change or sync fails with this error number.
+    /// Makes the next write or fsync fail with this errno.
     pub fn fail_next(&self, error: i32) {
         self.mood.fails_with.store(error.unsigned_abs().into(), Ordering::Relaxed);
     }
 
-    /// Nothing fails any more. Returns how many operations failed so far.
+    /// Clears all disk faults. Returns the number of operations that have failed so far.
     pub fn heal(&self) -> u64 {
         self.mood.fails_with.store(0, Ordering::Relaxed);
         self.set_sync_us(SYNC_US);
         self.mood.failed.load(Ordering::Relaxed)
     }
 
-    /// The power goes while no node runs on this disk. Of what was not synced any part is kept; sled's
-    /// folder stays, falls back to an older copy, is damaged, or is gone.
+    /// Simulates a power cut. No node may be running on this disk. An arbitrary part of the unsynced data survives;
+    /// sled's directory is kept, reverted to an older copy, corrupted or deleted.
     ///
     /// # Errors
-    /// When the real folder cannot be changed.
+    /// Returns an error if the real directory cannot be changed.
     pub fn power_cut(&self) -> io::Result<&'static str> {
         let mut random = Rng::new(self.mood.random(u64::MAX));
         self.memory.power_cut(&mut random);
@@ -120,38 +120,38 @@ impl HostDisk {
             }
             1 => {
                 damage(state, &mut random)?;
-                Ok("damaged")
+                Ok("corrupt")
             }
             2 => {
                 remove(state)?;
-                Ok("gone")
+                Ok("deleted")
             }
             _ => Ok("kept"),
         }
     }
 
-    /// Whether every snapshot that has its name is whole. No node runs on this disk.
+    /// Checks that every snapshot stored under its final name is complete. No node may be running on this disk.
     ///
     /// # Errors
-    /// The first that is not.
+    /// Returns the error of the first incomplete snapshot.
     pub fn check_snapshots(&self) -> Result<(), StoreError> {
         snapshot::check_all(&self.split.simulated, &self.split.state.with_file_name("snapshots"))
     }
 
-    /// Everything is gone: another disk is in its place. No node runs on it.
+    /// Replaces the disk with an empty one. No node may be running on it.
     ///
     /// # Errors
-    /// When the real folder cannot be removed.
+    /// Returns an error if the real directory cannot be removed.
     pub fn lose(&self) -> io::Result<()> {
         self.memory.wipe();
         remove(&self.split.state)?;
         remove(&self.copy)
     }
 
-    /// Keeps a copy of sled's folder, for a power cut to come. No node runs on this disk.
+    /// Saves a copy of sled's directory for a later power cut to revert to. No node may be running on this disk.
     ///
     /// # Errors
-    /// When it cannot be copied.
+    /// Returns an error if the directory cannot be copied.
     pub fn keep_copy(&self) -> io::Result<()> {
         remove(&self.copy)?;
         if self.split.state.exists() { copy(&self.split.state, &self.copy) } else { Ok(()) }
@@ -176,7 +176,7 @@ fn copy(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Every file below a folder, in order of their names.
+/// Collects all files under a directory recursively, sorted by name.
 fn files(folder: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
     if !folder.exists() {
         return Ok(());
@@ -189,12 +189,12 @@ fn files(folder: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
     Ok(())
 }
 
-/// Puts something else in the place of one of the state's files. Single bits are flipped by the store's own tests, and not
-/// here: sled's threads write when they like, so that a bit that counts in one run of a seed may be unused in the next.
+/// Overwrites one of the state's files with random bytes. Bit flips are left to the store's own tests: sled's threads
+/// write at unpredictable times, so a bit that matters in one run of a seed may be unused in the next.
 fn damage(folder: &Path, random: &mut Rng) -> io::Result<()> {
     let mut found = Vec::new();
     files(folder, &mut found)?;
-    // Whether sled has written one of its snapshots is not the seed's either.
+    // The seed does not determine whether sled has written its own snapshot files, so skip them.
     found.retain(|path| !path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("snap.")));
     if found.is_empty() {
         return Ok(());
@@ -209,7 +209,7 @@ impl Life {
         if self.alive.load(Ordering::Relaxed) { Ok(()) } else { Err(io::Error::other("the power is off")) }
     }
 
-    /// Before a change.
+    /// Runs before each write and returns the injected error, if any.
     fn change(&self) -> io::Result<()> {
         self.within()?;
         let error = self.disk.mood.fails_with.swap(0, Ordering::Relaxed);
@@ -220,7 +220,7 @@ impl Life {
         Err(io::Error::from_raw_os_error(error as i32))
     }
 
-    /// Before a sync, which takes its time: meanwhile the others go on, and the power may go.
+    /// Runs before each fsync and simulates its latency. Other threads run meanwhile, and the power may be cut.
     fn sync(&self) -> io::Result<()> {
         let longest = 2 * self.disk.mood.sync_us.load(Ordering::Relaxed);
         lockstep::sleep(Duration::from_micros(1 + self.disk.mood.random(longest)));
@@ -228,7 +228,7 @@ impl Life {
     }
 }
 
-/// A file that reaches the disk only while the host lives.
+/// A file whose I/O fails once the node's incarnation has ended.
 #[derive(Debug)]
 struct LiveFile {
     life: Arc<Life>,

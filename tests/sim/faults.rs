@@ -1,53 +1,53 @@
-//! Which faults a seed inflicts, and when.
+//! The fault schedule of a seed.
 //!
-//! Each seed leaves some kinds out: a mix of all in every run finds less (Groce et al., "Swarm
-//! testing", 2012). Each fault begins at some time and is over after another.
+//! Each seed omits some kinds of fault, which finds more bugs than enabling all kinds in every run (Groce et al.,
+//! "Swarm testing", 2012). Each fault has a start time and a duration.
 
 use counterfoil_rng::Rng;
 
 /// A kind of fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// One node is cut off from all others, and from the clients.
+    /// One node is partitioned from all other nodes and from the clients.
     Isolate,
-    /// Two nodes cannot reach each other; others reach both.
+    /// Two nodes cannot reach each other, but the other hosts reach both.
     PartPartition,
-    /// One node is heard by nobody, or hears nobody.
+    /// One node cannot send, or cannot receive.
     OneWay,
-    /// Messages are lost at random, some for a while.
+    /// Messages are lost at random, sometimes in bursts.
     Loss,
-    /// Messages to and from a node take long.
+    /// Messages to and from a node are delayed.
     Delay,
-    /// Messages to and from a node stand still, and all come in the end.
+    /// Messages to and from a node are held, and all are delivered afterwards.
     Stall,
-    /// A process is killed, and started again later.
+    /// A process is killed and later restarted.
     Kill,
-    /// A machine loses power: what was not synced is lost, torn or mixed.
+    /// A machine loses power: unsynced writes are lost, torn or reordered.
     PowerCut,
     /// All machines lose power at once.
     PowerCutAll,
-    /// A node is stopped in order, and started again later.
+    /// A node is shut down gracefully and later restarted.
     Restart,
-    /// Syncs take long.
+    /// Fsyncs are slow.
     SlowDisk,
-    /// A write or sync fails with EIO.
+    /// A write or fsync fails with EIO.
     BrokenDisk,
     /// A write fails with ENOSPC.
     FullDisk,
     /// The wall clock jumps.
     ClockJump,
-    /// The leader is asked to hand its leadership over.
+    /// A leadership transfer is requested.
     Transfer,
-    /// The leader is not answered for a little longer than its lease lasts, while all disks are slow.
+    /// The leader receives no responses for slightly longer than its lease, while all disks are slow.
     Lapse,
-    /// A node is added, removed, or takes the place of another one.
+    /// A node is added, removed or replaced.
     Membership,
-    /// A disk is lost. Its node comes back with an empty one, and another node takes its place.
+    /// A disk is lost. Its node restarts with an empty disk and is replaced by a new node.
     LostDisk,
 }
 
 impl Kind {
-    /// All of them, with their weight in a mix.
+    /// All kinds, with their relative weights.
     const ALL: [(Self, u64); 18] = [
         (Self::Isolate, 4),
         (Self::PartPartition, 3),
@@ -69,7 +69,7 @@ impl Kind {
         (Self::LostDisk, 1),
     ];
 
-    /// Its name in reports.
+    /// Returns the name used in reports.
     pub fn name(self) -> &'static str {
         match self {
             Self::Isolate => "isolate",
@@ -94,25 +94,25 @@ impl Kind {
     }
 }
 
-/// A fault that is to come.
+/// A scheduled fault.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Planned {
-    /// When it begins, in milliseconds.
+    /// The start time, in milliseconds.
     pub at_ms: u64,
-    /// How long it lasts, in milliseconds.
+    /// The duration, in milliseconds.
     pub for_ms: u64,
-    /// What.
+    /// The kind of fault.
     pub kind: Kind,
-    /// At the leader, if there is one then.
+    /// Whether to target the leader, if there is one at that time.
     pub leader: bool,
-    /// Chooses the victim and the rest.
+    /// The seed for choosing the victim and other parameters.
     pub dice: u64,
 }
 
-/// The shortest time between the beginnings of two faults, in milliseconds.
+/// The minimum interval between the starts of two faults, in milliseconds.
 const PAUSE_MS_MIN: u64 = 300;
 
-/// The faults of a seed, in the order of their time, from `from_ms` until `to_ms`; and the kinds in its mix.
+/// Returns the faults from `from_ms` to `to_ms` in chronological order, and the kinds enabled for this seed.
 pub fn plan(random: &mut Rng, from_ms: u64, to_ms: u64) -> (Vec<Planned>, Vec<Kind>) {
     let mut mix = Kind::ALL.to_vec();
     mix.retain(|_| random.below(100) < 55);
@@ -122,7 +122,7 @@ pub fn plan(random: &mut Rng, from_ms: u64, to_ms: u64) -> (Vec<Planned>, Vec<Ki
     let busy_ms = [1_000, 3_000, 8_000][random.below(3) as usize];
     let mut planned = Vec::new();
     let mut at_ms = from_ms;
-    // Each kind of the mix once, so that no run is void for lack of it; then by weight.
+    // Schedule each enabled kind once, so that no run is void because a kind is missing. Then choose by weight.
     let mut due: Vec<Kind> = mix.iter().map(|(kind, _)| *kind).collect();
     loop {
         at_ms += PAUSE_MS_MIN + random.below(busy_ms);

@@ -1,4 +1,4 @@
-//! One host: a node of the product, its disk, its clock, and how it dies.
+//! A simulated host: a real node with its disk, clock and lifecycle.
 
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU32, Ordering};
@@ -15,38 +15,38 @@ use crate::lockstep::Lockstep;
 use crate::network::{SimListener, dial};
 use crate::warden::WARDEN;
 
-/// Where a node serves clients.
+/// The port on which a node serves clients.
 pub const CLIENT_PORT: u16 = 7400;
-/// Where a node serves the other nodes.
+/// The port on which a node serves its peers.
 pub const RAFT_PORT: u16 = 7500;
 
-/// What a seed chooses about all nodes.
+/// The settings that a seed chooses for all nodes.
 #[derive(Debug, Clone)]
 pub struct Tuning {
     /// A snapshot is written after this many log entries.
     pub snapshot_entries: u64,
-    /// Log entries kept below it.
+    /// The number of log entries retained before a snapshot.
     pub kept_entries: u64,
-    /// The longest time between two batches of the state, in milliseconds.
+    /// The maximum interval between two checkpoints of the state, in milliseconds.
     pub state_sync_ms: u64,
-    /// Rights are asked for.
+    /// Whether access control is enabled.
     pub guarded: bool,
 }
 
-/// The present life of a node.
+/// The current incarnation of a node, from one start to the next crash or stop.
 #[derive(Debug, Default)]
 struct Present {
     alive: Arc<AtomicBool>,
     replica: Option<Replica>,
-    /// Why it has ended by itself.
+    /// The reason the node exited, if it has.
     ended: Option<String>,
-    /// Told to stop in order.
+    /// Whether a graceful shutdown was requested.
     stopping: bool,
-    /// The newest feature level that its build knows.
+    /// The newest feature level that this incarnation's build supports.
     level: u32,
 }
 
-/// A host of a node, over all its lives.
+/// The host of a node. It persists across restarts.
 #[derive(Debug, Clone)]
 pub struct Host {
     /// The node's id.
@@ -55,7 +55,7 @@ pub struct Host {
     pub disk: HostDisk,
     config: Config,
     clock_off_ms: Arc<AtomicI64>,
-    /// What the build knows that the next life runs.
+    /// The newest feature level that the next incarnation's build supports.
     level: Arc<AtomicU32>,
     present: Arc<Mutex<Present>>,
     stop: Arc<Notify>,
@@ -63,17 +63,17 @@ pub struct Host {
     lockstep: Arc<Lockstep>,
 }
 
-/// The name of a node's host.
+/// Returns the host name of a node.
 pub fn name(id: u64) -> String {
     format!("node{id}")
 }
 
 impl Host {
-    /// The host of node `id`, with an empty disk; its real files lie in `folder`. The first `founders`
-    /// nodes form the cluster; others wait to be added.
+    /// Creates the host of node `id` with an empty disk. Its real files are stored in `folder`. The first `founders`
+    /// nodes form the cluster; the others wait to be added.
     ///
     /// # Errors
-    /// When the folder cannot be made.
+    /// Returns an error if the directory cannot be created.
     pub fn new(
         id: u64,
         founders: u64,
@@ -116,7 +116,7 @@ impl Host {
         self.present.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// What runs on the host: one life of the node, from its start until the host crashes.
+    /// Runs one incarnation of the node, from its start until the host crashes.
     pub async fn live(self) -> turmoil::Result {
         self.lockstep.enter(Arc::clone(&self.clock_off_ms));
         let alive = Arc::new(AtomicBool::new(true));
@@ -126,7 +126,7 @@ impl Host {
         config.raft.level_known = level;
         let disk = self.disk.live(Arc::clone(&alive));
         let (log, snapshots) = (self.disk.names("log"), self.disk.names("snapshots"));
-        tracing::debug!(node = self.id, ?log, ?snapshots, "starts");
+        tracing::debug!(node = self.id, ?log, ?snapshots, "starting");
         let ended = match Node::start_on::<SimListener>(config, disk, Links::open(dial())).await {
             Err(error) => error.to_string(),
             Ok(node) => {
@@ -145,20 +145,20 @@ impl Host {
                 ended
             }
         };
-        // As when a process ends: nothing it has begun goes on.
+        // As when a process exits, none of its pending I/O may complete.
         alive.store(false, Ordering::Relaxed);
         self.present().ended = Some(ended);
         std::future::pending().await
     }
 
-    /// From here on nothing of the present life reaches the disk.
+    /// Disconnects the current incarnation from the disk.
     pub fn cut_off(&self) {
         let mut present = self.present();
         present.alive.store(false, Ordering::Relaxed);
         present.replica = None;
     }
 
-    /// Tells the node to stop in order.
+    /// Requests a graceful shutdown.
     pub fn stop(&self) {
         let mut present = self.present();
         if present.replica.is_some() && present.ended.is_none() {
@@ -167,40 +167,40 @@ impl Host {
         }
     }
 
-    /// From the next life on the node runs a build that knows this feature level.
+    /// Installs a build that supports this feature level. It takes effect at the next restart.
     pub fn install(&self, level: u32) {
         self.level.store(level, Ordering::Relaxed);
     }
 
-    /// The newest feature level that the build of the present life knows, while there is one.
+    /// Returns the newest feature level that the running build supports, or `None` if the node is down.
     pub fn level(&self) -> Option<u32> {
         let present = self.present();
         present.replica.as_ref().map(|_| present.level)
     }
 
-    /// Asks the node to let another lead.
+    /// Requests a leadership transfer from this node.
     pub fn ask_to_transfer(&self) {
         self.transfer.notify_one();
     }
 
     async fn transfer_leadership(&self, replica: &Replica) {
         match replica.transfer_leadership(None).await {
-            Ok(leader) => tracing::info!(node = self.id, leader, "leadership moved"),
-            Err(error) => tracing::info!(node = self.id, %error, "leadership did not move"),
+            Ok(leader) => tracing::info!(node = self.id, leader, "leadership transferred"),
+            Err(error) => tracing::info!(node = self.id, %error, "leadership transfer failed"),
         }
     }
 
-    /// Why the present life has ended by itself; taken once. Empty when it was told to stop.
+    /// Takes the reason why the current incarnation exited. The reason is empty after a requested shutdown.
     pub fn take_ended(&self) -> Option<String> {
         self.present().ended.take()
     }
 
-    /// The node's part in the cluster, while it lives.
+    /// Returns the node's replica while the node is running.
     pub fn replica(&self) -> Option<Replica> {
         self.present().replica.clone()
     }
 
-    /// Sets the wall clock off by this much.
+    /// Sets the offset of the wall clock.
     pub fn set_clock(&self, off_ms: i64) {
         self.clock_off_ms.store(off_ms, Ordering::Relaxed);
     }

@@ -1,4 +1,4 @@
-//! How each kind of fault is inflicted.
+//! Fault injection: the implementation of each kind of fault.
 
 use counterfoil_rng::Rng;
 
@@ -7,33 +7,34 @@ use crate::network_faults::Wrong;
 use crate::operator::MemberChange;
 use crate::world::{Later, Loss, World};
 
-/// A cluster is not made smaller than that.
+/// The cluster is never shrunk below this size.
 const MEMBERS_MIN: usize = 3;
-/// What a node says that ends because it was removed.
+/// Part of the error with which a removed node exits.
 const REMOVED: &str = "was removed from the cluster";
-/// What a node says that ends because its disk is not the one the others know.
+/// Part of the error with which a node exits when its disk is not the one registered with the cluster.
 const OTHER_DISK: &str = "its data was lost";
-/// A node comes back without its disk within this time, in milliseconds.
+/// The maximum downtime of a node that lost its disk, in milliseconds.
 const LOST_MS_MAX: u64 = 3_000;
-/// A member that is left behind by a change of the membership misses this time, in milliseconds: many entries.
+/// The minimum time that a member is partitioned during a membership change, in milliseconds. It misses many entries.
 const BEHIND_MS_MIN: u64 = 10_000;
-/// It misses up to so much more.
+/// The maximum random addition to `BEHIND_MS_MIN`.
 const BEHIND_MS_MORE: u64 = 15_000;
-/// A leader's lease lasts this long, in milliseconds.
+/// The duration of the leader's lease, in milliseconds.
 const LEASE_MS: u64 = 300;
-/// A lapse lasts up to so much longer, in milliseconds.
+/// The maximum time by which a lapse outlasts the lease, in milliseconds.
 const LAPSE_MS_MORE: u64 = 220;
-/// How long half a sync takes meanwhile at most, in microseconds.
+/// The choices for the mean fsync latency during a lapse, in microseconds.
 const LAPSE_SYNC_US: [u64; 3] = [30_000, 100_000, 250_000];
-/// The longest pause within the sessions of a lapse, in milliseconds. With the short one, commands wait behind those that
-/// are refused; with the long one, the window has room for one more when the lease is back.
+/// The choices for the maximum pause between session commands during a lapse, in milliseconds. With the short pause,
+/// commands queue after those that fail. With the long pause, the window has room for one more command when the lease
+/// is renewed.
 const LAPSE_PAUSE_MS: [u64; 2] = [40, 250];
-/// Error numbers of the system.
+/// Linux errno values.
 const EIO: i32 = 5;
 const ENOSPC: i32 = 28;
 
 impl World<'_> {
-    /// Inflicts a fault. Returns whether it could be done now.
+    /// Injects a fault. Returns `false` if that is not possible now.
     pub fn inflict(&mut self, fault: &Planned) -> bool {
         let mut dice = Rng::new(fault.dice);
         let count = self.hosts.len();
@@ -52,7 +53,7 @@ impl World<'_> {
         true
     }
 
-    /// Returns whether it could be done now.
+    /// Returns `false` if the fault cannot be injected now.
     fn inflict_on(&mut self, kind: Kind, victim: usize, other: usize, until: u64, dice: &mut Rng) -> bool {
         let others: Vec<usize> = (0..self.links.count()).filter(|at| *at != victim).collect();
         let each = |wrong: &dyn Fn(usize) -> Vec<Wrong>| others.iter().flat_map(|at| wrong(*at)).collect::<Vec<_>>();
@@ -119,23 +120,23 @@ impl World<'_> {
         true
     }
 
-    /// Whoever leads is asked to let another lead.
+    /// Requests a leadership transfer from the current leader.
     fn transfer(&mut self) -> bool {
         let Some(leader) = self.serving() else { return false };
         self.hosts[leader].ask_to_transfer();
         true
     }
 
-    /// A host whose node takes commands now.
+    /// Returns the index of a host whose node currently accepts commands.
     fn serving(&self) -> Option<usize> {
         self.hosts.iter().position(|host| host.replica().is_some_and(|replica| replica.leadership().borrow().serving))
     }
 
-    /// Whoever leads hears of no other node for a little longer than its lease lasts, while all disks are slow:
-    /// it refuses what it is given for a moment, with entries before and behind that are not settled yet.
+    /// Holds the leader's messages for slightly longer than its lease, while all disks are slow. The leader briefly
+    /// fails new proposals, while the entries before and after them are still uncommitted.
     ///
-    /// Clients keep a lull until the lease has ended. Left to their habits they fill the leader's window earlier, and
-    /// nothing is proposed while it would be refused.
+    /// Clients hold back their commands until the lease has expired. Otherwise they would fill the leader's window
+    /// earlier, and nothing would be proposed during the interval in which proposals fail.
     fn lapse(&mut self, dice: &mut Rng) -> bool {
         let Some(leader) = self.serving() else { return false };
         let others = (0..self.hosts.len()).filter(|at| *at != leader);
@@ -152,14 +153,14 @@ impl World<'_> {
         true
     }
 
-    /// A host that has not run yet, unless the last one is to be kept.
+    /// Returns a host that has not run yet, provided that at least `keep` others remain.
     fn spare(&self, keep: usize) -> Option<usize> {
         let mut spares = (0..self.hosts.len()).filter(|at| self.states[*at].spare);
         let first = spares.next();
         first.filter(|_| spares.count() >= keep)
     }
 
-    /// The victim if it belongs to the cluster, or else one that does; unless a change is under way.
+    /// Returns the victim if it is a member, or else a random member. Returns `None` during a membership change.
     fn member(&self, victim: usize, dice: &mut Rng) -> Option<usize> {
         if self.losing || !self.membership.is_free() {
             return None;
@@ -171,11 +172,11 @@ impl World<'_> {
         self.hosts.iter().position(|host| host.id == chosen)
     }
 
-    /// A node is added, removed, or gives its place to a new one, while the others go on.
+    /// Adds, removes or replaces a node while the cluster keeps running.
     fn change_membership(&mut self, victim: usize, dice: &mut Rng) -> bool {
         let members = self.membership.members();
         let Some(victim) = self.member(victim, dice) else { return false };
-        // A lost disk needs a node to take its node's place.
+        // Reserve one spare to replace a node that loses its disk.
         let spare = self.spare(1);
         let removable = members.len() > MEMBERS_MIN;
         let (joins, leaves) = match (spare, dice.below(3)) {
@@ -195,7 +196,7 @@ impl World<'_> {
         true
     }
 
-    /// Another member is cut off for so long that it may learn of the change by a snapshot alone.
+    /// Partitions another member for so long that it may learn of the change only from a snapshot.
     fn leave_behind(&mut self, victim: usize, dice: &mut Rng) {
         let members = self.membership.members();
         let others: Vec<usize> = (0..self.hosts.len())
@@ -210,11 +211,11 @@ impl World<'_> {
         self.later.push((until, Later::EndLinks(begun)));
     }
 
-    /// A node's disk is going to be gone, for good. The node comes back with an empty one, which nobody may
-    /// take for the old one; a new node takes its place. It hurts most when of those that are left one
-    /// lags behind and the other is away: then the two could elect, if the one were counted.
+    /// Schedules the permanent loss of a node's disk. The node restarts with an empty disk, which the cluster must not
+    /// mistake for the old one, and a new node replaces it. In the worst case one remaining member lags and the other
+    /// is unreachable: the empty node and the lagging one could elect a leader if the empty node's vote counted.
     fn lose_disk(&mut self, victim: usize, until: u64, dice: &mut Rng) -> bool {
-        // A change of the membership needs a node, and leaves one for a lost disk.
+        // A pending membership change needs one spare and reserves another for a lost disk.
         let is_owed = self.plans_change && !self.seen.faults.contains_key(Kind::Membership.name());
         let spare = self.spare(if is_owed { 2 } else { 0 });
         let Some(victim) = self.member(victim, dice).filter(|_| spare.is_some()) else { return false };
@@ -234,7 +235,7 @@ impl World<'_> {
         true
     }
 
-    /// The disk is gone now.
+    /// Executes a scheduled disk loss.
     pub fn lose_disk_now(&mut self, loss: Loss) {
         let Loss { victim, behind, absent, away_ms } = loss;
         self.losing = false;
@@ -250,14 +251,14 @@ impl World<'_> {
             self.crash(victim);
         }
         if let Err(error) = self.hosts[victim].disk.lose() {
-            self.wrong.push(format!("the simulation's own disk: {error}"));
+            self.wrong.push(format!("I/O error in the simulator itself: {error}"));
         }
         self.states[victim].excused = &[OTHER_DISK, REMOVED];
         self.later.push((self.now_ms() + away_ms, Later::Start(victim)));
         self.give_order(self.spare(0), Some(victim));
     }
 
-    /// What cuts a node off from everybody.
+    /// Returns the link faults that isolate a node from all other hosts.
     fn cut_off(&self, at: usize) -> Vec<Wrong> {
         let others = (0..self.links.count()).filter(|other| *other != at);
         others.flat_map(|other| [Wrong::Cut(at, other), Wrong::Cut(other, at)]).collect()
@@ -270,7 +271,7 @@ impl World<'_> {
         }
         let id = |at: usize| self.hosts[at].id;
         let order = MemberChange { joins: joins.map(id), leaves: leaves.map(id) };
-        tracing::info!(?order, "ordered");
+        tracing::info!(?order, "membership change requested");
         self.membership.order(order);
     }
 }

@@ -1,9 +1,8 @@
-//! The simulated machine: threads in lock step, time and randomness from the seed.
+//! The simulated machine: threads run in lockstep, and the seed determines time and randomness.
 //!
-//! Each thread of a node is a real one, with a real stack, but only one thread of the process runs at
-//! a time. A thread that waits gives its turn to the simulation's own thread; a task of its node's
-//! runtime gives the turn back when the thread was woken, or its time has come. A node's crash drops
-//! the runtime, and with it the tasks; each of them then ends its thread by unwinding.
+//! Each thread of a node is an OS thread with its own stack, but only one thread runs at a time. A thread that blocks
+//! yields to the simulation thread. A task on the node's runtime resumes the thread when it is woken or its timeout
+//! expires. A crash drops the runtime and its tasks, and each dropped task terminates its thread by unwinding.
 
 use std::any::Any;
 use std::collections::HashMap;
@@ -19,29 +18,29 @@ use counterfoil_machine::{self as machine, Body, Machine, Turns};
 use counterfoil_rng::Rng;
 use tokio::runtime::{Handle, Id};
 
-/// When every simulation begins: 2027-01-01 00:00:00 UTC, in seconds.
+/// The start time of every simulation: 2027-01-01 00:00:00 UTC, in Unix seconds.
 const EPOCH_SECONDS: u64 = 1_798_761_600;
 
-/// Takes a lock that nobody holds while it panics half-way through a change.
+/// Locks a mutex, ignoring poisoning: no holder panics in the middle of an update.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Whose turn it is.
+/// The side that is allowed to run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Side {
     Simulation,
     Thread,
 }
 
-/// What a thread that gave its turn away waits for.
+/// The condition that a yielding thread waits for.
 #[derive(Debug, Clone, Copy)]
 enum Wish {
-    /// To be woken, or the time.
+    /// A wake-up, or the optional timeout.
     Woken(Option<Duration>),
-    /// The time, whoever wakes it.
+    /// The end of a sleep. Wake-ups do not interrupt it.
     Time(Duration),
-    /// Nothing: it has ended.
+    /// Nothing, because the thread has exited.
     Ended,
 }
 
@@ -49,15 +48,15 @@ enum Wish {
 struct State {
     turn: Side,
     wish: Wish,
-    /// Woken since it last ran.
+    /// Whether the thread was woken since it last ran.
     woken: bool,
-    /// It shall end now.
+    /// Whether the thread must terminate.
     killed: bool,
-    /// The task that gives the turn.
+    /// The waker of the task that resumes the thread.
     task: Option<Waker>,
 }
 
-/// One thread, and the turns it takes.
+/// Passes control between one thread and the simulation thread.
 #[derive(Debug)]
 struct Baton {
     state: Mutex<State>,
@@ -75,7 +74,7 @@ impl Wake for Baton {
     }
 }
 
-/// With this a killed thread unwinds.
+/// The panic payload with which a killed thread unwinds.
 struct Killed;
 
 impl Baton {
@@ -94,16 +93,16 @@ impl Baton {
         }
     }
 
-    /// Lets the thread run until it waits; says for what.
+    /// Runs the thread until it blocks, and returns what it waits for.
     fn run(&self) -> Wish {
         self.hand_over(lock(&self.state), Side::Thread);
         lock(&self.state).wish
     }
 
-    /// On the thread: lets the simulation go on until the wish has come true. Returns whether it was woken.
+    /// Yields from the thread to the simulation until `wish` is satisfied. Returns whether the thread was woken.
     fn wait(&self, wish: Wish) -> bool {
         if std::thread::panicking() {
-            // On its way out: it waits for nothing any more.
+            // The thread is unwinding and must not block.
             return true;
         }
         let mut state = lock(&self.state);
@@ -129,7 +128,7 @@ impl Baton {
     }
 }
 
-/// The thread's own end of the baton.
+/// The thread's handle to its baton.
 struct Mine(Arc<Baton>);
 
 impl Turns for Mine {
@@ -146,14 +145,14 @@ thread_local! {
     static MINE: std::cell::RefCell<Option<Arc<Baton>>> = const { std::cell::RefCell::new(None) };
 }
 
-/// Lets this thread sleep for a simulated while. Does nothing on the simulation's own thread.
+/// Sleeps in simulated time. Does nothing on the simulation thread.
 pub fn sleep(time: Duration) {
     if let Some(baton) = MINE.with(|mine| mine.borrow().clone()) {
         baton.wait(Wish::Time(time));
     }
 }
 
-/// Gives a thread its turns. When it is dropped before the thread has ended, the thread is killed.
+/// Schedules one thread. Dropping the driver kills the thread if it is still running.
 struct Driver {
     baton: Arc<Baton>,
     ended: bool,
@@ -191,48 +190,48 @@ impl Drop for Driver {
     }
 }
 
-/// What the threads of all nodes share.
+/// The state shared by the threads of all nodes.
 #[derive(Debug)]
 pub struct Lockstep {
     random: Mutex<Rng>,
-    /// By runtime: how far its host's wall clock is off, in milliseconds.
+    /// The wall clock offset of each runtime's host, in milliseconds.
     clocks: Mutex<HashMap<Id, Arc<AtomicI64>>>,
 }
 
-/// Simulated time since the beginning, in milliseconds.
+/// The simulated time since the start, in milliseconds.
 static ELAPSED_MS: AtomicU64 = AtomicU64::new(0);
 
-/// Simulated time since the beginning, in milliseconds.
+/// Returns the simulated time since the start, in milliseconds.
 pub fn elapsed_ms() -> u64 {
     ELAPSED_MS.load(Ordering::Relaxed)
 }
 
-/// What a wall clock shows that is right, since the Unix epoch.
+/// Returns the simulated time since the Unix epoch, without any host's clock offset.
 pub fn true_time() -> Duration {
     Duration::from_secs(EPOCH_SECONDS) + Duration::from_millis(elapsed_ms())
 }
 
-/// Says how much simulated time has passed.
+/// Sets the simulated time since the start.
 pub fn set_elapsed(elapsed: Duration) {
     ELAPSED_MS.store(elapsed.as_millis() as u64, Ordering::Relaxed);
 }
 
 impl Lockstep {
-    /// Puts a machine that follows from the seed in the place of the real one.
+    /// Replaces the real machine with one that the seed determines.
     pub fn install(seed: u64) -> Arc<Self> {
         let random = Mutex::new(Rng::new(seed ^ 0x6d61_6368_696e_6500));
         let shared = Arc::new(Self { random, clocks: Mutex::default() });
-        assert!(machine::simulate(Box::new(SimulatedMachine(shared.clone()))), "one simulation a process");
+        assert!(machine::simulate(Box::new(SimulatedMachine(shared.clone()))), "a process can run only one simulation");
         shared
     }
 
-    /// The host whose runtime this is has this wall clock: how far it is off, in milliseconds.
+    /// Registers the wall clock offset, in milliseconds, of the host that owns the current runtime.
     pub fn enter(&self, off_ms: Arc<AtomicI64>) {
         lock(&self.clocks).insert(Handle::current().id(), off_ms);
     }
 }
 
-/// The machine as the product sees it.
+/// The simulation's implementation of [`Machine`].
 struct SimulatedMachine(Arc<Lockstep>);
 
 impl Machine for SimulatedMachine {
@@ -255,7 +254,7 @@ impl Machine for SimulatedMachine {
     }
 }
 
-/// A thread from its first turn to its last.
+/// Runs a simulated thread from start to exit.
 fn run(baton: &Arc<Baton>, runtime: &Handle, body: Body) {
     {
         let mut state = lock(&baton.state);
@@ -268,7 +267,7 @@ fn run(baton: &Arc<Baton>, runtime: &Handle, body: Body) {
             return end(baton);
         }
     }
-    // So that the clock is the node's.
+    // Enter the runtime so that the thread uses its node's clock.
     let _entered = runtime.enter();
     machine::take_turns(Rc::new(Mine(Arc::clone(baton))));
     MINE.with(|mine| *mine.borrow_mut() = Some(Arc::clone(baton)));
@@ -288,7 +287,7 @@ fn end(baton: &Baton) {
     baton.changed.notify_all();
 }
 
-/// A panic's message.
+/// Returns the message of a panic.
 pub fn words(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<String>().cloned();
     text.or_else(|| panic.downcast_ref::<&str>().map(|text| (*text).to_owned())).unwrap_or_default()

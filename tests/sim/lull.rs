@@ -1,5 +1,5 @@
-//! A lull that a fault asks of all clients: they begin sessions, of whose commands one goes through and the others wait
-//! for its end.
+//! A client pause requested by a fault. All clients open sessions; one command is sent, and the others wait until the
+//! pause ends.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -10,11 +10,11 @@ use crate::lockstep;
 struct Asked {
     until_ms: u64,
     pause_ms: u64,
-    /// The one command has gone through.
+    /// Whether the one permitted command has been sent.
     is_taken: bool,
 }
 
-/// The lull that was asked for last.
+/// The most recently requested pause.
 #[derive(Debug, Default)]
 pub struct Lull(Mutex<Asked>);
 
@@ -23,18 +23,18 @@ impl Lull {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Until then clients begin nothing but sessions, with up to `pause_ms` between two commands.
+    /// Makes clients start only sessions until `until_ms`, with up to `pause_ms` between two commands.
     pub fn begin(&self, until_ms: u64, pause_ms: u64) {
         *self.asked() = Asked { until_ms, pause_ms, is_taken: false };
     }
 
-    /// The longest pause of the session that a client is to begin now, if it is to.
+    /// During a lull, returns the maximum pause for the session that a client must start.
     pub fn session_pause_ms(&self) -> Option<u64> {
         let asked = *self.asked();
         (asked.until_ms > lockstep::elapsed_ms()).then_some(asked.pause_ms)
     }
 
-    /// Waits before a session's next command: for its pause, and for that again behind a lull.
+    /// Waits `pause_ms` before a session's next command. If a lull holds the command, waits that long again after it.
     pub async fn pause(&self, pause_ms: u64) {
         tokio::time::sleep(Duration::from_millis(pause_ms)).await;
         let left_ms = self.asked().until_ms.saturating_sub(lockstep::elapsed_ms());

@@ -1,8 +1,8 @@
-//! Counterfoil's nodes in simulated time: the product's own code, under a network, disks, clocks and
-//! threads that follow from a seed. See docs/internals/simulation.md.
+//! Deterministic simulation: runs real Counterfoil nodes with a network, disks, clocks and threads that a seed
+//! determines. See docs/internals/simulation.md.
 //!
-//! One seed is one process. Without a seed this starts one process after the other, a few at a time,
-//! and says for each one that fails the command that runs it again.
+//! Each seed runs in its own process. Without `--seed`, this program runs many seeds, a few at a time, and prints the
+//! command that reproduces each failure.
 
 mod audit;
 mod disk;
@@ -30,48 +30,48 @@ use crate::lockstep::Lockstep;
 use crate::trace::Trace;
 use crate::world::Options;
 
-/// Runs Counterfoil's nodes in simulated time.
+/// Run Counterfoil nodes in a deterministic simulation.
 #[derive(Debug, Clone, Parser)]
 #[command(name = "cargo sim")]
 pub struct Arguments {
-    /// How many seeds.
+    /// Number of seeds to run.
     #[arg(long, default_value_t = 20)]
     seeds: u64,
-    /// The first of them.
+    /// First seed.
     #[arg(long, default_value_t = 1)]
     first: u64,
-    /// How long clients work and faults come in each, in simulated seconds.
+    /// Duration of the workload and faults for each seed, in simulated seconds.
     #[arg(long, default_value_t = 120)]
     seconds: u64,
-    /// Begins with no further seed after so many minutes.
+    /// Start no new seed after this many minutes of real time.
     #[arg(long)]
     minutes: Option<u64>,
-    /// Runs this seed alone, and tells what happens.
+    /// Run only this seed and print its log.
     #[arg(long)]
     seed: Option<u64>,
-    /// Processes at a time; as many as there are processors when left out.
+    /// Number of parallel processes. Defaults to the number of CPUs.
     #[arg(long)]
     jobs: Option<usize>,
-    /// A planted mistake to run with, or `all` for the table of docs/internals/injected-bugs.md.
+    /// Name of a bug to inject, or `all` to try each bug in docs/internals/injected-bugs.md.
     #[arg(long)]
     inject: Option<String>,
-    /// Says everything that the nodes log, with --seed.
+    /// With --seed, also print debug logs.
     #[arg(long)]
     verbose: bool,
-    /// Takes the time of every message down too, as the check of determinism does.
+    /// Include the time of every message in the trace, as the determinism check does.
     #[arg(long, hide = true)]
     messages: bool,
-    /// Runs on this processor alone.
+    /// Pin the process to this CPU.
     #[arg(long, hide = true)]
     core: Option<usize>,
-    /// Says nothing but the result, for the process that runs all seeds.
+    /// Print only the result, for the parent process.
     #[arg(long, hide = true)]
     quiet: bool,
 }
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    // Without it the order in which tokio polls branches and tasks is not the seed's: 10 of 10 seeds diverged.
+    // Without this flag, tokio polls branches and tasks in an unseeded order: 10 of 10 seeds diverged.
     if !cfg!(tokio_unstable) {
         eprintln!("tokio is not deterministic without --cfg tokio_unstable: run this as `cargo sim`");
         return ExitCode::from(2);
@@ -82,17 +82,17 @@ fn main() -> ExitCode {
     }
 }
 
-/// Runs on one processor alone: threads that take turns are faster so.
+/// Pins the process to one CPU, which speeds up switching between lockstep threads.
 fn stay_on(core: usize) {
     let mut cores = nix::sched::CpuSet::new();
-    // It is for speed alone: elsewhere it runs as well.
+    // Pinning is only an optimisation, so errors are ignored.
     if cores.set(core).is_ok() {
         let _ = nix::sched::sched_setaffinity(nix::unistd::Pid::from_raw(0), &cores);
     }
 }
 
-/// A panic on the simulation's own thread is a node's, and ends the run; to unwind through a runtime
-/// that is in use only makes more of them. On other threads the product may expect it, of sled's.
+/// Exits the process when a node panics on the simulation thread, because unwinding through a running runtime only
+/// causes more panics. Panics on other threads are logged: the node may expect them from sled.
 fn end_at_panic() {
     let simulation = std::thread::current().id();
     std::panic::set_hook(Box::new(move |panic| {

@@ -1,4 +1,4 @@
-//! The simulated network as nodes and clients use it: turmoil's TCP behind the product's own seams.
+//! The simulated network: turmoil's TCP, adapted to the dial and listen interfaces of nodes and clients.
 
 use std::io;
 use std::net::SocketAddr;
@@ -14,7 +14,7 @@ use tonic::transport::{Endpoint, Uri};
 use tower::service_fn;
 use turmoil::net::{TcpListener, TcpStream};
 
-/// Connects in the simulated network.
+/// Returns a dialer for the simulated network.
 pub fn dial() -> Dial {
     Arc::new(|endpoint: Endpoint| endpoint.connect_with_connector_lazy(service_fn(connect)))
 }
@@ -25,10 +25,10 @@ async fn connect(uri: Uri) -> io::Result<TokioIo<TcpStream>> {
     Ok(TokioIo::new(TcpStream::connect((host, port)).await?))
 }
 
-/// Where connections come in.
+/// A listener on the simulated network.
 pub struct SimListener(TcpListener);
 
-/// A connection that came in. Whoever is at the other end is known by the name of the host, as by a certificate.
+/// An accepted connection. The peer's host name identifies it, in place of a certificate.
 pub struct SimStream(TcpStream, Peer);
 
 impl Bind for SimListener {

@@ -1,25 +1,24 @@
-//! What is wrong with the network now: the sum of the faults that are under way, put into effect link
-//! by link.
+//! Active network faults, combined and applied to each link.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use turmoil::Sim;
 
-/// One network fault that is under way. Hosts go by their place in [`Links::hosts`].
+/// An active network fault. Hosts are identified by their index in [`Links::hosts`].
 #[derive(Debug, Clone)]
 pub enum Wrong {
-    /// Messages from the first to the second are lost.
+    /// Messages from the first host to the second are dropped.
     Cut(usize, usize),
-    /// Messages between the two stand still.
+    /// Messages between the two hosts are held.
     Held(usize, usize),
-    /// Messages between the two take up to this many milliseconds.
+    /// Messages between the two hosts take up to this many milliseconds.
     Slow(usize, usize, u64),
-    /// Of a million messages between the two, this many break the link for a while.
+    /// This many messages per million between the two hosts break the link temporarily.
     Lossy(usize, usize, u64),
 }
 
-/// What a link is like.
+/// The state of one link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 struct Link {
     cut: bool,
@@ -38,21 +37,21 @@ pub struct Links {
     now: BTreeMap<(usize, usize), Link>,
 }
 
-/// The usual longest time of a message, in milliseconds.
+/// The normal maximum message latency, in milliseconds.
 pub const LATENCY_MS: u64 = 2;
 
 impl Links {
-    /// Links between these hosts, all well.
+    /// Creates healthy links between these hosts.
     pub fn new(hosts: Vec<String>) -> Self {
         Self { hosts, wrong: BTreeMap::new(), next: 0, now: BTreeMap::new() }
     }
 
-    /// How many hosts there are.
+    /// Returns the number of hosts.
     pub fn count(&self) -> usize {
         self.hosts.len()
     }
 
-    /// These faults begin together. Returns what [`Self::end`] wants.
+    /// Starts a group of faults. Returns the handle to pass to [`Self::end`].
     pub fn begin(&mut self, sim: &mut Sim<'_>, wrong: Vec<Wrong>) -> u64 {
         self.next += 1;
         self.wrong.insert(self.next, wrong);
@@ -60,13 +59,13 @@ impl Links {
         self.next
     }
 
-    /// Faults that began together are over.
+    /// Ends a group of faults.
     pub fn end(&mut self, sim: &mut Sim<'_>, begun: u64) {
         self.wrong.remove(&begun);
         self.apply(sim);
     }
 
-    /// Nothing is wrong any more.
+    /// Ends all faults.
     pub fn heal(&mut self, sim: &mut Sim<'_>) {
         self.wrong.clear();
         self.apply(sim);
@@ -103,7 +102,7 @@ impl Links {
         if before.lossy != link.lossy {
             sim.set_link_fail_rate(a, b, link.lossy as f64 / 1e6);
         }
-        // Ends what was before, a loss at random included, and lets held messages go.
+        // Clear the previous state, including a random link failure, and deliver held messages.
         sim.release(a, b);
         match link {
             Link { cut: true, cut_back: true, .. } => sim.partition(a, b),

@@ -1,5 +1,5 @@
-//! The operator: changes who belongs to the cluster, through the product's own service. What is
-//! refused is asked for again: nodes die and come back meanwhile.
+//! The simulated operator, which changes the cluster membership through the API. It retries failed requests, because
+//! nodes crash and restart meanwhile.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,25 +11,25 @@ use counterfoil_client::{Client, ClientError, api};
 use crate::host::{CLIENT_PORT, RAFT_PORT, name};
 use crate::workload::client;
 
-/// A change of the membership, in as many steps as the product wants.
+/// A membership change, which may take several requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MemberChange {
-    /// Runs with an empty disk, is to be added, and gets a vote.
+    /// The node to add and promote to voter. It starts with an empty disk.
     pub joins: Option<u64>,
-    /// Loses its vote and leaves, alive or not.
+    /// The node to remove, whether or not it is running.
     pub leaves: Option<u64>,
 }
 
-/// Between two looks at the membership, and before what was refused is asked for again.
+/// The interval for polling for new changes and for retrying failed requests.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
-/// Where orders lie, and what became of them.
+/// The expected membership, with the pending change and the completed ones.
 #[derive(Debug, Default)]
 pub struct Membership {
     members: Mutex<BTreeSet<u64>>,
     order: Mutex<Option<MemberChange>>,
     carried_out: Mutex<Vec<MemberChange>>,
-    /// What the present order met last.
+    /// The last error of the pending change.
     met: Mutex<String>,
     closed: AtomicBool,
     ended: AtomicBool,
@@ -40,46 +40,46 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Membership {
-    /// The membership of a cluster with these members.
+    /// Creates the membership of a cluster with these members.
     pub fn new(members: impl Iterator<Item = u64>) -> Arc<Self> {
         Arc::new(Self { members: Mutex::new(members.collect()), ..Self::default() })
     }
 
-    /// Who belongs to the cluster once nothing is under way.
+    /// Returns the members as of the last completed change.
     pub fn members(&self) -> Vec<u64> {
         lock(&self.members).iter().copied().collect()
     }
 
-    /// Whether nothing is under way.
+    /// Returns whether no change is in progress.
     pub fn is_free(&self) -> bool {
         lock(&self.order).is_none()
     }
 
-    /// Orders a change. Nothing else may be under way.
+    /// Requests a change. No other change may be in progress.
     pub fn order(&self, order: MemberChange) {
         *lock(&self.order) = Some(order);
     }
 
-    /// The changes that are complete; each is told once.
+    /// Takes the changes that have completed since the last call.
     pub fn take_carried_out(&self) -> Vec<MemberChange> {
         std::mem::take(&mut *lock(&self.carried_out))
     }
 
-    /// Nothing more is ordered.
+    /// Signals that no more changes will be requested.
     pub fn close(&self) {
         self.closed.store(true, Ordering::Relaxed);
     }
 
-    /// Whether everything is carried out, and nothing more is ordered.
+    /// Returns whether the membership is closed and all changes have completed.
     pub fn has_ended(&self) -> bool {
         self.ended.load(Ordering::Relaxed)
     }
 
-    /// What is under way, for people.
+    /// Describes the change in progress, for error messages.
     pub fn state(&self) -> String {
         match *lock(&self.order) {
-            None => "no change of the membership is under way".to_owned(),
-            Some(order) => format!("{order:?} is under way, last {}", lock(&self.met)),
+            None => "no membership change is in progress".to_owned(),
+            Some(order) => format!("{order:?} is in progress, last error: {}", lock(&self.met)),
         }
     }
 
@@ -92,10 +92,10 @@ impl Membership {
     }
 }
 
-/// Carries out what is ordered, until the membership is closed. Any of `nodes` may be asked.
+/// Executes requested changes until the membership is closed. Requests may go to any of the `nodes` nodes.
 ///
 /// # Errors
-/// When an answer makes no sense.
+/// Returns any client error other than a server error or a timeout.
 pub async fn operate(membership: Arc<Membership>, nodes: u64) -> turmoil::Result {
     let client = client(&(1..=nodes).collect::<Vec<_>>())?;
     loop {
@@ -103,7 +103,7 @@ pub async fn operate(membership: Arc<Membership>, nodes: u64) -> turmoil::Result
         match order {
             Some(order) => {
                 carry_out(&membership, &client, order).await?;
-                tracing::info!(?order, "carried out");
+                tracing::info!(?order, "membership change completed");
                 membership.complete(order);
             }
             None if membership.closed.load(Ordering::Relaxed) => {
@@ -137,13 +137,13 @@ async fn carry_out(membership: &Membership, client: &Client, order: MemberChange
     }
 }
 
-/// Asks until it is done.
+/// Retries a request until it succeeds.
 async fn insist<T>(membership: &Membership, ask: impl AsyncFn() -> Result<T, ClientError>) -> Result<(), ClientError> {
     loop {
         match ask().await {
             Ok(_) => return Ok(()),
             Err(error @ (ClientError::Refused(_) | ClientError::Deadline { .. })) => {
-                tracing::debug!(%error, "asked in vain");
+                tracing::debug!(%error, "membership request failed; retrying");
                 *lock(&membership.met) = error.to_string();
                 tokio::time::sleep(LOOK_EVERY).await;
             }

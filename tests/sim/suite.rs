@@ -1,4 +1,4 @@
-//! Many seeds: one process each, a few at a time; first the check that a seed always does the same.
+//! Runs many seeds, one process each and a few at a time, after checking that the simulation is deterministic.
 
 use std::process::{Child, Command, ExitCode, Stdio};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -11,20 +11,20 @@ use serde_json::{Value, json};
 use crate::Arguments;
 use crate::world::{Outcome, told};
 
-/// Seeds of the check of determinism, each run twice.
+/// The number of seeds that the determinism check runs twice.
 const TWICE: u64 = 3;
-/// How long those runs last, in simulated seconds.
+/// The duration of those runs, in simulated seconds.
 const TWICE_SECONDS: u64 = 15;
-/// A process that takes longer in real time for a simulated second stands still, in milliseconds.
+/// The real time allowed per simulated second before a process is considered hung, in milliseconds.
 const PATIENCE_PER_SECOND_MS: u64 = 3_000;
-/// What a process may take besides, in milliseconds.
+/// The real time allowed in addition, in milliseconds.
 const PATIENCE_MS: u64 = 60_000;
-/// What the table tells of a finding.
+/// The maximum length of a failure description in the table of injected bugs.
 const WHY_CHARS: usize = 160;
-/// Between two looks at the processes.
+/// The interval for polling the child processes.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
-/// Prints what became of one seed, as one line of JSON. The exit status says whether it is ok.
+/// Prints the result of one seed as a line of JSON. Returns success only if the verdict is `ok`.
 pub fn tell(seed: u64, outcome: &Outcome, trace: (u64, u64), took: Duration) -> ExitCode {
     let verdict = outcome.verdict();
     let report = &outcome.report;
@@ -57,16 +57,16 @@ struct Running {
     core: usize,
     child: Child,
     until: Instant,
-    /// What it prints and what it says besides, read as it comes: a full pipe would hold it up.
+    /// The threads that drain stdout and stderr, so that a full pipe cannot block the process.
     texts: [JoinHandle<String>; 2],
 }
 
-/// What became of a seed.
+/// The result of a seed's process.
 struct Done {
     seed: u64,
-    /// The line it printed; null when it did not come so far.
+    /// The JSON result, or null if the process printed none.
     line: Value,
-    /// What it said besides, in its end.
+    /// The first panic on stderr, or another reason why there is no result.
     said: String,
 }
 
@@ -92,7 +92,7 @@ impl Done {
     }
 }
 
-/// The arguments of one seed's process.
+/// Returns the command-line arguments for one seed's process.
 fn words(seed: u64, seconds: u64, inject: Option<&str>) -> Vec<String> {
     let mut words = vec!["--seed".to_owned(), seed.to_string(), "--seconds".to_owned(), seconds.to_string()];
     if let Some(name) = inject {
@@ -111,14 +111,14 @@ fn start(seed: u64, core: usize, seconds: u64, inject: Option<&str>, messages: b
     if messages {
         command.arg("--messages");
     }
-    // A process that panicked says why in its last lines; the stack is not needed for that.
+    // The panic message is enough to report a failure; omit the backtrace.
     let mut child = command.env("RUST_BACKTRACE", "0").spawn()?;
     let texts = [read(child.stdout.take()), read(child.stderr.take())];
     let patience = Duration::from_millis(PATIENCE_MS + seconds * PATIENCE_PER_SECOND_MS);
     Ok(Running { seed, core, child, until: Instant::now() + patience, texts })
 }
 
-/// Reads a pipe to its end, on a thread.
+/// Reads a pipe to its end on a new thread.
 fn read(pipe: Option<impl std::io::Read + Send + 'static>) -> JoinHandle<String> {
     std::thread::spawn(move || {
         let mut bytes = Vec::new();
@@ -132,12 +132,12 @@ fn read(pipe: Option<impl std::io::Read + Send + 'static>) -> JoinHandle<String>
 fn finish(running: Running) -> Done {
     let [out, said] = running.texts.map(|text| text.join().unwrap_or_default());
     let line = out.lines().last().and_then(|line| serde_json::from_str(line).ok()).unwrap_or(Value::Null);
-    // The first panic is the cause of those behind it.
+    // Report the first panic, which causes any later ones.
     let said = said.lines().skip_while(|line| !line.contains("panicked at")).take(3).collect::<Vec<_>>().join(" ");
     Done { seed: running.seed, line, said }
 }
 
-/// Runs these seeds, `jobs` at a time, and hands over each as it ends, until `enough` says so.
+/// Runs the seeds, `jobs` at a time, and passes each result to `enough`. Stops when `enough` returns `true`.
 fn run_all(
     seeds: impl Iterator<Item = u64>,
     jobs: usize,
@@ -166,7 +166,7 @@ fn run_all(
                 let _ = running[at].child.wait();
                 let stood = running.swap_remove(at);
                 if !stop {
-                    stop = enough(Done { seed: stood.seed, line: Value::Null, said: "it stood still".to_owned() });
+                    stop = enough(Done { seed: stood.seed, line: Value::Null, said: "timed out".to_owned() });
                 }
             } else if ended {
                 stop |= enough(finish(running.swap_remove(at)));
@@ -183,7 +183,7 @@ fn jobs(arguments: &Arguments) -> usize {
     arguments.jobs.unwrap_or(processors).max(1)
 }
 
-/// Runs all seeds of the arguments.
+/// Runs the seeds that the arguments select.
 pub fn run(arguments: &Arguments) -> ExitCode {
     if !is_deterministic(arguments) {
         return ExitCode::FAILURE;
@@ -194,7 +194,7 @@ pub fn run(arguments: &Arguments) -> ExitCode {
     }
 }
 
-/// Runs a few seeds twice. Without this the rest means nothing.
+/// Runs a few seeds twice and compares their traces. Without determinism, failures cannot be reproduced.
 fn is_deterministic(arguments: &Arguments) -> bool {
     let mut traces: Vec<(u64, String)> = Vec::new();
     let mut died = None;
@@ -218,9 +218,9 @@ fn is_deterministic(arguments: &Arguments) -> bool {
     traces.sort();
     let differ: Vec<u64> = traces.chunks(2).filter(|pair| pair[0] != pair[1]).map(|pair| pair[0].0).collect();
     if differ.is_empty() {
-        println!("deterministic: {TWICE} seeds of {TWICE_SECONDS} s twice, equal traces");
+        println!("deterministic: {TWICE} seeds of {TWICE_SECONDS} s each ran twice with identical traces");
     } else {
-        println!("FAILED  the same seed did not do the same: {differ:?}");
+        println!("FAILED  non-deterministic: two runs differ for the seeds {differ:?}");
     }
     differ.is_empty()
 }
@@ -245,31 +245,31 @@ fn seeds(arguments: &Arguments, inject: Option<&str>) -> ExitCode {
                 ok += 1;
             } else {
                 println!("{:7} seed {}: {}", done.verdict().to_uppercase(), done.seed, done.why());
-                println!("        again: cargo sim {}", words(done.seed, arguments.seconds, inject).join(" "));
+                println!("        to reproduce: cargo sim {}", words(done.seed, arguments.seconds, inject).join(" "));
             }
             if all % 10 == 0 {
                 let rate = simulated_ms as f64 / began.elapsed().as_millis() as f64;
-                println!("{all} of {} seeds, {ok} ok, {rate:.1} simulated seconds a second", arguments.seeds);
+                println!("{all} of {} seeds, {ok} ok, {rate:.1} simulated seconds per second", arguments.seeds);
             }
             false
         },
     );
     let rate = simulated_ms as f64 / began.elapsed().as_millis() as f64;
     if all < arguments.seeds {
-        println!("the time was over after {all} of {} seeds", arguments.seeds);
+        println!("time limit reached after {all} of {} seeds", arguments.seeds);
     }
     println!(
-        "{ok} of {all} seeds ok in {:.0} s ({rate:.1} simulated seconds a second): {sums:?}",
+        "{ok} of {all} seeds ok in {:.0} s ({rate:.1} simulated seconds per second): {sums:?}",
         began.elapsed().as_secs_f64()
     );
     if ok == all && all > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Which seed finds each planted mistake.
+/// Prints a table of the first seed that detects each injected bug.
 fn table(arguments: &Arguments) -> ExitCode {
     let mistakes = counterfoil_core::injected_bugs::names();
-    println!("| mistake | seed | how it was found |\n| --- | --- | --- |");
-    // Mistakes side by side, and the seeds of each in their order: so the one that is named is the first.
+    println!("| bug | seed | detected by |\n| --- | --- | --- |");
+    // Bugs run in parallel, but each bug's seeds run in order, so that the reported seed is the first to detect it.
     let (next, all_found) = (AtomicUsize::new(0), AtomicBool::new(true));
     let search = |core| {
         while let Some(name) = mistakes.get(next.fetch_add(1, Ordering::Relaxed)) {
@@ -292,7 +292,7 @@ fn table(arguments: &Arguments) -> ExitCode {
     if all_found.into_inner() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// The first seed that finds a mistake.
+/// Returns the result of the first seed that detects a bug.
 fn first_to_find(arguments: &Arguments, name: &str, core: usize) -> Option<Done> {
     let mut found = None;
     run_all(

@@ -1,7 +1,7 @@
-//! What happened in a run, as one number: equal for equal runs. And, if asked for, as lines of text.
+//! Hashes the events of a run, so that identical runs have the same hash, and optionally prints them.
 //!
-//! The bytes of messages do not count, since they hold what the wall clock says (hyper's `date`
-//! header); who sent to whom and when does, and every line that a node logs.
+//! The hash covers every log line and the sender, receiver and time of each message. It excludes message payloads,
+//! because they contain the real time (hyper's `date` header).
 
 use std::fmt::{Debug, Write as _};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -16,7 +16,7 @@ use tracing_subscriber::util::SubscriberInitExt as _;
 
 use crate::lockstep;
 
-/// What turmoil calls a message's content.
+/// The name of turmoil's field for a message's payload.
 const PAYLOAD: &str = "protocol";
 
 /// The events of a run.
@@ -24,19 +24,19 @@ const PAYLOAD: &str = "protocol";
 pub struct Trace {
     hash: Arc<Mutex<(DefaultHasher, u64)>>,
     print: Option<Level>,
-    /// Messages count too, which takes time.
+    /// Whether messages are hashed too, which is slower.
     messages: bool,
 }
 
 impl Trace {
-    /// Begins to take down events; prints those of this level and above.
+    /// Starts recording events, and prints those at level `print` and above.
     pub fn begin(print: Option<Level>, messages: bool) -> Self {
         let trace = Self { print, messages, ..Self::default() };
         tracing_subscriber::registry().with(trace.clone()).init();
         trace
     }
 
-    /// The number, and how many events went into it.
+    /// Returns the hash and the number of events hashed.
     pub fn number(&self) -> (u64, u64) {
         let hash = self.hash.lock().unwrap_or_else(PoisonError::into_inner);
         (hash.0.finish(), hash.1)
@@ -58,10 +58,10 @@ fn is_ours(target: &str) -> bool {
     target.starts_with("counterfoil")
 }
 
-/// Where this run keeps its files: another place in each process, and no part of what happens.
+/// The run's temporary directory. It differs between processes, so it is removed from the trace.
 static FOLDER: OnceLock<String> = OnceLock::new();
 
-/// Says where this run keeps its files.
+/// Sets the directory to remove from the trace.
 pub fn mask(folder: &Path) {
     let _ = FOLDER.set(folder.display().to_string());
 }
@@ -72,7 +72,7 @@ where
 {
     fn enabled(&self, metadata: &tracing::Metadata<'_>, _: Context<'_, Registry>) -> bool {
         match metadata.target() {
-            // Spans say nothing that the events do not.
+            // Spans add no information to the events.
             _ if metadata.is_span() => false,
             "turmoil" => self.messages,
             target if target.starts_with("openraft") => *metadata.level() <= Level::WARN,
@@ -92,7 +92,7 @@ where
             let text = line.0.trim_start().trim_start_matches("message=");
             eprintln!("{ms:>7} {:5} {}: {text}", metadata.level(), metadata.target());
         }
-        // openraft writes times of the real clock into some of its lines: where they stand in its code says enough.
+        // Some of openraft's log lines contain the real time, so hash their source location instead of their text.
         let told = if metadata.target().starts_with("openraft") { metadata.name() } else { &line.0 };
         let mut hash = self.hash.lock().unwrap_or_else(PoisonError::into_inner);
         (ms, metadata.target(), told).hash(&mut hash.0);

@@ -1,4 +1,5 @@
-//! A cluster of an older build: its nodes are replaced while everything else goes on, and then its rules change.
+//! A rolling upgrade: the nodes start on an older build and are replaced under load, and then the feature level is
+//! raised.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,13 +12,13 @@ use crate::host::Host;
 use crate::operator::Membership;
 use crate::workload::client;
 
-/// Before what was refused is asked for again.
+/// The retry interval.
 const ASK_EVERY: Duration = Duration::from_millis(300);
 
-/// Asks the cluster for the newest feature level until it has it.
+/// Requests the newest feature level until the cluster runs at it.
 ///
 /// # Errors
-/// When an answer makes no sense, or a member is left that does not know the level.
+/// Returns an error if the level is raised although a member does not support it, or on an unexpected client error.
 pub async fn raise_level(hosts: Vec<Host>, membership: Arc<Membership>, raised: Arc<AtomicBool>) -> turmoil::Result {
     let client = client(&hosts.iter().map(|host| host.id).collect::<Vec<_>>())?;
     loop {
@@ -27,14 +28,14 @@ pub async fn raise_level(hosts: Vec<Host>, membership: Arc<Membership>, raised: 
                 let members = membership.members();
                 let is_left =
                     |host: &&Host| members.contains(&host.id) && host.level().is_some_and(|it| it < LEVEL_NEWEST);
-                // Who is a member is not certain while that changes.
+                // The set of members is uncertain during a membership change.
                 if let Some(host) = hosts.iter().find(is_left).filter(|_| membership.is_free()) {
-                    return Err(format!("node {} runs a build that does not know the feature level", host.id).into());
+                    return Err(format!("node {} runs a build that does not support the feature level", host.id).into());
                 }
                 raised.store(true, Ordering::Relaxed);
                 return Ok(());
             }
-            // A leader of the older build knows no other level.
+            // A leader on the older build responds with the old level.
             Ok(_) | Err(ClientError::Refused(_) | ClientError::Deadline { .. }) => tokio::time::sleep(ASK_EVERY).await,
             Err(error) => return Err(error.into()),
         }

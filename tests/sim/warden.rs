@@ -1,5 +1,5 @@
-//! The warden: says who may do what, and suspends clients now and then while they work. What a suspended client asks for
-//! is not carried out, whoever leads and whatever crashes.
+//! The simulated administrator, which grants roles and periodically suspends active clients. No command of a suspended
+//! client may be applied, regardless of leader changes and crashes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,17 +13,17 @@ use counterfoil_rng::Rng;
 
 use crate::workload::{Notes, client};
 
-/// The host of who administers the cluster.
+/// The administrator's host name, which is also its principal name.
 pub const WARDEN: &str = "warden";
 
-/// Between two suspensions at most, in milliseconds.
+/// The maximum interval between two suspensions, in milliseconds.
 const PAUSE_MS_MAX: u64 = 4_000;
-/// For how long a client is suspended at most, in milliseconds.
+/// The maximum duration of a suspension, in milliseconds.
 const SUSPENDED_MS_MAX: u64 = 1_500;
-/// Before what was refused is asked for again.
+/// The retry interval.
 const ASK_EVERY: Duration = Duration::from_millis(200);
 
-/// Who else asks the cluster for something.
+/// The other principals that send requests to the cluster.
 const OTHERS: [&str; 2] = ["operator", "auditor"];
 
 struct Warden {
@@ -32,17 +32,17 @@ struct Warden {
 }
 
 impl Warden {
-    /// Asks until it is done.
+    /// Retries a command until it is applied.
     async fn insist(&mut self, body: Body) -> turmoil::Result {
         self.last_id += 1;
-        // Those of clients begin with their numbers.
+        // Count down from the maximum to avoid the clients' ids, which start with the client number.
         let id = id_to_bytes(CommandId(u128::MAX - self.last_id));
         let command = api::Command { id, linked: false, body: Some(body) };
         loop {
             match self.client.execute(command.clone()).await {
                 Ok(result) if result.rejection == 0 => return Ok(()),
-                Ok(result) => return Err(format!("the warden was refused: {:?}", result.rejection()).into()),
-                // As long as the cluster forms, nobody may do anything.
+                Ok(result) => return Err(format!("admin command rejected: {:?}", result.rejection()).into()),
+                // All requests are denied until the cluster has formed.
                 Err(ClientError::Refused(_) | ClientError::Deadline { .. }) => tokio::time::sleep(ASK_EVERY).await,
                 Err(error) => return Err(error.into()),
             }
@@ -50,10 +50,10 @@ impl Warden {
     }
 }
 
-/// Lets the clients in, and then suspends one after the other until nothing new is begun.
+/// Grants roles to the clients, then suspends them in turn until the workload stops.
 ///
 /// # Errors
-/// When an answer makes no sense.
+/// Returns an error if a command is rejected, or on an unexpected client error.
 pub async fn guard(notes: Arc<Notes>, nodes: u64, clients: u64, seed: u64) -> turmoil::Result {
     let client = client(&(1..=nodes).collect::<Vec<_>>())?;
     let (mut warden, mut random) = (Warden { client, last_id: 0 }, Rng::new(seed));
@@ -69,7 +69,7 @@ pub async fn guard(notes: Arc<Notes>, nodes: u64, clients: u64, seed: u64) -> tu
     let mut number = 1;
     while !notes.is_stopped() {
         pause(PAUSE_MS_MAX).await;
-        // The first one sets the books up, and is left alone.
+        // Never suspend the first client, which sets up the ledger.
         number = if number == clients { 2 } else { number + 1 };
         for suspended in [true, false] {
             let principal = format!("client{number}");
@@ -81,7 +81,7 @@ pub async fn guard(notes: Arc<Notes>, nodes: u64, clients: u64, seed: u64) -> tu
     Ok(())
 }
 
-/// Nothing of a suspended client's is carried out. Returns what is wrong.
+/// Checks that no command of a suspended client was applied. Returns the violations.
 pub fn check_suspended(records: &[api::Record]) -> Vec<String> {
     let (mut suspended, mut names, mut wrong) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
     for record in records {
@@ -90,7 +90,7 @@ pub fn check_suspended(records: &[api::Record]) -> Vec<String> {
             matches!(record.events.first().and_then(|event| event.body.as_ref()), Some(Event::Rejected(_)));
         if suspended.contains(&record.principal_id) && !is_refused {
             let name = names.get(&record.principal_id).cloned().unwrap_or_default();
-            wrong.push(format!("{name} is suspended, and a command of theirs was carried out at {sequence}"));
+            wrong.push(format!("a command of the suspended principal {name} was applied at sequence {sequence}"));
         }
         for event in &record.events {
             if let Some(Event::PrincipalSuspended(told)) = &event.body {

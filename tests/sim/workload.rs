@@ -1,5 +1,4 @@
-//! What clients do: they move money, trade, read, send again what they sent before, and write
-//! everything down for the checker.
+//! The client workload: transfers, orders, reads and retries, all recorded for the checker.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -22,41 +21,41 @@ use crate::lull::Lull;
 use crate::network::dial;
 use crate::operator::Membership;
 
-/// Where value comes from.
+/// The account that issues all assets.
 const ISSUER: u64 = 1;
-/// The first of the traders; fees go to the issuer.
+/// The first trader's account. Fees go to the issuer.
 const FIRST_TRADER: u64 = 2;
-/// How many traders there are.
+/// The number of trader accounts.
 const TRADERS: u64 = 6;
-/// Assets: money and a share.
+/// The assets: a currency and a share.
 const ASSETS: [(u32, &str); 2] = [(1, "USD"), (2, "AAPL")];
-/// What each trader is given of each asset. Little, so that they run out now and then.
+/// Each trader's initial balance of each asset. It is small, so that traders sometimes run out.
 const WEALTH: u64 = 20_000;
 /// The market.
 pub const MARKET: u32 = 1;
-/// Levels of the book that are asked for.
+/// The number of book levels that a read requests.
 const DEPTH: u32 = 20;
 
-/// What all clients of a run share.
+/// The state shared by all clients of a run.
 #[derive(Debug, Default)]
 pub struct Notes {
     history: Mutex<History>,
-    /// Orders the run's events: by it the checker knows what came before what.
+    /// A logical clock, from which the checker derives the order of events.
     moment: AtomicU64,
-    /// Assets, accounts and the market are there.
+    /// Whether the assets, accounts and market have been created.
     ready: AtomicBool,
-    /// Clients may do something.
+    /// Whether the clients may start.
     admitted: AtomicBool,
-    /// The cluster has the newest feature level from its beginning, so that every command is known.
+    /// Whether the cluster starts at the newest feature level, so that it supports every command.
     pub is_newest: AtomicBool,
-    /// Nothing new is begun.
+    /// Whether the clients must stop starting new operations.
     stopped: AtomicBool,
-    /// What a fault asks of them.
+    /// The client pause requested by a fault.
     pub lull: Lull,
-    /// Clients that have ended.
+    /// The number of clients that have finished.
     ended: AtomicU64,
     wrong: Mutex<Vec<String>>,
-    /// The ids of the commands of each session, in their order.
+    /// The command ids of each session, in the order sent.
     sessions: Mutex<Vec<Vec<Vec<u8>>>>,
 }
 
@@ -69,37 +68,37 @@ impl Notes {
         Moment(self.moment.fetch_add(1, Ordering::Relaxed) + 1)
     }
 
-    /// Lets clients begin nothing more.
+    /// Stops the clients from starting new operations.
     pub fn stop(&self) {
         self.stopped.store(true, Ordering::Relaxed);
     }
 
-    /// Lets clients begin.
+    /// Allows the clients to start.
     pub fn admit(&self) {
         self.admitted.store(true, Ordering::Relaxed);
     }
 
-    /// Whether nothing new is begun.
+    /// Returns whether the clients must stop starting new operations.
     pub fn is_stopped(&self) -> bool {
         self.stopped.load(Ordering::Relaxed)
     }
 
-    /// A client has ended.
+    /// Records that a client has finished.
     pub fn end(&self) {
         self.ended.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// How many clients have ended: nothing of theirs is under way any more.
+    /// Returns the number of clients that have finished and have no requests in flight.
     pub fn ended(&self) -> u64 {
         self.ended.load(Ordering::Relaxed)
     }
 
-    /// Whether the books are set up.
+    /// Returns whether the ledger has been set up.
     pub fn is_ready(&self) -> bool {
         self.ready.load(Ordering::Relaxed)
     }
 
-    /// A session's commands are carried out in their order, and none behind one that is not. Returns what is wrong.
+    /// Checks that each session's commands were applied in order and without gaps. Returns the violations.
     pub fn check_sessions(&self, records: &[api::Record]) -> Vec<String> {
         let sequence = |record: &api::Record| record.position.unwrap_or_default().sequence;
         let carried_out: BTreeMap<&[u8], u64> =
@@ -112,16 +111,14 @@ impl Notes {
                 match carried_out.get(&id[..]) {
                     None => missing = missing.or(Some(id)),
                     Some(here) if *here < last => {
-                        wrong.push(format!(
-                            "a session's command at {here} overtook one that was sent before, at {last}"
-                        ));
+                        wrong.push(format!("the session command at sequence {here} overtook an earlier one at {last}"));
                     }
                     Some(here) => {
                         last = *here;
                         if let Some(missing) = missing {
                             let missing = id_to_hex(missing);
                             wrong.push(format!(
-                                "a session went on at {here}, behind command {missing} that was not carried out"
+                                "a session continued at sequence {here} after the unapplied command {missing}"
                             ));
                         }
                     }
@@ -131,33 +128,33 @@ impl Notes {
         wrong
     }
 
-    /// What clients found wrong by themselves.
+    /// Takes the violations that the clients detected themselves.
     pub fn take_wrong(&self) -> Vec<String> {
         std::mem::take(&mut *self.wrong.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Everything that was written down.
+    /// Takes the recorded history.
     pub fn take_history(&self) -> History {
         std::mem::take(&mut *self.history())
     }
 }
 
-/// How often clients do what; chosen by the seed.
+/// The workload mix, chosen by the seed.
 #[derive(Debug, Clone)]
 pub struct Habits {
-    /// Pause between two operations, up to this long, in milliseconds.
+    /// The maximum pause between two operations, in milliseconds.
     pub pause_ms: u64,
-    /// Of a hundred operations, how many are reads.
+    /// The percentage of operations that are reads.
     pub reads: u64,
-    /// Of a hundred commands, how many trade.
+    /// The percentage of commands that are trading commands.
     pub trades: u64,
-    /// Of a hundred commands, how many are sent again later.
+    /// The percentage of commands that repeat an earlier command.
     pub resends: u64,
-    /// Of a hundred operations that are no reads, how many are whole sessions.
+    /// The percentage of non-read operations that are whole sessions.
     pub sessions: u64,
-    /// Pause between two commands of a session, up to this long, in milliseconds.
+    /// The maximum pause between two commands of a session, in milliseconds.
     pub session_pause_ms: u64,
-    /// Of a hundred orders and pending transfers, how many expire by themselves.
+    /// The percentage of orders and pending transfers that have an expiry time.
     pub expiries: u64,
 }
 
@@ -167,28 +164,28 @@ pub struct Trader {
     random: Rng,
     habits: Habits,
     notes: Arc<Notes>,
-    /// Follows the leader over all nodes.
+    /// A client of all nodes, which follows the leader.
     cluster: Client,
-    /// Ask one node each.
+    /// One client for each node.
     nodes: BTreeMap<u64, Client>,
-    /// Says which nodes belong to the cluster.
+    /// The current cluster membership.
     membership: Arc<Membership>,
     next_id: u64,
-    /// The last commands, to be sent again, posted or cancelled.
+    /// Recent commands, to repeat, post or cancel.
     sent: Vec<api::Command>,
 }
 
-/// Commands of one session.
+/// The number of commands in a session.
 const SESSION_COMMANDS: usize = 40;
-/// What expires does so within this time, in milliseconds.
+/// The maximum time until expiry, in milliseconds.
 const EXPIRY_MS_MAX: u64 = 5_000;
-/// How many of its commands a client remembers.
+/// The number of recent commands that a client keeps.
 const REMEMBERED: usize = 32;
 
-/// A client of these nodes alone.
+/// Creates a client that connects only to these nodes.
 ///
 /// # Errors
-/// When a name is no endpoint.
+/// Returns an error if a host name is not a valid endpoint.
 pub fn client(nodes: &[u64]) -> Result<Client, ClientError> {
     let endpoints: Vec<String> = nodes.iter().map(|id| format!("http://{}:{CLIENT_PORT}", name(*id))).collect();
     let options = ClientOptions { deadline: Duration::from_secs(8), attempt: Duration::from_millis(1_200) };
@@ -196,10 +193,10 @@ pub fn client(nodes: &[u64]) -> Result<Client, ClientError> {
 }
 
 impl Trader {
-    /// Client `number`, of a cluster that has or will have nodes among the first `nodes`.
+    /// Creates client `number` for a cluster whose current and future node ids are in `1..=nodes`.
     ///
     /// # Errors
-    /// When a name is no endpoint.
+    /// Returns an error if a host name is not a valid endpoint.
     pub fn new(
         number: u64,
         nodes: u64,
@@ -222,10 +219,10 @@ impl Trader {
         })
     }
 
-    /// Works until it is stopped. The first client sets the books up before.
+    /// Runs the workload until it is stopped. Client 1 sets up the ledger first.
     ///
     /// # Errors
-    /// When an answer makes no sense.
+    /// Returns any client error other than a server error or a timeout.
     pub async fn run(mut self) -> turmoil::Result {
         while !self.notes.admitted.load(Ordering::Relaxed) {
             tokio::time::sleep(Duration::from_millis(10)).await;
@@ -286,7 +283,7 @@ impl Trader {
         FIRST_TRADER + self.random.below(TRADERS)
     }
 
-    /// One of the commands sent lately that `fits`.
+    /// Returns a random recent command that satisfies `fits`.
     fn earlier(&mut self, fits: impl Fn(&Body) -> bool) -> Option<api::Command> {
         let found: Vec<&api::Command> = self.sent.iter().filter(|sent| sent.body.as_ref().is_some_and(&fits)).collect();
         if found.is_empty() {
@@ -368,7 +365,7 @@ impl Trader {
         }
     }
 
-    /// Now and then those of a stop order, of one that cancels the other and trails, or of an iceberg.
+    /// Returns order terms: occasionally those of a stop, a trailing one-cancels-the-other or an iceberg order.
     fn terms(&mut self) -> api::NewOrder {
         let (some, none) = (1 + self.random.below(10), api::NewOrder::default());
         match self.random.below(10) {
@@ -380,7 +377,7 @@ impl Trader {
         }
     }
 
-    /// When something ends by itself, in nanoseconds since the Unix epoch; 0 is never.
+    /// Returns a random expiry time in nanoseconds since the Unix epoch, or 0 for no expiry.
     fn expiry(&mut self) -> u64 {
         if !self.chance(self.habits.expiries) {
             return 0;
@@ -389,7 +386,7 @@ impl Trader {
         u64::try_from((lockstep::true_time() + after).as_nanos()).unwrap_or(0)
     }
 
-    /// Sends a command until it is answered or the patience is at its end. Returns whether it was answered.
+    /// Sends a command, retrying until the deadline. Returns whether a response arrived.
     async fn execute(&mut self, command: &api::Command) -> turmoil::Result<bool> {
         let operation = {
             let at = self.notes.now();
@@ -403,10 +400,10 @@ impl Trader {
                 self.notes.history().answered(operation, &result, at);
                 Ok(true)
             }
-            // Whoever is suspended is told nothing of what was sent before.
+            // A suspended client cannot learn the outcome of an earlier attempt, so the outcome stays unknown.
             Err(ClientError::Refused(refusal)) if refusal.code == tonic::Code::PermissionDenied => Ok(true),
             Err(ClientError::Refused(refusal)) => {
-                tracing::warn!(?refusal, "refused");
+                tracing::warn!(?refusal, "request failed");
                 self.notes.history().refused(operation);
                 Ok(true)
             }
@@ -415,7 +412,7 @@ impl Trader {
         }
     }
 
-    /// Sends many commands without waiting for answers. They must be carried out in their order.
+    /// Pipelines many commands in a session. They must be applied in order.
     async fn session(&mut self, pause_ms: u64) -> turmoil::Result {
         let options = SessionOptions {
             in_flight: SESSION_COMMANDS,
@@ -435,7 +432,7 @@ impl Trader {
             send_all(sender, plan, &self.notes, &operations),
             take_all(receiver, &self.notes, &operations)
         );
-        // When the session has ended, both know; the answers say why.
+        // Both halves fail when the session ends, and the receiver's error has the reason.
         let _ = sent;
         match answered {
             Ok(()) | Err(ClientError::Deadline { .. } | ClientError::Refused(_)) => Ok(()),
@@ -468,7 +465,7 @@ impl Trader {
                 self.notes.history().read(Read { level, sent, answered, saw });
                 Ok(())
             }
-            // A stale node may not know the account or the market yet.
+            // A stale node may not have the account or the market yet.
             Err(ClientError::Deadline { .. } | ClientError::Refused(_)) => Ok(()),
             Err(error) => Err(error.into()),
         }
@@ -477,10 +474,10 @@ impl Trader {
 
 fn tell(result: &api::CommandResult) {
     let api::Position { term, index, sequence } = result.position.unwrap_or_default();
-    tracing::debug!(id = id_to_hex(&result.id), term, index, sequence, again = result.duplicate, "answered");
+    tracing::debug!(id = id_to_hex(&result.id), term, index, sequence, again = result.duplicate, "received a result");
 }
 
-/// Sends each command after its pause, so that a session lasts long enough for something to happen.
+/// Sends each command after its pause, so that the session lasts long enough to overlap with faults.
 async fn send_all(
     mut sender: SessionSender,
     plan: Vec<(u64, api::Command)>,
@@ -497,7 +494,7 @@ async fn send_all(
     Ok(())
 }
 
-/// Takes the answers of a session: they stand in the journal in the order of the requests.
+/// Receives a session's responses and checks that their journal order matches the request order.
 async fn take_all(
     mut receiver: SessionReceiver,
     notes: &Notes,
@@ -512,7 +509,7 @@ async fn take_all(
         for result in results {
             let here = result.position.unwrap_or_default().sequence;
             if here <= last {
-                let what = format!("a session's command at {here} overtook one that was sent before, at {last}");
+                let what = format!("the session command at sequence {here} overtook an earlier one at {last}");
                 notes.wrong.lock().unwrap_or_else(PoisonError::into_inner).push(what);
             }
             last = here;
@@ -523,7 +520,7 @@ async fn take_all(
     Ok(())
 }
 
-/// Assets, accounts, a market, and something for every trader.
+/// Returns the commands that create the assets, accounts and market, and fund every trader.
 fn preamble() -> Vec<Body> {
     let kind = api::AssetKind::Currency.into();
     let asset = |(asset_id, code): (u32, &str)| api::CreateAsset { asset_id, code: code.to_owned(), scale: 0, kind };
@@ -560,7 +557,7 @@ fn preamble() -> Vec<Body> {
     bodies
 }
 
-/// The accounts, for the final reads.
+/// Returns all account ids, for the final reads.
 pub fn accounts() -> impl Iterator<Item = u64> {
     ISSUER..FIRST_TRADER + TRADERS
 }

@@ -1,4 +1,4 @@
-//! One seed: nodes, clients and faults in simulated time, and the verdict.
+//! Runs one seed: nodes, clients and faults in simulated time, followed by the verdict.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -22,60 +22,60 @@ use crate::upgrade::raise_level;
 use crate::warden::{WARDEN, check_suspended, guard};
 use crate::workload::{Habits, Notes, Trader};
 
-/// What a run is.
+/// The parameters of a run.
 #[derive(Debug, Clone, Copy)]
 pub struct Options {
-    /// Everything else follows from it.
+    /// The seed, which determines everything else.
     pub seed: u64,
-    /// How long clients work and faults come, in simulated seconds.
+    /// The duration of the workload and faults, in simulated seconds.
     pub seconds: u64,
 }
 
-/// Faults begin no earlier: a cluster has to form first. In milliseconds.
+/// The earliest time of a fault, in milliseconds. The cluster has to form first.
 const FAULTS_FROM_MS: u64 = 2_000;
-/// How long all must be well in the end for a cluster to recover, in milliseconds.
+/// The time allowed for recovery after all faults are healed, in milliseconds.
 const SETTLE_MS_MAX: u64 = 60_000;
-/// Before a node that has ended by itself is started again, in milliseconds.
+/// The delay before a node that has exited is restarted, in milliseconds.
 const RESTART_MS: u64 = 500;
-/// How often a fault is tried again that could not be inflicted, in milliseconds.
+/// The retry interval for faults that could not be injected, in milliseconds.
 const POSTPONED_MS: u64 = 200;
-/// How often the leader is looked at, in milliseconds.
+/// The interval for polling the leadership, in milliseconds.
 const LOOK_MS: u64 = 10;
-/// Messages of one connection that may be under way.
+/// The maximum number of messages in flight on one connection.
 const TCP_CAPACITY: usize = 4_096;
-/// Nodes that can be added, where nodes are.
+/// The number of spare nodes in runs that change the membership.
 const SPARES: u64 = 3;
-/// A link that broke at random is whole again after about this part of the messages.
+/// The probability, per message, that a randomly broken link recovers.
 const REPAIR_RATE: f64 = 0.02;
-/// Chooses about upgrades apart from the rest, which stays what it is for a seed.
+/// Derives a separate random stream for upgrades, so that they do not affect the seed's other choices.
 const UPGRADES: u64 = 0x9E37_79B9_7F4A_7C15;
 
-/// Of so many seeds one asks for rights. The others are as they were without.
+/// Access control is enabled for seeds that are multiples of this number. Other seeds are unaffected.
 const GUARDED_EVERY: u64 = 5;
 
-/// How a run ended.
+/// The result of a run.
 #[derive(Debug)]
 pub struct Outcome {
-    /// What is wrong beyond the checker's findings; empty when nothing is.
+    /// Violations other than those that the checker found.
     pub wrong: Vec<String>,
-    /// Why it was too quiet to count.
+    /// The reasons why the run had too little activity to count.
     pub quiet: Vec<String>,
-    /// What the checker found.
+    /// The checker's report.
     pub report: Report,
-    /// What happened.
+    /// The faults and leader changes that occurred.
     pub seen: Seen,
     /// Simulated time, in milliseconds.
     pub simulated_ms: u64,
 }
 
 impl Outcome {
-    /// The verdict.
+    /// Returns the verdict.
     pub fn verdict(&self) -> Verdict {
         if self.wrong.is_empty() { self.report.verdict(&self.quiet) } else { Verdict::Failed }
     }
 }
 
-/// What is to be done later.
+/// A scheduled action.
 #[derive(Debug)]
 pub enum Later {
     EndLinks(u64),
@@ -88,46 +88,46 @@ pub enum Later {
 /// A disk that is about to be lost.
 #[derive(Debug, Clone, Copy)]
 pub struct Loss {
-    /// Whose.
+    /// The index of the host that loses its disk.
     pub victim: usize,
-    /// Lags behind meanwhile: what cuts it off, if one does.
+    /// The handle of the partition that makes another node lag until the loss, if any.
     pub behind: Option<u64>,
-    /// Is cut off when the other one is back, for so long, in milliseconds.
+    /// The node to partition when the lagging node returns, and the duration in milliseconds.
     pub absent: Option<(usize, u64)>,
-    /// Until the victim comes back, in milliseconds.
+    /// The victim's downtime, in milliseconds.
     pub away_ms: u64,
 }
 
-/// What is with a host.
+/// The state of a host.
 #[derive(Debug, Clone, Default)]
 pub struct HostState {
-    /// No node runs there.
+    /// Whether the node is down.
     pub down: bool,
-    /// Its disk was made to fail in this life.
+    /// Whether a disk error was injected since the last start.
     pub blamed: bool,
-    /// It has not run yet.
+    /// Whether the host is a spare that has not run yet.
     pub spare: bool,
-    /// The node may end by itself, with an error that has one of these words.
+    /// The node is allowed to exit with an error that contains one of these strings.
     pub excused: &'static [&'static str],
-    /// The node does not belong to the cluster any more, and is not started again once it has ended.
+    /// Whether the node was removed from the cluster. It is not restarted after it exits.
     pub retired: bool,
 }
 
 impl HostState {
-    /// Whether no node will run there by itself again.
+    /// Returns whether the host is an unused spare or its node is permanently down.
     pub fn is_gone(&self) -> bool {
         self.spare || (self.retired && self.down)
     }
 }
 
-/// A run under way.
+/// A run in progress.
 pub struct World<'a> {
     pub sim: Sim<'a>,
     pub hosts: Vec<Host>,
     pub states: Vec<HostState>,
     pub membership: Arc<Membership>,
     pub notes: Arc<Notes>,
-    /// The first so many nodes form the cluster.
+    /// The number of nodes that initially form the cluster.
     founders: u64,
     clients: u64,
     pub links: Links,
@@ -136,26 +136,26 @@ pub struct World<'a> {
     pub leader: Option<(u64, u64)>,
     pub seen: Seen,
     pub wrong: Vec<String>,
-    /// A disk is about to be lost, so that the membership must not change otherwise.
+    /// Whether a disk loss is scheduled, which blocks other membership changes.
     pub losing: bool,
-    /// The membership is to change without a lost disk, too.
+    /// Whether the schedule has a membership change that is not caused by a lost disk.
     pub plans_change: bool,
-    /// Faults whose victim was not there.
+    /// Faults that could not be injected yet.
     postponed: Vec<Planned>,
-    /// All members have begun another life, after all was done.
+    /// Whether the final restart of all members has happened.
     restarted: bool,
-    /// The feature level is raised, where the cluster began with an older build.
+    /// Whether the feature level has been raised. `None` unless the cluster started on an older build.
     raised: Option<Arc<AtomicBool>>,
-    /// The auditor has begun.
+    /// Whether the auditor has started.
     audited: bool,
-    /// What it found.
+    /// The auditor's result.
     found: Arc<Mutex<Option<Audit>>>,
 }
 
 /// Runs a seed.
 pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
     let mut random = Rng::new(options.seed);
-    let folder = folder().expect("a folder for sled's files");
+    let folder = folder().expect("failed to create a directory for sled's files");
     trace::mask(folder.path());
     let nodes = if random.below(4) == 0 { 5 } else { 3 };
     let tuning = Tuning {
@@ -191,7 +191,8 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
     let notes = Arc::new(Notes::default());
     let changes = mix.iter().any(|kind| matches!(kind, Kind::Membership | Kind::LostDisk));
     let all = if changes { nodes + SPARES } else { nodes };
-    let host = |id| Host::new(id, nodes, options.seed, &tuning, folder.path(), lockstep).expect("a disk");
+    let host =
+        |id| Host::new(id, nodes, options.seed, &tuning, folder.path(), lockstep).expect("failed to create a disk");
     let hosts: Vec<Host> = (1..=all).map(host).collect();
     for host in &hosts {
         let host = host.clone();
@@ -212,14 +213,14 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
         names.push("operator".to_owned());
     }
     let mut upgrades = Rng::new(options.seed ^ UPGRADES);
-    // An older build knows no rights.
+    // The older build does not support access control.
     let raised = (upgrades.below(2) == 0 && !tuning.guarded).then(Arc::<AtomicBool>::default);
     notes.is_newest.store(raised.is_none(), Ordering::Relaxed);
     let mut later = Vec::new();
     if let Some(raised) = &raised {
         for (at, host) in hosts.iter().enumerate().take(nodes as usize) {
             host.install(LEVEL_FIRST);
-            // All of them before the faults end.
+            // Upgrade every node before the faults end.
             later.push((FAULTS_FROM_MS + upgrades.below(end_ms * 3 / 4), Later::Replace(at)));
         }
         sim.client("upgrader", raise_level(hosts.clone(), Arc::clone(&membership), Arc::clone(raised)));
@@ -260,7 +261,7 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
     world.run(options, planned, &mix)
 }
 
-/// A folder in memory, or wherever temporary files go.
+/// Creates a temporary directory, on `/dev/shm` if possible.
 fn folder() -> std::io::Result<tempfile::TempDir> {
     tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir())
 }
@@ -314,9 +315,9 @@ impl World<'_> {
         self.sim.elapsed().as_millis() as u64
     }
 
-    /// Faults come while clients work. Returns whether the simulation itself went well.
+    /// Injects faults while the clients run. Returns `false` if a violation or client error ended the run early.
     fn chaos(&mut self, end_ms: u64, planned: &mut std::iter::Peekable<impl Iterator<Item = Planned>>) -> bool {
-        // A cluster that is slow to form gets its faults later, and as many.
+        // If the cluster is slow to form, delay the faults instead of dropping any.
         let mut late_ms = 0;
         while self.now_ms() < end_ms + late_ms && self.now_ms() < end_ms + SETTLE_MS_MAX {
             let now = self.now_ms();
@@ -333,7 +334,7 @@ impl World<'_> {
                 self.postponed = still;
             }
             self.do_later();
-            // Once something is wrong, what follows from it says nothing new.
+            // Stop at the first violation. Later ones would only be its consequences.
             if !self.step() || !self.wrong.is_empty() {
                 return false;
             }
@@ -341,12 +342,12 @@ impl World<'_> {
         true
     }
 
-    /// All is well again; waits until the clients and the operator are done, and then for the auditor.
+    /// After healing, waits for the clients and the operator to finish, restarts all members and runs the audit.
     fn settle(&mut self, end_ms: u64) {
-        // The chaos may have ended late.
+        // The fault phase may have ended late.
         let latest = self.now_ms().max(end_ms) + SETTLE_MS_MAX;
         while self.now_ms() < latest && self.wrong.is_empty() {
-            // What is answered after the nodes were asked could not be found there.
+            // Audit only after all clients have finished: the audit would miss commands acknowledged later.
             let is_raised = self.raised.as_ref().is_none_or(|raised| raised.load(Ordering::Relaxed));
             let operated = self.membership.has_ended() || !self.has_operator();
             let done = self.notes.ended() == self.clients && operated && is_raised;
@@ -359,7 +360,7 @@ impl World<'_> {
             match self.sim.step() {
                 Ok(true) if self.audited => return,
                 Ok(_) => self.look(),
-                Err(error) => return self.wrong.push(format!("in the end: {error}")),
+                Err(error) => return self.wrong.push(format!("error after healing: {error}")),
             }
         }
     }
@@ -375,7 +376,7 @@ impl World<'_> {
                 true
             }
             Err(error) => {
-                self.wrong.push(format!("a client ended: {error}"));
+                self.wrong.push(format!("a client failed: {error}"));
                 false
             }
         }
@@ -385,12 +386,12 @@ impl World<'_> {
         lockstep::set_elapsed(self.sim.elapsed());
         for at in 0..self.hosts.len() {
             let Some(ended) = self.hosts[at].take_ended() else { continue };
-            let told = if ended.is_empty() { "in order" } else { ended.as_str() };
-            tracing::info!(node = self.hosts[at].id, why = told, "ended");
+            let told = if ended.is_empty() { "graceful shutdown" } else { ended.as_str() };
+            tracing::info!(node = self.hosts[at].id, why = told, "node exited");
             let state = &self.states[at];
             let expected = state.blamed || state.excused.iter().any(|words| ended.contains(words));
             if !ended.is_empty() && !expected {
-                self.wrong.push(format!("node {} ended by itself: {ended}", self.hosts[at].id));
+                self.wrong.push(format!("node {} exited unexpectedly: {ended}", self.hosts[at].id));
             }
             self.crash(at);
             self.later.push((self.now_ms() + RESTART_MS, Later::Start(at)));
@@ -458,13 +459,13 @@ impl World<'_> {
             if self.random.below(3) == 0
                 && let Err(error) = self.hosts[at].disk.keep_copy()
             {
-                self.wrong.push(format!("the simulation's own disk: {error}"));
+                self.wrong.push(format!("I/O error in the simulator itself: {error}"));
             }
             self.sim.bounce(name(self.hosts[at].id));
         }
     }
 
-    /// The node's next life runs the newest build.
+    /// Restarts the node on the newest build.
     fn replace(&mut self, at: usize) {
         self.hosts[at].install(LEVEL_NEWEST);
         self.hosts[at].stop();
@@ -483,8 +484,7 @@ impl World<'_> {
         }
     }
 
-    /// Every member loses its process or its power, and comes back: what it told until now, it has to tell from
-    /// its disk.
+    /// Kills or power-cycles every member, so that the audit reads only data recovered from disk.
     fn restart_all(&mut self) {
         let members = self.membership.members();
         for at in 0..self.hosts.len() {
@@ -505,16 +505,16 @@ impl World<'_> {
         }
         match self.hosts[at].disk.power_cut() {
             Ok(state) => tracing::info!(node = self.hosts[at].id, state, "power cut"),
-            Err(error) => self.wrong.push(format!("the simulation's own disk: {error}")),
+            Err(error) => self.wrong.push(format!("I/O error in the simulator itself: {error}")),
         }
-        // The others would repair the node, and hide it until several are hit at once.
+        // Check now: otherwise the peers would repair the node and hide the bug until several nodes fail at once.
         if let Err(error) = self.hosts[at].disk.check_snapshots() {
-            self.wrong.push(format!("a power cut took a part of a snapshot: {error}"));
+            self.wrong.push(format!("a snapshot is incomplete after a power cut: {error}"));
         }
     }
 }
 
-/// Every fault kind that was inflicted, for people.
+/// Formats the number of injected faults of each kind.
 pub fn told(faults: &BTreeMap<String, u64>) -> String {
     faults.iter().map(|(kind, count)| format!("{kind} {count}")).collect::<Vec<_>>().join(", ")
 }
