@@ -1,8 +1,8 @@
-//! Every decoder of the product, by name: what fuzzers run for hours (`tests/fuzz`), and `cargo test` over
-//! thousands of mutations of sound bytes (`tests`). See docs/internals/testing.md.
+//! The list of all decoders. The fuzz targets in `tests/fuzz` run them for hours, and the `tests` module runs them on
+//! thousands of mutations of valid input. See docs/internals/testing.md.
 //!
-//! A body takes any bytes. It must not panic, nor take more memory than its [`Decoder::memory`] says. The
-//! bodies stand with the layers whose decoders they are; this is the list.
+//! A decode function accepts arbitrary bytes. It must not panic or allocate more than its [`Decoder::memory`] limit.
+//! Each function is defined in the layer that owns the decoder.
 
 #[cfg(test)]
 mod tests;
@@ -10,48 +10,48 @@ mod tests;
 use std::io::{Cursor, Write as _};
 use std::path::Path;
 
-use crate::cli::replay::lobster;
 use crate::config::Config;
 use crate::core::codec::{Decode, Encode};
 use crate::core::command::{Command, Proposal};
 use crate::core::event::Record;
+use crate::replay::lobster;
 use crate::store::fuzzing::{self as store, seeds};
 use crate::{replication, server};
 
 /// A decoder.
 #[derive(Debug, Clone, Copy)]
 pub struct Decoder {
-    /// Its name; a fuzz target has the same.
+    /// The name of the decoder and of its fuzz target.
     pub name: &'static str,
-    /// Decodes any bytes.
+    /// Decodes arbitrary bytes.
     pub decode: fn(&[u8]),
-    /// Sound encodings to begin with.
+    /// Returns valid encodings for the seed corpus.
     pub seeds: fn() -> Vec<Vec<u8>>,
-    /// The memory it may take.
+    /// The decoder's memory limit.
     pub memory: Memory,
 }
 
-/// The memory that decoding may take, in bytes.
+/// The memory limit for decoding, in bytes.
 #[derive(Debug, Clone, Copy)]
 pub struct Memory {
-    /// Whatever the input: buffers of a fixed size.
+    /// The allowance for fixed-size buffers, independent of the input.
     fixed: usize,
-    /// For each byte of the input.
+    /// The allowance per input byte.
     per_byte: usize,
 }
 
 impl Memory {
-    /// For an input of so many bytes.
+    /// Returns the limit for an input of this length.
     #[must_use]
     pub const fn of(self, bytes: usize) -> usize {
         self.fixed + self.per_byte * bytes
     }
 }
 
-/// Copies and small structures of what was decoded.
+/// Allows for copies of the input and small decoded structures.
 const PLAIN: Memory = Memory { fixed: 64 << 10, per_byte: 64 };
 
-/// As [`PLAIN`], where bytes are packed, with the buffers of zstd and zip.
+/// Like [`PLAIN`], for compressed input. Includes the buffers of zstd and zip.
 const PACKED: Memory = Memory { fixed: 4 << 20, per_byte: 1_024 };
 
 /// Every decoder.
@@ -100,25 +100,25 @@ pub const DECODERS: &[Decoder] = &[
     Decoder { name: "lobster", decode: lobster_day, seeds: lobster_days, memory: PACKED },
 ];
 
-/// Gives bytes to the decoder of this name.
+/// Passes bytes to the named decoder.
 ///
 /// # Panics
-/// When there is no such decoder, and when the decoder has a fault.
+/// Panics if there is no such decoder, or if the decoder has a bug.
 pub fn decode(name: &str, bytes: &[u8]) {
     let decoder = DECODERS.iter().find(|decoder| decoder.name == name);
-    (decoder.expect("a decoder of the list").decode)(bytes);
+    (decoder.expect("unknown decoder").decode)(bytes);
 }
 
-/// What can be decoded has exactly the bytes that it was decoded from.
+/// Checks that a decoded value encodes back to exactly the input bytes.
 fn canonical<T: Decode + Encode>(bytes: &[u8]) {
     if let Ok(value) = T::from_bytes(bytes) {
-        assert_eq!(value.to_bytes(), bytes, "one value has one encoding");
+        assert_eq!(value.to_bytes(), bytes, "the encoding of a value must be canonical");
     }
 }
 
 fn record(bytes: &[u8]) {
     if let Ok(record) = Record::from_bytes(bytes) {
-        assert_eq!(record.view().to_bytes(), bytes, "one record has one encoding");
+        assert_eq!(record.view().to_bytes(), bytes, "the encoding of a record must be canonical");
         let _ = record.view().events().count();
     }
 }
@@ -137,7 +137,7 @@ fn lobster_day(bytes: &[u8]) {
     let _ = lobster::Day::read(Cursor::new(bytes));
 }
 
-/// A zip with two messages and two books.
+/// Returns a zip archive with two messages and two order book rows.
 fn lobster_days() -> Vec<Vec<u8>> {
     let files = [
         ("AAPL_message_1.csv", "34200.1,1,7,100,5850000,-1\n34200.2,4,7,10,5850000,-1\n"),

@@ -1,6 +1,6 @@
-//! Mutations of sound bytes, for every decoder: no panic, and no more memory than the input is worth.
+//! Runs every decoder on mutations of valid input. It must not panic or exceed its memory limit.
 
-// The allocator counts, and leaves the work to the system's.
+// Needed for the counting allocator, which delegates to the system allocator.
 #![allow(unsafe_code)]
 
 use std::alloc::{GlobalAlloc, Layout, System};
@@ -10,14 +10,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use super::{DECODERS, Decoder};
 use counterfoil_rng::Rng;
 
-/// Cases for each decoder; others with this variable.
+/// The environment variable that overrides the number of cases per decoder.
 const CASES: &str = "COUNTERFOIL_FUZZ_CASES";
 const CASES_DEFAULT: u64 = 2_000;
 
-/// The longest bytes made up from nothing.
+/// The maximum length of a fully random input.
 const RANDOM_BYTES_MAX: u64 = 600;
 
-/// Counts what a thread holds, and the most it held.
+/// An allocator that tracks the current and peak allocation of each thread.
 struct Counting;
 
 thread_local! {
@@ -26,18 +26,18 @@ thread_local! {
 }
 
 fn count(bytes: isize) {
-    // A thread that is ending has none of them any more, and is not measured.
+    // An exiting thread has already lost its thread-locals and is not measured.
     let _ = HELD.try_with(|held| {
         held.set(held.get() + bytes);
         let _ = PEAK.try_with(|peak| peak.set(peak.get().max(held.get())));
     });
 }
 
-// SAFETY: every call is passed on to the system's allocator as it came.
+// SAFETY: every call is forwarded unchanged to the system allocator.
 unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         count(layout.size() as isize);
-        // SAFETY: the caller's promises are those of the system's allocator.
+        // SAFETY: the caller upholds the same contract that the system allocator requires.
         unsafe { System.alloc(layout) }
     }
 
@@ -54,7 +54,7 @@ unsafe impl GlobalAlloc for Counting {
     }
 
     unsafe fn realloc(&self, place: *mut u8, layout: Layout, size: usize) -> *mut u8 {
-        // Both are held for a moment when it moves.
+        // Both blocks exist briefly if the allocation moves.
         count(size as isize);
         count(-(layout.size() as isize));
         // SAFETY: as above.
@@ -65,7 +65,7 @@ unsafe impl GlobalAlloc for Counting {
 #[global_allocator]
 static COUNTING: Counting = Counting;
 
-/// The most that this thread held at once during the work, beside what it held before.
+/// Returns this thread's peak allocation during `work`, excluding memory allocated before.
 fn peak_of(work: impl FnOnce()) -> usize {
     let before = HELD.get();
     PEAK.set(before);
@@ -73,13 +73,13 @@ fn peak_of(work: impl FnOnce()) -> usize {
     (PEAK.get() - before).max(0) as usize
 }
 
-/// Decodes, and complains of a panic or of too much memory. Returns the memory it took.
+/// Decodes the bytes, and fails on a panic or excessive memory use. Returns the peak allocation.
 fn run(decoder: &Decoder, bytes: &[u8], what: &str) -> usize {
     let mut end = Ok(());
     let peak = peak_of(|| end = catch_unwind(AssertUnwindSafe(|| (decoder.decode)(bytes))));
     assert!(end.is_ok(), "{} panics on {what}: {bytes:02x?}", decoder.name);
     let most = decoder.memory.of(bytes.len());
-    assert!(peak <= most, "{}: {peak} bytes for {} bytes of {what}: {bytes:02x?}", decoder.name, bytes.len());
+    assert!(peak <= most, "{}: allocated {peak} bytes for {} bytes of {what}: {bytes:02x?}", decoder.name, bytes.len());
     peak
 }
 
@@ -87,7 +87,7 @@ fn pick<'a>(seeds: &'a [Vec<u8>], random: &mut Rng) -> &'a [u8] {
     &seeds[random.below(seeds.len() as u64) as usize]
 }
 
-/// One to four changes of bits, bytes, numbers and length; pieces of one seed get into another.
+/// Applies one to four mutations to a seed: changes of bits, bytes, integers or length, or a splice from another seed.
 fn mutate(seeds: &[Vec<u8>], random: &mut Rng) -> Vec<u8> {
     let mut bytes = pick(seeds, random).to_vec();
     for _ in 0..=random.below(4) {
@@ -106,7 +106,7 @@ fn mutate(seeds: &[Vec<u8>], random: &mut Rng) -> Vec<u8> {
                 drop(bytes.splice(at..at + len, piece));
             }
             6 => {
-                // What a length or a count likes least.
+                // Boundary values for lengths and counts.
                 let number = [0, 1, u64::MAX, 1 << 31, u64::from(u32::MAX), 1 << 63, 255][random.below(7) as usize];
                 let width = [1, 2, 4, 8][random.below(4) as usize].min(bytes.len() - at);
                 bytes[at..at + width].copy_from_slice(&number.to_le_bytes()[..width]);
@@ -122,7 +122,7 @@ fn no_decoder_panics_or_takes_more_memory_than_its_input_is_worth() {
     let cases = std::env::var(CASES).map_or(CASES_DEFAULT, |cases| cases.parse().expect("a number"));
     for decoder in DECODERS {
         let seeds = (decoder.seeds)();
-        assert!(!seeds.is_empty(), "{} has something to begin with", decoder.name);
+        assert!(!seeds.is_empty(), "{} has no seeds", decoder.name);
         let mut peak = seeds.iter().map(|seed| run(decoder, seed, "a seed")).max().unwrap_or_default();
         let mut random = Rng::new(0xdec0de);
         for case in 0..cases {
@@ -132,7 +132,7 @@ fn no_decoder_panics_or_takes_more_memory_than_its_input_is_worth() {
             };
             peak = peak.max(run(decoder, &bytes, &format!("case {case}")));
         }
-        println!("{:16} {cases} cases of {} seeds, {peak} bytes of memory at most", decoder.name, seeds.len());
+        println!("{:16} {cases} cases from {} seeds, peak memory {peak} bytes", decoder.name, seeds.len());
     }
 }
 

@@ -1,4 +1,4 @@
-//! Writes sound encodings into the corpus of every target, for the fuzzer to begin with.
+//! Writes valid encodings to the seed corpus of every fuzz target.
 
 use std::path::PathBuf;
 

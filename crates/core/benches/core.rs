@@ -1,7 +1,7 @@
-//! What the core costs: `cargo bench -p counterfoil-core --bench core`.
+//! Benchmarks of the core: `cargo bench -p counterfoil-core --bench core`.
 //!
-//! Everything is applied as a node applies it, in proposals of a hundred commands, but the lookup of
-//! used ids, which is the store's. Times are per command.
+//! Commands are applied as on a node, in proposals of 100, except that the store's lookup of used ids is omitted. Times
+//! are per command.
 
 use std::hint::black_box;
 use std::time::{Duration, Instant};
@@ -14,10 +14,10 @@ use counterfoil_rng::Rng;
 use counterfoil_testkit::cases::{ACCOUNTS, Case};
 use counterfoil_testkit::flow::{Driver, PER_PROPOSAL, any_side, any_transfer, order};
 
-/// Proposals that are made ahead; a longer run starts again with a new ledger.
+/// The number of proposals generated in advance. A longer run restarts with a new ledger.
 const AHEAD: usize = 2_000;
 
-/// Times proposals, applied in order to the case's ledger; begins anew when they are used up.
+/// Times the case's proposals in order, restarting with a new ledger when they run out.
 fn replay(group: &mut BenchmarkGroup<'_, WallTime>, case: &Case) {
     group.throughput(Throughput::Elements(1));
     let fingerprints: Vec<Vec<u64>> = case.proposals.iter().map(Proposal::fingerprints).collect();

@@ -1,6 +1,6 @@
-//! The cases of the benchmark `core` once each, for a machine that is counted instead of timed: `benches/instructions`.
+//! Runs each case of the `core` benchmark once, for instruction counting. See `benches/instructions`.
 //!
-//! `instructions` names the cases, `instructions PLACE` carries one out and prints how many commands it had.
+//! `instructions` lists the cases. `instructions INDEX` runs one case and prints its number of commands.
 
 use std::hint::black_box;
 
@@ -8,11 +8,11 @@ use counterfoil_core::command::Proposal;
 
 use counterfoil_testkit::flow::{Driver, PER_PROPOSAL};
 
-/// Proposals of a case: enough that what happens once for many commands has its share.
+/// The number of proposals per case, large enough to include the amortised cost of infrequent work.
 const COUNT: usize = 200;
 
 fn main() {
-    // `cargo bench` adds an option of its own.
+    // Skip the option that `cargo bench` adds.
     let place = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
     let Some(place) = place.and_then(|place| place.parse::<usize>().ok()) else {
         for case in counterfoil_testkit::cases::ALL.map(|make| make(COUNT)) {
@@ -20,12 +20,12 @@ fn main() {
         }
         return;
     };
-    let case = counterfoil_testkit::cases::ALL.get(place).expect("a case has this place")(COUNT);
+    let case = counterfoil_testkit::cases::ALL.get(place).expect("no case has this index")(COUNT);
     counted(&mut (case.driver)(), &case.proposals);
     println!("{}", case.proposals.len() * PER_PROPOSAL);
 }
 
-/// Instructions count from here on until it returns.
+/// Only the instructions executed inside this function are counted.
 #[inline(never)]
 fn counted(driver: &mut Driver, proposals: &[Proposal]) {
     for proposal in proposals {

@@ -1,7 +1,7 @@
-//! What a command of each kind costs: `cargo bench -p counterfoil-core --bench kinds`.
+//! Measures the cost of each kind of command: `cargo bench -p counterfoil-core --bench kinds`.
 //!
-//! The commands are those of the property tests, made to collide: on small books, and with many refusals. Each is timed by
-//! itself, less what looking at the clock takes.
+//! The commands come from the generator of the property tests, so books are small and many commands are rejected. Each
+//! command is timed separately, and the cost of reading the clock is subtracted.
 
 use std::collections::BTreeMap;
 use std::hint::black_box;
@@ -17,12 +17,12 @@ use counterfoil_testkit::generate::Generator;
 use counterfoil_testkit::session::Session;
 use counterfoil_testkit::swarm::Kind;
 
-/// Sequences, of which half have production.
+/// The number of command sequences. Half of them include production commands.
 const SEQUENCES: u64 = 2_000;
-/// Proposals of each, behind those that set the scene.
+/// The number of proposals per sequence, after the setup.
 const STEPS: u64 = 300;
 
-/// Ids that were never used.
+/// A history in which every id is unused.
 struct Fresh;
 
 impl History for Fresh {
@@ -32,7 +32,7 @@ impl History for Fresh {
     fn remember(&mut self, _: CommandKey, _: Used) {}
 }
 
-/// A sequence without commands that are sent again: finding those is the store's work.
+/// Generates a sequence without duplicate commands, because detecting those is the store's cost.
 fn sequence(seed: u64) -> Vec<(Stamp, Proposal)> {
     let mut generator = Generator::new(seed);
     generator.swarm.weights.retain(|(kind, _)| ![Kind::Resend, Kind::ReuseId, Kind::Chain].contains(kind));
@@ -43,7 +43,7 @@ fn sequence(seed: u64) -> Vec<(Stamp, Proposal)> {
     session.bench.proposals
 }
 
-/// What a look at the clock takes, in the middle of many.
+/// Returns the median cost of reading the clock.
 fn look() -> Duration {
     let mut looks: Vec<Duration> = (0..10_001).map(|_| black_box(Instant::now()).elapsed()).collect();
     looks.sort_unstable();
@@ -57,7 +57,7 @@ fn main() {
     for seed in 0..SEQUENCES {
         let mut ledger = Ledger::default();
         for (stamp, proposal) in &sequence(seed) {
-            // A node has them from decoding.
+            // A node computes the fingerprints while decoding, so they are not timed here.
             let fingerprints = proposal.fingerprints();
             let begin = Instant::now();
             effects.clear();
@@ -72,7 +72,7 @@ fn main() {
             }
         }
     }
-    println!("| command | times | half of them below | 99 of 100 below |\n| --- | --- | --- | --- |");
+    println!("| command | count | p50 | p99 |\n| --- | --- | --- | --- |");
     for (kind, mut times) in kinds {
         times.sort_unstable();
         let below = |share: usize| times[(times.len() * share / 100).min(times.len() - 1)].as_nanos();

@@ -1,5 +1,5 @@
-//! A ledger with everything it leaves behind: the records, the ids used, and the stored state, kept
-//! from the changed records alone, as the store keeps it.
+//! A test harness around a ledger. It keeps the records, the used ids and the stored state. Like the store, it updates
+//! the stored state only from the records marked as changed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,42 +9,42 @@ use counterfoil_core::event::{Effects, Outcome, Record};
 use counterfoil_core::types::{LogIndex, PrincipalId, Stamp, Term, Timestamp};
 use counterfoil_core::{Decode, HashSeed, Ledger, MemoryHistory, Reader, RecordKey, StateDigest, Table};
 
-/// The stored state: the bytes of each record that is not empty.
+/// The stored state: the bytes of each non-empty record.
 pub type Pages = BTreeMap<RecordKey, Vec<u8>>;
 
-/// A ledger that is driven and watched.
+/// A ledger under test, with all its inputs and outputs.
 #[derive(Debug, Default)]
 pub struct Bench {
     /// The ledger.
     pub ledger: Ledger,
-    /// The ids it used.
+    /// The used command ids.
     pub history: MemoryHistory,
-    /// Its state as the store would hold it.
+    /// The ledger's state as the store would hold it.
     pub pages: Pages,
     /// The running digest of `pages`.
     pub digest: StateDigest,
-    /// Every place that ever changed.
+    /// The key of every state record that has ever changed.
     pub places: BTreeSet<RecordKey>,
-    /// Every record it made.
+    /// Every journal record produced.
     pub records: Vec<Record>,
-    /// Everything that was proposed.
+    /// Every proposal applied.
     pub proposals: Vec<(Stamp, Proposal)>,
     effects: Effects,
     changes: Vec<RecordKey>,
 }
 
 impl Bench {
-    /// A bench with an empty ledger.
+    /// Creates a harness with an empty ledger.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A bench that goes on from the stored state and the used ids of another.
+    /// Creates a harness that resumes from the stored state and used ids of another.
     pub fn restored_from(other: &Self) -> Self {
         let records = other.pages.iter().map(|(key, bytes)| (*key, bytes.as_slice()));
-        let ledger = Ledger::restore(records, HashSeed::default()).expect("stored records are a state");
+        let ledger = Ledger::restore(records, HashSeed::default()).expect("the stored records are valid");
         let mut bench = Self { ledger, history: other.history.clone(), ..Self::default() };
-        // What was restored is stored already; what restoring gives back must be the same state.
+        // The restored records are already stored. The restored ledger must have the same state.
         for (table, bytes) in other.pages.iter().map(|(key, bytes)| (key.table, bytes)) {
             bench.digest.replace(RecordDigest::NONE, RecordDigest::of(table.number(), bytes));
         }
@@ -53,12 +53,12 @@ impl Bench {
         bench
     }
 
-    /// Proposes `commands` at `time`. Returns the outcomes, and the place of the first new record.
+    /// Proposes `commands` at `time`. Returns the outcomes and the index of the first new record.
     pub fn propose(&mut self, time: Timestamp, commands: Vec<Command>) -> (Vec<Outcome>, usize) {
         self.apply(self.next_stamp(time), Proposal::new(time, commands))
     }
 
-    /// The same by somebody.
+    /// Like [`Self::propose`], on behalf of the principal `by`.
     pub fn propose_by(&mut self, by: PrincipalId, time: Timestamp, commands: Vec<Command>) -> (Vec<Outcome>, usize) {
         let run = CallerRun { by, commands: commands.len() as u32 };
         let callers = if by == PrincipalId(0) { Vec::new() } else { vec![run] };
@@ -70,13 +70,13 @@ impl Bench {
         Stamp { term: Term(1), index: LogIndex(index), time }
     }
 
-    /// Raises the feature level, in no time.
+    /// Raises the feature level without advancing the time.
     pub fn raise(&mut self, level: u32) {
         let time = self.proposals.last().map_or(Timestamp(0), |(stamp, _)| stamp.time);
         self.apply(self.next_stamp(time), Proposal { level: Some(level), ..Proposal::new(time, Vec::new()) });
     }
 
-    /// Applies a proposal under its stamp.
+    /// Applies a proposal with the given stamp.
     pub fn apply(&mut self, stamp: Stamp, proposal: Proposal) -> (Vec<Outcome>, usize) {
         self.effects.clear();
         self.ledger.apply(stamp, &proposal, &mut self.history, &mut self.effects);
@@ -93,7 +93,7 @@ impl Bench {
         self.ledger.take_changes(&mut self.changes, usize::MAX);
         self.places.extend(&self.changes);
         let (ledger, pages, digest) = (&self.ledger, &mut self.pages, &mut self.digest);
-        // What a chain changed and took back is marked, and stands as it stood.
+        // A record that a chain changed and rolled back is marked, but its bytes are unchanged.
         self.changes.retain(|key| {
             let new = Some(encoded(ledger, *key)).filter(|bytes| bytes.iter().any(|byte| *byte != 0));
             let old = pages.remove(key);
@@ -107,26 +107,26 @@ impl Bench {
         });
     }
 
-    /// The places that the last proposal changed.
+    /// Returns the keys of the state records that the last proposal changed.
     pub fn changed(&self) -> &[RecordKey] {
         &self.changes
     }
 
-    /// Demands that the stored state is the ledger's: no change went unmarked.
+    /// Asserts that the stored state equals the ledger's, which means that every change was marked.
     pub fn check_every_change_was_marked(&self) {
         let empty = |key: &RecordKey| vec![0; key.table.record_len()];
         for key in &self.places {
             let stored = self.pages.get(key).cloned().unwrap_or_else(|| empty(key));
-            assert_eq!(encoded(&self.ledger, *key), stored, "{key:?} changed without a mark");
+            assert_eq!(encoded(&self.ledger, *key), stored, "{key:?} changed but was not marked");
         }
     }
 
-    /// Every record of one table, decoded.
+    /// Returns every record of one table, decoded.
     pub fn rows<T: Decode>(&self, table: Table) -> Vec<T> {
         self.pages.iter().filter(|(key, _)| key.table == table).map(|(key, bytes)| row(*key, bytes)).collect()
     }
 
-    /// One record, decoded; `None` when its slot is empty.
+    /// Returns one decoded record, or `None` if its slot is empty.
     pub fn row<T: Decode>(&self, key: RecordKey) -> Option<T> {
         self.pages.get(&key).map(|bytes| row(key, bytes))
     }
@@ -135,15 +135,15 @@ impl Bench {
 fn encoded(ledger: &Ledger, key: RecordKey) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(key.table.record_len());
     ledger.encode_record(key, &mut bytes);
-    assert_eq!(bytes.len(), key.table.record_len(), "{key:?} has the length of its table");
+    assert_eq!(bytes.len(), key.table.record_len(), "{key:?} must have its table's record length");
     bytes
 }
 
-/// A stored record: a version byte, the value, zeroes.
+/// Decodes a stored record: a version byte, the value, and zero padding.
 fn row<T: Decode>(key: RecordKey, bytes: &[u8]) -> T {
-    assert_eq!(bytes[0], 1, "{key:?} has a format version");
+    assert_eq!(bytes[0], 1, "{key:?} must have format version 1");
     let mut input = Reader::new(&bytes[1..]);
     let value = T::decode(&mut input).unwrap_or_else(|error| panic!("{key:?}: {error}"));
-    assert!(input.remaining().iter().all(|byte| *byte == 0), "{key:?} is padded with zeroes");
+    assert!(input.remaining().iter().all(|byte| *byte == 0), "{key:?} must be padded with zeroes");
     value
 }

@@ -1,4 +1,4 @@
-//! Ledgers, and what is applied to them, one case for each kind of load.
+//! Benchmark cases: an initial ledger and a list of proposals for each workload.
 
 use counterfoil_core::command::{Body, CancelOrder, EnterOrder, NewOrder, OrderRef, OrderTerm, Proposal, ReplaceOrder};
 use counterfoil_core::types::{AccountId, OrderId, Price, Quantity, Side, TimeInForce};
@@ -9,19 +9,19 @@ use counterfoil_rng::Rng;
 pub const ACCOUNTS: u64 = 10_000;
 const MARKETS: u32 = 16;
 
-/// A ledger, as often as it is asked for, and the proposals that are applied to it then.
+/// A benchmark case: a ledger factory and the proposals to apply.
 pub struct Case {
-    /// Its kind of load, and what varies.
+    /// The kind of workload.
     pub group: &'static str,
-    /// What is measured.
+    /// The parameters of this case within its group.
     pub name: String,
-    /// The ledger before.
+    /// Creates the initial ledger.
     pub driver: Box<dyn Fn() -> Driver>,
-    /// What is applied to it.
+    /// The proposals to apply.
     pub proposals: Vec<Proposal>,
 }
 
-/// What is done with orders of a book.
+/// The operation that a book benchmark measures.
 #[derive(Clone, Copy, PartialEq)]
 enum Act {
     Enter,
@@ -30,7 +30,8 @@ enum Act {
     Trade,
 }
 
-/// Makes each case, with so many proposals, or a tenth of them where a book would soon be another one.
+/// The constructors of all cases. Each takes the number of proposals, and uses a tenth of it if more would change the
+/// shape of the book.
 pub const ALL: [fn(usize) -> Case; 20] = [
     |count| transfers(ACCOUNTS, count),
     |count| guarded_transfers(10, count),
@@ -69,7 +70,7 @@ fn transfers(accounts: u64, count: usize) -> Case {
     }
 }
 
-/// The same of so many callers, where rights are asked for.
+/// Transfers by `principals` callers, with access control enabled.
 fn guarded_transfers(principals: u32, count: usize) -> Case {
     let mut rng = Rng::new(1);
     let mut maker = Driver::default();
@@ -79,14 +80,14 @@ fn guarded_transfers(principals: u32, count: usize) -> Case {
         Proposal { callers, ..maker.proposal(bodies) }
     });
     Case {
-        group: "transfers with rights",
+        group: "transfers with access control",
         name: format!("{principals} principals"),
         proposals: proposals.collect(),
         driver: Box::new(move || Driver::guarded(ACCOUNTS, principals)),
     }
 }
 
-/// A sell that waits far below the market; every other one trails.
+/// Returns a sell stop far below the market. Half of them are trailing stops.
 fn stop(rng: &mut Rng) -> Body {
     let far = Price(40_000 + rng.below(20_000));
     let terms = vec![if rng.below(2) == 0 { OrderTerm::Stop(far) } else { OrderTerm::Trail(far) }];
@@ -116,12 +117,13 @@ fn orders(markets: u32, stops: usize, count: usize) -> Case {
     Case { group: "orders", name, driver: Box::new(driver), proposals }
 }
 
-/// A buy order that rests, so many ticks away.
+/// Returns a resting buy order, `away` ticks below the mid price.
 fn resting(rng: &mut Rng, away: u64) -> Body {
     Body::NewOrder(order(rng, ACCOUNTS, 1, Side::Buy, away as i64))
 }
 
-/// A ledger whose one book has an order at each of so many prices, and further ones at any of them, which it returns.
+/// Creates a ledger whose book has one order at each of `depth` prices, plus `further` orders at random ones of those
+/// prices. Also returns the further orders.
 fn with_book(depth: u64, further: usize) -> (Driver, Vec<(OrderId, AccountId)>) {
     let mut rng = Rng::new(2);
     let mut driver = Driver::new(ACCOUNTS, 1);
@@ -136,7 +138,7 @@ fn with_book(depth: u64, further: usize) -> (Driver, Vec<(OrderId, AccountId)>) 
     (driver, entered.split_off(depth as usize))
 }
 
-/// A book with so many prices, and what is done with orders at any of them.
+/// Applies `act` to orders at random prices in a book with `depth` price levels.
 fn book(act: Act, depth: u64, count: usize) -> Case {
     let further = if act == Act::Enter { 0 } else { count * PER_PROPOSAL };
     let (mut maker, mut orders) = with_book(depth, further);
@@ -153,7 +155,7 @@ fn book(act: Act, depth: u64, count: usize) -> Case {
         Act::Replace | Act::Cancel => {
             let (order, account) = orders.swap_remove(rng.below(orders.len() as u64) as usize);
             let order = OrderRef::OrderId(order);
-            // More than any has, so that it goes to the end of its queue.
+            // Larger than any existing order, so that the replaced order loses its time priority.
             let quantity = Quantity(200);
             match act {
                 Act::Cancel => Body::CancelOrder(CancelOrder { account, order }),

@@ -1,4 +1,4 @@
-//! What happened in all sequences of a test: a test of quiet sequences proves nothing.
+//! Coverage counters for generated sequences. A test proves nothing about events that its sequences never produce.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use counterfoil_core::command::OrderTerm;
 use counterfoil_core::event::{EventBody, Outcome, Record};
 use counterfoil_core::types::{CancelReason, StockMoveKind, WorkOrderChange};
 
-/// How often each thing was seen.
+/// The number of occurrences of each kind of event or outcome.
 #[derive(Debug, Clone, Default)]
 pub struct Coverage(pub BTreeMap<String, u64>);
 
@@ -20,7 +20,7 @@ impl Coverage {
                 EventBody::Rejected(reason) => self.see(&format!("Rejected {reason}")),
                 EventBody::OrderCancelled(event) => self.see(&format!("OrderCancelled {:?}", event.reason)),
                 EventBody::OrderReplaced(event) if event.priority_kept => self.see("OrderReplaced kept"),
-                EventBody::OrderReplaced(_) => self.see("OrderReplaced anew"),
+                EventBody::OrderReplaced(_) => self.see("OrderReplaced requeued"),
                 EventBody::MassCancelled(event) if event.count == 0 => self.see("MassCancelled none"),
                 EventBody::MassCancelled(_) => self.see("MassCancelled"),
                 EventBody::OrderAccepted(_) => self.see("OrderAccepted"),
@@ -132,22 +132,22 @@ impl Coverage {
         }
     }
 
-    /// Adds another one.
+    /// Adds the counts of `other`.
     pub fn add(&mut self, other: &Self) {
         for (name, count) in &other.0 {
             *self.0.entry(name.clone()).or_default() += count;
         }
     }
 
-    /// How often `name` was seen.
+    /// Returns the number of occurrences of `name`.
     pub fn count(&self, name: &str) -> u64 {
         self.0.get(name).copied().unwrap_or(0)
     }
 
-    /// Demands that each of `names` was seen at least `least` times.
+    /// Asserts that each of `names` occurred at least `least` times.
     pub fn demand<'a>(&self, least: u64, names: impl IntoIterator<Item = &'a str>) {
         let rare: Vec<_> = names.into_iter().filter(|name| self.count(name) < least).collect();
-        assert!(rare.is_empty(), "too rare to prove anything: {rare:?}, of {:#?}", self.0);
+        assert!(rare.is_empty(), "insufficient coverage of {rare:?}; counts: {:#?}", self.0);
     }
 }
 
@@ -160,7 +160,7 @@ fn name_of(term: &OrderTerm) -> &'static str {
     }
 }
 
-/// The events that make a sequence worth running, as the tally names them.
+/// Returns the names of the counters that the generated sequences must cover.
 pub fn interesting() -> Vec<String> {
     let mut names: Vec<String> = [
         "OrderAccepted",
@@ -174,7 +174,7 @@ pub fn interesting() -> Vec<String> {
         "CancelAllSet",
         "Trade",
         "OrderReplaced kept",
-        "OrderReplaced anew",
+        "OrderReplaced requeued",
         "OrderReduced",
         "MassCancelled",
         "Transferred",
@@ -196,7 +196,7 @@ pub fn interesting() -> Vec<String> {
     ]
     .map(str::to_owned)
     .to_vec();
-    // Nobody meets that many orders in a short sequence, and goods are found gone in production alone.
+    // Short sequences do not reach the match limit, and `GoodsGone` occurs only with production commands.
     let rare =
         [CancelReason::MatchLimit, CancelReason::GoodsGone, CancelReason::PrincipalSuspended, CancelReason::OutOfRange];
     let reasons = CancelReason::ALL.iter().filter(|reason| !rare.contains(reason));
@@ -204,7 +204,7 @@ pub fn interesting() -> Vec<String> {
     names
 }
 
-/// The events of production that make a sequence worth running.
+/// Returns the names of the production counters that the generated sequences must cover.
 pub fn interesting_in_production() -> Vec<String> {
     let mut names: Vec<String> = [
         "Defined",

@@ -1,4 +1,4 @@
-//! Commands as markets and payment services send them, made before the clock runs.
+//! Realistic exchange and payment workloads, generated before timing starts.
 
 use std::collections::HashMap;
 
@@ -15,17 +15,17 @@ use counterfoil_core::{History, Ledger, RecordKey, Used};
 
 use counterfoil_rng::Rng;
 
-/// Commands of one proposal.
+/// The number of commands per proposal.
 pub const PER_PROPOSAL: usize = 100;
-/// What every account has of every asset: more than it can lose here.
+/// Each account's initial balance of each asset, more than it can lose in a benchmark.
 const FUNDS: i64 = 1 << 48;
-/// The first account that trades; the one before it issues.
+/// The id of the first trading account. The issuer has a lower id.
 const FIRST_ACCOUNT: u64 = 10;
 const ISSUER: AccountId = AccountId(1);
 const QUOTE: AssetId = AssetId(1);
 const MID: u64 = 100_000;
 
-/// Ids that were never used: looking them up is the store's cost, measured with the store.
+/// A history in which every id is unused. Id lookups are measured in the store's benchmarks.
 pub struct Fresh;
 
 impl History for Fresh {
@@ -35,7 +35,7 @@ impl History for Fresh {
     fn remember(&mut self, _: CommandKey, _: Used) {}
 }
 
-/// A ledger, and what it needs to be applied to.
+/// A ledger with the buffers and counters needed to apply proposals.
 #[derive(Default)]
 pub struct Driver {
     ledger: Ledger,
@@ -46,7 +46,8 @@ pub struct Driver {
 }
 
 impl Driver {
-    /// A ledger with this many accounts, and markets of as many assets for the first one.
+    /// Creates a ledger with `accounts` accounts and `markets` markets. Each market trades its own asset against asset
+    /// 1.
     pub fn new(accounts: u64, markets: u32) -> Self {
         let mut driver = Self::default();
         for proposal in driver.opening(accounts, markets) {
@@ -55,7 +56,7 @@ impl Driver {
         driver
     }
 
-    /// A ledger that asks for rights, with so many traders besides its administrator.
+    /// Creates a ledger with access control enabled, an administrator and `principals` traders.
     pub fn guarded(accounts: u64, principals: u32) -> Self {
         let mut driver = Self::new(accounts, 0);
         let grant = |name: &str, role, over| {
@@ -72,7 +73,7 @@ impl Driver {
         driver
     }
 
-    /// What makes such a ledger of an empty one.
+    /// Returns the proposals that set up the ledger of [`Self::new`].
     pub fn opening(&mut self, accounts: u64, markets: u32) -> Vec<Proposal> {
         let asset = |id: u32| {
             let code = Code::new(&format!("A{id}")).expect("a code");
@@ -91,7 +92,7 @@ impl Driver {
         bodies.chunks(PER_PROPOSAL).map(|part| self.proposal(part.to_vec())).collect()
     }
 
-    /// A proposal of these commands, each with an id of its own.
+    /// Creates a proposal of these commands, each with a new id.
     pub fn proposal(&mut self, bodies: Vec<Body>) -> Proposal {
         let command = |body| {
             self.last_id += 1;
@@ -100,12 +101,12 @@ impl Driver {
         Proposal::new(Timestamp(1), bodies.into_iter().map(command).collect())
     }
 
-    /// Applies a proposal; effects and changed records are kept until the next one.
+    /// Applies a proposal. Its effects and changed records are kept until the next call.
     pub fn apply(&mut self, proposal: &Proposal) -> &Effects {
         self.apply_fingerprinted(proposal, &proposal.fingerprints())
     }
 
-    /// The same as a node does it, which has the fingerprints from decoding.
+    /// Applies a proposal with precomputed fingerprints, as a node does after decoding.
     pub fn apply_fingerprinted(&mut self, proposal: &Proposal, fingerprints: &[u64]) -> &Effects {
         self.index += 1;
         let stamp = Stamp { term: Term(1), index: LogIndex(self.index), time: proposal.time };
@@ -139,7 +140,7 @@ fn market(number: u32) -> CreateMarket {
     }
 }
 
-/// A transfer between two of the first `accounts` accounts, each as likely as any other.
+/// Returns a transfer between two of the first `accounts` accounts, chosen uniformly.
 pub fn any_transfer(rng: &mut Rng, accounts: u64) -> Body {
     let debit = rng.below(accounts);
     let credit = (debit + 1 + rng.below(accounts - 1)) % accounts;
@@ -147,12 +148,12 @@ pub fn any_transfer(rng: &mut Rng, accounts: u64) -> Body {
     Body::Transfer(transfer(debit, credit, QUOTE, 1 + rng.below(100) as i64))
 }
 
-/// One command of this principal's: the administrator has the first number.
+/// Attributes one command to trader number `caller`. Principal 1 is the administrator.
 pub fn one_by(caller: u32) -> CallerRun {
     CallerRun { by: PrincipalId(caller + 2), commands: 1 }
 }
 
-/// An order of good till cancel; `away` ticks from the middle, on its own side of it when positive.
+/// Returns a good-till-cancel order `away` ticks from the mid price. A positive distance is on the passive side.
 pub fn order(rng: &mut Rng, accounts: u64, market: u32, side: Side, away: i64) -> NewOrder {
     let price = match side {
         Side::Buy => MID.saturating_add_signed(-away),
@@ -162,12 +163,12 @@ pub fn order(rng: &mut Rng, accounts: u64, market: u32, side: Side, away: i64) -
     NewOrder::limit(account, MarketId(market), side, Quantity(1 + rng.below(100)), Price(price))
 }
 
-/// One of the two sides.
+/// Returns a random side.
 pub fn any_side(rng: &mut Rng) -> Side {
     if rng.chance(50) { Side::Buy } else { Side::Sell }
 }
 
-/// The orders that these effects left resting, or may have.
+/// Returns the orders that these effects may have left resting.
 pub fn accepted(effects: &Effects) -> impl Iterator<Item = (OrderId, AccountId)> {
     let events = effects.records().flat_map(|record| record.events().map(|(at, body, _)| (at, body)));
     events.filter_map(|(sequence, body)| match body {
@@ -178,7 +179,7 @@ pub fn accepted(effects: &Effects) -> impl Iterator<Item = (OrderId, AccountId)>
     })
 }
 
-/// The flow of an exchange: of a hundred commands 45 enter orders that rest, 45 cancel one, 10 trade.
+/// An exchange's order flow: 45% new resting orders, 45% cancels and 10% orders that trade.
 pub struct OrderFlow {
     rng: Rng,
     accounts: u64,
@@ -188,17 +189,17 @@ pub struct OrderFlow {
 }
 
 impl OrderFlow {
-    /// How far from the middle orders rest: most of them near it.
+    /// The maximum distance of resting orders from the mid price, in ticks. Most orders are close to it.
     const DEPTH: u64 = 50;
-    /// How far beyond it an order goes that is to trade: so far that it mostly finds as much as it wants.
+    /// The number of ticks by which an aggressive order crosses the mid price, usually enough to fill it.
     const REACH: i64 = 10;
 
-    /// The flow of so many accounts in so many markets.
+    /// Creates a flow for this many accounts and markets.
     pub fn new(seed: u64, accounts: u64, markets: u32) -> Self {
         Self { rng: Rng::new(seed), accounts, markets, open: Vec::new(), places: HashMap::new() }
     }
 
-    /// Makes proposals and applies them to `driver`, so that cancels name orders that are open.
+    /// Generates proposals and applies them to `driver`, so that cancels refer to open orders.
     pub fn proposals(&mut self, driver: &mut Driver, count: usize) -> Vec<Proposal> {
         (0..count)
             .map(|_| {
@@ -210,7 +211,7 @@ impl OrderFlow {
             .collect()
     }
 
-    /// Proposals that fill the books with resting orders.
+    /// Generates proposals that fill the books with resting orders.
     pub fn fill(&mut self, driver: &mut Driver, count: usize) -> Vec<Proposal> {
         (0..count)
             .map(|_| {

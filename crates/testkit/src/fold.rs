@@ -1,7 +1,7 @@
-//! The books as an auditor keeps them: from the records alone, with no look at the ledger.
+//! An independent audit that rebuilds the state by folding the journal records, without reading the ledger.
 //!
-//! The fold refuses (panics at) any record that does not add up, and says in the end what every
-//! balance, order and pending transfer must be.
+//! The fold panics on any inconsistent record. Its result is the expected value of every balance, order and pending
+//! transfer.
 
 mod bills;
 mod lots;
@@ -28,14 +28,14 @@ pub use production::{OpenOrder, Production};
 /// A balance.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Held {
-    /// Settled.
+    /// The settled amount.
     pub posted: i64,
-    /// Reserved.
+    /// The reserved amount.
     pub reserved: i64,
 }
 
 impl Held {
-    /// What is not reserved.
+    /// Returns the unreserved amount.
     pub fn available(&self) -> i128 {
         i128::from(self.posted) - i128::from(self.reserved)
     }
@@ -44,64 +44,64 @@ impl Held {
 /// An account and its terms.
 #[derive(Debug, Clone)]
 pub struct Account {
-    /// Whether it may be used.
+    /// Whether the account is active, frozen or closed.
     pub state: AccountState,
-    /// May go below zero.
+    /// Whether its balances may be negative.
     pub issuer: bool,
-    /// May hold allowed assets only.
+    /// Whether it may hold only explicitly allowed assets.
     pub restricted: bool,
-    /// When its open orders end, unless it calls again.
+    /// The time at which its open orders are cancelled, unless the timer is renewed.
     pub cancel_all_at: Option<Timestamp>,
     /// Credit limit per asset, and whether a restricted account may hold it.
     pub terms: BTreeMap<AssetId, (i64, bool)>,
 }
 
-/// An order's life.
+/// An order and its execution state.
 #[derive(Debug, Clone)]
 pub struct Order {
     /// Its client order id.
     pub id: CommandId,
-    /// Whose.
+    /// The owning account.
     pub account: AccountId,
-    /// Where.
+    /// The market.
     pub market: MarketId,
-    /// Which way.
+    /// The side.
     pub side: Side,
     /// Its limit, worst price or budget.
     pub pricing: Pricing,
-    /// Ordered in all.
+    /// The total quantity ordered.
     pub quantity: u64,
-    /// Traded.
+    /// The quantity traded.
     pub filled: u64,
-    /// Taken off by self-trade prevention.
+    /// The quantity removed by self-trade prevention.
     pub reduced: u64,
-    /// Cancelled, expired, or given up by a replace that asked for less than was filled.
+    /// The quantity cancelled, expired, or dropped by a replace to less than the filled quantity.
     pub cancelled: u64,
-    /// In the book.
+    /// The open quantity.
     pub open: u64,
-    /// What it holds.
+    /// The amount reserved.
     pub held: i64,
     /// Price × quantity of its fills, in the smallest units of both assets.
     pub exact: i128,
-    /// Rate × notional of its fills; of a sell also what it got less than their notional.
+    /// Rate × notional of its fills. For a sell, this includes the shortfall of its proceeds against that notional.
     pub fee_exact: i128,
-    /// Fees it paid.
+    /// The fees paid.
     pub fee_paid: i64,
-    /// How much of it the book shows at a time, and how much of the present slice is left.
+    /// The display quantity of an iceberg order. `shown` is the remainder of the current slice.
     pub display: Option<u64>,
     pub shown: Option<u64>,
-    /// The event that gave it its place; zero while it waits for its stop price.
+    /// The event that set its time priority; zero while it waits for its stop price.
     pub priority: Sequence,
-    /// Its terms; the stop and the stop leg until it is triggered, a trailing stop where it is now.
+    /// Its terms. The stop and stop leg are cleared when triggered. A trailing stop has its current price.
     pub terms: OrderTerms,
-    /// When it ends.
+    /// The expiry time.
     pub expires_at: Option<Timestamp>,
-    /// Accepted as post-only.
+    /// Whether it was accepted as post-only.
     pub post_only: bool,
 }
 
 impl Order {
-    /// Lets a trailing stop follow a trade, until one reaches it.
+    /// Moves a trailing stop after a trade, unless the trade reaches the stop price.
     fn trail(&mut self, Price(last): Price) {
         let Some(Price(trail)) = self.terms.trail else { return };
         let (stop, is_buy) = (self.terms.stop, self.side == Side::Buy);
@@ -114,21 +114,21 @@ impl Order {
         }
     }
 
-    /// Its limit, or the worst price that it takes. Others do not rest.
+    /// Returns the limit or worst price. Panics for a budget order, which never rests.
     pub fn limit(&self) -> Price {
         match self.pricing {
             Pricing::Limit(price) | Pricing::MarketToPrice(price) => price,
-            Pricing::MarketForBudget(_) => panic!("{self:?} rests in the book"),
+            Pricing::MarketForBudget(_) => panic!("{self:?} has a budget and must not rest in the book"),
         }
     }
 }
 
-/// The auditor's books.
+/// The state rebuilt from the journal.
 #[derive(Debug, Clone, Default)]
 pub struct Fold {
-    /// The feature level that the ledger goes by.
+    /// The ledger's feature level.
     pub level: u32,
-    /// The last event.
+    /// The sequence of the last event.
     pub sequence: u64,
     /// Assets.
     pub assets: BTreeMap<AssetId, CreateAsset>,
@@ -140,7 +140,7 @@ pub struct Fold {
     pub balances: BTreeMap<(AccountId, AssetId), Held>,
     /// Every order ever accepted.
     pub orders: BTreeMap<OrderId, Order>,
-    /// Those of them that are open.
+    /// The ids of the open orders.
     pub open: BTreeSet<OrderId>,
     /// Pending transfers: debit account, asset, amount, deadline.
     pub pending: BTreeMap<CommandId, (AccountId, AssetId, i64, Option<Timestamp>)>,
@@ -148,31 +148,31 @@ pub struct Fold {
     pub production: Production,
     /// Plans and purchases.
     pub planning: Planning,
-    /// Details of items, stock policies, capacities.
+    /// Item details, stock policies and capacities.
     pub master_data: MasterData,
     /// Trading limits that were set.
     pub limits: BTreeMap<(AccountId, AssetId), TradingLimits>,
-    /// The phases that are to come, by market and time.
+    /// Scheduled phase changes, by market and time.
     pub schedule: BTreeMap<(MarketId, Timestamp), Phase>,
-    /// When auctions end that the price bands have begun.
+    /// The end times of auctions started by a price band.
     pub reopenings: BTreeMap<MarketId, Timestamp>,
     /// The markets of auctions that ended in the last record.
     pub auctions: BTreeSet<MarketId>,
-    /// What the fee accounts got of each market.
+    /// The net fees collected in each market.
     pub collected: BTreeMap<MarketId, i128>,
     /// Balances that the last record touched.
     pub touched: BTreeSet<(AccountId, AssetId)>,
 }
 
 impl Fold {
-    /// Adds one record. `command` is what it answers.
+    /// Adds one record. `command` is the command that produced it, if any.
     pub fn add(&mut self, record: &Record, command: Option<&Command>) {
-        // Of those that time brings about one tells that an account has not called again.
+        // A record without a command comes from a timer. A mass cancel means that a cancel-all timer expired.
         if let (None, Some(EventBody::MassCancelled(mass))) = (command, record.events.last().map(|event| &event.body)) {
             let due = self.accounts.get_mut(&mass.account).expect("known").cancel_all_at.take();
             assert!(due.is_some_and(|due| due <= record.stamp.time), "{record:?}");
         }
-        // Others that a market changes.
+        // Other timer records change a market's phase.
         if let (None, Some(EventBody::MarketPhaseSet(set))) = (command, record.events.first().map(|event| &event.body))
         {
             self.pass(set, record.stamp.time);
@@ -183,7 +183,7 @@ impl Fold {
             assert_eq!(origin.key, command.key());
             assert_eq!(origin.fingerprint, command.fingerprint());
         }
-        assert!(!record.events.is_empty(), "a record says something");
+        assert!(!record.events.is_empty(), "a record must have an event");
         self.touched.clear();
         self.auctions.clear();
         for (sequence, body, postings) in record.view().events() {
@@ -193,11 +193,11 @@ impl Fold {
                 let more =
                     |event: &Event| matches!(event.body, EventBody::MaterialsMissing(_) | EventBody::RightMissing(_));
                 let alone = record.events[1..].iter().all(more) && record.events.len() <= 2;
-                assert!(alone && record.postings.is_empty(), "a rejection changes nothing: {record:?}");
+                assert!(alone && record.postings.is_empty(), "a rejection must change nothing: {record:?}");
             }
             self.expect_lots(body, postings);
             self.event(sequence, body, postings);
-            // What goes back to a supplier is no customer's.
+            // A return to a supplier is not a delivery to a customer.
             if !matches!(body, EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return) {
                 self.note_taken(postings);
             }
@@ -207,7 +207,7 @@ impl Fold {
         self.expect_all_deliveries_told();
     }
 
-    /// A market changes because it was to: by its schedule, or since an auction is over.
+    /// Checks a timed phase change, which must be due to the schedule or to the end of an auction.
     fn pass(&mut self, set: &SetMarketPhase, now: Timestamp) {
         let next = self.schedule.iter().find(|((market, _), _)| *market == set.market);
         let next = next.map(|(key, phase)| (key.1, *phase)).filter(|(at, _)| *at <= now);
@@ -230,15 +230,15 @@ impl Fold {
             self.touched.insert(key);
             balance.posted = balance.posted.checked_add(posting.amount.0).expect("posted fits");
             balance.reserved = balance.reserved.checked_add(posting.hold.0).expect("reserved fits");
-            assert_eq!(balance.posted, posting.posted.0, "a posting tells what it left: {posting:?}");
-            assert_eq!(balance.reserved, posting.reserved.0, "a posting tells what it left: {posting:?}");
+            assert_eq!(balance.posted, posting.posted.0, "wrong resulting balance in {posting:?}");
+            assert_eq!(balance.reserved, posting.reserved.0, "wrong resulting reservation in {posting:?}");
             assert!(balance.reserved >= 0, "{posting:?}");
             self.check_may_move(posting);
         }
-        assert!(sums.values().all(|sum| *sum == 0), "the postings of an event balance: {postings:?}");
+        assert!(sums.values().all(|sum| *sum == 0), "the postings of an event must balance: {postings:?}");
     }
 
-    /// Nothing enters, leaves or is reserved in a frozen account, or is touched in a closed one.
+    /// Asserts that a posting does not credit, debit or reserve in a frozen account, or touch a closed one.
     fn check_may_move(&self, posting: &Posting) {
         assert!(self.assets.contains_key(&posting.asset));
         match self.accounts[&posting.account].state {
@@ -248,8 +248,8 @@ impl Fold {
         }
     }
 
-    /// A restricted account is promised nothing that it may not hold. What was admitted settles, also
-    /// when the permission is withdrawn meanwhile.
+    /// Asserts that a restricted account may hold the asset. This applies on admission only: an admitted operation
+    /// settles even if the asset is disallowed later.
     fn check_allowed(&self, account: AccountId, asset: AssetId) {
         let entry = &self.accounts[&account];
         let allowed = entry.terms.get(&asset).is_some_and(|(_, allowed)| *allowed);
@@ -282,7 +282,7 @@ impl Fold {
                 if set.state == AccountState::Closed {
                     let empty =
                         |(key, held): (&(AccountId, AssetId), &Held)| key.0 != set.account || *held == Held::default();
-                    assert!(self.balances.iter().all(empty), "a closed account is empty");
+                    assert!(self.balances.iter().all(empty), "a closed account must be empty");
                 }
             }
             EventBody::CancelAllSet(set) => {
@@ -365,7 +365,9 @@ impl Fold {
             | EventBody::TokenRemoved(_)
             | EventBody::AccessSet(_)
             | EventBody::RightMissing(_)
-            | EventBody::AuditEntryAdded(_) => assert!(postings.is_empty(), "a right moves nothing"),
+            | EventBody::AuditEntryAdded(_) => {
+                assert!(postings.is_empty(), "access and audit events must have no postings")
+            }
             EventBody::ItemDescribed(_) | EventBody::StockPolicySet(_) | EventBody::WorkCentreSet(_) => {
                 self.master_data_event(sequence, body);
                 expect(postings, &[]);
@@ -404,11 +406,11 @@ impl Fold {
                 assert_eq!(ended.amount.0, reserved);
                 expect(postings, &[(debit, asset, 0, -reserved)]);
             }
-            _ => unreachable!("only transfers come here"),
+            _ => unreachable!("not a transfer event"),
         }
     }
 
-    /// Open orders of one side of a market, best first.
+    /// Returns the open orders on one side of a market, best first.
     pub fn side(&self, market: MarketId, side: Side) -> Vec<(OrderId, &Order)> {
         let mut orders: Vec<_> = self.open.iter().map(|id| (*id, &self.orders[id])).collect();
         orders.retain(|(_, order)| order.market == market && order.side == side && order.priority > Sequence(0));
@@ -419,7 +421,7 @@ impl Fold {
         orders
     }
 
-    /// What must hold between any two commands.
+    /// Checks the invariants that hold between any two commands.
     pub fn check_books(&self) {
         let mut sums: BTreeMap<AssetId, i128> = BTreeMap::new();
         let mut holds: BTreeMap<(AccountId, AssetId), i64> = BTreeMap::new();
@@ -436,7 +438,7 @@ impl Fold {
         for ((account, asset), held) in &self.balances {
             *sums.entry(*asset).or_default() += i128::from(held.posted);
             let expected = holds.remove(&(*account, *asset)).unwrap_or(0);
-            assert_eq!(held.reserved, expected, "account {account} asset {asset}: reserved is what its orders hold");
+            assert_eq!(held.reserved, expected, "account {account} asset {asset}: reserved must equal its holds");
         }
         assert!(holds.is_empty() || holds.values().all(|held| *held == 0), "{holds:?}");
         assert!(sums.values().all(|sum| *sum == 0), "an asset does not sum to zero: {sums:?}");
@@ -454,7 +456,7 @@ impl Fold {
         }
     }
 
-    /// `available ≥ -credit limit` for the balances that the last record touched.
+    /// Checks `available ≥ -credit limit` for the balances that the last record touched.
     pub fn check_limits(&self) {
         for key @ (account, asset) in &self.touched {
             let terms = &self.accounts[account];
@@ -466,7 +468,7 @@ impl Fold {
     }
 }
 
-/// Demands that the postings, summed per balance, are these changes and no other.
+/// Asserts that the postings, summed per balance, equal exactly these changes.
 fn expect(postings: &[Posting], changes: &[(AccountId, AssetId, i64, i64)]) {
     let mut sums: BTreeMap<(AccountId, AssetId), (i64, i64)> = BTreeMap::new();
     for (account, asset, amount, hold) in changes {

@@ -1,4 +1,4 @@
-//! Commands that collide: few accounts, prices close together, ids sent again, ids nobody has.
+//! Generates commands that are likely to conflict: few accounts, close prices, repeated ids and unknown ids.
 
 mod master_data;
 mod planning;
@@ -22,7 +22,7 @@ use counterfoil_rng::Rng;
 /// A generator of proposals for one sequence.
 #[derive(Debug)]
 pub struct Generator {
-    /// What the sequence is made of.
+    /// The configuration of the sequence.
     pub swarm: Swarm,
     /// The time of the last proposal.
     pub now: Timestamp,
@@ -31,42 +31,42 @@ pub struct Generator {
     next_id: u128,
 }
 
-/// Numbers near the ends of a type and of the products made from them.
+/// Values near the limits of the integer types, or whose products are near those limits.
 const EXTREMES: [u64; 8] = [1, 1 << 20, 1 << 31, 1 << 32, (1 << 43) - 1, 1 << 62, i64::MAX as u64, u64::MAX];
 
-/// In nanoseconds.
+/// One day, in nanoseconds.
 const DAY: u64 = 86_400_000_000_000;
 
 impl Generator {
-    /// The generator that belongs to `seed`.
+    /// Creates the generator for `seed`.
     pub fn new(seed: u64) -> Self {
         Self { swarm: Swarm::new(seed), now: Timestamp(1_000), sent: Vec::new(), next_id: 1 }
     }
 
-    /// The commands that come first.
+    /// Returns the setup commands.
     pub fn preamble(&mut self) -> Vec<Command> {
         self.swarm.preamble().into_iter().map(|body| self.command(body)).collect()
     }
 
-    /// The next proposal: its time and its commands.
+    /// Returns the time and the commands of the next proposal.
     pub fn proposal(&mut self, rng: &mut Rng, fold: &Fold) -> (Timestamp, Vec<Command>) {
         if rng.chance(20) {
             self.now.0 += rng.below(6);
         }
         if rng.below(200) == 0 {
-            // Whoever was to call again within a second has not; sometimes a lot's last day is over.
+            // Jump far enough to expire one-second cancel-all timers, and sometimes lots.
             self.now.0 += if rng.chance(50) { DAY } else { 1_000_000_000 };
         }
         let mut commands = Vec::new();
         for _ in 0..rng.between(1, self.swarm.batch_max) {
             self.push(rng, fold, &mut commands);
         }
-        // A leader's clock may lag behind the last one's; the ledger's time does not.
+        // A leader's clock may lag behind its predecessor's. The ledger's time must not go backwards.
         let lag = if rng.chance(3) { rng.below(5) } else { 0 };
         (Timestamp(self.now.0 - lag), commands)
     }
 
-    /// A command under the next free id.
+    /// Creates a command with the next unused id.
     pub fn command(&mut self, body: Body) -> Command {
         let command = Command { id: CommandId(self.next_id), linked: false, body };
         self.next_id += 1;
@@ -80,7 +80,7 @@ impl Generator {
             Kind::MarketToPrice => self.market_to_price(rng),
             Kind::Stop => self.stop(rng),
             Kind::Iceberg => self.iceberg(rng),
-            // Time passes by nanoseconds here: one that is set seldom runs out in a sequence, but for a jump of the clock.
+            // Time advances by nanoseconds here, so the timer rarely expires unless the clock jumps.
             Kind::CancelAllAfter => {
                 let seconds = if rng.chance(80) { 1 } else { 0 };
                 Body::CancelAllAfter(CancelAllAfter { account: self.account(rng), seconds })
@@ -150,7 +150,7 @@ impl Generator {
             commands.push(command);
         }
         commands.last_mut().expect("a chain has members").linked = false;
-        // A whole chain sent again must be answered as it was the first time; sometimes it is torn.
+        // A retried chain must return its original results. Sometimes the retry omits the last command.
         if rng.chance(20) {
             let again: Vec<_> = commands[start..].to_vec();
             let keep = if rng.chance(50) { again.len() } else { again.len() - 1 };
@@ -161,7 +161,7 @@ impl Generator {
         self.sent.truncate(from);
     }
 
-    /// Of one of the last transfers, whatever became of it: all or half of it, mostly the way back.
+    /// Reverses all or half of a recent transfer, whatever its outcome, usually in the correct direction.
     fn reverse(&self, rng: &mut Rng) -> Body {
         let transfers = self.sent.iter().rev().filter_map(|command| match &command.body {
             Body::Transfer(transfer) => Some((command.id, transfer)),
@@ -260,7 +260,7 @@ impl Generator {
         Body::NewOrder(order)
     }
 
-    /// Above the market for a buy and below it for a sell, mostly.
+    /// Returns a stop order, usually above the market for a buy and below it for a sell.
     fn stop(&self, rng: &mut Rng) -> Body {
         let mut order = self.order(rng, |rng, market| {
             let price = self.price(rng, market);
@@ -289,9 +289,9 @@ impl Generator {
         Body::EnterOrder(Box::new(EnterOrder { order, terms }))
     }
 
-    /// An order that shows a part of itself at a time: large, so that others meet more than one slice.
+    /// Returns an iceberg order, large enough that other orders match more than one slice.
     fn iceberg(&self, rng: &mut Rng) -> Body {
-        let Body::NewOrder(mut order) = self.limit(rng) else { unreachable!("it is one") };
+        let Body::NewOrder(mut order) = self.limit(rng) else { unreachable!("`limit` returns a new order") };
         if !self.swarm.huge {
             order.quantity.0 *= 3;
         }
@@ -305,7 +305,7 @@ impl Generator {
         market.unwrap_or_else(|| self.market(rng))
     }
 
-    /// Some lots, seldom too few or no whole ones.
+    /// Returns a display quantity of a few lots. Occasionally it is too small or not a multiple of the lot size.
     fn display(rng: &mut Rng, market: &CreateMarket, order: &NewOrder) -> OrderTerm {
         let (lot, lots) = (market.lot.0, order.quantity.0 / market.lot.0);
         let quantity = if rng.chance(3) { lot + 1 } else { lot * rng.between(1 + lots / 90, 2 + lots / 3) };
@@ -321,7 +321,8 @@ impl Generator {
         Body::NewOrder(order)
     }
 
-    /// Any amount, or what some lots cost at some price: less than is wanted and more than one lot, often enough.
+    /// Returns a random amount or the cost of a few lots, so that a budget often buys several lots but not the whole
+    /// order.
     fn budget(&self, rng: &mut Rng, market: &CreateMarket) -> Amount {
         if self.swarm.huge || rng.chance(40) {
             return self.amount(rng);
@@ -331,7 +332,7 @@ impl Generator {
         Amount((self.price(rng, market).0 * market.lot.0 * lots / unit + rng.below(3)).max(1) as i64)
     }
 
-    /// An order to name, mostly an open one and with its owner.
+    /// Picks an order to refer to, usually an open one together with its real owner.
     fn target(&self, rng: &mut Rng, fold: &Fold) -> (AccountId, OrderRef, u64) {
         let open: Vec<OrderId> = fold.open.iter().copied().collect();
         let all: Vec<OrderId> = fold.orders.keys().copied().collect();
@@ -426,7 +427,7 @@ impl Generator {
         Body::SetMarketPhase(SetMarketPhase { market: self.market(rng).market, phase })
     }
 
-    /// Trading mostly, and auctions.
+    /// Returns a random phase, usually continuous trading or an auction.
     fn any_phase(rng: &mut Rng) -> Phase {
         match rng.below(10) {
             0 => Phase::Halted,
@@ -436,7 +437,8 @@ impl Generator {
         }
     }
 
-    /// Some changes in the near future, and open in the end. Now and then the first is past.
+    /// Schedules a few phase changes in the near future, ending with an open market. Sometimes the first is in the
+    /// past.
     fn schedule(&self, rng: &mut Rng) -> Body {
         let mut at = Timestamp(self.now.0 + u64::from(!rng.chance(10)));
         let mut changes = Vec::new();
@@ -450,7 +452,7 @@ impl Generator {
         Body::SetMarketSchedule(Box::new(SetMarketSchedule { market, changes }))
     }
 
-    /// Some that an order passes now and then.
+    /// Sets trading limits that orders sometimes exceed.
     fn limits(&self, rng: &mut Rng) -> Body {
         let [order_max, open_max, position_max] =
             [0; 3].map(|_: u8| if rng.chance(50) { Amount(0) } else { self.amount(rng) });
@@ -465,7 +467,7 @@ impl Generator {
         Body::SetPriceBands(SetPriceBands { market: self.market(rng).market, bands })
     }
 
-    /// Something new, or what is there already, or what cannot be.
+    /// Creates an asset, account or market that may be new, a duplicate or invalid.
     fn create(&self, rng: &mut Rng) -> Body {
         let number = rng.between(1, 12) as u32;
         let code = Code::new(&format!("X{number}")).expect("a code");

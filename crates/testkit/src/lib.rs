@@ -1,12 +1,13 @@
-//! What the tests of the pure core share: a bench that drives a ledger as the store does, a fold that
-//! knows the books only from the events, and a generator of command sequences that collide.
+//! Test support for the core: a harness that drives a ledger as the store does, a fold that rebuilds the state from the
+//! events alone, and a generator of conflicting command sequences.
 //!
-//! Every test binary uses a part of it only.
+//! Each test binary uses only part of this crate.
 #![allow(dead_code)]
 
 pub mod bench;
 pub mod cases;
 pub mod coverage;
+pub mod firming;
 pub mod flow;
 pub mod fold;
 pub mod generate;

@@ -1,4 +1,4 @@
-//! Everything that can be read of a ledger is what the books say.
+//! Checks that every query of the ledger agrees with the fold.
 
 use std::collections::BTreeMap;
 
@@ -12,14 +12,14 @@ use crate::fold::Fold;
 pub fn check(ledger: &Ledger, fold: &Fold) {
     assert_eq!(ledger.assets().count(), fold.assets.len());
     for (id, account) in &fold.accounts {
-        let read = ledger.account(*id).expect("the account is there");
+        let read = ledger.account(*id).expect("the account exists");
         assert_eq!((read.state, read.issuer, read.restricted), (account.state, account.issuer, account.restricted));
         check_account(ledger, fold, *id);
     }
     assert_eq!(ledger.accounts(None, usize::MAX).count(), fold.accounts.len());
     check_master_data(ledger, fold);
     for (id, (_, phase, last)) in &fold.markets {
-        let market = ledger.market(*id).expect("the market is there");
+        let market = ledger.market(*id).expect("the market exists");
         assert_eq!((market.phase, market.last_price), (*phase, *last));
         let sides = [Side::Buy, Side::Sell].map(|side| fold.side(*id, side));
         let all: Vec<OrderId> = sides.iter().flatten().map(|(id, _)| *id).collect();
@@ -65,7 +65,8 @@ fn check_account(ledger: &Ledger, fold: &Fold, account: AccountId) {
             Hold::Pending(pending) => fold.pending[&pending.id].2,
             Hold::WorkOrder(order) => {
                 let lines = &fold.production.orders[&order.id].lines;
-                let line = lines.iter().find(|line| line.component == asset).expect("it holds a component");
+                let line =
+                    lines.iter().find(|line| line.component == asset).expect("the work order requires the component");
                 line.reserved.0 as i64
             }
         };
@@ -74,18 +75,18 @@ fn check_account(ledger: &Ledger, fold: &Fold, account: AccountId) {
     }
     let mut balances = 0;
     for balance in ledger.balances(account) {
-        assert_eq!(balance.reserved.0, holds.remove(&balance.asset).unwrap_or(0), "holds explain what is reserved");
+        assert_eq!(balance.reserved.0, holds.remove(&balance.asset).unwrap_or(0), "reserved must equal the holds");
         let held = fold.balances.get(&(account, balance.asset)).copied().unwrap_or_default();
         assert_eq!((balance.posted.0, balance.reserved.0), (held.posted, held.reserved));
         assert_eq!(ledger.balance(account, balance.asset), Some(balance));
         balances += usize::from(held.posted != 0);
     }
-    assert!(holds.is_empty(), "held without a balance: {holds:?}");
+    assert!(holds.is_empty(), "holds without a balance: {holds:?}");
     let folded = fold.balances.iter().filter(|((owner, _), held)| *owner == account && held.posted != 0);
     assert_eq!(balances, folded.count(), "every balance of account {account} is listed");
 }
 
-/// Details, policies and capacities are what was said.
+/// Compares item details, stock policies and capacities with the fold.
 pub fn check_master_data(ledger: &Ledger, fold: &Fold) {
     let said = &fold.master_data;
     assert!(ledger.items().all(|item| ledger.item_details(item.asset) == said.details.get(&item.asset)));

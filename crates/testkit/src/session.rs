@@ -1,4 +1,4 @@
-//! One generated sequence on its way through a ledger, audited after every proposal.
+//! Runs one generated sequence through a ledger, with an audit after every proposal.
 
 use std::collections::BTreeMap;
 
@@ -19,40 +19,40 @@ use crate::fold::{Fold, Held};
 use crate::generate::Generator;
 use counterfoil_rng::Rng;
 
-/// A generator, a ledger, and the auditor's books.
+/// A generator, a ledger and the fold that audits it.
 #[derive(Debug)]
 pub struct Session {
-    /// Makes the commands.
+    /// Generates the commands.
     pub generator: Generator,
-    /// Carries them out.
+    /// Applies the commands.
     pub bench: Bench,
     /// Audits the records.
     pub fold: Fold,
-    /// Counts them.
+    /// Counts the events and outcomes.
     pub tally: Coverage,
-    /// What each command was told, in order, as [`Self::answers`] has it.
+    /// The result of each command, in order.
     pub answers: Vec<Answer>,
     /// Whether every proposal is audited.
     is_audited: bool,
     time: Timestamp,
 }
 
-/// What a command was told: the sequence of its answer, or that its id is taken by that sequence.
+/// The result of a command, as a journal position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Answer {
-    /// The record that begins there.
+    /// The command's record starts at this sequence.
     At(u64),
-    /// None: the id belongs to the command answered there.
+    /// The command has no record: its id belongs to the command at this sequence.
     Taken(u64),
 }
 
 impl Session {
-    /// A session with its scene set: assets, accounts, markets, money.
+    /// Creates a session with assets, funded accounts and markets.
     pub fn new(seed: u64) -> Self {
         Self::with(Generator::new(seed))
     }
 
-    /// The same with another generator.
+    /// Like [`Self::new`], with the given generator.
     pub fn with(generator: Generator) -> Self {
         let (mut bench, mut fold, tally) = (Bench::new(), Fold::default(), Coverage::default());
         if generator.swarm.fractions {
@@ -67,7 +67,7 @@ impl Session {
         session
     }
 
-    /// Runs a whole sequence: a proposal for each of `words`.
+    /// Runs a whole sequence, with one proposal for each of `words`.
     pub fn run(seed: u64, words: &[u64]) -> Self {
         let mut session = Self::new(seed);
         for word in words {
@@ -77,7 +77,7 @@ impl Session {
         session
     }
 
-    /// The same without the audits: for a property that looks at something else.
+    /// Like [`Self::run`], without the audits, for tests of other properties.
     pub fn run_unaudited(seed: u64, words: &[u64]) -> Self {
         let mut session = Self::new(seed).unaudited();
         for word in words {
@@ -86,15 +86,15 @@ impl Session {
         session
     }
 
-    /// The session, with no audits from now on.
+    /// Disables the audits from now on.
     pub fn unaudited(mut self) -> Self {
         self.is_audited = false;
         self
     }
 
-    /// One proposal, drawn from `word`.
+    /// Generates one proposal from the seed `word` and applies it.
     pub fn step(&mut self, word: u64) {
-        // Somewhere on the way the cluster is upgraded.
+        // Upgrade the cluster at a random point in the sequence.
         if self.fold.level < LEVEL_NEWEST && word.is_multiple_of(16) {
             let first = self.bench.records.len();
             self.bench.raise(LEVEL_NEWEST);
@@ -105,7 +105,7 @@ impl Session {
         self.propose(time, commands);
     }
 
-    /// One proposal, audited.
+    /// Applies and audits one proposal.
     pub fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
         let (outcomes, first) = self.bench.propose(time, commands.clone());
         self.time = self.time.max(time);
@@ -136,7 +136,7 @@ impl Session {
         }
     }
 
-    /// Nothing that is due is left, and the ledger knows what is due next.
+    /// Asserts that no deadline is overdue and that the ledger reports the correct next deadline.
     fn check_deadlines(&self) {
         let orders = self.fold.open.iter().filter_map(|id| self.fold.orders[id].expires_at);
         let pending = self.fold.pending.values().filter_map(|(_, _, _, deadline)| *deadline);
@@ -149,7 +149,7 @@ impl Session {
         assert_eq!(self.bench.ledger.next_deadline(), next);
     }
 
-    /// What the last proposal stored is what the fold says.
+    /// Compares the records that the last proposal stored with the fold.
     fn check_stored(&self) {
         for key in self.bench.changed() {
             match key.table {
@@ -184,12 +184,12 @@ impl Session {
                     }
                 }
                 Table::Market => {
-                    let row: records::Market = self.bench.row(*key).expect("markets stay");
+                    let row: records::Market = self.bench.row(*key).expect("markets are never removed");
                     let (_, phase, last) = &self.fold.markets[&row.id];
                     assert_eq!((row.phase, row.last_price), (*phase, *last), "{row:?}");
                 }
                 Table::Account => {
-                    let row: records::Account = self.bench.row(*key).expect("accounts stay");
+                    let row: records::Account = self.bench.row(*key).expect("accounts are never removed");
                     assert_eq!(row.state, self.fold.accounts[&row.id].state);
                 }
                 Table::WorkOrder => {
@@ -249,7 +249,7 @@ impl Session {
                     }
                 }
                 Table::Header | Table::Asset | Table::Pending => {}
-                // Transcripts and the core's own tests have these.
+                // Covered by the golden transcripts and the core's unit tests.
                 Table::Principal | Table::Grant | Table::Token => {}
                 // Checked at the end of a sequence.
                 Table::Plant | Table::Calendar | Table::Item | Table::Bom | Table::BomPart | Table::Piece => {}
@@ -280,7 +280,7 @@ impl Session {
         let place = row.place as usize;
         match row.part {
             Progress::Line(line) => assert_eq!(open.lines[place], line),
-            // The order of the yields is the ledger's.
+            // The ledger chooses the order of the by-products.
             Progress::Yield(OrderYield { asset, quantity, per }) => {
                 assert!((open.lines.len()..open.lines.len() + open.yields.len()).contains(&place));
                 assert!(open.yields.contains(&(asset, quantity.0, per.0)));
@@ -291,7 +291,7 @@ impl Session {
         }
     }
 
-    /// Production's stored state is what the fold says.
+    /// Compares the stored production state with the fold.
     fn finish_production(&self) {
         let production = &self.fold.production;
         let plants: Vec<Plant> = self.bench.rows(Table::Plant);
@@ -334,7 +334,7 @@ impl Session {
         assert_eq!(self.bench.rows::<Purchase>(Table::Purchase).len(), planning.purchases.len());
     }
 
-    /// At the end of a sequence: the whole stored state is what the fold says, and is the ledger's.
+    /// Compares the whole stored state with the fold and the ledger, at the end of a sequence.
     pub fn finish(&self) {
         self.bench.check_every_change_was_marked();
         let orders: Vec<records::Order> = self.bench.rows(Table::Order);
@@ -364,6 +364,6 @@ impl Session {
         assert_eq!(header[0].planning_changed, self.fold.planning.changed);
         self.finish_production();
         crate::reads::check(&self.bench.ledger, &self.fold);
-        self.bench.ledger.check_invariants().expect("the ledger's own check agrees");
+        self.bench.ledger.check_invariants().expect("the ledger's invariants hold");
     }
 }

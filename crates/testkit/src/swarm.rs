@@ -1,8 +1,8 @@
-//! What one generated sequence is made of, drawn anew for each: which commands and how often, how
-//! many traders, how close the prices, how poor the accounts.
+//! The random configuration of one generated sequence: the command mix, the number of traders, the price range and the
+//! initial balances.
 //!
-//! Leaving kinds of commands out of a sequence finds more than mixing all of them in every one
-//! (Groce et al., "Swarm testing", 2012).
+//! Omitting some kinds of command from each sequence finds more bugs than enabling all kinds in every sequence (Groce
+//! et al., "Swarm testing", 2012).
 
 use counterfoil_core::command::{
     Body, CreateAccount, CreateAsset, CreateMarket, SetAccountAsset, Transfer, TransferMode,
@@ -11,22 +11,22 @@ use counterfoil_core::types::{AccountId, Amount, AssetId, AssetKind, Code, FeeRa
 
 use counterfoil_rng::Rng;
 
-/// Money, of two decimal places.
+/// A currency with two decimal places.
 pub const USD: AssetId = AssetId(1);
-/// A share, whole.
+/// A share with no decimal places.
 pub const AAPL: AssetId = AssetId(2);
-/// A coin, of three decimal places.
+/// A coin with three decimal places.
 pub const BTC: AssetId = AssetId(3);
-/// Where value comes from.
+/// The issuer account.
 pub const BANK: AccountId = AccountId(1);
-/// Where fees go.
+/// The fee account.
 pub const HOUSE: AccountId = AccountId(2);
-/// May hold allowed assets only.
+/// An account that may hold only explicitly allowed assets.
 pub const RESTRICTED: AccountId = AccountId(3);
-/// The first of the traders.
+/// The first trader's account id.
 pub const FIRST_TRADER: u64 = 4;
 
-/// A kind of command that a sequence can hold.
+/// A kind of command in a sequence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     Limit,
@@ -96,8 +96,8 @@ impl Kind {
         (Self::Tick, 4),
     ];
 
-    /// The kinds of production, which half of the sequences have. Orders are made and released in all of
-    /// those: without them nothing else can be done.
+    /// The kinds of production command, enabled in half of the sequences. Creating and releasing work orders is enabled
+    /// in all of those, because the other kinds depend on it.
     const PRODUCTION: [(Self, u64); 11] = [
         (Self::NewWorkOrder, 8),
         (Self::Release, 20),
@@ -114,43 +114,43 @@ impl Kind {
     const PRODUCTION_ALWAYS: usize = 2;
 }
 
-/// The make-up of one sequence.
+/// The configuration of one sequence.
 #[derive(Debug, Clone)]
 pub struct Swarm {
     /// Each kind with its weight.
     pub weights: Vec<(Kind, u64)>,
-    /// How many traders.
+    /// The number of traders.
     pub traders: u64,
-    /// The markets, as they are created.
+    /// The commands that create the markets.
     pub markets: Vec<CreateMarket>,
-    /// Prices are from `price_low` ticks on,
+    /// The lowest price, in ticks.
     pub price_low: u64,
-    /// this many ticks apart at most.
+    /// The width of the price range, in ticks.
     pub price_span: u64,
-    /// The most lots an order usually has.
+    /// The usual maximum size of an order, in lots.
     pub lots_max: u64,
-    /// What each trader is given of each asset, in the smallest unit.
+    /// Each trader's initial balance of each asset, in the smallest unit.
     pub wealth: i64,
-    /// Draws prices, quantities and amounts near the ends of their types as well.
+    /// Whether to also generate prices, quantities and amounts near the limits of their types.
     pub huge: bool,
-    /// How often, of a hundred, an id is one that nobody has.
+    /// The percentage of references that use an unknown id.
     pub typos: u64,
-    /// Sets up production, from this seed.
+    /// The seed for the production setup, if production is enabled.
     pub production: Option<u64>,
-    /// The most commands in one proposal.
+    /// The maximum number of commands in a proposal.
     pub batch_max: u64,
-    /// Has markets in which price × quantity can be a fraction, which feature level 1 has not.
+    /// Whether price × quantity can be fractional in some markets. Feature level 1 does not allow that.
     pub fractions: bool,
 }
 
 impl Swarm {
-    /// The make-up that belongs to `seed`.
+    /// Creates the configuration for `seed`.
     pub fn new(seed: u64) -> Self {
         let rng = &mut Rng::new(seed);
         let huge = rng.chance(10);
         let mut weights = Kind::ALL.to_vec();
         let production = rng.chance(50).then(|| rng.next());
-        // Sequences are short: the more kinds, the less comes to its end.
+        // Sequences are short, so with more kinds enabled fewer workflows run to completion.
         let kept = if production.is_some() { 25 } else { 60 };
         weights.retain(|(kind, _)| *kind == Kind::Limit || rng.chance(kept));
         if production.is_some() {
@@ -179,10 +179,10 @@ impl Swarm {
                 phase: Phase::Continuous,
             }
         };
-        // Drawn apart, so that the other sequences stay what they were.
+        // Use a separate random stream, so that this choice does not affect the others.
         let fractions = Rng::new(seed.wrapping_mul(3)).chance(25);
         let [coins, bits] = if fractions { [(30, 7), (9, 20)] } else { [(100, 10), (50, 20)] };
-        // The share is stock in one market and money in another, so that holds of both kinds meet.
+        // The share is the base asset of one market and the quote asset of another, so both kinds of hold meet in it.
         let mut markets = vec![
             market(1, "AAPL/USD", AAPL, USD, tick, lot),
             market(2, "BTC/USD", BTC, USD, coins.0, coins.1),
@@ -206,7 +206,7 @@ impl Swarm {
         }
     }
 
-    /// A kind, by weight.
+    /// Picks a kind by weight.
     pub fn kind(&self, rng: &mut Rng) -> Kind {
         let total = self.weights.iter().map(|(_, weight)| weight).sum();
         let mut at = rng.below(total);
@@ -219,7 +219,7 @@ impl Swarm {
         unreachable!("the weights sum to their total")
     }
 
-    /// The commands that every sequence begins with: assets, accounts, markets, and money for all.
+    /// Returns the setup commands of every sequence: assets, accounts, markets and funding.
     pub fn preamble(&self) -> Vec<Body> {
         let asset = |asset, code, scale, kind| {
             Body::CreateAsset(CreateAsset { asset, code: Code::new(code).expect("a code"), scale, kind })
@@ -250,7 +250,7 @@ impl Swarm {
         }
         for trader in 0..self.traders {
             for asset in [USD, AAPL, BTC] {
-                // Four times 2^62 would be more than the bank can owe.
+                // 4 × 2^62 would overflow the issuer's balance.
                 let wealth = if self.huge && trader > 0 { self.wealth / 4 } else { self.wealth };
                 bodies.push(Body::Transfer(Transfer {
                     debit: BANK,

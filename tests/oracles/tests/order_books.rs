@@ -1,9 +1,9 @@
-//! Matching against two independent order books of other people, the crates `lobster` and
-//! `orderbook-rs`: 100,000 random commands of three seeds give the same trades, at the same price and
-//! quantity, with the same maker, command by command; and the same book in the end.
+//! Differential tests of matching against two third-party order books, the crates `lobster` and `orderbook-rs`. For
+//! each of three seeds, 100,000 random commands must produce the same trades (price, quantity and maker) after every
+//! command, and the same final book.
 //!
-//! One account buys and another sells, so that nobody meets his own orders: what these books do then
-//! is not what ours does. Both accounts are issuers, so that nothing is refused for want of money.
+//! One account buys and another sells, because these books handle self-trades differently from Counterfoil. Both
+//! accounts are issuers, so no order is rejected for insufficient funds.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -24,15 +24,15 @@ use counterfoil_rng::Rng;
 
 const COMMANDS: u64 = 100_000;
 const SEEDS: [u64; 3] = [1, 2, 3];
-/// Prices: few enough to collide, the worst a market order accepts lies beyond all of them.
+/// The price range is narrow so that orders often cross. The worst prices of market orders are outside it.
 const PRICES: std::ops::RangeInclusive<u64> = 90..=110;
 const WORST_BUY: u64 = 1_000;
 const WORST_SELL: u64 = 1;
 
-/// A trade as every book sees it: the maker is named by the id its order had in the other book.
+/// A trade as price, quantity and maker. The maker is the order's id in the oracle.
 type Fill = (u64, u64, u64);
 
-/// What comes in.
+/// The type of an incoming order.
 #[derive(Debug, Clone, Copy)]
 enum Entry {
     Limit(u64),
@@ -44,17 +44,17 @@ enum Entry {
 
 /// A book to compare with.
 trait Oracle {
-    /// Whether it knows this kind of order.
+    /// Returns whether the book supports this order type.
     fn knows(entry: Entry) -> bool;
-    /// Enters an order; the trades it made.
+    /// Places an order and returns its trades.
     fn enter(&mut self, id: u64, side: Side, quantity: u64, entry: Entry) -> Vec<Fill>;
-    /// Takes an open order out.
+    /// Cancels an open order.
     fn cancel(&mut self, id: u64);
-    /// Price and quantity of each level: bids from the best, then asks from the best.
+    /// Returns the price and quantity of each level: bids, then asks, each best first.
     fn levels(&self) -> Vec<(u64, u64)>;
 }
 
-/// The core, with its orders under the names that the oracle gives them.
+/// The Counterfoil core, with its open orders mapped to their ids in the oracle.
 struct Core {
     ledger: Ledger,
     history: MemoryHistory,
@@ -109,8 +109,8 @@ impl Core {
         core
     }
 
-    /// Carries a command out and keeps track of the open orders; the trades it made. An order that
-    /// it accepts or replaces is called `name` from now on.
+    /// Applies a command, tracks the open orders and returns the trades. `apply_named` also records `name` as the
+    /// oracle id of an accepted or replaced order.
     fn apply(&mut self, body: Body) -> Vec<Fill> {
         self.apply_named(body, 0)
     }
@@ -180,7 +180,7 @@ fn order(side: Side, quantity: u64, entry: Entry) -> Body {
     Body::NewOrder(NewOrder { pricing, time_in_force, post_only: matches!(entry, Entry::PostOnly(_)), ..order })
 }
 
-/// Runs the same commands through both; returns how many trades there were.
+/// Runs the same commands through the core and the oracle. Returns the number of trades.
 fn compare<O: Oracle>(mut oracle: O, seed: u64) -> u64 {
     let rng = &mut Rng::new(seed);
     let mut core = Core::new();
@@ -198,8 +198,8 @@ fn compare<O: Oracle>(mut oracle: O, seed: u64) -> u64 {
                 oracle.cancel(order.name);
                 (core.apply(Body::CancelOrder(cancel)), Vec::new())
             }
-            // A replace to another price is a cancel and a new order to those who do not know it; that of
-            // a post-only order can be refused, and then is nothing.
+            // For the oracle, a price change is a cancel plus a new order. Post-only orders are excluded, because their
+            // replace can be rejected and then has no effect.
             (25..35, Some((id, order))) if price != order.price && !order.post_only => {
                 let replace = ReplaceOrder {
                     account: account_of(order.side),
@@ -227,7 +227,7 @@ fn compare<O: Oracle>(mut oracle: O, seed: u64) -> u64 {
         assert_eq!(fills, wanted, "seed {seed}, command {name}");
         trades += fills.len() as u64;
     }
-    assert_eq!(core.levels(), oracle.levels(), "seed {seed}: the books in the end");
+    assert_eq!(core.levels(), oracle.levels(), "seed {seed}: the final books differ");
     trades
 }
 
@@ -241,7 +241,7 @@ impl Oracle for lobster::OrderBook {
         let event = self.execute(match entry {
             Entry::Market => lobster::OrderType::Market { id, side, qty },
             Entry::Limit(price) => lobster::OrderType::Limit { id, side, qty, price },
-            other => unreachable!("{other:?} is not known"),
+            other => unreachable!("{other:?} is not supported"),
         });
         match event {
             lobster::OrderEvent::Filled { fills, .. } | lobster::OrderEvent::PartiallyFilled { fills, .. } => {
@@ -262,7 +262,7 @@ impl Oracle for lobster::OrderBook {
     }
 }
 
-/// The crate `orderbook-rs`, which tells its trades to a listener.
+/// An adapter for `orderbook-rs`, which reports trades to a listener.
 struct OrderBookRs {
     book: orderbook_rs::OrderBook<()>,
     fills: Arc<Mutex<Vec<Fill>>>,
@@ -293,7 +293,7 @@ impl Oracle for OrderBookRs {
         use orderbook_rs::TimeInForce::{Fok, Gtc, Ioc};
         let id = orderbook_rs::Id::sequential(id);
         let side = if side == Side::Buy { orderbook_rs::Side::Buy } else { orderbook_rs::Side::Sell };
-        // An error is how it says that a rest was cancelled, or an order killed; the trades tell.
+        // The crate returns an error when it cancels a remainder or kills an order. Only the trades matter here.
         let _ = match entry {
             Entry::Limit(price) => self.book.add_limit_order(id, price.into(), quantity, side, Gtc, None).is_ok(),
             Entry::ImmediateOrCancel(price) => {
@@ -310,7 +310,7 @@ impl Oracle for OrderBookRs {
 
     fn cancel(&mut self, id: u64) {
         let cancelled = self.book.cancel_order(orderbook_rs::Id::sequential(id));
-        assert!(matches!(cancelled, Ok(Some(_))), "order {id} is open there too");
+        assert!(matches!(cancelled, Ok(Some(_))), "order {id} is not open in the oracle");
     }
 
     fn levels(&self) -> Vec<(u64, u64)> {

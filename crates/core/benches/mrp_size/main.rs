@@ -1,8 +1,8 @@
-//! How long a large plan takes: `cargo bench -p counterfoil-core --bench mrp_size`.
+//! Measures the calculation of a large plan: `cargo bench -p counterfoil-core --bench mrp_size`.
 //!
-//! 5,000 items on ten levels below the products, most parts shared by several assemblies, 100,000
-//! lines of demand over a year. A fixed lot is what an item needs for some days or weeks, as a planner sets it: each
-//! lot is an order, so that lots of a thousandth of that would be millions. It measures; it promises nothing.
+//! The plan has 5,000 items on ten levels below the products, with most parts shared by several assemblies, and 100,000
+//! demand lines over a year. A fixed lot covers days or weeks of an item's demand, as a planner would set it. Each lot
+//! is an order, so lots 1,000 times smaller would produce millions of orders. The benchmark asserts no time limit.
 
 mod size_ledger;
 
@@ -31,7 +31,7 @@ fn main() {
             set_lots(&mut items, &situation, &mut rng);
         }
         let begin = Instant::now();
-        let network = Network::new(items.clone()).expect("items of higher levels go into those of lower ones");
+        let network = Network::new(items.clone()).expect("the generated items have no cycles");
         let compiled = begin.elapsed();
         let mut best = None;
         let mut last: Option<Plan> = None;
@@ -56,18 +56,18 @@ fn main() {
         let begin = Instant::now();
         let causes = plan.causes_of_order(deepest).len();
         let traced_up = begin.elapsed();
-        println!("{name}: {} items, depth {DEPTH}, {} lines of demand", network.len(), plan.demands().len());
+        println!("{name}: {} items, depth {DEPTH}, {} demand lines", network.len(), plan.demands().len());
         println!("  network {compiled:?}, plan {:?} (best of {ROUNDS})", best.unwrap_or_default());
         println!("  {} requirements, {} orders, {short} lines short", plan.requirement_count(), plan.order_count());
-        println!("  promises {promised:?}; index downward {indexed:?}");
+        println!("  promises {promised:?}; downward index {indexed:?}");
         println!("  one line's {parts} parts {traced_down:?}; the last order's {causes} causes {traced_up:?}");
         size_ledger::measure(&items, &situation, &plan, ROUNDS);
     }
 }
 
-/// Gives each item a lot rule that fits what is needed of it in the year.
+/// Gives each item a lot-sizing rule that fits its annual demand.
 fn set_lots(items: &mut [Item], situation: &Situation, rng: &mut Rng) {
-    let network = Network::new(items.to_vec()).expect("items of higher levels go into those of lower ones");
+    let network = Network::new(items.to_vec()).expect("the generated items have no cycles");
     let plan = calculate(&network, situation).expect("a plan");
     for item in items {
         let needed: u64 = plan.requirements_of(item.id).map(|(_, requirement)| requirement.quantity.0).sum();
@@ -85,7 +85,7 @@ fn item(number: u32, rng: &mut Rng) -> Item {
     let source = if level == DEPTH {
         Source::Buy { lead_days: rng.between(1, 20) as u32 }
     } else {
-        // One component of the next level keeps the depth, the others come from anywhere below.
+        // The first component comes from the next level, to preserve the depth. The others come from any lower level.
         let first = (level + 1) * per_level;
         let count = rng.between(2, 5);
         let line = |place: u64, rng: &mut Rng| {
@@ -122,18 +122,18 @@ fn item(number: u32, rng: &mut Rng) -> Item {
     Item { id: AssetId(number + 1), source, lead_days_min: 0, lot, safety_stock, maximum: Quantity(0), phantom: false }
 }
 
-/// A day that a line of demand can be due on.
+/// Returns a random working day for a demand line's due date.
 fn working_day(calendar: &Calendar, rng: &mut Rng) -> Day {
     let any = Day(rng.between(20, 365) as i32);
-    calendar.back(any, 0).expect("there are days before it")
+    calendar.back(any, 0).expect("an earlier working day exists")
 }
 
 fn situation(rng: &mut Rng) -> Situation {
     let week = [true, true, true, true, true, false, false];
     let holidays: Vec<Day> = (0..10).map(|_| Day(rng.between(0, 365) as i32)).collect();
-    let calendar = Calendar::new(week, &holidays, 8 * 3_600).expect("five days are worked");
+    let calendar = Calendar::new(week, &holidays, 8 * 3_600).expect("the week has working days");
     let any = |rng: &mut Rng| AssetId(rng.below(ITEMS.into()) as u32 + 1);
-    // Nine lines of ten are for products, the others for spare parts.
+    // 90% of the lines are for products, and the rest are for spare parts.
     let product = |rng: &mut Rng| AssetId(rng.below((ITEMS / (DEPTH + 1)).into()) as u32 + 1);
     let demand = |id: u64, rng: &mut Rng| Demand {
         id,

@@ -1,5 +1,5 @@
-//! The same situation in a ledger, made by commands: what a calculation costs that begins with the ledger's own
-//! state, and for how long the ledger can do nothing else.
+//! Builds the same scenario in a ledger, using commands. Measures a calculation that starts from the ledger's state,
+//! and how long it blocks the ledger.
 
 use std::time::{Duration, Instant};
 
@@ -21,7 +21,7 @@ const SHELF: AccountId = AccountId(1);
 const ISSUER: AccountId = AccountId(2);
 const MONEY: AssetId = AssetId(1_000_000);
 
-/// Ids that were never used.
+/// A history in which every id is unused.
 struct Fresh;
 
 impl History for Fresh {
@@ -40,7 +40,7 @@ struct Desk {
 }
 
 impl Desk {
-    /// Carries out a command; returns the sequence of its first event.
+    /// Applies a command and returns the sequence of its first event.
     fn accept(&mut self, body: Body) -> Sequence {
         self.commands += 1;
         let command = Command { id: CommandId(self.commands.into()), linked: false, body };
@@ -50,7 +50,7 @@ impl Desk {
         self.ledger.apply(stamp, &proposal, &mut Fresh, &mut self.effects);
         self.changes.clear();
         self.ledger.take_changes(&mut self.changes, usize::MAX);
-        let record = self.effects.records().next().expect("a command makes a record");
+        let record = self.effects.records().next().expect("a command produces a record");
         let first = record.events().next().expect("a record has events");
         assert!(!matches!(first.1, EventBody::Rejected(_)), "{:?}: {:?}", first.1, proposal.commands[0]);
         record.sequence
@@ -79,7 +79,7 @@ impl Desk {
         for item in items {
             self.accept(define_item(item));
         }
-        // What is used is defined before what it is used in.
+        // Define components before the assemblies that use them.
         for item in items.iter().rev() {
             if let mrp::Source::Make(boms) = &item.source {
                 for bom in boms {
@@ -107,7 +107,7 @@ impl Desk {
         }));
     }
 
-    /// Stock, what is under way, and firmed plans with all demand.
+    /// Adds the stock, the scheduled receipts, and firmed plans with all demand.
     fn fill(&mut self, situation: &Situation) {
         for held in situation.available.iter().filter(|held| held.quantity.0 > 0) {
             let (asset, quantity) = (held.item, held.quantity);
@@ -190,8 +190,8 @@ fn define_bom(product: AssetId, bom: &mrp::Bom) -> Body {
     })
 }
 
-/// Makes a ledger of the situation, calculates from it, and prints what it cost. `expected` is what was planned
-/// of the situation itself.
+/// Builds a ledger from the situation, calculates a plan from it and prints the timings. `expected` is the plan
+/// calculated directly from the situation.
 pub fn measure(items: &[Item], situation: &Situation, expected: &Plan, rounds: u32) {
     let mut desk = Desk::default();
     let begin = Instant::now();
@@ -204,19 +204,17 @@ pub fn measure(items: &[Item], situation: &Situation, expected: &Plan, rounds: u
     let (mut looked, mut calculated, mut pegged) = (Duration::MAX, Duration::MAX, Duration::MAX);
     for _ in 0..rounds {
         let begin = Instant::now();
-        let inquiry = desk.ledger.inquire(&question).expect("the plant is there");
+        let inquiry = desk.ledger.inquire(&question).expect("the plant exists");
         looked = looked.min(begin.elapsed());
         let begin = Instant::now();
         let found = inquiry.calculate().expect("a plan");
         calculated = calculated.min(begin.elapsed());
         let begin = Instant::now();
-        let orders = found.orders_to_firm(FirmPlan::ORDER_PEGS).count();
+        let orders = counterfoil_testkit::firming::orders_to_firm(&found).count();
         pegged = pegged.min(begin.elapsed());
-        assert!(found.plan.orders().eq(expected.orders()), "the ledger's own state makes the same plan");
+        assert!(found.plan.orders().eq(expected.orders()), "the ledger's state must produce the same plan");
         assert_eq!(orders, expected.order_count());
     }
     println!("  through the ledger: {} commands define it in {defined:?} and fill it in {filled:?}", desk.commands);
-    println!(
-        "  it stands still for {looked:?}; calculation {calculated:?}, with pegs {pegged:?} more (best of {rounds})"
-    );
+    println!("  ledger blocked for {looked:?}; calculation {calculated:?}, pegging {pegged:?} (best of {rounds})");
 }

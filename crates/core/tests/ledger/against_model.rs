@@ -1,5 +1,5 @@
-//! The core against the slow and obvious model of crates/core/tests/ledger/model, step by step on generated commands:
-//! the same events, the same refusals, the same balances and the same reservations.
+//! Compares the core with the reference model in crates/core/tests/ledger/model, step by step on generated commands.
+//! Events, rejections, balances and reservations must match.
 
 use std::collections::BTreeMap;
 
@@ -20,7 +20,7 @@ use counterfoil_testkit::scale::scaled;
 const SEQUENCES: u64 = 4_000;
 const STEPS: usize = 120;
 
-/// A core and a model that are told the same.
+/// A core and a model that receive the same commands.
 struct Pair {
     bench: Bench,
     model: Model,
@@ -34,7 +34,7 @@ impl Pair {
         let records: Vec<Record> = self.bench.records[first..].to_vec();
         let mut records = records.into_iter();
         for events in self.model.pass_time(time) {
-            let record = records.next().expect("the core ends what is due");
+            let record = records.next().expect("the core must process the due deadline");
             assert_eq!((record.origin, bodies(&record)), (None, events), "due at {time}");
             self.fold.add(&record, None);
             self.tally.record(&record);
@@ -47,7 +47,7 @@ impl Pair {
                 self.compare(command, &expected, outcome, &mut records);
             }
         }
-        assert_eq!(records.next(), None, "the core says more than was asked");
+        assert_eq!(records.next(), None, "the core produced an unexpected record");
         assert_eq!(self.bench.ledger.sequence().0, self.model.sequence);
         self.compare_balances();
     }
@@ -80,12 +80,12 @@ impl Pair {
                         assert_eq!(record.events.get(1).map(|event| &event.body), missing.as_ref(), "{command:?}");
                     }
                     (Expected::Done(events), _) => assert_eq!(&bodies(&record), events, "{command:?}"),
-                    (expected, event) => panic!("{event:?} where {expected:?} was expected of {command:?}"),
+                    (expected, event) => panic!("got {event:?}, expected {expected:?} for {command:?}"),
                 }
                 self.tally.record(&record);
                 self.fold.add(&record, Some(command));
             }
-            (expected, outcome) => panic!("{outcome:?} where {expected:?} was expected of {command:?}"),
+            (expected, outcome) => panic!("got {outcome:?}, expected {expected:?} for {command:?}"),
         }
     }
 
@@ -113,7 +113,7 @@ fn bodies(record: &Record) -> Vec<EventBody> {
 fn run(seed: u64) -> Coverage {
     let mut generator = Generator::new(seed);
     if generator.swarm.huge {
-        return Coverage::default(); // The model counts without bounds; core_properties.rs looks at them.
+        return Coverage::default(); // The model has no overflow limits; properties.rs covers these.
     }
     let (bench, model, fold, tally) = (Bench::new(), Model::default(), Fold::default(), Coverage::default());
     let mut pair = Pair { bench, model, fold, tally };
@@ -145,13 +145,13 @@ fn the_core_does_what_the_model_does() {
     let mut total = Coverage::default();
     for seed in 0..scaled(SEQUENCES) {
         let result = std::panic::catch_unwind(|| run(seed));
-        total.add(&result.unwrap_or_else(|_| panic!("MODEL_SEED={seed} repeats this")));
+        total.add(&result.unwrap_or_else(|_| panic!("to reproduce, set MODEL_SEED={seed}")));
     }
     total.demand(scaled(500), interesting().iter().map(String::as_str));
     total.demand(scaled(200), interesting_in_production().iter().map(String::as_str));
-    // A purchase, an order that buys it and a trade of that order have to meet.
+    // Rare: requires a purchase, a linked order and a trade of that order.
     total.demand(scaled(50), ["PurchaseReceived by a trade"]);
-    // So have a firmed plan and a delivery of its goods, and goods that are gone and who holds them.
+    // Also rare: a delivery against a firmed plan, and a write-off of reserved stock.
     total.demand(scaled(100), ["DemandDelivered", "ReservationLost"]);
     total.demand(scaled(20), ["OrderCancelled GoodsGone"]);
 }

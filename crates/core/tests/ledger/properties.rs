@@ -1,7 +1,7 @@
-//! What must hold of the core whatever it is asked, over thousands of generated sequences.
+//! Property tests of the core over thousands of generated command sequences.
 //!
-//! `PROPTEST_CASES` sets how many. A failure is shrunk to the fewest proposals and printed as a seed
-//! and words, which [`Session::run`] repeats.
+//! `PROPTEST_CASES` sets the number of sequences. A failure is shrunk to the fewest proposals and printed as a seed and
+//! a list of words, from which [`Session::run`] reproduces it.
 
 use std::cell::RefCell;
 
@@ -22,10 +22,10 @@ use counterfoil_testkit::reads;
 use counterfoil_testkit::scale::{cases, scaled};
 use counterfoil_testkit::session::{Answer, Session};
 
-/// Proposals per sequence.
+/// The maximum number of proposals per sequence.
 const STEPS_MAX: usize = 48;
 
-/// Runs `property` over generated sequences: a seed for what they are made of, a word per proposal.
+/// Runs `property` over generated sequences, each given as a seed for its configuration and one word per proposal.
 fn for_all_sequences(property: impl Fn(u64, &[u64])) {
     let config = Config { cases: cases(), failure_persistence: None, max_shrink_iters: 2_000, ..Config::default() };
     let sequences = (any::<u64>(), prop::collection::vec(any::<u64>(), 1..=STEPS_MAX));
@@ -36,9 +36,9 @@ fn for_all_sequences(property: impl Fn(u64, &[u64])) {
     result.unwrap_or_else(|failure| panic!("{failure}"));
 }
 
-/// Each asset sums to zero; every balance is the fold of its postings; reserved is what orders and
-/// pending transfers hold; no book is crossed; filled + open + cancelled + reduced = ordered; events
-/// are numbered without a gap; available is within the credit limit; the stored state is all of it.
+/// Each asset sums to zero; every balance is the sum of its postings; reserved equals the holds of orders and pending
+/// transfers; no book is crossed; filled + open + cancelled + reduced = ordered; event sequences have no gaps;
+/// available is within the credit limit; and the stored state is complete.
 #[test]
 fn the_books_add_up_after_every_command() {
     let total = RefCell::new(Coverage::default());
@@ -49,9 +49,9 @@ fn the_books_add_up_after_every_command() {
     let total = total.into_inner();
     total.demand(scaled(200), interesting().iter().map(String::as_str));
     total.demand(scaled(100), interesting_in_production().iter().map(String::as_str));
-    // An id taken by another command is an outcome without a record; nobody enters that many orders
-    // or has that many lots in a short sequence, or goes that deep, plans so much, and items of two currencies seldom meet in one.
-    // Who may do what is not asked here: transcripts, the simulation and the table of docs/operations/security.md do.
+    // A reused id produces an outcome but no record. Short sequences do not reach the limits on orders, lots, depth or
+    // plans, and rarely combine items of two currencies. Access control is covered elsewhere: by the transcripts, the
+    // simulation and the table in docs/operations/security.md.
     let never = [
         Rejection::IdReused,
         Rejection::OpenOrdersAboveMax,
@@ -69,11 +69,11 @@ fn the_books_add_up_after_every_command() {
     ];
     let reasons = Rejection::ALL.iter().filter(|reason| !never.contains(reason));
     let names: Vec<String> = reasons.map(|reason| format!("Rejected {reason}")).collect();
-    // The rarest are met some twenty times, give or take.
+    // The rarest rejections occur about 20 times in a full run.
     total.demand(scaled(3), names.iter().map(String::as_str));
 }
 
-/// Amounts, prices and quantities at the ends of their types are refused or carried out exactly.
+/// Amounts, prices and quantities at the limits of their types are either rejected or applied exactly.
 #[test]
 fn huge_numbers_never_wrap() {
     let total = RefCell::new(Coverage::default());
@@ -91,15 +91,15 @@ fn huge_numbers_never_wrap() {
     total.into_inner().demand(scaled(100), ["Rejected OVERFLOW", "Trade", "Rejected INSUFFICIENT_AVAILABLE"]);
 }
 
-/// The same commands at the same stamps give the same records, state and digest, bit for bit.
+/// The same commands with the same stamps produce bit-identical records, state and digest.
 #[test]
 fn a_replay_is_the_same() {
     for_all_sequences(|seed, words| {
         let live = Session::run_unaudited(seed, words).bench;
         let mut replay = Bench::new();
         for (stamp, proposal) in &live.proposals {
-            // As a follower has them: decoded from the bytes of the log.
-            let proposal = Proposal::from_bytes(&proposal.to_bytes()).expect("what was encoded decodes");
+            // Decode from the log's bytes, as a follower does.
+            let proposal = Proposal::from_bytes(&proposal.to_bytes()).expect("an encoded proposal decodes");
             replay.apply(*stamp, proposal);
         }
         assert_eq!(replay.records, live.records);
@@ -109,7 +109,7 @@ fn a_replay_is_the_same() {
     });
 }
 
-/// How commands are gathered into proposals does not matter to what they do.
+/// The batching of commands into proposals does not affect their results.
 #[test]
 fn batches_change_nothing() {
     for_all_sequences(|seed, words| {
@@ -139,7 +139,7 @@ fn batches_change_nothing() {
     });
 }
 
-/// A ledger restored from its stored state goes on as if it had never stopped.
+/// A ledger restored from its stored state continues as if it had never stopped.
 #[test]
 fn a_snapshot_and_the_rest_are_the_whole() {
     for_all_sequences(|seed, words| {
@@ -147,7 +147,7 @@ fn a_snapshot_and_the_rest_are_the_whole() {
         let cut = Rng::new(seed).below(words.len() as u64 + 1) as usize;
         words[..cut].iter().for_each(|word| live.step(*word));
         let mut restored = Bench::restored_from(&live.bench);
-        assert_eq!(digest_of(&restored.ledger), live.bench.digest, "restoring loses nothing and adds nothing");
+        assert_eq!(digest_of(&restored.ledger), live.bench.digest, "restoring must preserve the state");
         counterfoil_testkit::reads::check_master_data(&restored.ledger, &live.fold);
         let (records, proposals) = (live.bench.records.len(), live.bench.proposals.len());
         words[cut..].iter().for_each(|word| live.step(*word));
@@ -175,8 +175,8 @@ fn digest_of(ledger: &Ledger) -> StateDigest {
     digest
 }
 
-/// Stored records with a flipped bit, a record too few or one twice are refused, or are a state that
-/// holds every invariant and can be told by its digest; restoring never panics.
+/// A stored state with a flipped bit, a missing record or a duplicate record either fails to restore, or restores to a
+/// state that satisfies every invariant and has a different digest. Restoring never panics.
 #[test]
 fn a_damaged_state_is_refused_or_told_apart() {
     let seen = RefCell::new((0, 0));
@@ -193,7 +193,7 @@ fn a_damaged_state_is_refused_or_told_apart() {
                 pages.insert(RecordKey { slot: other, ..place }, live.pages[&place].clone());
             }
             _ => {
-                let bytes = pages.get_mut(&place).expect("it is there");
+                let bytes = pages.get_mut(&place).expect("the record exists");
                 let bit = rng.below(bytes.len() as u64 * 8) as usize;
                 bytes[bit / 8] ^= 1 << (bit % 8);
             }
@@ -201,24 +201,24 @@ fn a_damaged_state_is_refused_or_told_apart() {
         let records = pages.iter().map(|(key, bytes)| (*key, bytes.as_slice()));
         let restored = Ledger::restore(records, HashSeed(1, 2));
         if let Ok(ledger) = restored {
-            assert!(pages == live.pages || digest_of(&ledger) != live.digest, "{place:?} differs unseen");
-            ledger.check_invariants().expect("what was restored is a state");
+            assert!(pages == live.pages || digest_of(&ledger) != live.digest, "undetected corruption in {place:?}");
+            ledger.check_invariants().expect("a restored state satisfies the invariants");
             seen.borrow_mut().1 += 1;
         } else {
             seen.borrow_mut().0 += 1;
         }
     });
     let (refused, told_apart) = seen.into_inner();
-    assert!(refused > 0 && told_apart > 0, "{refused} refused, {told_apart} told apart");
+    assert!(refused > 0 && told_apart > 0, "{refused} failed to restore, {told_apart} had a different digest");
 }
 
-/// Every command sent again, at any later time, is answered as it was the first time, and does nothing.
+/// A command retried at any later time returns its original result and has no effect.
 #[test]
 fn a_command_takes_effect_once() {
     for_all_sequences(|seed, words| {
         let mut session = Session::run_unaudited(seed, words);
         let answers = session.answers.clone();
-        // Everything that is due first, so that what changes afterwards is changed by a command.
+        // Process all deadlines first, so that only a command could cause a later change.
         let later = Timestamp(session.generator.now.0 + 1_000);
         session.propose(later, Vec::new());
         let (records, state) = (session.bench.records.len(), session.bench.digest);
@@ -228,7 +228,7 @@ fn a_command_takes_effect_once() {
             again.extend(outcomes.iter().map(|outcome| match outcome {
                 Outcome::Duplicate { sequence } => Answer::At(sequence.0),
                 Outcome::IdReused { sequence } => Answer::Taken(sequence.0),
-                Outcome::Applied { .. } => panic!("carried out again"),
+                Outcome::Applied { .. } => panic!("a duplicate was applied again"),
             }));
         }
         assert_eq!(again, answers);
@@ -237,7 +237,7 @@ fn a_command_takes_effect_once() {
     });
 }
 
-/// A refused command changes nothing but the number of the last event, and a chain is refused whole.
+/// A rejected command changes only the last sequence number, and a chain is rejected as a whole.
 #[test]
 fn a_refused_command_changes_nothing() {
     for_all_sequences(|seed, words| {
@@ -261,7 +261,7 @@ fn a_refused_command_changes_nothing() {
     });
 }
 
-/// Every record decodes from its own bytes, and effects that are added to hold the same records.
+/// Every record round-trips through its encoding, and appending to effects preserves their records.
 #[test]
 fn records_survive_their_encoding() {
     for_all_sequences(|seed, words| {
@@ -278,8 +278,8 @@ fn records_survive_their_encoding() {
     });
 }
 
-/// A calculation changes nothing; once it is firmed, there is nothing left to order: whatever stock, work
-/// orders, purchases and other plans there are, nothing is ordered twice and nothing is forgotten.
+/// A calculation has no side effects, and after firming nothing is left to order. For any stock, work orders, purchases
+/// and other plans, nothing is ordered twice or omitted.
 #[test]
 fn what_is_firmed_is_ordered_once() {
     let firmed = RefCell::new(0_u64);
@@ -293,11 +293,11 @@ fn what_is_firmed_is_ordered_once() {
         let calculate = |ledger: &Ledger| -> Result<Requirements, RequirementsError> {
             ledger.inquire(&question).and_then(Inquiry::calculate)
         };
-        // A bought phantom, something made of nothing, or numbers near the ends of their types.
+        // The calculation can fail on a bought phantom, a product without a bill, or extreme numbers.
         let Ok(found) = calculate(&session.bench.ledger) else {
             return;
         };
-        let orders: Vec<_> = found.orders_to_firm(FirmPlan::ORDER_PEGS).collect();
+        let orders: Vec<_> = counterfoil_testkit::firming::orders_to_firm(&found).collect();
         if orders.is_empty() || orders.len() > FirmPlan::ORDERS_MAX {
             return;
         }
@@ -315,9 +315,9 @@ fn what_is_firmed_is_ordered_once() {
         let command = session.generator.command(firm);
         let now = session.generator.now;
         session.propose(now, vec![command]);
-        let record = session.bench.records.last().expect("it is answered");
+        let record = session.bench.records.last().expect("the command has a record");
         assert!(matches!(record.events.last().map(|event| &event.body), Some(EventBody::PlanFirmed(_))), "{record:?}");
-        let again = calculate(&session.bench.ledger).expect("what could be calculated can be again");
+        let again = calculate(&session.bench.ledger).expect("the calculation succeeded before");
         let left: Vec<_> = again.plan.orders().collect();
         assert!(left.is_empty(), "ordered twice: {left:?}");
         *firmed.borrow_mut() += 1;

@@ -1,4 +1,4 @@
-//! Bills of materials in the auditor's books: what orders require and yield by them.
+//! Audits bills of materials: the requirements and by-products of work orders.
 
 use std::collections::BTreeMap;
 
@@ -11,30 +11,30 @@ use super::Fold;
 use super::production::{Changes, Production, Yields};
 
 impl Production {
-    /// Whether `product` is somewhere below `from`, by any version.
+    /// Returns whether `product` is a direct or indirect component of `from`, in any version.
     pub(super) fn reaches(&self, from: AssetId, product: AssetId) -> bool {
         let of_item = self.boms.values().filter(|bom| bom.product == from);
         let mut below = of_item.flat_map(|bom| bom.lines.iter().map(|line| line.component));
         below.any(|component| component == product || self.reaches(component, product))
     }
 
-    /// The version in effect on a day: the last that has begun, or the first of all.
+    /// Returns the version in effect on a day: the latest that has started, or else the earliest.
     fn in_effect(&self, product: AssetId, day: Day) -> &DefineBom {
         let mut versions: Vec<&DefineBom> = self.boms.values().filter(|bom| bom.product == product).collect();
         versions.sort_by_key(|bom| bom.from);
         let begun = versions.iter().rev().find(|bom| bom.from <= day);
-        begun.unwrap_or_else(|| versions.first().expect("there is one"))
+        begun.unwrap_or_else(|| versions.first().expect("the product has a bill of materials"))
     }
 
-    /// How deep an item is, counted from the raw materials.
+    /// Returns the number of levels between an item and its raw materials.
     fn height(&self, item: AssetId) -> u32 {
         let of_item = self.boms.values().filter(|bom| bom.product == item);
         let below = of_item.flat_map(|bom| bom.lines.iter().map(|line| self.height(line.component) + 1));
         below.max().unwrap_or(0)
     }
 
-    /// What an order requires of each component, and what it yields besides, in order of their numbers. Phantoms
-    /// are put off until nothing else can need them; what they yield is the order's.
+    /// Returns an order's component requirements and by-products, sorted by asset id. A phantom is exploded only after
+    /// everything that can require it, and its by-products are added to the order's.
     pub(super) fn explode(&self, bom: &DefineBom, order: &WorkOrder) -> (Vec<(AssetId, u64)>, Yields) {
         let mut required: Vec<(AssetId, u64)> = Vec::new();
         let own = bom.by_products.iter().map(|by| ((by.asset, bom.output.0), by.quantity.0));
@@ -68,7 +68,7 @@ impl Production {
             if line.multiple.0 > 0 {
                 needed = needed.div_ceil(line.multiple.0.into()) * u128::from(line.multiple.0);
             }
-            let needed = u64::try_from(needed).expect("fits");
+            let needed = u64::try_from(needed).expect("the quantity fits in a u64");
             match required.iter_mut().find(|(component, _)| *component == line.component) {
                 Some((_, sum)) => *sum += needed,
                 None => required.push((line.component, needed)),
@@ -78,7 +78,8 @@ impl Production {
 }
 
 impl Fold {
-    /// An order that is for another quantity requires what a new one of that would, and gives back what it holds beyond.
+    /// Checks a quantity change: the order must require the same as a new order of that quantity, and release any
+    /// excess reservation.
     pub(super) fn replanned(&mut self, replanned: &WorkOrderReplanned) -> Changes {
         let WorkOrderReplanned { order, lines, yields } = replanned;
         let mut open = self.production.orders[&order.id].clone();
@@ -104,7 +105,7 @@ impl Fold {
                 let old = open.lines.iter().find(|old| old.component == line.component);
                 let (issued, cost, reserved) = old.map_or((0, 0, 0), |old| (old.issued.0, old.cost, old.reserved.0));
                 assert_eq!((line.issued.0, line.cost), (issued, cost));
-                assert!(line.reserved.0 <= reserved.min(line.outstanding()), "it holds no more than before");
+                assert!(line.reserved.0 <= reserved.min(line.outstanding()), "a reservation must not grow");
             }
             assert!(required.iter().all(|(component, _)| lines.iter().any(|line| line.component == *component)));
             for old in &open.lines {

@@ -1,4 +1,4 @@
-//! Lots in the auditor's books: every unit of a tracked asset that moves is told to be of one.
+//! Audits lots: every moved unit of a lot-tracked asset must be attributed to a lot.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use counterfoil_core::types::{AccountId, AssetId, WorkOrderId};
 use super::Fold;
 
 impl Fold {
-    /// Demands that an event's lots are told in the event behind it, and at no other time.
+    /// Asserts that an event's lots are reported in the next event and nowhere else.
     pub(super) fn expect_lots(&mut self, body: &EventBody, postings: &[Posting]) {
         let untold = std::mem::take(&mut self.production.untold);
         let moving = self.production.moving.take();
@@ -24,13 +24,13 @@ impl Fold {
         };
         match body {
             EventBody::LotsMoved(lots) => self.lots_moved(lots, &untold),
-            _ => assert!(untold.is_empty(), "the lots of {untold:?} are not told"),
+            _ => assert!(untold.is_empty(), "the lots of {untold:?} were not reported"),
         }
         let moved = postings.iter().filter(|posting| posting.amount.0 != 0);
         self.production.untold = moved.filter(|posting| self.is_tracked(posting.asset)).copied().collect();
     }
 
-    /// What comes back of a work order's materials is of lots that it was issued.
+    /// Checks that a work order returns materials only from lots that were issued to it.
     fn lots_of_order(&mut self, order: WorkOrderId, back: bool, lots: &LotsMoved) {
         let open = self.production.orders.get_mut(&order).expect("open");
         let works = self.production.plants[&open.order.plant].production;
@@ -38,16 +38,18 @@ impl Fold {
         for part in lots.moves.iter().filter(|part| (part.from, part.to) == (from, to)) {
             let own = open.lots.entry((part.asset, part.lot)).or_default();
             *own = match back {
-                true => own.checked_sub(part.quantity.0).expect("no more of a lot comes back than was issued"),
+                true => {
+                    own.checked_sub(part.quantity.0).expect("a return must not exceed the quantity issued from the lot")
+                }
                 false => *own + part.quantity.0,
             };
         }
         open.lots.retain(|_, quantity| *quantity > 0);
     }
 
-    /// Demands that no event's lots are untold.
+    /// Asserts that the lots of every event have been reported.
     pub(super) fn expect_all_told(&self) {
-        assert!(self.production.untold.is_empty(), "the lots of {:?} are not told", self.production.untold);
+        assert!(self.production.untold.is_empty(), "the lots of {:?} were not reported", self.production.untold);
     }
 
     fn lots_moved(&mut self, lots: &LotsMoved, postings: &[Posting]) {
@@ -55,20 +57,20 @@ impl Fold {
         let mut given: BTreeMap<(AccountId, AssetId), i64> = BTreeMap::new();
         let mut moves = lots.moves.iter();
         for posting in postings.iter().filter(|posting| posting.amount.0 > 0) {
-            // What a balance lacks is paid before it keeps a lot.
+            // A receipt covers a negative balance first. Only the remainder is stored as a lot.
             let mut lacking = (posting.amount.0 - posting.posted.0).max(0).unsigned_abs();
             let mut left = posting.amount.0.unsigned_abs();
             while left > 0 {
-                let part = moves.next().expect("every unit received is of a lot");
+                let part = moves.next().expect("every unit received must belong to a lot");
                 assert_eq!((part.to, part.asset), (posting.account, posting.asset), "{lots:?}");
                 assert!(part.quantity.0 > 0);
-                left = left.checked_sub(part.quantity.0).expect("no more is of lots than is received");
+                left = left.checked_sub(part.quantity.0).expect("the lots must not exceed the quantity received");
                 *given.entry((part.from, part.asset)).or_default() += part.quantity.0 as i64;
                 let kept = part.quantity.0 - part.quantity.0.min(lacking);
                 lacking -= part.quantity.0 - kept;
                 let held = self.production.lots.get_mut(&(part.from, part.asset, part.lot));
                 if let Some(held) = held {
-                    *held = held.checked_sub(part.quantity.0).expect("a lot gives no more than it is");
+                    *held = held.checked_sub(part.quantity.0).expect("a move must not exceed the lot's quantity");
                 }
                 self.production.lots.retain(|_, quantity| *quantity > 0);
                 if kept > 0 && !is_issuer(&part.to) {
@@ -81,10 +83,10 @@ impl Fold {
         for posting in postings.iter().filter(|posting| posting.amount.0 < 0) {
             *given.entry((posting.account, posting.asset)).or_default() += posting.amount.0;
         }
-        assert!(given.values().all(|sum| *sum == 0), "every unit given is of a lot: {lots:?}, {postings:?}");
+        assert!(given.values().all(|sum| *sum == 0), "every unit debited must belong to a lot: {lots:?}, {postings:?}");
     }
 
-    /// The lots of a balance add up to what it has above zero.
+    /// Asserts that the lots of each balance sum to its positive part.
     pub(super) fn check_lots(&self) {
         let mut sums: BTreeMap<(AccountId, AssetId), u64> = BTreeMap::new();
         for ((account, asset, _), quantity) in &self.production.lots {

@@ -1,4 +1,4 @@
-//! Details of items and stock policies in the auditor's books, and work orders that take other materials.
+//! Audits item details, stock policies, and changes to the materials of work orders.
 
 use std::collections::BTreeMap;
 
@@ -10,11 +10,11 @@ use counterfoil_core::types::{AccountId, AssetId, PlantId, Price, Sequence};
 use super::Fold;
 use super::production::Changes;
 
-/// What was said.
+/// The master data set by the events.
 #[derive(Debug, Clone, Default)]
 pub struct MasterData {
     pub details: BTreeMap<AssetId, ItemDetails>,
-    /// Standard costs in millionths, where they were said so since the item was defined.
+    /// Standard costs in millionths, for items whose cost was set at that precision since their last definition.
     pub fine_costs: BTreeMap<AssetId, u64>,
     pub policies: BTreeMap<PolicyKey, StockPolicy>,
     pub capacities: BTreeMap<WorkCentreKey, Capacity>,
@@ -53,18 +53,18 @@ impl Fold {
                 data.capacities.remove(&set.key);
                 data.capacities.extend(set.capacity.map(|capacity| (set.key, capacity)));
             }
-            other => unreachable!("{other:?} is no master data"),
+            other => unreachable!("{other:?} is not a master data event"),
         }
     }
 
-    /// What a material costs at standard.
+    /// Returns the standard cost of the moved material.
     pub(super) fn cost(&self, moved: &MaterialMoved) -> i128 {
         let whole = i128::from(self.production.items[&moved.component].standard_cost.0) * 1_000_000;
         let millionths = self.master_data.fine_costs.get(&moved.component).map_or(whole, |cost| (*cost).into());
         i128::from(moved.quantity.0) * millionths * 1_000_000 / 10_i128.pow(self.assets[&moved.component].scale.into())
     }
 
-    /// Whether goods that go from a plant to an account are a transfer that a policy asks for.
+    /// Returns whether a movement from a plant to an account is a transfer required by a stock policy.
     pub(super) fn is_transfer(&self, from: PlantId, to: AccountId, item: AssetId) -> bool {
         let has = |plant, location| self.production.plants[&plant].locations.contains(&location);
         self.master_data.policies.iter().any(|(key, policy)| {
@@ -74,7 +74,7 @@ impl Fold {
         })
     }
 
-    /// Nothing changes but what is required of the components that are named, and what is held beyond that.
+    /// Checks that only the requirements of the named components change, and that any excess reservation is released.
     pub(super) fn materials_changed(&mut self, changed: &MaterialsChanged) -> Changes {
         let MaterialsChanged { order, component, change, lines } = changed;
         let (by_bill, _) = self.production.explode(&self.production.boms[&(order.product, order.version)], order);

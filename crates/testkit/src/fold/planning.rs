@@ -1,4 +1,4 @@
-//! Plans and planned purchases in the auditor's books.
+//! Audits plans and planned purchases.
 
 use std::collections::BTreeMap;
 
@@ -11,40 +11,40 @@ use counterfoil_core::types::{
 
 use super::Fold;
 
-/// Plans and purchases in the auditor's books.
+/// The plans and purchases rebuilt from the journal.
 #[derive(Debug, Clone, Default)]
 pub struct Planning {
     /// Plans that are not closed, with their lines.
     pub plans: BTreeMap<PlanId, OpenPlan>,
-    /// Purchases of which something is to come.
+    /// Purchases with an outstanding quantity.
     pub purchases: BTreeMap<PurchaseId, Purchase>,
-    /// What was agreed with suppliers about those that are ordered.
+    /// The supplier terms of the purchases that have been ordered.
     pub terms: BTreeMap<PurchaseId, PurchaseTerms>,
-    /// The last event that changed what every plan is calculated from.
+    /// The last event that changed an input common to all plans.
     pub changed: Sequence,
-    /// Orders that no firming has told of yet.
+    /// Orders not yet reported by a `PlanFirmed` event.
     untold: Vec<Sequence>,
-    /// What the trade before brought of a purchase.
+    /// The purchase and quantity that the previous trade filled.
     bought: Option<(PurchaseId, u64)>,
-    /// What the record has taken out of plants so far.
+    /// The stock that the current record has removed from plants so far.
     taken: BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, u64>>,
 }
 
 /// A plan that is not closed.
 #[derive(Debug, Clone)]
 pub struct OpenPlan {
-    /// What it is.
+    /// The plan.
     pub plan: ProductionPlan,
-    /// Its demand.
+    /// Its demand lines.
     pub lines: BTreeMap<PlanLineId, DemandLine>,
-    /// How much of them was delivered.
+    /// The quantity delivered for each line.
     pub delivered: BTreeMap<PlanLineId, u64>,
-    /// Whose order it is, if it is one.
+    /// The customer, if the plan is a customer order.
     pub customer: Option<AccountId>,
 }
 
 impl Fold {
-    /// An event of plans or purchases. None changes a balance.
+    /// Applies a plan or purchase event. These events do not change balances.
     pub(super) fn planning_event(&mut self, sequence: Sequence, body: &EventBody) {
         match body {
             EventBody::PlanCreated(created) => {
@@ -58,7 +58,7 @@ impl Fold {
             EventBody::PlanLinesSet(set) => self.lines_set(sequence, set),
             EventBody::PlanFirmed(firmed) => self.firmed(sequence, firmed),
             EventBody::PlanClosed(closed) => {
-                let open = self.planning.plans.remove(&closed.plan.id).expect("it was open");
+                let open = self.planning.plans.remove(&closed.plan.id).expect("the plan is open");
                 assert_eq!(open.plan, closed.plan);
                 if open.plan.state == PlanState::Firmed {
                     self.planning.changed = sequence;
@@ -73,7 +73,7 @@ impl Fold {
                 self.planning.untold.push(sequence);
             }
             EventBody::PurchaseReceived(received) => {
-                let purchase = self.planning.purchases.get_mut(&received.purchase.id).expect("it was to come");
+                let purchase = self.planning.purchases.get_mut(&received.purchase.id).expect("the purchase is open");
                 purchase.received.0 += received.quantity.0;
                 assert!(received.quantity.0 > 0);
                 if let Some(bought) = self.planning.bought.take() {
@@ -86,18 +86,22 @@ impl Fold {
                 }
             }
             EventBody::PurchaseLinked(linked) => {
-                let purchase = self.planning.purchases.get_mut(&linked.purchase.id).expect("it was to come");
+                let purchase = self.planning.purchases.get_mut(&linked.purchase.id).expect("the purchase is open");
                 purchase.order = linked.purchase.order;
                 assert_eq!(*purchase, linked.purchase);
                 let same = (purchase.location, purchase.order);
                 if let Some(id) = purchase.order {
                     let of_location = |order: &&super::Order| (order.account, order.id) == (purchase.location, id);
-                    let order = self.orders.values().find(of_location).expect("it was accepted");
+                    let order = self.orders.values().find(of_location).expect("the order was accepted");
                     let base = self.markets[&order.market].0.base;
-                    assert_eq!((order.side, base), (Side::Buy, purchase.item), "it buys the purchase");
+                    assert_eq!(
+                        (order.side, base),
+                        (Side::Buy, purchase.item),
+                        "the order must buy the purchase's item"
+                    );
                 }
                 let of_order = self.planning.purchases.values().filter(|it| (it.location, it.order) == same);
-                assert!(same.1.is_none() || of_order.count() == 1, "one order buys one purchase");
+                assert!(same.1.is_none() || of_order.count() == 1, "an order is linked to at most one purchase");
             }
             EventBody::PurchaseClosed(closed) => {
                 let open = self.planning.purchases.remove(&closed.purchase.id);
@@ -118,7 +122,7 @@ impl Fold {
             EventBody::PurchaseOrdered(ordered) => {
                 let (purchase, terms) = (ordered.purchase, ordered.terms);
                 let planned = self.planning.purchases.insert(purchase.id, purchase);
-                assert!(self.planning.terms.insert(purchase.id, terms).is_none(), "it is ordered once");
+                assert!(self.planning.terms.insert(purchase.id, terms).is_none(), "a purchase is ordered only once");
                 match planned {
                     Some(planned) => assert_eq!((planned.item, planned.order), (purchase.item, None)),
                     None => assert_eq!((purchase.id.0, purchase.plan.0, purchase.received.0), (sequence.0, 0, 0)),
@@ -129,16 +133,16 @@ impl Fold {
             }
             EventBody::PurchaseConfirmed(confirmed) => {
                 let (purchase, terms) = (confirmed.purchase, confirmed.terms);
-                let before = self.planning.purchases.insert(purchase.id, purchase).expect("it was to come");
-                let agreed = self.planning.terms.insert(purchase.id, terms).expect("it was ordered");
+                let before = self.planning.purchases.insert(purchase.id, purchase).expect("the purchase is open");
+                let agreed = self.planning.terms.insert(purchase.id, terms).expect("the purchase was ordered");
                 assert_eq!(terms, PurchaseTerms { confirmed: true, ..agreed });
                 let (quantity, due, release) = (purchase.quantity, purchase.due, before.release.min(purchase.due));
                 assert_eq!(purchase, Purchase { quantity, due, release, ..before });
             }
             EventBody::PurchaseReturned(returned) => {
                 let (purchase, terms) = (returned.purchase, returned.terms);
-                let before = self.planning.purchases.insert(purchase.id, purchase).expect("it had come");
-                let agreed = self.planning.terms.insert(purchase.id, terms).expect("it was ordered");
+                let before = self.planning.purchases.insert(purchase.id, purchase).expect("the purchase exists");
+                let agreed = self.planning.terms.insert(purchase.id, terms).expect("the purchase was ordered");
                 assert_eq!(terms.returned.0, agreed.returned.0 + returned.quantity.0);
                 assert_eq!(purchase.received.0 + returned.quantity.0, before.received.0);
                 let kept = if returned.replace {
@@ -151,16 +155,16 @@ impl Fold {
             EventBody::DemandDelivered(delivered) => {
                 let expected = self.used_up();
                 let lines = delivered.lines.iter().map(|it| ((it.plan, it.line), it.quantity.0));
-                assert_eq!(lines.collect::<Vec<_>>(), expected, "what is due first is used up first");
+                assert_eq!(lines.collect::<Vec<_>>(), expected, "the earliest demand must be consumed first");
                 for it in &delivered.lines {
-                    let open = self.planning.plans.get_mut(&it.plan).expect("it is open");
+                    let open = self.planning.plans.get_mut(&it.plan).expect("the plan is open");
                     assert_eq!(open.lines[&it.line].product, it.product);
                     *open.delivered.entry(it.line).or_default() += it.quantity.0;
                     assert_eq!(open.delivered[&it.line], it.delivered.0);
                 }
                 self.planning.taken.clear();
             }
-            other => unreachable!("{other:?} is not of plans"),
+            other => unreachable!("{other:?} is not a planning event"),
         }
     }
 
@@ -174,9 +178,9 @@ impl Fold {
                 assert!(works, "{line:?} of {calendar:?}");
             }
         }
-        let open = self.planning.plans.get_mut(&set.plan).expect("it is open");
+        let open = self.planning.plans.get_mut(&set.plan).expect("the plan is open");
         for line in &set.remove {
-            open.lines.remove(line).expect("it was there");
+            open.lines.remove(line).expect("the line exists");
             open.delivered.remove(line);
         }
         for line in &set.set {
@@ -192,7 +196,7 @@ impl Fold {
         }
     }
 
-    /// Writes down what an event took out of a plant: out of its locations, and not into its own accounts.
+    /// Records the stock that an event moved from a plant's locations to accounts outside the plant.
     pub(super) fn note_taken(&mut self, postings: &[Posting]) {
         for plant in self.production.plants.values().filter(|_| self.level >= 2) {
             let own = [plant.production, plant.scrap, plant.adjustment];
@@ -214,12 +218,12 @@ impl Fold {
                         *receivers.entry(posting.account).or_default() += part;
                     }
                 }
-                assert_eq!(left, 0, "somebody got it");
+                assert_eq!(left, 0, "all removed stock must have a receiver");
             }
         }
     }
 
-    /// The demand that is used up by what was taken: what its receivers have ordered, then that of other firmed plans.
+    /// Returns the demand that the removed stock consumes: first the receivers' own orders, then other firmed plans.
     fn used_up(&self) -> Vec<((PlanId, PlanLineId), u64)> {
         let mut used = Vec::new();
         for (of, receivers) in &self.planning.taken {
@@ -232,7 +236,7 @@ impl Fold {
         used
     }
 
-    /// The earliest first; answers how much is beyond.
+    /// Consumes demand, earliest first. Returns the quantity left over.
     fn used_up_by(
         &self,
         (asset, plant): (AssetId, PlantId),
@@ -260,14 +264,14 @@ impl Fold {
         left
     }
 
-    /// Demands that no delivery of the record is untold.
+    /// Asserts that the record reported all its deliveries.
     pub(super) fn expect_all_deliveries_told(&mut self) {
         let untold = self.used_up();
-        assert!(untold.is_empty(), "{untold:?} were delivered, and that is not told");
+        assert!(untold.is_empty(), "the deliveries {untold:?} were not reported");
         self.planning.taken.clear();
     }
 
-    /// What nobody may order by any more is refused, so it is not here.
+    /// Checks a firming. An outdated calculation must have been rejected, so it must not appear here.
     fn firmed(&mut self, sequence: Sequence, firmed: &PlanFirmed) {
         let untold = std::mem::take(&mut self.planning.untold);
         assert_eq!(untold.len(), firmed.orders as usize, "{firmed:?}");
@@ -281,15 +285,15 @@ impl Fold {
             let made = made.map(|open| (open.order.quantity, open.order.plan));
             let bought = self.planning.purchases.get(&PurchaseId(order.0));
             let (quantity, plan) =
-                made.or(bought.map(|it| (it.quantity, Some(it.plan)))).expect("pegs are of orders that were made");
+                made.or(bought.map(|it| (it.quantity, Some(it.plan)))).expect("a peg refers to a new order");
             assert!(untold.contains(&order) && pegs <= quantity.0 && plan == Some(firmed.plan.id));
         }
         let changed = self.planning.changed;
-        let open = self.planning.plans.get_mut(&firmed.plan.id).expect("it is open");
+        let open = self.planning.plans.get_mut(&firmed.plan.id).expect("the plan is open");
         let newer = changed.max(open.plan.changed);
         let goes_on =
             open.plan.firming.is_some_and(|firming| firming.computed_at == firmed.computed_at && firming.last == newer);
-        assert!(goes_on || newer <= firmed.computed_at, "{firmed:?} is outdated since {newer}");
+        assert!(goes_on || newer <= firmed.computed_at, "{firmed:?} has been outdated since {newer}");
         let goes_on = Firming { computed_at: firmed.computed_at, last: sequence };
         open.plan.state = PlanState::Firmed;
         open.plan.firming = firmed.plan.firming.map(|_| goes_on);
@@ -297,7 +301,7 @@ impl Fold {
         self.planning.changed = sequence;
     }
 
-    /// A work order was made for a plan, which is told by the end of the record.
+    /// Notes a work order created for a plan. The record must report it before it ends.
     pub(super) fn ordered(&mut self, sequence: Sequence, plan: Option<PlanId>) {
         if let Some(plan) = plan {
             assert!(self.planning.plans.contains_key(&plan));
@@ -305,20 +309,20 @@ impl Fold {
         }
     }
 
-    /// A trade has to be told as a receipt when the buyer's order buys a purchase.
+    /// Notes that a trade must be reported as a receipt if the buy order is linked to a purchase.
     pub(super) fn bought(&mut self, buyer: AccountId, order: CommandId, asset: AssetId, quantity: u64) {
-        assert_eq!(self.planning.bought, None, "the trade before was a receipt and was not told as one");
+        assert_eq!(self.planning.bought, None, "the previous trade was not reported as a receipt");
         let buys = |it: &&Purchase| (it.location, it.order, it.item) == (buyer, Some(order), asset);
         self.planning.bought = self.planning.purchases.values().find(buys).map(|it| (it.id, quantity));
     }
 
-    /// Demands that no order was made for a plan, and nothing bought for one, without being told.
+    /// Asserts that all orders created for plans and all purchase receipts have been reported.
     pub(super) fn expect_all_orders_told(&self) {
-        assert_eq!(self.planning.bought, None, "a trade was a receipt and was not told as one");
-        assert!(self.planning.untold.is_empty(), "{:?} are not told", self.planning.untold);
+        assert_eq!(self.planning.bought, None, "a trade was not reported as a receipt");
+        assert!(self.planning.untold.is_empty(), "the orders {:?} were not reported", self.planning.untold);
     }
 
-    /// Something was defined that every plan is calculated from.
+    /// Notes a change to an input common to all plans.
     pub(super) fn rules_changed(&mut self, sequence: Sequence) {
         self.planning.changed = sequence;
     }

@@ -1,5 +1,4 @@
-//! Production and inventory in the auditor's books: what every work order, lot and movement of stock
-//! must be, by the records alone.
+//! Audits production and inventory: derives every work order, lot and stock movement from the records alone.
 
 use std::collections::BTreeMap;
 
@@ -16,61 +15,61 @@ use counterfoil_core::types::{
 
 use super::{Fold, Held, expect};
 
-/// Changes of balances: whose, of what, of `posted`, of `reserved`.
+/// Balance changes: account, asset, change of `posted`, change of `reserved`.
 pub(super) type Changes = Vec<(AccountId, AssetId, i64, i64)>;
 
-/// Production in the auditor's books.
+/// The production state rebuilt from the journal.
 #[derive(Debug, Clone, Default)]
 pub struct Production {
-    /// Plants, as they were defined last.
+    /// The latest definition of each plant.
     pub plants: BTreeMap<PlantId, DefinePlant>,
-    /// Their calendars, where one was set.
+    /// The calendars of the plants that have one.
     pub calendars: BTreeMap<PlantId, SetCalendar>,
-    /// Items, as they were defined last.
+    /// The latest definition of each item.
     pub items: BTreeMap<AssetId, DefineItem>,
-    /// Every version.
+    /// Every version of every bill of materials.
     pub boms: BTreeMap<(AssetId, BomVersion), DefineBom>,
-    /// Lots, of accounts that are no issuers.
+    /// The lots held by non-issuer accounts.
     pub lots: BTreeMap<(AccountId, AssetId, Code), u64>,
-    /// What is known of lots.
+    /// The terms of each lot.
     pub lot_terms: BTreeMap<(AssetId, Code), LotTerms>,
     /// Work orders that have not ended.
     pub orders: BTreeMap<WorkOrderId, OpenOrder>,
-    /// How many work orders have ended.
+    /// The number of work orders that have ended.
     pub ended: u64,
-    /// What the event before posted, where its lots have not been told.
+    /// The postings of the previous event whose lots have not been reported yet.
     pub(super) untold: Vec<Posting>,
-    /// The order whose materials the event before moved, and whether they came back.
+    /// The work order whose materials the previous event moved, and whether that was a return.
     pub(super) moving: Option<(WorkOrderId, bool)>,
 }
 
 /// A work order that has not ended.
 #[derive(Debug, Clone)]
 pub struct OpenOrder {
-    /// What it is.
+    /// The work order.
     pub order: WorkOrder,
-    /// What it requires.
+    /// Its material requirements.
     pub lines: Vec<Requirement>,
-    /// What it yields besides.
+    /// Its by-products.
     pub yields: Yields,
-    /// Good and spoilt units of each operation.
+    /// The good and scrapped units of each operation.
     pub operations: Vec<(u64, u64)>,
-    /// What it was issued of each lot and has not given back.
+    /// The quantity issued from each lot, net of returns.
     pub lots: BTreeMap<(AssetId, Code), u64>,
-    /// How much more it requires of components than its bill says.
+    /// The quantity required of each component in excess of the bill of materials.
     pub deviations: BTreeMap<AssetId, i64>,
 }
 
-/// By-products, each with how much of it so many units yield.
+/// By-products as (asset, quantity, per this many units of product).
 pub type Yields = Vec<(AssetId, u64, u64)>;
 
 impl Fold {
-    /// Whether an asset's lots are tracked.
+    /// Returns whether an asset is lot-tracked.
     pub(super) fn is_tracked(&self, asset: AssetId) -> bool {
         self.production.items.get(&asset).is_some_and(|item| item.lot_tracked)
     }
 
-    /// What work orders hold, per balance.
+    /// Adds the reservations of work orders to `holds`.
     pub(super) fn work_order_holds(&self, holds: &mut BTreeMap<(AccountId, AssetId), i64>) {
         for OpenOrder { order, lines, .. } in self.production.orders.values() {
             for line in lines {
@@ -101,8 +100,8 @@ impl Fold {
             }
             EventBody::LotExpired(expired) => {
                 let known = self.production.lot_terms.get_mut(&(expired.terms.asset, expired.terms.number));
-                let known = known.expect("it was said when it expires");
-                assert!(known.expires.is_some() && !known.expired, "it expires once: {known:?}");
+                let known = known.expect("the lot has an expiry date");
+                assert!(known.expires.is_some() && !known.expired, "a lot expires only once: {known:?}");
                 known.expired = true;
                 assert_eq!(*known, expired.terms);
                 Vec::new()
@@ -134,7 +133,7 @@ impl Fold {
             }
             EventBody::OperationReported(reported) => self.reported(reported),
             EventBody::WorkOrderCompleted(completed) => self.completed(completed),
-            other => unreachable!("{other:?} is not of production"),
+            other => unreachable!("{other:?} is not a production event"),
         };
         expect(postings, &changes);
     }
@@ -148,7 +147,7 @@ impl Fold {
                 }
                 assert!(new.locations.iter().all(|location| !self.accounts[location].issuer));
                 let mut others = production.plants.values().filter(|plant| plant.plant != new.plant);
-                assert!(others.clone().all(|plant| plant.name != new.name), "no two plants have one name");
+                assert!(others.clone().all(|plant| plant.name != new.name), "plant names must be unique");
                 assert!(!others.any(|plant| plant.locations.iter().any(|own| new.locations.contains(own))));
                 production.plants.insert(new.plant, new.clone());
             }
@@ -162,14 +161,14 @@ impl Fold {
                     assert_eq!((old.currency, old.lot_tracked), (new.currency, new.lot_tracked));
                 } else if new.lot_tracked {
                     let had = self.balances.iter().any(|((_, asset), held)| *asset == new.asset && held.posted != 0);
-                    assert!(!had, "lots are tracked from the first unit");
+                    assert!(!had, "lot tracking must start before any stock exists");
                 }
             }
             EventBody::BomDefined(new) => {
                 assert!(production.boms.insert((new.product, new.version), DefineBom::clone(new)).is_none());
-                assert!(!production.reaches(new.product, new.product), "{new:?} makes a cycle");
+                assert!(!production.reaches(new.product, new.product), "{new:?} creates a cycle");
             }
-            other => unreachable!("{other:?} defines nothing"),
+            other => unreachable!("{other:?} is not a definition"),
         }
     }
 
@@ -179,7 +178,7 @@ impl Fold {
             let mut plants = self.production.plants.values();
             plants
                 .find(|plant| plant.locations.contains(&account))
-                .unwrap_or_else(|| panic!("{account} is no location"))
+                .unwrap_or_else(|| panic!("{account} is not a location"))
         };
         match kind {
             StockMoveKind::Receipt => drop(plant_of(to)),
@@ -192,7 +191,7 @@ impl Fold {
                 assert_eq!(other, plant_of(location).adjustment);
                 let before = self.held(location, asset).posted;
                 let there = counted.filter(|_| lot.is_none()).map(|counted| counted.0 as i64);
-                assert!(there.is_none_or(|there| there == before), "a count sets what there is: {moved:?}");
+                assert!(there.is_none_or(|there| there == before), "the balance must equal the count: {moved:?}");
             }
         }
         assert!([from, to].contains(&location) && counted.is_some() == (kind == StockMoveKind::Count));
@@ -248,15 +247,15 @@ impl Fold {
         }
         let mut yields: Vec<_> = yields.iter().map(|it| (it.asset, it.quantity.0, it.per.0)).collect();
         yields.sort_unstable();
-        assert_eq!(yields, open.yields, "it yields what its bill and those of its phantoms do");
+        assert_eq!(yields, open.yields, "the by-products must match the bill and its phantoms");
         assert_eq!(lines.len(), open.lines.len());
-        // The order of the lines is the ledger's.
+        // Adopt the ledger's order of the lines.
         let place = |line: &Requirement| lines.iter().position(|new| new.component == line.component);
         open.lines.sort_by_key(place);
         let mut changes = Vec::new();
         for (old, new) in open.lines.iter_mut().zip(lines) {
-            let held = new.reserved.0.checked_sub(old.reserved.0).expect("a release takes nothing away");
-            assert!(held <= old.short(), "{new:?} holds more than is needed");
+            let held = new.reserved.0.checked_sub(old.reserved.0).expect("a release must not reduce a reservation");
+            assert!(held <= old.short(), "{new:?} reserves more than it needs");
             changes.push((order.location, old.component, 0, held as i64));
             old.reserved = new.reserved;
             assert_eq!(old, new);
@@ -298,22 +297,22 @@ impl Fold {
         changes
     }
 
-    /// Goods that are gone are held no more.
+    /// Reduces a reservation whose stock was written off.
     fn reservation_lost(&mut self, lost: &ReservationLost) -> Changes {
         let ReservationLost { order, line, lost } = lost;
         let open = self.production.orders.get_mut(&order.id).expect("open");
         let own = open.lines.iter_mut().find(|own| own.component == line.component).expect("required");
-        own.reserved.0 = own.reserved.0.checked_sub(lost.0).expect("it held them");
+        own.reserved.0 = own.reserved.0.checked_sub(lost.0).expect("the lost quantity was reserved");
         assert!(lost.0 > 0 && own == line);
         self.expect_order(*order);
         vec![(order.location, line.component, 0, -(lost.0 as i64))]
     }
 
-    /// The order, which must be one that can be worked on. It is in progress from now on.
+    /// Asserts that work on the order is allowed, marks the order as in progress and returns it.
     fn at_work(&mut self, id: WorkOrderId) -> &mut OpenOrder {
         let makes_more = self.level >= 2;
         let open = self.production.orders.get_mut(&id).expect("open");
-        assert!(!open.order.held, "nobody works on an order that is held up");
+        assert!(!open.order.held, "no work is allowed on an order on hold");
         let goes_on =
             makes_more && (open.order.state, open.order.over_issue) == (WorkOrderState::Completed, OverIssue::Warn);
         let at_work = matches!(open.order.state, WorkOrderState::Released | WorkOrderState::InProgress);
@@ -322,7 +321,7 @@ impl Fold {
         open
     }
 
-    /// Materials go from stock into production: what the order holds of them first.
+    /// Moves materials from stock into production, using the order's reservation first.
     fn consume(&mut self, id: WorkOrderId, materials: &[MaterialMoved], changes: &mut Changes) {
         let costs: Vec<i128> = materials.iter().map(|moved| self.cost(moved)).collect();
         let open = self.production.orders.get_mut(&id).expect("open");
@@ -350,8 +349,8 @@ impl Fold {
         let open = self.production.orders.get_mut(&order.id).expect("open");
         assert!(matches!(open.order.state, WorkOrderState::InProgress | WorkOrderState::Completed));
         let line = open.lines.iter_mut().find(|line| line.component == moved.component).expect("required");
-        let kept = line.issued.0.checked_sub(moved.quantity.0).expect("no more comes back than was issued");
-        // What stays costs its share, rounded down; what comes back the rest.
+        let kept = line.issued.0.checked_sub(moved.quantity.0).expect("a return must not exceed the issue");
+        // The remaining material keeps its share of the cost, rounded down. The returned material takes the rest.
         let (kept_of, issued) = (i128::from(kept), i128::from(line.issued.0));
         let cost = line.cost / issued * kept_of + line.cost % issued * kept_of / issued;
         assert_eq!((moved.cost, moved.over.0), (line.cost - cost, 0));
@@ -373,7 +372,7 @@ impl Fold {
         let reached = if place == 0 { most } else { open.operations[place - 1].0 };
         let done = &mut open.operations[place];
         (done.0, done.1) = (done.0 + good.0, done.1 + scrap.0);
-        assert!(done.0 + done.1 <= reached && good.0 + scrap.0 > 0, "operations are reported in order");
+        assert!(done.0 + done.1 <= reached && good.0 + scrap.0 > 0, "operations must be reported in order");
         let mut changes = Vec::new();
         for (asset, quantity) in open.yielded(scrap.0, by_products) {
             changes.push((production, asset, -(quantity as i64), 0));
@@ -395,7 +394,7 @@ impl Fold {
         let units = good.0 + scrap.0 + loss.0;
         assert!(units > 0);
         if let Some((through, _)) = open.operations.last() {
-            assert!(before + units <= *through, "no more is completed than came through the operations");
+            assert!(before + units <= *through, "completions must not exceed the output of the last operation");
         }
         let yielded = open.yielded(units, by_products);
         open.order.completed.0 += good.0;
@@ -423,7 +422,7 @@ impl Fold {
         let open = self.production.orders.get_mut(&order.id).expect("open");
         assert!(matches!(open.order.state, WorkOrderState::InProgress | WorkOrderState::Completed));
         let less = |all: &mut Quantity, part: &Quantity| {
-            all.0 = all.0.checked_sub(part.0).expect("no more is taken back than was done");
+            all.0 = all.0.checked_sub(part.0).expect("an undo must not exceed the completed quantity");
         };
         less(&mut open.order.completed, good);
         less(&mut open.order.scrapped, scrap);
@@ -444,7 +443,7 @@ impl Fold {
         changes
     }
 
-    /// A backflush has consumed the materials of all units done.
+    /// Asserts that a backflush consumed the materials of all finished units.
     fn check_backflush(&self, id: WorkOrderId) {
         let open = &self.production.orders[&id];
         let (done, quantity) = (open.order.done(), open.order.quantity.0);
@@ -453,7 +452,7 @@ impl Fold {
         assert!(!open.order.backflush || open.order.lost.0 == done || consumed);
     }
 
-    /// An order with nothing left to make gives back what it holds.
+    /// Releases the reservations of an order that has nothing left to make.
     fn finish(&mut self, order: WorkOrder, changes: &mut Changes) {
         let makes_more = self.level >= 2;
         let open = self.production.orders.get_mut(&order.id).expect("open");
@@ -467,16 +466,16 @@ impl Fold {
     }
 
     fn expect_order(&self, order: WorkOrder) {
-        assert_eq!(self.production.orders[&order.id].order, order, "an event says what the order is after it");
+        assert_eq!(self.production.orders[&order.id].order, order, "an event must carry the order's new state");
     }
 
-    /// The numbers of an account's lots of an asset.
+    /// Returns the numbers of an account's lots of an asset.
     pub fn lots_of(&self, account: AccountId, asset: AssetId) -> Vec<Code> {
         let lots = self.production.lots.keys().filter(|(owner, of, _)| (*owner, *of) == (account, asset));
         lots.map(|(_, _, number)| *number).collect()
     }
 
-    /// What an account has of an asset.
+    /// Returns an account's balance of an asset.
     pub fn held(&self, account: AccountId, asset: AssetId) -> Held {
         self.balances.get(&(account, asset)).copied().unwrap_or_default()
     }
@@ -490,8 +489,8 @@ impl OpenOrder {
         }
     }
 
-    /// What more units yield besides, which must be what is said: it comes with every unit, whatever becomes of
-    /// it, in whole units of all that was done.
+    /// Checks `by_products` against the yield of `units` more units. Good, scrapped and lost units all count, and the
+    /// cumulative yield is rounded down to whole units.
     fn yielded(&self, units: u64, by_products: &[ByProduct]) -> Vec<(AssetId, u64)> {
         let before = self.order.done();
         let mut expected: BTreeMap<AssetId, u64> = BTreeMap::new();
@@ -502,7 +501,7 @@ impl OpenOrder {
         expected.retain(|_, quantity| *quantity > 0);
         let yielded: Vec<_> = by_products.iter().map(|by| (by.asset, by.quantity.0)).collect();
         let each_once: BTreeMap<AssetId, u64> = yielded.iter().copied().collect();
-        assert_eq!(each_once, expected, "by-products come in whole units of all that was done");
+        assert_eq!(each_once, expected, "by-products must be the cumulative yield in whole units");
         assert_eq!(each_once.len(), yielded.len());
         yielded
     }

@@ -1,4 +1,4 @@
-//! Orders and trades, as the events tell them.
+//! Audits orders and trades.
 
 use counterfoil_core::command::{CreateMarket, OrderTerms, Pricing};
 use counterfoil_core::event::{EventBody, Posting, Trade};
@@ -36,7 +36,7 @@ impl Fold {
                 };
                 let market = &self.markets[&order.market];
                 let is_open = matches!(market.1, Phase::Continuous | Phase::Auction);
-                assert!(is_open, "no order enters a market that is not open");
+                assert!(is_open, "an order entered a market that is not open");
                 self.check_allowed(order.account, if order.side == Side::Buy { market.0.base } else { market.0.quote });
                 assert!(self.orders.insert(OrderId(sequence.0), order).is_none());
                 self.open.insert(OrderId(sequence.0));
@@ -58,9 +58,9 @@ impl Fold {
             EventBody::OrderDisplayed(it) => {
                 let order = self.orders.get_mut(&it.order).expect("known");
                 assert_eq!((order.account, order.market, order.open), (it.account, it.market, it.open.0));
-                let display = order.display.expect("it shows a part");
+                let display = order.display.expect("the order is an iceberg");
                 if it.queued {
-                    assert!(order.shown.is_none_or(|shown| shown == 0), "it shows a slice still");
+                    assert!(order.shown.is_none_or(|shown| shown == 0), "the previous slice is not exhausted");
                     (order.priority, order.shown) = (sequence, Some(display.min(order.open)));
                 }
                 assert_eq!(order.shown, Some(it.shown.0), "{it:?}");
@@ -71,8 +71,12 @@ impl Fold {
                 let order = self.orders.get_mut(&it.order).expect("known");
                 assert_eq!((order.account, order.market, order.side), (it.account, it.market, it.side));
                 let terms = std::mem::take(&mut order.terms);
-                assert_eq!((order.priority == Sequence(0), order.open), (terms.waits(), it.open.0), "it waited");
-                // The last trade may have been another one, on the other side of the stop price.
+                assert_eq!(
+                    (order.priority == Sequence(0), order.open),
+                    (terms.waits(), it.open.0),
+                    "the order must have been waiting"
+                );
+                // The last trade may be a later one, on the other side of the stop price.
                 assert!(terms.stop.is_some() && terms.trail.is_none() && last > Price(0));
                 (order.priority, order.shown) = (sequence, None);
                 order.pricing = terms.stop_leg.unwrap_or(order.pricing);
@@ -92,8 +96,8 @@ impl Fold {
                 };
                 let waits = order.priority == Sequence(0);
                 let kept = waits || (order.pricing == pricing && replaced.open.0 <= order.open);
-                assert_eq!(replaced.priority_kept, kept, "priority is kept for a lower quantity alone");
-                // The new total counts what is filled, and no longer what self-trade prevention took.
+                assert_eq!(replaced.priority_kept, kept, "only a quantity reduction keeps priority");
+                // The new total includes the filled quantity, but not the quantity removed by self-trade prevention.
                 order.reduced = 0;
                 order.quantity = replaced.quantity.0;
                 order.pricing = pricing;
@@ -104,7 +108,7 @@ impl Fold {
                 }
                 self.hold_only(replaced.order, postings);
                 if replaced.open.0 == 0 {
-                    assert!(self.level >= 2, "an order that is replaced down to its fills was cancelled once");
+                    assert!(self.level >= 2, "at level 1, a replace down to the filled quantity is a cancel");
                     self.close(replaced.order);
                 }
             }
@@ -136,12 +140,12 @@ impl Fold {
                 self.hold_only(cancelled.order, postings);
                 self.close(cancelled.order);
             }
-            other => unreachable!("{other:?} is not of trading"),
+            other => unreachable!("{other:?} is not a trading event"),
         }
         self.check_orders_add_up(body);
     }
 
-    /// The event changes nothing but what one order holds.
+    /// Checks that the postings change only the reservation of one order.
     fn hold_only(&mut self, id: OrderId, postings: &[Posting]) {
         let order = self.orders.get_mut(&id).expect("known");
         let market = &self.markets[&order.market].0;
@@ -154,7 +158,7 @@ impl Fold {
     fn trade(&mut self, trade: &Trade, postings: &[Posting]) {
         let (market, phase, last) = self.markets.get_mut(&trade.market).expect("known");
         let in_auction = self.auctions.contains(&trade.market);
-        assert!(*phase == Phase::Continuous || in_auction, "nothing matches in a market that is not open");
+        assert!(*phase == Phase::Continuous || in_auction, "a trade occurred in a market that is not open");
         *last = Some(trade.price);
         let market = market.clone();
         self.orders
@@ -165,7 +169,7 @@ impl Fold {
         let exact = i128::from(trade.price.0) * i128::from(trade.quantity.0);
         let [buyer, seller] =
             if trade.taker_side == Side::Buy { [trade.taker, trade.maker] } else { [trade.maker, trade.taker] };
-        // Buyers pay the sum of their fills rounded up, sellers get theirs rounded down.
+        // A buyer pays the sum of the order's fills rounded up, and a seller receives it rounded down.
         let [bought, sold] = [buyer, seller].map(|id| self.orders[&id].exact);
         let up = |exact: i128| (exact + unit - 1) / unit;
         let paid = (up(bought + exact) - up(bought)) as i64;
@@ -185,7 +189,7 @@ impl Fold {
             ),
             (trade.taker, trade.taker_account, trade.taker_side, trade.taker_fee, market.taker_fee, trade.taker_open),
         ];
-        assert_ne!(trade.maker_account, trade.taker_account, "nobody trades with himself");
+        assert_ne!(trade.maker_account, trade.taker_account, "self-trade");
         assert_eq!(trade.notional.0, paid);
         assert!(trade.quantity.0 > 0);
         for (id, account, side, fee, FeeRate(rate), open) in ends {
@@ -196,19 +200,21 @@ impl Fold {
                 (Pricing::Limit(limit) | Pricing::MarketToPrice(limit), Side::Sell) => assert!(trade.price >= limit),
                 (Pricing::MarketForBudget(_), side) => assert_eq!(side, Side::Buy),
             }
-            order.open = order.open.checked_sub(trade.quantity.0).expect("no more than is open");
+            order.open = order.open.checked_sub(trade.quantity.0).expect("a fill must not exceed the open quantity");
             order.filled += trade.quantity.0;
-            order.shown = order.shown.map(|shown| shown.checked_sub(trade.quantity.0).expect("no more than it shows"));
+            order.shown =
+                order.shown.map(|shown| shown.checked_sub(trade.quantity.0).expect("a fill must not exceed the slice"));
             assert_eq!(Quantity(order.open), open);
-            // Fees round up, over all fills of the order together: never a unit more for many fills. A
-            // rebate is limited to what the taker pays in the same trade; the rest of it stays due.
+            // Fees are rounded up on the order's cumulative fills, so splitting into many fills never costs more. A
+            // rebate is capped at the taker's fee in the same trade, and the remainder stays due.
             order.exact += exact;
             order.fee_exact += i128::from(paid) * i128::from(rate);
             let mut least = if id == trade.taker { 0 } else { -trade.taker_fee.0.max(0) };
             let mut most = i64::MAX;
             if side == Side::Sell {
                 order.fee_exact += i128::from(paid - earned) * i128::from(FeeRate::UNIT);
-                // A unit that was kept back comes from the fee account, if it has one; a sell costs no money.
+                // The fee account refunds a unit withheld by rounding, if it can. A sell's fee never exceeds its
+                // proceeds.
                 (least, most) = (least - kept_back, paid);
             }
             let rounded = (order.fee_exact + i128::from(FeeRate::UNIT) - 1).div_euclid(i128::from(FeeRate::UNIT));
@@ -222,7 +228,7 @@ impl Fold {
             };
             let released: i64 =
                 postings.iter().filter(|p| p.account == account && p.asset == asset).map(|p| p.hold.0).sum();
-            assert!(side == Side::Buy || released == hold, "a sell holds what it has open");
+            assert!(side == Side::Buy || released == hold, "a sell must reserve exactly its open quantity");
             order.held += released;
             let base = if side == Side::Buy { trade.quantity.0 as i64 } else { -(trade.quantity.0 as i64) };
             let quote = if side == Side::Buy { -paid - fee.0 } else { paid - fee.0 };
@@ -232,7 +238,7 @@ impl Fold {
         let fees = trade.maker_fee.0 + trade.taker_fee.0;
         let collected = self.collected.entry(trade.market).or_default();
         *collected += i128::from(fees);
-        assert!(*collected >= 0, "the fee account of market {} gave more than it got", trade.market);
+        assert!(*collected >= 0, "the fee account of market {} paid out more than it collected", trade.market);
         expected.push((market.fee_account, market.quote, fees, 0));
         expect(postings, &expected);
         for id in [trade.maker, trade.taker] {
@@ -248,19 +254,19 @@ impl Fold {
         10_i128.pow(self.assets[&market.base].scale.into())
     }
 
-    /// Whether price × quantity can be a fraction of a quote unit.
+    /// Returns whether price × quantity can be a fraction of a quote unit.
     fn rounds(&self, market: &CreateMarket) -> bool {
         i128::from(market.tick.0) * i128::from(market.lot.0) % self.base_unit(market) != 0
     }
 
-    /// An order's fees as the ledger stores them: behind them is the fraction in the sum of its fills.
+    /// Returns an order's accrued fees as the ledger stores them, with the fractional notional in the low digits.
     pub fn fee_accrued(&self, order: &Order) -> i128 {
         let market = &self.markets[&order.market].0;
         let unit = self.base_unit(market);
         if self.rounds(market) { order.fee_exact * unit + order.exact % unit } else { order.fee_exact }
     }
 
-    /// Whether an account could give a unit before these postings. Of what is tracked by lots it never does.
+    /// Returns whether an account could spend one unit before these postings. Always false for a lot-tracked asset.
     fn could_spend_one(&self, account: AccountId, asset: AssetId, postings: &[Posting]) -> bool {
         let terms = &self.accounts[&account];
         let credit = terms.terms.get(&asset).map_or(0, |terms| terms.0);
@@ -271,7 +277,7 @@ impl Fold {
     }
 
     fn close(&mut self, id: OrderId) {
-        assert_eq!(self.orders[&id].held, 0, "order {id} gave back all it held");
+        assert_eq!(self.orders[&id].held, 0, "order {id} must release its whole reservation");
         assert!(self.open.remove(&id), "order {id} ended twice");
     }
 

@@ -1,4 +1,4 @@
-//! What is said of items, places and work centres, and the commands that go by it.
+//! Generates master data for items, locations and work centres, and commands that depend on it.
 
 use counterfoil_core::command::{
     Body, Capacity, ChangeMaterials, DayCapacity, DescribeItem, Disassemble, Material, MaterialChange, PolicyKey,
@@ -12,7 +12,7 @@ use crate::fold::Fold;
 use crate::swarm::{AAPL, BANK, BTC, RESTRICTED};
 use counterfoil_rng::Rng;
 
-/// Each material has a substitute from the beginning.
+/// Returns the setup commands that give each material a substitute.
 pub fn substitutes() -> [Body; 2] {
     [(AAPL, BTC), (BTC, DUST)].map(|(asset, item)| {
         let substitutes = Some(vec![Substitute { item, quantity: Quantity(3), per: Quantity(2) }]);
@@ -64,7 +64,7 @@ impl Generator {
     }
 
     fn policy(&self, rng: &mut Rng, fold: &Fold) -> Body {
-        // The other plant, where there is one, has the restricted account.
+        // The second plant, if it exists, has the restricted account.
         let has_other = fold.production.plants.len() > 1;
         let plant = if rng.chance(if has_other { 50 } else { self.swarm.typos }) { PlantId(2) } else { PLANT };
         let key =

@@ -1,4 +1,4 @@
-//! Commands of plans and planned purchases.
+//! Generates commands for plans and planned purchases.
 
 use counterfoil_core::command::{
     Body, BuyPurchase, ClosePlan, ClosePurchase, ConfirmPurchase, CreatePlan, DemandLine, DemandPeg, FirmPlan,
@@ -17,19 +17,19 @@ use crate::swarm::BANK;
 use counterfoil_rng::Rng;
 
 impl Generator {
-    /// Plans are made, given demand, firmed and closed; what is bought for them comes.
+    /// Returns a command that creates, fills, firms or closes a plan, or that acts on one of its purchases.
     pub(super) fn planning(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let (planning, taken) = (&fold.planning, taken_orders(fold));
         match rng.below(20) {
             _ if planning.plans.is_empty() && rng.chance(80) => self.create_plan(rng),
-            // Few sequences come as far as these two, and then they are to be refused.
+            // Few sequences reach these two states, so favour the commands that must be rejected in them.
             _ if bought_purchase(fold).is_some() && rng.chance(20) => self.buy_purchase(rng, fold),
             _ if !taken.is_empty() && rng.chance(20) => {
                 let (purchase, order) = *rng.pick(&taken);
                 Body::LinkPurchase(LinkPurchase { purchase, order })
             }
             _ if !planning.purchases.is_empty() && rng.chance(3) => {
-                // More than came, be it ordered or only planned.
+                // Return more than was received, whether the purchase is ordered or only planned.
                 let purchase = self.purchase(rng, fold);
                 let quantity = Quantity(planning.purchases.get(&purchase).map_or(0, |it| it.received.0) + 1);
                 let reason = Code::new("BENT").expect("a code");
@@ -92,14 +92,14 @@ impl Generator {
             _ => Vec::new(),
         };
         if !rng.chance(10) {
-            // Each line once.
+            // Remove duplicate lines.
             let mut seen = remove.clone();
             set.retain(|new| !seen.contains(&new.line) && (seen.push(new.line), true).1);
         }
         Body::SetPlanLines(SetPlanLines { plan, set, remove })
     }
 
-    /// What a calculation could have found, mostly of the newest state.
+    /// Firms a plausible calculation result, usually one based on the latest state.
     fn firm(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let plan = self.plan(rng, fold);
         let open = fold.planning.plans.get(&plan);
@@ -135,7 +135,7 @@ impl Generator {
         OrderToFirm { item, version: is_made.then_some(BomVersion(1)), quantity, release, due, pegs }
     }
 
-    /// Mostly with an open order that can bring it.
+    /// Links a purchase, usually to an open order that can fill it.
     fn link_purchase(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let mut pairs: Vec<(PurchaseId, CommandId)> = Vec::new();
         for purchase in fold.planning.purchases.values() {
@@ -159,7 +159,7 @@ impl Generator {
         Body::LinkPurchase(LinkPurchase { purchase, order })
     }
 
-    /// An order for a purchase, mostly one that buys it.
+    /// Places an order for a purchase, usually a matching one.
     fn buy_purchase(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let bought = bought_purchase(fold).or_else(|| traded_purchase(fold)).filter(|_| rng.chance(80));
         let purchase = bought.unwrap_or_else(|| self.purchase(rng, fold));
@@ -172,7 +172,7 @@ impl Generator {
         Body::BuyPurchase(BuyPurchase { purchase, order })
     }
 
-    /// Goods are ordered, confirmed, and sent back.
+    /// Returns a command that orders, confirms or returns goods.
     fn supply(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let planning = &fold.planning;
         let came = |id: &&PurchaseId| planning.purchases[*id].received.0 > 0;
@@ -215,7 +215,7 @@ impl Generator {
     }
 }
 
-/// A purchase that an open order buys already.
+/// Returns a purchase that is already linked to an open order.
 fn bought_purchase(fold: &Fold) -> Option<PurchaseId> {
     let buys = |location, id| {
         let mut open = fold.open.iter().map(|open| &fold.orders[open]);
@@ -225,14 +225,14 @@ fn bought_purchase(fold: &Fold) -> Option<PurchaseId> {
     purchases.find(|planned| planned.order.is_some_and(|id| buys(planned.location, id))).map(|planned| planned.id)
 }
 
-/// A purchase that could be bought on a market.
+/// Returns a purchase that could be bought on a market.
 fn traded_purchase(fold: &Fold) -> Option<PurchaseId> {
     let is_traded = |item| fold.markets.values().any(|(market, ..)| market.base == item);
     let mut planned = fold.planning.purchases.values().filter(|it| !fold.planning.terms.contains_key(&it.id));
     planned.find(|it| is_traded(it.item)).map(|it| it.id)
 }
 
-/// Purchases with an order that buys another one of the same location.
+/// Returns pairs of a purchase and an order that is linked to another purchase at the same location.
 fn taken_orders(fold: &Fold) -> Vec<(PurchaseId, Option<CommandId>)> {
     let all = || fold.planning.purchases.values();
     let pairs = all().filter(|linked| linked.order.is_some()).flat_map(|linked| {

@@ -1,5 +1,5 @@
-//! Commands of production that collide with trading: a plant whose locations are traders, and whose
-//! materials are what they trade.
+//! Generates production commands that conflict with trading: the plant's locations are the traders' accounts, and its
+//! materials are the traded assets.
 
 use counterfoil_core::command::{
     AdjustStock, Body, BomLine, ByProduct, CompleteWorkOrder, CountStock, CreateAccount, CreateAsset, CreateWorkOrder,
@@ -17,24 +17,24 @@ use crate::fold::{Fold, OpenOrder};
 use crate::swarm::{AAPL, BANK, BTC, FIRST_TRADER, RESTRICTED, Swarm, USD};
 use counterfoil_rng::Rng;
 
-/// A product of two levels, which is also sold.
+/// A product with a two-level bill of materials, which is also sold.
 pub const KIT: AssetId = AssetId(20);
 /// A product, and a component of the kit.
 pub const GADGET: AssetId = AssetId(21);
 /// A by-product.
 pub const DUST: AssetId = AssetId(22);
-/// What is consumed goes there.
+/// The production account, which receives consumed materials.
 pub const WORKS: AccountId = AccountId(30);
-/// What is thrown away goes there.
+/// The scrap account.
 pub const DUMP: AccountId = AccountId(31);
-/// The states in which work is done on an order.
+/// The states in which a work order accepts work.
 pub(super) const AT_WORK: [WorkOrderState; 2] = [WorkOrderState::Released, WorkOrderState::InProgress];
-/// The one plant.
+/// The main plant.
 pub const PLANT: PlantId = PlantId(1);
 
 impl Swarm {
-    /// The commands that set up production: assets, items, accounts, bills of materials. Before anybody
-    /// has any of what is tracked.
+    /// Returns the commands that create the assets, items and accounts for production. They must run before any account
+    /// holds a lot-tracked asset.
     pub fn production_items(&self, rng: &mut Rng) -> Vec<Body> {
         let asset = |asset, code, kind| {
             Body::CreateAsset(CreateAsset { asset, code: Code::new(code).expect("a code"), scale: 1, kind })
@@ -57,7 +57,8 @@ impl Swarm {
         bodies
     }
 
-    /// The commands that need the traders: they are the plant's locations.
+    /// Returns the setup commands that must run after the traders' accounts exist, because those are the plant's
+    /// locations.
     pub fn production_plant(&self, rng: &mut Rng) -> Vec<Body> {
         let line = |component, quantity, attrition| BomLine {
             component,
@@ -84,7 +85,7 @@ impl Swarm {
         let setup = BomLine { setup: Quantity(2), multiple: Quantity(5), ..line(BTC, 3, 0) };
         let optional = BomLine { optional: true, ..line(DUST, 1, 0) };
         let (inner, again) = (line(GADGET, rng.between(1, 2), 0), line(GADGET, 1, 0));
-        // Sometimes there is none, and sometimes it is one of the materials.
+        // Sometimes there is no by-product, and sometimes it is one of the materials.
         let by_product = ByProduct { asset: *rng.pick(&[DUST, BTC]), quantity: Quantity(3) };
         let by_products = vec![by_product; usize::from(rng.chance(60))];
         let order = |product, quantity, backflush| {
@@ -197,7 +198,7 @@ impl Generator {
         }
     }
 
-    /// Asks for a blocked lot that is in stock, or blocks one: by chance alone few sequences do both.
+    /// Requests a blocked lot that is in stock, or blocks one. Few sequences would do both by chance.
     fn blocked_lot(&self, rng: &mut Rng, fold: &Fold) -> Option<Body> {
         let production = &fold.production;
         let stocked = || production.lots.keys().filter(|(account, ..)| account.0 == FIRST_TRADER);
@@ -210,7 +211,7 @@ impl Generator {
         Some(Body::SetLot(SetLot { asset, lot, change: LotChange::Quarantine(Code::new("CRACKS")?) }))
     }
 
-    /// Mostly of a lot that is there.
+    /// Changes the terms of a lot, usually an existing one.
     fn set_lot(&self, rng: &mut Rng, asset: AssetId, lot: Option<Code>) -> Body {
         let reason = Code::new("CRACKS").expect("a code");
         let today = (self.now.0 / super::DAY) as i32;
@@ -242,7 +243,7 @@ impl Generator {
         })
     }
 
-    /// A work order to name, mostly one that has not ended, and is in one of these states.
+    /// Picks a work order to refer to, usually an open one in one of these states.
     pub(super) fn work_order<'a>(
         &self,
         rng: &mut Rng,
@@ -266,7 +267,7 @@ impl Generator {
         Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: rng.chance(50) })
     }
 
-    /// For another quantity, not far from what it is for or has made.
+    /// Changes a work order's quantity to a value near its ordered or completed quantity.
     fn replan(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let (work_order, open) = self.work_order(rng, fold, WorkOrderState::ALL);
         let before = open.map_or(3, |open| open.order.quantity.0);
@@ -276,7 +277,7 @@ impl Generator {
         Body::ReplanWorkOrder(ReplanWorkOrder { work_order, quantity, start, due })
     }
 
-    /// Some of what was done, seldom more.
+    /// Undoes part of the completed quantity, or occasionally more than was completed.
     fn undo(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let (work_order, open) = self.work_order(rng, fold, &[WorkOrderState::InProgress, WorkOrderState::Completed]);
         let part = |rng: &mut Rng, done: u64| {
@@ -352,13 +353,13 @@ impl Generator {
     }
 
     pub(super) fn complete(&self, rng: &mut Rng, fold: &Fold) -> Body {
-        // Some make more than they are for, also behind their completion.
+        // Sometimes overproduce, even after the order is completed.
         let goes_on = [AT_WORK[0], AT_WORK[1], WorkOrderState::Completed];
         let states: &[WorkOrderState] = if rng.chance(10) { &goes_on } else { &AT_WORK };
         let (work_order, open) = self.work_order(rng, fold, states);
         let mut left = open.map_or(1, |open| open.order.left());
         if let Some(open) = open.filter(|open| !open.operations.is_empty()) {
-            // What came through the operations.
+            // Limit the quantity to the output of the last operation.
             left = open.operations.last().map_or(left, |(good, _)| *good).min(left);
         }
         let more = if rng.chance(10) { rng.below(4) } else { 0 };
@@ -368,7 +369,7 @@ impl Generator {
         Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot })
     }
 
-    /// Something defined anew, or what cannot be.
+    /// Returns a redefinition or an invalid definition.
     pub(super) fn define(&self, rng: &mut Rng) -> Body {
         match rng.below(8) {
             0 => self.swarm.plant(FIRST_TRADER + rng.below(2)),
@@ -388,7 +389,7 @@ impl Generator {
             }),
             3..6 => {
                 let asset = if rng.chance(70) { self.stocked_asset(rng) } else { USD };
-                // Money is counted in shares, so that it is no component of what is counted in money.
+                // Value money in shares, so that it cannot be a component of an item valued in money.
                 let currency = if (asset == USD) != rng.chance(10) { AAPL } else { USD };
                 let standard_cost = Price(rng.below(20));
                 let lot_tracked = rng.chance(50);

@@ -1,4 +1,4 @@
-//! Who may do what, in a transcript. README.md beside this file shows the notation.
+//! Parses and prints access control in transcripts. crates/core/tests/golden/README.md describes the notation.
 
 use counterfoil_core::command::{AddAuditEntry, AddToken, Body, RemoveToken, SetAccess, SetRole, SuspendPrincipal};
 use counterfoil_core::event::{EventBody, Right};
@@ -8,7 +8,7 @@ use crate::golden::names::Names;
 use crate::golden::parse::{Parser, Result};
 use crate::golden::print::word;
 
-/// `@ann transfer …` is a command that ann gives.
+/// Splits off the caller: `@ann transfer …` is a command sent by ann.
 pub fn caller<'a>(line: &'a str, names: &Names) -> (PrincipalId, &'a str) {
     match line.strip_prefix('@').and_then(|line| line.split_once(' ')) {
         Some((name, rest)) => (names.principal(name), rest),
@@ -17,7 +17,7 @@ pub fn caller<'a>(line: &'a str, names: &Names) -> (PrincipalId, &'a str) {
 }
 
 impl Parser<'_, '_> {
-    /// A command of access; `None` when the verb is none.
+    /// Parses an access control command. Returns `None` for any other verb.
     pub fn access(&mut self, verb: &str) -> Option<Result<Body>> {
         Some(match verb {
             "grant" => self.role(true),
@@ -35,10 +35,10 @@ impl Parser<'_, '_> {
         })
     }
 
-    /// `audit ann ListPrincipals`: a node tells that ann asked for it in vain.
+    /// `audit ann ListPrincipals`: a node reports that it denied this request from ann.
     fn audit_entry(&mut self) -> Result<Body> {
         let principal = Text::cut(self.next("a principal")?);
-        let what = Text::cut(self.next("what was asked for")?);
+        let what = Text::cut(self.next("a request name")?);
         let (act, why, address) = (AuditAct::Refused, Text::default(), Text::cut("10.0.0.7"));
         Ok(Body::AddAuditEntry(Box::new(AddAuditEntry { act, principal, address, what, why, count: 1, node: 1 })))
     }
@@ -57,7 +57,7 @@ impl Parser<'_, '_> {
             "administrator" => Role::Administrator,
             other => return Err(format!("{other:?} is not a role")),
         };
-        let over = match self.next("what it is over")? {
+        let over = match self.next("a scope")? {
             "everything" => Over::Everything,
             "account" => Over::Account(self.known_account()?),
             "market" => Over::Market(self.known_market()?.id),
@@ -85,7 +85,7 @@ fn over(over: Over, names: &Names) -> String {
     }
 }
 
-/// An event of access; `None` when it is none.
+/// Formats an access control event. Returns `None` for any other event.
 pub fn event(body: &EventBody, names: &Names) -> Option<String> {
     let name = |id| names.principal_name(id);
     Some(match body {

@@ -1,6 +1,6 @@
-//! Runs the transcripts of crates/core/tests/golden: each is a story of commands and the events they must cause.
+//! Runs the golden transcripts in crates/core/tests/golden. Each lists commands and the events that they must produce.
 //!
-//! `UPDATE_GOLDEN=1` rewrites the files with what the ledger says now. Read every changed line.
+//! `UPDATE_GOLDEN=1` rewrites the files with the ledger's current output. Review every changed line.
 
 mod access;
 mod names;
@@ -36,7 +36,7 @@ struct Transcript {
     now: Timestamp,
     chain: Vec<Command>,
     last: Vec<Command>,
-    /// Who gives the commands of this line.
+    /// The principal that sends the commands of the current line.
     by: PrincipalId,
     out: String,
 }
@@ -58,7 +58,7 @@ impl Transcript {
         }
     }
 
-    /// Carries out one line and writes it with its answer. Lines that are answers are left out.
+    /// Executes one line, and writes it followed by its output. Skips the lines of expected output.
     fn line(&mut self, line: &str) -> Result<(), String> {
         if line.starts_with("  ") {
             return Ok(());
@@ -69,17 +69,17 @@ impl Transcript {
             Some((">", rest)) => self.command(rest),
             Some(("?", rest)) => self.question(rest),
             _ if line.is_empty() || line.starts_with('#') => Ok(()),
-            _ => Err("a line starts with '#', '.', '>' or '?'".to_owned()),
+            _ => Err("a line must start with '#', '.', '>' or '?'".to_owned()),
         }
     }
 
-    /// A command of the scene: it must succeed, and its events are not shown.
+    /// Executes a setup command. It must succeed, and its events are not printed.
     fn given(&mut self, line: &str) -> Result<(), String> {
         let shown = self.out.len();
         self.command(line)?;
         let refused = matches!(self.bench.records.last(), Some(record) if matches!(record.events[0].body, EventBody::Rejected(_)));
         if refused {
-            return Err(format!("refused: {}", &self.out[shown..]));
+            return Err(format!("setup command rejected: {}", &self.out[shown..]));
         }
         self.out.truncate(shown);
         Ok(())
@@ -127,7 +127,7 @@ impl Transcript {
         if answered == first && outcomes.is_empty() {
             let _ = writeln!(self.out, "  nothing is due");
         }
-        assert_eq!(answered, self.bench.records.len(), "every record answers a command");
+        assert_eq!(answered, self.bench.records.len(), "every record must belong to a command or a deadline");
         self.check(&outcomes, first);
         Ok(())
     }
@@ -147,7 +147,7 @@ impl Transcript {
                     self.names.add_ordered(purchase.plan, purchase.id.0, purchase.item);
                 }
                 EventBody::CustomerOrderPlaced(placed) => {
-                    let command = command.expect("a customer's order is placed by a command");
+                    let command = command.expect("a customer order is placed by a command");
                     self.names.add_plan(command.id, placed.plan.id);
                 }
                 EventBody::PurchaseOrdered(ordered) => {
@@ -165,14 +165,14 @@ impl Transcript {
         print::record(&record, &self.names, &mut self.orders, &mut self.out);
     }
 
-    /// What holds after every line, whatever the transcript says.
+    /// Checks the invariants that must hold after every line, regardless of the expected output.
     fn check(&self, outcomes: &[Outcome], first: usize) {
         self.fold.check_books();
         let rejected = |place: usize| matches!(self.bench.records[place].events[0].body, EventBody::Rejected(_));
         let nothing_done = (first..self.bench.records.len()).all(rejected);
         if nothing_done && !outcomes.is_empty() {
             let header = |key: &RecordKey| key.table == counterfoil_core::Table::Header;
-            assert!(self.bench.changed().iter().all(header), "a refused command changes nothing but its own record");
+            assert!(self.bench.changed().iter().all(header), "a rejected command must change only the header");
         }
     }
 
@@ -182,7 +182,7 @@ impl Transcript {
             Some(("last", symbol)) => print::last(&self.bench, symbol, &self.names, &mut self.out),
             Some(("balance", account)) => print::balances(&self.bench, account, &self.names, &mut self.out),
             Some((what, name)) => return self.question_of_production(what, name),
-            None => return Err(format!("what of it: {line}")),
+            None => return Err(format!("the query needs an argument: {line}")),
         }
         Ok(())
     }
@@ -225,7 +225,7 @@ fn run(text: &str) -> Result<String, String> {
     for (number, line) in text.lines().enumerate() {
         transcript.line(line).map_err(|error| format!("line {}: {line}\n{error}", number + 1))?;
     }
-    assert!(transcript.chain.is_empty(), "the last command of a chain is not linked");
+    assert!(transcript.chain.is_empty(), "the transcript ends inside a chain");
     transcript.bench.check_every_change_was_marked();
     Ok(transcript.out)
 }
@@ -244,7 +244,7 @@ fn every_transcript_comes_true() {
     let mut files: Vec<_> = std::fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
     files.sort();
-    assert!(files.len() >= 20, "the transcripts are in {}", folder.display());
+    assert!(files.len() >= 20, "too few transcripts in {}", folder.display());
     let update = std::env::var_os("UPDATE_GOLDEN").is_some();
     let mut failures = String::new();
     for file in files {

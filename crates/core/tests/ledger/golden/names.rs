@@ -22,7 +22,7 @@ pub struct Market {
     pub quote: Asset,
 }
 
-/// Every name so far.
+/// All names defined so far.
 #[derive(Debug, Default)]
 pub struct Names {
     assets: BTreeMap<String, Asset>,
@@ -33,14 +33,14 @@ pub struct Names {
     work_orders: BTreeMap<CommandId, WorkOrderId>,
     plans: BTreeMap<CommandId, PlanId>,
     principals: BTreeMap<String, PrincipalId>,
-    /// Orders that plans made, `p1.3` being the third of p1, with the decimal places of what they bring.
+    /// The orders created by plans, with the scale of their item. `p1.3` is the third order of plan `p1`.
     ordered: BTreeMap<String, (u64, u8)>,
-    /// What the last question about requirements found, and of which state.
+    /// The result of the last `requirements` query, with the sequence at which it was calculated.
     pub calculated: Option<(Sequence, Vec<OrderToFirm>)>,
     next_command: u128,
 }
 
-/// What a name that was never given stands for: an id that nothing has.
+/// The asset that an undefined name resolves to. No asset has this id.
 const NOTHING: Asset = Asset { id: AssetId(999), scale: 0 };
 
 impl Names {
@@ -67,7 +67,7 @@ impl Names {
         self.markets.get(symbol).copied().unwrap_or(unknown)
     }
 
-    /// A market is named after its assets; a word behind them tells two of one pair apart: `A/B#2`.
+    /// Adds a market named after its assets. A suffix distinguishes markets of the same pair: `A/B#2`.
     pub fn add_market(&mut self, symbol: &str) -> Result<Market, String> {
         let (base, quote) = symbol.split_once('/').ok_or("a symbol is BASE/QUOTE")?;
         let quote = quote.split('#').next().unwrap_or(quote);
@@ -76,7 +76,7 @@ impl Names {
         Ok(*self.markets.entry(symbol.to_owned()).or_insert(market))
     }
 
-    /// Somebody who has, or had, a role.
+    /// Returns the id of a principal that has or had a role.
     pub fn principal(&self, name: &str) -> PrincipalId {
         self.principals.get(name).copied().unwrap_or(PrincipalId(999))
     }
@@ -104,12 +104,12 @@ impl Names {
         found.map_or(format!("plant-{id}"), |(name, _)| name.clone())
     }
 
-    /// The work order that the command of this id created.
+    /// Returns the work order that this command created.
     pub fn work_order(&self, command: CommandId) -> WorkOrderId {
         self.work_orders.get(&command).copied().unwrap_or(WorkOrderId(u64::MAX))
     }
 
-    /// The label of a work order, whatever made it.
+    /// Returns the label of a work order, whether a command or a plan created it.
     pub fn work_order_label(&self, id: WorkOrderId) -> String {
         let command = self.work_orders.iter().find(|(_, order)| **order == id).map(|(command, _)| *command);
         let label = self.ordered_label(id.0).or_else(|| command.and_then(|command| self.command_label(command)));
@@ -120,7 +120,7 @@ impl Names {
         self.work_orders.insert(command, id);
     }
 
-    /// The plan that the command of this label created.
+    /// Returns the plan that this command created.
     pub fn plan(&self, label: CommandId) -> PlanId {
         self.plans.get(&label).copied().unwrap_or(PlanId(u64::MAX))
     }
@@ -134,14 +134,14 @@ impl Names {
         command.and_then(|command| self.command_label(command)).unwrap_or_else(|| format!("plan {id}"))
     }
 
-    /// Names an order that a plan made.
+    /// Labels an order that a plan created.
     pub fn add_ordered(&mut self, plan: PlanId, id: u64, item: AssetId) {
         let prefix = format!("{}.", self.plan_label(plan));
         let number = self.ordered.keys().filter(|label| label.starts_with(&prefix)).count() + 1;
         self.ordered.insert(format!("{prefix}{number}"), (id, self.asset_code(item).1));
     }
 
-    /// Names a line of a purchase order that no plan asked for: `PO-7.1` is its first.
+    /// Labels a purchase order line that no plan created: `PO-7.1` is the first line of `PO-7`.
     pub fn add_bought(&mut self, number: &str, id: u64, item: AssetId) {
         if self.ordered_label(id).is_none() {
             let prefix = format!("{number}.");
@@ -150,7 +150,7 @@ impl Names {
         }
     }
 
-    /// The id of an order that a plan made, and the decimal places of what it brings.
+    /// Returns the id of an order that a plan created, and the scale of its item.
     pub fn ordered(&self, label: &str) -> Option<(u64, u8)> {
         self.ordered.get(label).copied()
     }
@@ -159,7 +159,7 @@ impl Names {
         self.ordered.iter().find(|(_, (ordered, _))| *ordered == id).map(|(label, _)| label.clone())
     }
 
-    /// The id behind a label: a new one when the label is new.
+    /// Returns the command id of a label, allocating one if the label is new.
     pub fn label(&mut self, label: &str) -> CommandId {
         if let Some(id) = self.labels.get(label) {
             return *id;
@@ -169,7 +169,7 @@ impl Names {
         id
     }
 
-    /// An id without a label.
+    /// Allocates a command id without a label.
     pub fn fresh(&mut self) -> CommandId {
         self.next_command += 1;
         CommandId(self.next_command)

@@ -1,4 +1,4 @@
-//! One line of a transcript as a command. README.md beside this file shows the notation.
+//! Parses a transcript line into a command. crates/core/tests/golden/README.md describes the notation.
 
 use counterfoil_core::command::{
     Body, BuyPurchase, CancelAllAfter, CancelOrder, Command, CreateAccount, CreateAsset, CreateMarket, EnterOrder,
@@ -16,7 +16,7 @@ use crate::golden::names::{Asset, Market, Names};
 
 pub type Result<T> = std::result::Result<T, String>;
 
-/// Reads one command. Deadlines count from `start`.
+/// Parses one command. Deadlines are relative to `start`.
 pub fn command(line: &str, names: &mut Names, start: Timestamp) -> Result<Command> {
     let mut parser = Parser { start, ..Parser::new(line, names) };
     let linked = parser.eat("linked");
@@ -46,7 +46,7 @@ impl<'a, 'n> Parser<'a, 'n> {
         Self { words: line.split_whitespace().collect(), at: 0, names, start: Timestamp(0), id: None }
     }
 
-    /// Refuses what is left over.
+    /// Returns an error if any words remain.
     pub fn end(&self) -> Result<()> {
         self.peek().map_or(Ok(()), |word| Err(format!("{word:?} is not understood")))
     }
@@ -237,7 +237,7 @@ impl<'a, 'n> Parser<'a, 'n> {
         Ok(number(text, 4)? as u32)
     }
 
-    /// `taker 2.5bp`: basis points, of which a rate counts hundredths.
+    /// `taker 2.5bp`: a fee in basis points. A `FeeRate` counts hundredths of a basis point.
     fn fee(&mut self, key: &str) -> Result<FeeRate> {
         if !self.eat(key) {
             return Ok(FeeRate(0));
@@ -387,7 +387,7 @@ fn prevention(word: &str) -> Result<SelfTradePrevention> {
     }
 }
 
-/// `10s` in nanoseconds.
+/// Parses a time such as `10s` into nanoseconds.
 pub fn seconds(text: &str) -> Result<u64> {
     number(text.strip_suffix('s').ok_or(format!("{text:?} is not a time, such as 10s"))?, 9)
 }

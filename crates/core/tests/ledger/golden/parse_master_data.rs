@@ -1,4 +1,4 @@
-//! What a transcript says of items, places and work centres, and the commands that go by it.
+//! Parses master data for items, locations and work centres, and the commands that depend on it.
 
 use counterfoil_core::command::{
     Body, Capacity, ChangeMaterials, DayCapacity, DescribeItem, Disassemble, MaterialChange, PolicyKey, PriceBreak,
@@ -9,7 +9,7 @@ use counterfoil_core::types::{Price, Quantity, Text};
 use crate::golden::parse::{Parser, Result};
 
 impl Parser<'_, '_> {
-    /// One of these commands, if the verb is one.
+    /// Parses a master data command. Returns `None` for any other verb.
     pub fn master_data(&mut self, verb: &str) -> Option<Result<Body>> {
         Some(match verb {
             "describe" => self.describe(),
@@ -21,7 +21,7 @@ impl Parser<'_, '_> {
         })
     }
 
-    /// Hours, as seconds.
+    /// Parses a number of hours into seconds.
     pub fn hours(&mut self, key: &str) -> Result<u32> {
         Ok(self.keyed(key, 2, 0)? as u32 * 36)
     }

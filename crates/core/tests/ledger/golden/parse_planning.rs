@@ -1,4 +1,4 @@
-//! Commands and questions of plans in a transcript. README.md beside this file shows the notation.
+//! Parses planning commands and queries. crates/core/tests/golden/README.md describes the notation.
 
 use counterfoil_core::command::{
     Body, ClosePlan, ClosePurchase, ConfirmPurchase, CreatePlan, DemandLine, FirmPlan, LinkPurchase,
@@ -13,7 +13,7 @@ use crate::golden::names::Names;
 use crate::golden::parse::{Parser, Result, number};
 
 impl Parser<'_, '_> {
-    /// A command of plans and purchases, if the verb is one.
+    /// Parses a plan or purchase command. Returns `None` for any other verb.
     pub fn planning(&mut self, verb: &str) -> Option<Result<Body>> {
         Some(match verb {
             "plan" => self.create_plan(),
@@ -73,7 +73,7 @@ impl Parser<'_, '_> {
         Ok(Body::SetPlanLines(SetPlanLines { plan, set: Vec::new(), remove }))
     }
 
-    /// Of what the last question about requirements found.
+    /// Firms the result of the last `requirements` query.
     fn firm(&mut self) -> Result<Body> {
         let plan = self.known_plan()?;
         let location = self.keyed_account("from")?;
@@ -84,7 +84,7 @@ impl Parser<'_, '_> {
         Ok(Body::FirmPlan(FirmPlan { plan, computed_at, location, output, backflush, over_issue, orders, more: false }))
     }
 
-    /// A purchase and the decimal places of what it brings.
+    /// Parses a purchase label. Returns the purchase and the scale of its item.
     pub(super) fn known_purchase(&mut self) -> Result<(PurchaseId, u8)> {
         let label = self.next("a purchase")?;
         let (id, scale) = self.names.ordered(label).ok_or(format!("there is no {label}"))?;

@@ -1,4 +1,4 @@
-//! Commands of production and inventory in a transcript. README.md beside this file shows the notation.
+//! Parses production and inventory commands. crates/core/tests/golden/README.md describes the notation.
 
 use counterfoil_core::command::{
     AdjustStock, Body, BomLine, ByProduct, CompleteWorkOrder, CountStock, CreateWorkOrder, DefineBom, DefineItem,
@@ -14,7 +14,7 @@ use crate::golden::names::Asset;
 use crate::golden::parse::{Parser, Result, number};
 
 impl Parser<'_, '_> {
-    /// A command of production, if the verb is one.
+    /// Parses a production command. Returns `None` for any other verb.
     pub fn production(&mut self, verb: &str) -> Option<Result<Body>> {
         Some(match verb {
             "plant" => self.plant(),
@@ -42,7 +42,7 @@ impl Parser<'_, '_> {
 
     pub fn code(&mut self, what: &str) -> Result<Code> {
         let text = self.next(what)?;
-        Code::new(text).ok_or(format!("{text:?} is no code"))
+        Code::new(text).ok_or(format!("{text:?} is not a valid code"))
     }
 
     pub fn keyed_account(&mut self, key: &str) -> Result<AccountId> {
@@ -54,7 +54,7 @@ impl Parser<'_, '_> {
         u32::try_from(number).map_err(|_| format!("{what} is too large"))
     }
 
-    /// Days count from 1970-01-01.
+    /// Parses a number of days since 1970-01-01.
     pub fn day(&mut self) -> Result<Day> {
         self.small("a day").map(|day| Day(day as i32))
     }
@@ -189,7 +189,7 @@ impl Parser<'_, '_> {
         let mut attrition = Attrition(0);
         if self.eat("loss") {
             let text = self.next("a loss")?.strip_suffix('%').ok_or("a loss is in %")?;
-            // Of a hundred, with four decimal places: millionths.
+            // A percentage with four decimal places is a number of millionths.
             attrition = Attrition(number(text, 4)? as u32);
         }
         Ok(BomLine {
@@ -248,7 +248,7 @@ impl Parser<'_, '_> {
             "expires" => LotChange::Expires(Some(self.day()?)),
             "quarantine" => LotChange::Quarantine(self.code("a reason")?),
             "free" => LotChange::Release(self.code("a reason")?),
-            other => return Err(format!("{other:?} is nothing to say of a lot")),
+            other => return Err(format!("{other:?} is not a lot change")),
         };
         Ok(Body::SetLot(SetLot { asset, lot, change }))
     }
@@ -337,7 +337,7 @@ impl Parser<'_, '_> {
 
     fn undo(&mut self) -> Result<Body> {
         let Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot }) = self.complete()? else {
-            return Err("what was completed".to_owned());
+            return Err("expected the arguments of a completion".to_owned());
         };
         Ok(Body::UndoCompletion(UndoCompletion { work_order, good, scrap, loss, lot }))
     }

@@ -1,4 +1,4 @@
-//! Records, books and balances as a transcript shows them.
+//! Formats records, books and balances for transcripts.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -15,10 +15,10 @@ use crate::golden::names::Names;
 use crate::golden::print_production as production;
 use counterfoil_testkit::bench::Bench;
 
-/// Every order so far: whose, its client order id, where.
+/// The account, client order id and market of every order so far.
 pub type Orders = BTreeMap<OrderId, (AccountId, CommandId, MarketId)>;
 
-/// Writes one record, an event a line, its postings indented below.
+/// Writes one record: one line per event, with its postings indented below it.
 pub fn record(record: &Record, names: &Names, orders: &mut Orders, out: &mut String) {
     for (sequence, body, postings) in record.view().events() {
         if let EventBody::OrderAccepted(accepted) = body {
@@ -185,7 +185,7 @@ impl Printer<'_> {
     }
 }
 
-/// `NotFilled` as `not-filled`.
+/// Converts a variant name to kebab case: `NotFilled` becomes `not-filled`.
 pub fn word(value: &impl std::fmt::Debug) -> String {
     let mut word = String::new();
     for letter in format!("{value:?}").chars() {
@@ -197,13 +197,13 @@ pub fn word(value: &impl std::fmt::Debug) -> String {
     word
 }
 
-/// The open orders of a market, from the stored state, from the highest price to the lowest, those
-/// of one price in the order in which they would trade.
+/// Writes a market's open orders from the stored state, from the highest price to the lowest, and in time priority
+/// within a price.
 pub fn book(bench: &Bench, symbol: &str, names: &Names, out: &mut String) {
     let market = names.market(symbol);
     let mut orders: Vec<records::Order> = bench.rows(Table::Order);
     orders.retain(|order| order.market == market.id && !order.waits());
-    let price = |order: &records::Order| order.limit().expect("what rests in the book has a limit");
+    let price = |order: &records::Order| order.limit().expect("a resting order has a limit");
     orders.sort_by_key(|order| (order.side == Side::Buy, std::cmp::Reverse(price(order)), order.priority));
     for order in &orders {
         let side = if order.side == Side::Buy { "buy " } else { "sell" };
@@ -217,7 +217,7 @@ pub fn book(bench: &Bench, symbol: &str, names: &Names, out: &mut String) {
     }
 }
 
-/// The price of a market's last trade, from the stored state.
+/// Writes a market's last trade price from the stored state.
 pub fn last(bench: &Bench, symbol: &str, names: &Names, out: &mut String) {
     let market = names.market(symbol);
     let rows: Vec<records::Market> = bench.rows(Table::Market);
@@ -226,7 +226,7 @@ pub fn last(bench: &Bench, symbol: &str, names: &Names, out: &mut String) {
     let _ = writeln!(out, "  {price}");
 }
 
-/// The balances of an account, from the stored state.
+/// Writes an account's balances from the stored state.
 pub fn balances(bench: &Bench, account: &str, names: &Names, out: &mut String) {
     let mut rows: Vec<records::Balance> = bench.rows(Table::Balance);
     rows.retain(|row| row.account == names.account(account));

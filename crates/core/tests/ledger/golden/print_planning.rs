@@ -1,4 +1,4 @@
-//! Events of plans and purchases as a transcript shows them, and what plans require, as a planner reads it.
+//! Formats plan and purchase events, and calculated requirements, for transcripts.
 
 use std::fmt::Write;
 
@@ -16,7 +16,7 @@ use counterfoil_core::types::{AssetId, PlanId, PlanLineId, Quantity, WorkOrderId
 use crate::golden::names::Names;
 use crate::golden::print_production::{goods, label_of};
 
-/// An event of planning in one line.
+/// Formats a planning event as one line.
 pub fn event(body: &EventBody, names: &Names) -> String {
     match body {
         EventBody::PlanCreated(created) => {
@@ -81,7 +81,7 @@ pub fn event(body: &EventBody, names: &Names) -> String {
             };
             format!("delivered: {}", delivered.lines.iter().map(line).collect::<Vec<_>>().join("; "))
         }
-        other => unreachable!("{other:?} is not of planning"),
+        other => unreachable!("{other:?} is not a planning event"),
     }
 }
 
@@ -104,7 +104,7 @@ fn peg(peg: &OrderPeg, names: &Names) -> String {
     format!("{label}: {} for {}", decimal(peg.quantity.0.into(), scale), line_of(peg.plan, peg.line, names))
 }
 
-/// Calculates, shows what has to be made and bought, and keeps it to be firmed.
+/// Calculates the requirements, writes what to make and buy, and saves the result for `firm`.
 pub fn requirements(ledger: &Ledger, question: &Question, names: &mut Names, out: &mut String) {
     let found = match ledger.inquire(question).and_then(Inquiry::calculate) {
         Ok(found) => found,
@@ -123,11 +123,11 @@ pub fn requirements(ledger: &Ledger, question: &Question, names: &mut Names, out
     for line in lines {
         let _ = writeln!(out, "  {line}");
     }
-    let orders = found.orders_to_firm(FirmPlan::ORDER_PEGS).collect();
+    let orders = counterfoil_testkit::firming::orders_to_firm(&found).collect();
     names.calculated = Some((found.computed_at, orders));
 }
 
-/// What can be promised of an item, and from when on.
+/// Writes the available-to-promise quantities of an item by day.
 pub fn promise(ledger: &Ledger, item: AssetId, question: &Question, names: &Names, out: &mut String) {
     match ledger.inquire(question) {
         Err(error) => drop(writeln!(out, "  {error}")),
@@ -147,7 +147,7 @@ struct Printer<'a> {
 }
 
 impl Printer<'_> {
-    /// What should become of orders under way.
+    /// Formats the recommended changes to open orders.
     fn advice(&self) -> Vec<String> {
         let told = self.found.advice.iter().map(|it| {
             let label = match it.order {
@@ -173,7 +173,7 @@ impl Printer<'_> {
         told.collect()
     }
 
-    /// When each order is done, and the hours of the days on which there is work.
+    /// Formats each order's schedule and the daily load of the work centres.
     fn schedule(&self, schedule: &Schedule) -> Vec<String> {
         let hours = |seconds: u64| seconds as f64 / 3_600.0;
         let orders = schedule.orders.iter().map(|it| {
@@ -198,7 +198,7 @@ impl Printer<'_> {
         orders.chain(load).collect()
     }
 
-    /// What is needed of each item in all, and where it comes from.
+    /// Formats each item's total requirement and its supplies.
     fn items(&self) -> Vec<String> {
         let plan = &self.found.plan;
         let mut lines = Vec::new();
@@ -309,7 +309,7 @@ impl Printer<'_> {
     }
 
     fn work_order(&self, id: WorkOrderId) -> String {
-        let view = self.ledger.work_order(id).expect("it is open");
+        let view = self.ledger.work_order(id).expect("the work order is open");
         crate::golden::print_production::order(view.order, self.names)
     }
 

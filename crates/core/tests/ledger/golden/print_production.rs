@@ -1,4 +1,4 @@
-//! Events and state of production and inventory as a transcript shows them.
+//! Formats production and inventory events and state for transcripts.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -15,7 +15,7 @@ use crate::golden::names::Names;
 use crate::golden::print::word;
 use counterfoil_testkit::bench::Bench;
 
-/// An event of production in one line.
+/// Formats a production event as one line.
 pub fn event(body: &EventBody, names: &Names) -> String {
     match body {
         EventBody::PlantDefined(plant) => format!("plant {}", plant.name),
@@ -136,13 +136,13 @@ fn short_of(order: &WorkOrder, lines: &[Requirement], names: &Names) -> String {
     if short.is_empty() { String::new() } else { format!(", short of {}", short.join(", ")) }
 }
 
-/// A quantity of something.
+/// Formats a quantity with its asset code.
 pub fn goods(quantity: Quantity, asset: AssetId, names: &Names) -> String {
     let (code, scale) = names.asset_code(asset);
     format!("{} {code}", decimal(quantity.0.into(), scale))
 }
 
-/// What is known of a lot.
+/// Formats a lot and its terms.
 fn known(terms: &LotTerms, names: &Names) -> String {
     format!("{} of {}{}", terms.number, names.asset_code(terms.asset).0, said(terms))
 }
@@ -160,18 +160,18 @@ fn of_lot(lot: Option<Code>) -> String {
     lot.map_or(String::new(), |lot| format!(" of lot {lot}"))
 }
 
-/// The name of a work order.
+/// Returns the label of a work order.
 pub fn order(order: &WorkOrder, names: &Names) -> String {
     let by_plan = names.ordered_label(order.id.0);
     by_plan.or_else(|| names.command_label(order.command)).unwrap_or_else(|| format!("order {}", order.id))
 }
 
-/// The name of an order that a plan made.
+/// Returns the label of an order that a plan created.
 pub fn label_of(id: u64, names: &Names) -> String {
     names.ordered_label(id).unwrap_or_else(|| format!("order {id}"))
 }
 
-/// What an order cost, in whole units of money.
+/// Formats an order's cost, rounded to the currency's smallest unit.
 fn cost(order: &WorkOrder, names: &Names) -> String {
     decimal(order.cost_rounded(), names.asset("USD").scale)
 }
@@ -205,7 +205,7 @@ fn materials(moved: &[MaterialMoved], names: &Names) -> String {
     moved.iter().map(one).collect::<Vec<_>>().join(", ")
 }
 
-/// What was yielded besides.
+/// Formats by-products.
 fn besides(by_products: &[ByProduct], names: &Names) -> String {
     let by: Vec<String> = by_products.iter().map(|by| goods(by.quantity, by.asset, names)).collect();
     if by.is_empty() { String::new() } else { format!(", and {}", by.join(", ")) }
@@ -215,7 +215,7 @@ fn consumed(moved: &[MaterialMoved], names: &Names) -> String {
     if moved.is_empty() { String::new() } else { format!(", consumed {}", materials(moved, names)) }
 }
 
-/// What a work order requires, holds and was issued.
+/// Writes a work order's required, reserved and issued materials.
 pub fn work_order(ledger: &Ledger, id: WorkOrderId, names: &Names, out: &mut String) {
     let Some(view) = ledger.work_order(id) else {
         let _ = writeln!(out, "  not open");
@@ -239,7 +239,7 @@ pub fn work_order(ledger: &Ledger, id: WorkOrderId, names: &Names, out: &mut Str
     }
 }
 
-/// An account's lots, oldest first, of every asset.
+/// Writes an account's lots of every asset, oldest first.
 pub fn lots(ledger: &Ledger, account: AccountId, names: &Names, out: &mut String) {
     let mut none = true;
     for balance in ledger.balances(account) {
@@ -254,7 +254,7 @@ pub fn lots(ledger: &Ledger, account: AccountId, names: &Names, out: &mut String
     }
 }
 
-/// What a plant should reorder, and what its work orders lack.
+/// Writes what a plant should reorder, and the shortages of its work orders.
 pub fn reorder(ledger: &Ledger, plant: &str, names: &Names, out: &mut String) {
     let id = names.plant(plant);
     for (key, policy) in ledger.stock_policies(..).filter(|(key, _)| key.plant == id) {
@@ -273,7 +273,7 @@ pub fn reorder(ledger: &Ledger, plant: &str, names: &Names, out: &mut String) {
         let _ = writeln!(out, "  {code} available {available} on order {on_order}, reorder at {point}");
     }
     for shortage in ledger.shortages(names.plant(plant)) {
-        let view = ledger.work_order(shortage.work_order).expect("it is open");
+        let view = ledger.work_order(shortage.work_order).expect("the work order is open");
         let _ = writeln!(
             out,
             "  {} lacks {}",
@@ -283,10 +283,10 @@ pub fn reorder(ledger: &Ledger, plant: &str, names: &Names, out: &mut String) {
     }
 }
 
-/// What a plant's stock is worth, and why, from the beginning of the story.
+/// Writes the value of a plant's stock and its changes by cause, since the start of the transcript.
 pub fn value(bench: &Bench, plant: &str, names: &Names, out: &mut String) {
     let (ledger, plant) = (&bench.ledger, names.plant(plant));
-    let locations = ledger.plant(plant).expect("it is known").locations.clone();
+    let locations = ledger.plant(plant).expect("the plant exists").locations.clone();
     let mut sums: BTreeMap<String, i128> = BTreeMap::new();
     for item in ledger.items() {
         let mut changes: BTreeMap<StockCause, i128> = BTreeMap::new();
@@ -300,7 +300,7 @@ pub fn value(bench: &Bench, plant: &str, names: &Names, out: &mut String) {
         let (code, scale) = names.asset_code(item.asset);
         let value = StockValue::at_cost(0, &changes, UnitCost::standard(item, scale));
         let stock = ledger.stock_in(&locations, item.asset).on_hand;
-        assert_eq!(value.closing.quantity, stock, "what is there is what came and did not go");
+        assert_eq!(value.closing.quantity, stock, "the stock must equal the sum of its movements");
         let (currency, cents) = names.asset_code(item.currency);
         let told = |worth: &Worth| format!("{} for {}", decimal(worth.quantity, scale), decimal(worth.value, cents));
         let mut causes = Vec::new();
@@ -315,7 +315,7 @@ pub fn value(bench: &Bench, plant: &str, names: &Names, out: &mut String) {
     let _ = writeln!(out, "  in all: {}", sums.join(", "));
 }
 
-/// The lines that have an item as a component.
+/// Writes the bill of materials lines that use an item as a component.
 pub fn where_used(ledger: &Ledger, asset: AssetId, names: &Names, out: &mut String) {
     for (bom, line) in ledger.where_used(asset) {
         let product = names.asset_code(bom.product).0;

@@ -1,4 +1,4 @@
-//! Assets, accounts, markets.
+//! Models assets, accounts and markets.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Body, Command, CreateAsset, CreateMarket, SetAccountAsset, SetAccountState};
@@ -14,7 +14,7 @@ impl Model {
         }
     }
 
-    /// A market's fee account must stay able to receive its fees.
+    /// Returns whether the account collects a market's fees in this asset. It must remain able to receive them.
     fn collects_fees(&self, set: &SetAccountAsset) -> bool {
         self.markets.iter().any(|(market, _)| market.fee_account == set.account && market.quote == set.asset)
     }
@@ -134,7 +134,7 @@ impl Model {
                 self.bands.insert(set.market, set.bands);
                 vec![EventBody::PriceBandsSet(set.clone())]
             }
-            other => unreachable!("{other:?} is carried out elsewhere"),
+            other => unreachable!("{other:?} is not an administrative command"),
         }
     }
 }

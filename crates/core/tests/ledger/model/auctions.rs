@@ -1,4 +1,4 @@
-//! Phases of markets, auctions, price bands and trading limits. Every price is tried.
+//! Models market phases, auctions, price bands and trading limits. An auction tries every price.
 
 use std::ops::RangeInclusive;
 
@@ -19,7 +19,7 @@ impl Model {
         closes.map(|((_, at), _)| *at).min()
     }
 
-    /// The order with the time at which it ends, if it is for the day.
+    /// Returns the order, with the market's closing time as its expiry if it is a day order.
     pub(super) fn dated(&self, new: &NewOrder) -> NewOrder {
         let mut new = new.clone();
         if new.time_in_force == TimeInForce::Day {
@@ -45,10 +45,10 @@ impl Model {
         }
     }
 
-    /// The price at which most trades, and how much.
+    /// Returns the price that maximises the traded quantity, and that quantity.
     fn clearing(&self, id: MarketId) -> Option<(Price, i128)> {
         let book: Vec<&Order> = self.orders.iter().filter(|it| it.new.market == id && !it.terms.waits()).collect();
-        let price = |order: &Order| order.limit().expect("it rests");
+        let price = |order: &Order| order.limit().expect("a resting order has a limit");
         let at = |at: Price| {
             let open = |side| {
                 let accepts = |it: &&&Order| if side == Side::Buy { price(it) >= at } else { price(it) <= at };
@@ -67,7 +67,7 @@ impl Model {
         let best = prices.iter().map(rank).max()?;
         prices.retain(|price| rank(price) == best);
         let mut found = last.map_or(prices[0], |last| last.clamp(prices[0], prices[prices.len() - 1]));
-        // Buyers who are left over press the price up, and sellers down.
+        // A buy surplus moves the price up, and a sell surplus moves it down.
         for price in &prices {
             found = match surplus(price) {
                 0 => found,
@@ -83,8 +83,8 @@ impl Model {
         let (price, quantity) = (found.map(|found| found.0), Quantity(found.map_or(0, |found| found.1 as u64)));
         events.push(EventBody::AuctionEnded(AuctionEnded { market: id, price, quantity }));
         while let Some([buy, sell]) = self.next_pair(id) {
-            let [bid, ask] = [&buy, &sell].map(|order| order.limit().expect("it rests"));
-            // Others meet once an order is gone that would have met one of its own account.
+            let [bid, ask] = [&buy, &sell].map(|order| order.limit().expect("a resting order has a limit"));
+            // After self-trade prevention removes an order, the next pair may not cross at the auction price.
             let of_first = if buy.id < sell.id { bid } else { ask };
             let price = price.filter(|price| (ask..=bid).contains(price)).unwrap_or(of_first);
             self.cross(buy, sell, price, events);
@@ -99,7 +99,7 @@ impl Model {
     }
 
     fn next_pair(&self, id: MarketId) -> Option<[Order; 2]> {
-        let limit = |order: &Order| order.limit().expect("it rests");
+        let limit = |order: &Order| order.limit().expect("a resting order has a limit");
         let first = |side| {
             let of_side =
                 self.orders.iter().filter(|it| it.new.market == id && it.new.side == side && !it.terms.waits());

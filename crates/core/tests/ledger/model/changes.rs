@@ -1,4 +1,4 @@
-//! What becomes of open orders by the wish of their owners.
+//! Models replaces and cancels of open orders.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{CancelAllAfter, MassCancel, Pricing, ReplaceOrder};
@@ -9,7 +9,7 @@ use super::trading::{display_refusal, lose_hidden, phase_refusal};
 use super::{CancelReason, Model, Order, OrderId, Quantity, Sequence};
 
 impl Model {
-    /// The order as the replace wants it. Its total is the new quantity, what is filled included.
+    /// Returns the order after the replace. The new quantity is its total, including the filled quantity.
     fn replaced(&self, old: &Order, replace: &ReplaceOrder) -> Order {
         let mut order = old.clone();
         order.new.quantity = replace.quantity;
@@ -23,7 +23,7 @@ impl Model {
         order
     }
 
-    /// Only a lower quantity at the same price keeps the place in the queue.
+    /// Returns whether the order keeps its time priority, which requires the same price and no larger quantity.
     fn keeps_priority(old: &Order, new: &Order) -> bool {
         old.terms.waits() || (old.new.pricing == new.new.pricing && new.open <= old.open)
     }
@@ -44,7 +44,7 @@ impl Model {
             return;
         }
         if Self::keeps_priority(old, &order) && !asks_for_more {
-            // One that waits can come to buy more at a lower price.
+            // At a lower price a waiting order can buy more, so check its limits again.
             return if old.terms.waits() {
                 self.check_limits(&order, no)
             };
@@ -71,12 +71,12 @@ impl Model {
             market: order.new.market,
             side: order.new.side,
             quantity: order.new.quantity,
-            price: order.limit().expect("what rests has a limit"),
+            price: order.limit().expect("a resting order has a limit"),
             open: Quantity(order.open as u64),
             priority_kept: kept,
         }));
         if order.open == 0 {
-            // Filled, by wanting no more.
+            // The new quantity is already filled, so the order ends.
         } else if kept {
             let less = old.open - order.open;
             events.extend((!order.terms.waits()).then(|| lose_hidden(&mut order, less)).flatten());

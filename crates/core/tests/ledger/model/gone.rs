@@ -1,4 +1,4 @@
-//! Goods that are found gone although somebody holds them.
+//! Models write-offs of reserved stock.
 
 use std::cmp::Reverse;
 
@@ -14,21 +14,21 @@ use super::Model;
 use super::work_orders::OpenOrder;
 
 impl Model {
-    /// Whether a movement says that goods are gone, from an account that holds only what it has.
+    /// Returns whether a movement is a write-off from a non-issuer account.
     pub(super) fn finds_gone(&self, moved: &StockMoved) -> bool {
         let says = [StockMoveKind::Adjustment, StockMoveKind::Count, StockMoveKind::Scrap].contains(&moved.kind);
         self.level >= 2 && says && !self.accounts.get(&moved.from).is_some_and(|account| account.issuer)
     }
 
-    /// Refuses what cannot be gone: there was not so much.
+    /// Rejects a write-off of more than the account has.
     pub(super) fn check_there(&self, moved: &StockMoved, no: &mut Vec<Rejection>) {
         let balance = self.balance(moved.from, moved.asset);
         let gone = balance.posted + balance.credit >= moved.quantity.0.into();
         no.extend((!gone).then_some(Rejection::InsufficientAvailable));
     }
 
-    /// Those who hold what is gone give it up: work orders, the last to begin first; then orders and transfers, the
-    /// youngest first.
+    /// Takes the written-off quantity from reservations: first work orders, latest start first; then orders and
+    /// transfers, newest first.
     pub(super) fn give_up(&mut self, body: &Body, events: &mut Vec<EventBody>) {
         let moved = self.stock_move(body);
         if moved.quantity.0 == 0 || !self.finds_gone(&moved) {
@@ -36,14 +36,14 @@ impl Model {
         }
         let StockMoved { from, asset, quantity, lot, .. } = moved;
         let balance = self.balance(from, asset);
-        // What must not be used goes last, and nobody holds it.
+        // Blocked stock is written off last and is never reserved.
         let is_bad = lot.is_some_and(|number| self.is_bad(asset, number)) && self.plant_of(from).is_some();
         let usable = balance.posted + balance.credit - if is_bad { 0 } else { self.blocked(from, asset) };
         let gone = i128::from(quantity.0).min(usable);
         self.lose_holds(from, asset, gone - (usable - balance.reserved).max(0), events);
     }
 
-    /// Takes so much from those who hold an asset in an account.
+    /// Reduces the reservations of an asset in an account by `missing`.
     pub(super) fn lose_holds(&mut self, from: AccountId, asset: AssetId, missing: i128, events: &mut Vec<EventBody>) {
         let mut missing = missing;
         let holds = |open: &&OpenOrder| {
@@ -77,7 +77,8 @@ impl Model {
 
     fn lose(&mut self, id: WorkOrderId, asset: AssetId, missing: i128, events: &mut Vec<EventBody>) -> i128 {
         let open = self.open_mut(id);
-        let line = open.lines.iter_mut().find(|line| line.component == asset).expect("it holds it");
+        let line =
+            open.lines.iter_mut().find(|line| line.component == asset).expect("the order has reserved the asset");
         let lost = i128::from(line.reserved.0).min(missing);
         line.reserved.0 -= lost as u64;
         let (line, order) = (*line, open.order);

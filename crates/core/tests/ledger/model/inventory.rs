@@ -1,4 +1,4 @@
-//! Plants, items, bills of materials, and movements of stock.
+//! Models plants, items, bills of materials and stock movements.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
@@ -14,7 +14,7 @@ impl Model {
         self.plants.iter().find(|plant| plant.plant == id)
     }
 
-    /// The plant that an account is a location of.
+    /// Returns the plant that has this account as a location.
     pub(super) fn plant_of(&self, location: AccountId) -> Option<&DefinePlant> {
         self.plants.iter().find(|plant| plant.locations.contains(&location))
     }
@@ -27,19 +27,19 @@ impl Model {
         self.boms.iter().filter(move |bom| bom.product == product)
     }
 
-    /// The version in effect on a day: the last that has begun, or the first of all.
+    /// Returns the version in effect on a day: the latest that has started, or else the earliest.
     pub(super) fn bom_on(&self, product: AssetId, day: Day) -> Option<&DefineBom> {
         let begun = self.boms_of(product).filter(|bom| bom.from <= day).max_by_key(|bom| bom.from);
         begun.or_else(|| self.boms_of(product).min_by_key(|bom| bom.from))
     }
 
-    /// How many levels of components lie below an item, by whatever versions.
+    /// Returns the number of component levels below an item, across all versions.
     pub(super) fn height(&self, item: AssetId) -> u32 {
         let lines = self.boms_of(item).flat_map(|bom| &bom.lines);
         lines.map(|line| self.height(line.component) + 1).max().unwrap_or(0)
     }
 
-    /// Whether `product` is `from`, or somewhere below it.
+    /// Returns whether `product` is `from` or one of its direct or indirect components.
     fn reaches(&self, from: AssetId, product: AssetId) -> bool {
         let mut lines = self.boms_of(from).flat_map(|bom| &bom.lines);
         from == product || lines.any(|line| self.reaches(line.component, product))
@@ -56,7 +56,7 @@ impl Model {
             }
             Body::DefineItem(new) => self.check_item(new, no),
             Body::DefineBom(new) => self.check_bom(new, no),
-            other => unreachable!("{other:?} defines nothing"),
+            other => unreachable!("{other:?} is not a definition"),
         }
     }
 
@@ -139,7 +139,7 @@ impl Model {
             }
             Body::DefineItem(new) => {
                 self.planning_changed = self.sequence + 1;
-                // An item defined anew keeps its place.
+                // A redefined item keeps its position.
                 match self.items.iter_mut().find(|item| item.asset == new.asset) {
                     Some(old) => *old = new.clone(),
                     None => self.items.push(new.clone()),
@@ -151,7 +151,7 @@ impl Model {
                 self.boms.push(new.clone());
                 EventBody::BomDefined(Box::new(new.clone()))
             }
-            other => unreachable!("{other:?} defines nothing"),
+            other => unreachable!("{other:?} is not a definition"),
         }
     }
 
@@ -176,14 +176,14 @@ impl Model {
             | Body::IssueStock(IssueStock { location, .. })
             | Body::AdjustStock(AdjustStock { location, .. })
             | Body::ScrapStock(ScrapStock { location, .. }) => self.check_place(*location, no),
-            other => unreachable!("{other:?} moves no stock"),
+            other => unreachable!("{other:?} is not a stock movement"),
         }
         if no.is_empty() {
             self.check_goods(&self.stock_move(body), no);
         }
     }
 
-    /// What a command that names known places asks for.
+    /// Returns the movement that a command requests. Its locations must exist.
     pub(super) fn stock_move(&self, body: &Body) -> StockMoved {
         let of = |location| self.plant_of(location).expect("checked");
         let (counted, reason, lot) = (None, None, None);
@@ -231,17 +231,17 @@ impl Model {
                 let moved = moved(StockMoveKind::Count, it.location, from, to, it.asset, quantity);
                 StockMoved { lot: it.lot, reason: Some(it.reason), counted: Some(it.counted), ..moved }
             }
-            other => unreachable!("{other:?} moves no stock"),
+            other => unreachable!("{other:?} is not a stock movement"),
         }
     }
 
-    /// Who gives and who gets, where there is more, or less, than the books say.
+    /// Returns the source and destination accounts of an adjustment for a surplus (`more`) or a deficit.
     fn against(&self, location: AccountId, more: bool) -> (AccountId, AccountId) {
         let adjustment = self.plant_of(location).expect("checked").adjustment;
         if more { (adjustment, location) } else { (location, adjustment) }
     }
 
-    /// Nobody holds what must not be used: of that all can go that is there.
+    /// Checks that the source can supply the quantity. Blocked stock is never reserved, so all of it can be moved.
     pub(super) fn check_given(
         &self,
         from: AccountId,
@@ -261,7 +261,7 @@ impl Model {
     pub(super) fn check_goods(&self, moved: &StockMoved, no: &mut Vec<Rejection>) {
         let StockMoved { kind, from, to, asset, quantity, lot, .. } = *moved;
         if quantity.0 == 0 {
-            // A count that finds what the books say moves nothing.
+            // A count that matches the balance moves nothing.
             return no.extend((kind != StockMoveKind::Count).then_some(Rejection::Overflow));
         }
         no.extend((from == to).then_some(Rejection::SameAccount));

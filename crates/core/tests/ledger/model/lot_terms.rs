@@ -1,4 +1,4 @@
-//! Lots that expire or are in quarantine, as a storekeeper would put them behind a red line.
+//! Models lot expiry and quarantine.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{LotChange, SetLot};
@@ -15,26 +15,26 @@ impl Model {
         self.lot_terms.get(&(asset, number)).copied().unwrap_or(nothing)
     }
 
-    /// Whether a lot must not be used.
+    /// Returns whether a lot is blocked: expired or in quarantine.
     pub(super) fn is_bad(&self, asset: AssetId, number: Code) -> bool {
         let terms = self.terms(asset, number);
         terms.expired || terms.quarantined
     }
 
-    /// How much of what a plant's location has must not be used.
+    /// Returns the blocked quantity at a plant's location.
     pub(super) fn blocked(&self, account: AccountId, asset: AssetId) -> i128 {
         let own = |lot: &&Lot| (lot.account, lot.asset) == (account, asset) && self.is_bad(asset, lot.number);
         let is_location = self.plant_of(account).is_some();
         self.lots.iter().filter(own).filter(|_| is_location).map(|lot| lot.quantity).sum()
     }
 
-    /// What nobody holds and may be used.
+    /// Returns the quantity that is neither reserved nor blocked.
     pub(super) fn unheld(&self, account: AccountId, asset: AssetId) -> i128 {
         let balance = self.balance(account, asset);
         balance.posted - balance.reserved - self.blocked(account, asset)
     }
 
-    /// Who goes first: what may be used, of that what expires first, and of that the oldest.
+    /// Returns the picking order of a lot: usable lots first, then earliest expiry, then oldest.
     pub(super) fn turn(&self, lot: &Lot) -> (bool, Day, u64, Code) {
         let last = self.terms(lot.asset, lot.number).expires.unwrap_or(Day(i32::MAX));
         (self.is_bad(lot.asset, lot.number), last, lot.since, lot.number)
@@ -69,7 +69,7 @@ impl Model {
         events
     }
 
-    /// Of a lot that was good until now nobody holds anything any more.
+    /// Stores a lot's terms. A lot that becomes blocked can no longer back reservations.
     fn put_terms(&mut self, terms: LotTerms) -> Vec<EventBody> {
         let (asset, number) = (terms.asset, terms.number);
         let was_bad = self.is_bad(asset, number);

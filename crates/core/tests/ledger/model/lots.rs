@@ -1,4 +1,4 @@
-//! Lot numbers, as a storekeeper would follow them with a pencil.
+//! Models lot tracking.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::event::{EventBody, LotMove, LotsMoved};
@@ -7,18 +7,18 @@ use counterfoil_core::types::{AccountId, AssetId, Code, Quantity};
 use super::Model;
 use super::work_orders::OpenOrder;
 
-/// The units of one lot that one account has.
+/// One account's quantity of one lot.
 #[derive(Debug, Clone)]
 pub struct Lot {
     pub account: AccountId,
     pub asset: AssetId,
     pub number: Code,
-    /// The event that brought the lot into the books.
+    /// The event that created the lot.
     pub since: u64,
     pub quantity: i128,
 }
 
-/// What an order has of one lot, with the event that brought that into the books, and the last that issued it.
+/// A work order's quantity of one lot, with the event that created the lot and the last event that issued it.
 #[derive(Debug, Clone, Copy)]
 pub struct IssuedLot {
     pub component: AssetId,
@@ -28,7 +28,7 @@ pub struct IssuedLot {
     pub quantity: i128,
 }
 
-/// A change of what an account has, in an event that is not told yet.
+/// A balance change of an event that has not been emitted yet.
 #[derive(Debug, Clone, Copy)]
 pub struct Movement {
     pub account: AccountId,
@@ -37,7 +37,7 @@ pub struct Movement {
     pub before: i128,
 }
 
-/// Units that one account gave and no other has yet.
+/// Units that have been debited from one account and not yet credited to another.
 struct Piece {
     asset: AssetId,
     from: AccountId,
@@ -46,7 +46,7 @@ struct Piece {
 }
 
 impl OpenOrder {
-    /// No more of a lot comes back than was issued of it.
+    /// Rejects a return of more than was issued from a lot.
     pub(super) fn check_lot_back(
         &self,
         component: AssetId,
@@ -63,7 +63,7 @@ impl OpenOrder {
         });
     }
 
-    /// Takes what comes back off the order's lots.
+    /// Subtracts a return from the order's lots.
     pub(super) fn give_lots_back(
         &mut self,
         component: AssetId,
@@ -80,7 +80,7 @@ impl OpenOrder {
         back.into_iter().map(|(number, since, part)| (component, number, since, part)).collect()
     }
 
-    /// The lots that so much of a component comes back of: the one named, or those issued last.
+    /// Returns the lots that a return draws from: the named lot, or else the most recently issued ones.
     fn lots_back(&self, component: AssetId, number: Option<Code>, quantity: u64) -> Vec<(Code, u64, i128)> {
         let mut own: Vec<&IssuedLot> = self.lots.iter().filter(|lot| lot.component == component).collect();
         own.retain(|lot| number.is_none_or(|number| number == lot.number));
@@ -96,7 +96,7 @@ impl OpenOrder {
 }
 
 impl Model {
-    /// Writes down which lots an event has taken into production.
+    /// Records the lots that an event issued to production.
     pub(super) fn remember_issued(&mut self, body: &EventBody, sequence: u64, moves: &[(LotMove, u64)]) {
         let (order, materials) = match body {
             EventBody::MaterialsIssued(issued) => (issued.order, &issued.materials),
@@ -129,14 +129,14 @@ impl Model {
         own.map(|lot| lot.quantity).sum()
     }
 
-    /// A lot number is for what is tracked.
+    /// Rejects a lot number for an asset that is not lot-tracked.
     pub(super) fn check_tracked(&self, asset: AssetId, number: Option<Code>, no: &mut Vec<Rejection>) {
         if number.is_some() && !self.is_tracked(asset) {
             no.push(Rejection::NotLotTracked);
         }
     }
 
-    /// An account gives no more of a named lot than it has; an issuer names new ones.
+    /// Rejects a debit of more than the account has of a named lot. An issuer may name new lots.
     pub(super) fn check_lot(
         &self,
         account: AccountId,
@@ -152,12 +152,12 @@ impl Model {
         }
     }
 
-    /// The event that is told next gives, or brings in, this lot of the asset.
+    /// Names the lot of `asset` that the next event moves or creates.
     pub(super) fn name_lot(&mut self, asset: AssetId, number: Option<Code>) {
         self.named.extend(number.map(|number| (asset, number)));
     }
 
-    /// Adds an event, and behind it which lots it moved.
+    /// Emits an event, followed by the lots that it moved.
     pub(super) fn tell(&mut self, events: &mut Vec<EventBody>, body: EventBody) {
         events.push(body);
         let sequence = self.sequence + events.len() as u64;
@@ -174,7 +174,7 @@ impl Model {
         }
         self.named.clear();
         self.coming_back.clear();
-        let body = events.last().expect("it was just added").clone();
+        let body = events.last().expect("the event was just added").clone();
         self.remember_issued(&body, sequence, &moves);
         let moves: Vec<LotMove> = moves.into_iter().map(|(lot, _)| lot).collect();
         if !moves.is_empty() {
@@ -182,7 +182,7 @@ impl Model {
         }
     }
 
-    /// The named lot goes first, then what has its turn; what no lot is left for is new.
+    /// Debits the named lot first, then the others in picking order. Any remainder becomes a new lot.
     fn give(&mut self, movement: &Movement, on_the_way: &mut Vec<Piece>) {
         let Movement { account, asset, amount, .. } = *movement;
         let named = self.named.iter().find(|(of, _)| *of == asset).map(|(_, number)| *number);
@@ -211,8 +211,8 @@ impl Model {
         }
     }
 
-    /// What comes is what was given first. What the account lacked it does not keep; an issuer keeps
-    /// nothing.
+    /// Credits units in the order in which they were debited. Units that cover a negative balance are not stored as a
+    /// lot, and an issuer stores no lots.
     fn receive(
         &mut self,
         movement: &Movement,
@@ -226,7 +226,7 @@ impl Model {
         let is_issuer = self.accounts[&account].issuer;
         let (mut lacking, mut left) = ((-before).max(0), amount);
         while left > 0 {
-            let place = on_the_way.iter().position(|piece| piece.asset == asset).expect("what comes was given");
+            let place = on_the_way.iter().position(|piece| piece.asset == asset).expect("every credit has a debit");
             let piece = &mut on_the_way[place];
             let quantity = left.min(piece.quantity);
             piece.quantity -= quantity;

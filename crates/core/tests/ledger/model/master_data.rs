@@ -1,4 +1,5 @@
-//! Details of items, stock policies, capacities; and what is done by them: other materials, disassembly.
+//! Models item details, stock policies and capacities, and the commands that use them: material changes and
+//! disassembly.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
@@ -19,7 +20,7 @@ impl Model {
             Body::SetWorkCentre(set) => {
                 no.extend(self.plant(set.key.plant).is_none().then_some(Rejection::UnknownPlant))
             }
-            other => unreachable!("{other:?} is no master data"),
+            other => unreachable!("{other:?} is not a master data command"),
         }
     }
 
@@ -82,25 +83,25 @@ impl Model {
                 EventBody::StockPolicySet(set.clone())
             }
             Body::SetWorkCentre(set) => EventBody::WorkCentreSet(set.clone()),
-            other => unreachable!("{other:?} is no master data"),
+            other => unreachable!("{other:?} is not a master data command"),
         }
     }
 
-    /// What a supplier asks; zero where nobody has said.
+    /// Returns a supplier's list price, or zero if none is set.
     pub(super) fn list_price(&self, item: AssetId, account: AccountId, quantity: Quantity) -> Price {
         let own = self.suppliers.get(&item).into_iter().flatten().filter(|supplier| supplier.account == account);
         let reached = own.flat_map(|supplier| &supplier.prices).filter(|it| it.from <= quantity);
         reached.max_by_key(|it| it.from).map_or(Price(0), |it| it.price)
     }
 
-    /// Whether goods that go from a plant to an account are a transfer that a policy asks for.
+    /// Returns whether a movement from a plant to an account is a transfer required by a stock policy.
     pub(super) fn is_transfer(&self, from: PlantId, to: AccountId, item: AssetId) -> bool {
         let policy =
             self.plant_of(to).and_then(|to| self.policies.get(&PolicyKey { plant: to.plant, item, location: None }));
         policy.and_then(|policy| self.plant_of(policy.from?)).is_some_and(|plant| plant.plant == from)
     }
 
-    /// What an order is to require of the components that a change is about.
+    /// Returns an order's new requirements for the components that a change affects.
     fn changed(&self, open: &OpenOrder, change: &ChangeMaterials) -> Result<Vec<(AssetId, u64)>, Rejection> {
         let line = |item| open.lines.iter().find(|line| line.component == item);
         let substitution = match change.change {
@@ -197,11 +198,11 @@ impl Model {
     }
 }
 
-/// A component's line, a new one at the end if need be.
+/// Returns a component's line, appending one if necessary.
 pub(super) fn line_of(lines: &mut Vec<Requirement>, component: AssetId) -> &mut Requirement {
     if lines.iter().all(|line| line.component != component) {
         let nothing = Quantity(0);
         lines.push(Requirement { component, required: nothing, reserved: nothing, issued: nothing, cost: 0 });
     }
-    lines.iter_mut().find(|line| line.component == component).expect("it is there")
+    lines.iter_mut().find(|line| line.component == component).expect("the line exists")
 }

@@ -1,8 +1,8 @@
-//! The ledger once more, slow and obvious: lists that are searched from the front, one rule after the
-//! other. It shares nothing with the core but the words.
+//! A reference model of the ledger, written for clarity instead of speed: linear searches, and one rule at a time. It
+//! shares only type definitions with the core.
 //!
-//! It says which reasons there are to refuse a command (the core may name any of them), what events
-//! a command that is not refused causes, and what every balance is afterwards.
+//! The model predicts all valid reasons to reject a command (the core may report any of them), the events of an
+//! accepted command, and every balance afterwards.
 
 mod admin;
 mod auctions;
@@ -76,53 +76,53 @@ pub struct Model {
     pub balances: BTreeMap<(AccountId, AssetId), Balance>,
     pub pending: Vec<Pending>,
     pub orders: Vec<Order>,
-    /// The prices of the last trades.
+    /// The last trade price of each market.
     pub last_prices: BTreeMap<MarketId, Price>,
-    /// The prices of the last auctions.
+    /// The last auction price of each market.
     pub auction_prices: BTreeMap<MarketId, Price>,
     pub bands: BTreeMap<MarketId, PriceBands>,
     pub limits: BTreeMap<(AccountId, AssetId), TradingLimits>,
-    /// When auctions end that the bands have begun.
+    /// The end times of auctions started by a price band.
     pub reopenings: BTreeMap<MarketId, Timestamp>,
-    /// The phases that are to come, by market and time.
+    /// Scheduled phase changes, by market and time.
     pub schedule: BTreeMap<(MarketId, Timestamp), Phase>,
-    /// When the orders of accounts end that do not call again.
+    /// The expiry time of each account's cancel-all timer.
     pub uncalled: BTreeMap<AccountId, Timestamp>,
     pub ever_pending: BTreeSet<CommandId>,
-    /// Transfers that have settled, each with the amount that is not reversed.
+    /// Settled transfers, each with the amount not yet reversed.
     pub settled: BTreeMap<CommandId, Transfer>,
     pub plants: Vec<DefinePlant>,
-    /// In the order in which they were first defined.
+    /// Items, in the order in which they were first defined.
     pub items: Vec<DefineItem>,
     pub boms: Vec<DefineBom>,
     pub substitutes: BTreeMap<AssetId, Vec<Substitute>>,
     pub suppliers: BTreeMap<AssetId, Vec<Supplier>>,
-    /// Standard costs in millionths, where they were said so since the item was defined.
+    /// Standard costs in millionths, for items whose cost was set at that precision since their last definition.
     pub fine_costs: BTreeMap<AssetId, u64>,
     pub policies: BTreeMap<PolicyKey, StockPolicy>,
     pub calendars: Vec<SetCalendar>,
     pub plans: Vec<OpenPlan>,
     pub purchases: Vec<Purchase>,
-    /// What was agreed with suppliers.
+    /// The supplier terms of the purchases that have been ordered.
     pub purchase_terms: BTreeMap<PurchaseId, PurchaseTerms>,
-    /// The last event that changed what plans are calculated from.
+    /// The last event that changed an input common to all plans.
     pub planning_changed: u64,
     pub work_orders: Vec<OpenOrder>,
     pub lots: Vec<Lot>,
-    /// What is known of lots.
+    /// The terms of each lot.
     pub lot_terms: BTreeMap<(AssetId, Code), LotTerms>,
-    /// What the event that is told next moved, and which lots its command names.
+    /// The balance changes of the next event. `named` has the lots that its command names.
     pub movements: Vec<Movement>,
-    /// What the command has taken out of plants so far, and who got it.
+    /// The stock that the current command has removed from plants so far, by receiver.
     pub taken: BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>,
     pub named: Vec<(AssetId, Code)>,
-    /// What comes back of lots that went into production, with the event that brought each into the books.
+    /// The lots being returned from production, each with the event that created it.
     pub coming_back: Vec<(AssetId, Code, u64, i128)>,
-    /// Every command that was answered, with the first event of its answer.
+    /// Every command that has a result, with the sequence of its first event.
     pub answered: BTreeMap<CommandKey, (Command, u64)>,
 }
 
-/// What ends at a time: of several the first of these kinds, then the lowest id.
+/// A kind of deadline. Simultaneous deadlines are processed in the order of these variants, then by id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Due {
     Phase(MarketId),
@@ -133,21 +133,21 @@ enum Due {
     Lot(AssetId, Code),
 }
 
-/// What the model expects of one command.
+/// The model's prediction for one command.
 #[derive(Debug, Clone)]
 pub enum Expected {
-    /// It was answered before, there.
+    /// A duplicate of the command at this sequence.
     Duplicate(u64),
-    /// Its id is taken, there.
+    /// Its id belongs to a different command at this sequence.
     Taken(u64),
-    /// It is refused, for one of these reasons; of a release it is said what is missing.
+    /// Rejected for one of these reasons. A rejected release also reports the missing materials.
     Refused(Vec<Rejection>, Option<EventBody>),
-    /// It causes these events.
+    /// Applied, with these events.
     Done(Vec<EventBody>),
 }
 
 impl Model {
-    /// What time brings about at `time`: a list of events for each record.
+    /// Advances the clock to `time`. Returns the events of each record that deadlines produce.
     pub fn pass_time(&mut self, time: Timestamp) -> Vec<Vec<EventBody>> {
         self.time = self.time.max(time);
         let mut records = Vec::new();
@@ -155,8 +155,8 @@ impl Model {
             let mut events = Vec::new();
             match due {
                 Due::Phase(market) => {
-                    let phase = self.schedule.remove(&(market, at)).expect("it is due");
-                    // Only closing ends a halt.
+                    let phase = self.schedule.remove(&(market, at)).expect("the phase change is scheduled");
+                    // A schedule can end a halt only by closing the market.
                     let is_halted = self.market(market).is_some_and(|(_, now)| *now == Phase::Halted);
                     let phase = if is_halted && phase != Phase::Closed { Phase::Halted } else { phase };
                     self.change_phase(market, phase, &mut events);
@@ -174,7 +174,7 @@ impl Model {
             self.deliver(&mut events);
             self.sequence += events.len() as u64;
             records.push(events);
-            // The trades of an auction can reach orders. Each enters in a record of its own.
+            // An auction's trades can trigger stop orders. Each enters in a separate record.
             while let Some(mut events) = self.enter_next_reached() {
                 self.deliver(&mut events);
                 self.sequence += events.len() as u64;
@@ -198,7 +198,7 @@ impl Model {
         orders.chain(pending).chain(uncalled).chain(phases).chain(auctions).chain(lots).min()
     }
 
-    /// One unlinked command, or one whole chain.
+    /// Applies one unlinked command or one whole chain.
     pub fn apply(&mut self, commands: &[Command]) -> Vec<Expected> {
         let earlier: Vec<Option<Expected>> = commands.iter().map(|command| self.earlier(command)).collect();
         let mut keys: Vec<_> = commands.iter().map(Command::key).collect();
@@ -343,7 +343,7 @@ impl Model {
             | Body::AddToken(_)
             | Body::RemoveToken(_)
             | Body::SetAccess(_)
-            | Body::AddAuditEntry(_) => unreachable!("no sequence has these: see crates/core/src/access"),
+            | Body::AddAuditEntry(_) => unreachable!("access commands are not generated: see crates/core/src/access"),
         }
         no
     }
@@ -423,14 +423,14 @@ impl Model {
         }
     }
 
-    /// The events of a command that causes one, and which lots it moved.
+    /// Returns a command's single event, followed by the lots that it moved.
     fn told(&mut self, event: EventBody) -> Vec<EventBody> {
         let mut events = Vec::new();
         self.tell(&mut events, event);
         events
     }
 
-    /// The market of this id, with its phase.
+    /// Returns a market and its phase.
     pub fn market(&self, id: MarketId) -> Option<&(CreateMarket, Phase)> {
         self.markets.iter().find(|(market, _)| market.market == id)
     }
@@ -472,14 +472,14 @@ impl Model {
         }
     }
 
-    /// Refuses to spend more than is available, credit included; an issuer has no bounds.
+    /// Rejects spending more than the available balance plus credit. An issuer has no limit.
     fn check_spend(&self, account: AccountId, asset: AssetId, amount: i128, no: &mut Vec<Rejection>) {
         let issuer = self.accounts.get(&account).is_some_and(|account| account.issuer);
         let balance = self.balance(account, asset);
         if !issuer && balance.posted - balance.reserved + balance.credit < amount {
             no.push(Rejection::InsufficientAvailable);
         }
-        // Nobody goes below zero while there is something in stock that must not be used.
+        // Credit cannot be used while the account holds blocked stock.
         let blocked = self.blocked(account, asset);
         if blocked > 0 && amount > 0 && self.unheld(account, asset) < amount {
             no.push(Rejection::InsufficientAvailable);

@@ -1,4 +1,4 @@
-//! Plans and planned purchases.
+//! Models plans and planned purchases.
 
 use std::collections::BTreeMap;
 
@@ -25,13 +25,13 @@ use super::lots::Movement;
 pub struct OpenPlan {
     pub plan: ProductionPlan,
     pub lines: Vec<DemandLine>,
-    /// How much of a line was delivered.
+    /// The quantity delivered for each line.
     pub delivered: BTreeMap<PlanLineId, u64>,
-    /// Whose order it is.
+    /// The customer, if the plan is a customer order.
     pub customer: Option<AccountId>,
 }
 
-/// Whether an order, a planned purchase or a line of demand can be for so much.
+/// Returns whether the quantity is valid for an order, a planned purchase or a demand line.
 pub(super) fn can_be_ordered(quantity: Quantity) -> bool {
     0 < quantity.0 && quantity <= CreateWorkOrder::QUANTITY_MAX
 }
@@ -45,7 +45,7 @@ impl Model {
         self.plans.iter_mut().find(|open| open.plan.id == id).expect("checked")
     }
 
-    /// Writes down what an event took out of a plant's locations and not into its own accounts.
+    /// Records the stock that an event moved from a plant's locations to accounts outside the plant.
     pub(super) fn note_taken(&mut self, movements: &[Movement]) {
         for plant in self.plants.iter().filter(|_| self.level >= 2) {
             let own = [plant.production, plant.scrap, plant.adjustment];
@@ -70,7 +70,7 @@ impl Model {
         }
     }
 
-    /// What a command took out of plants is for what its receivers have ordered, and then for the other plans.
+    /// Applies the stock removed from plants to demand: first the receivers' own orders, then the other plans.
     pub(super) fn deliver(&mut self, events: &mut Vec<EventBody>) {
         let mut told = Vec::new();
         for (of, receivers) in std::mem::take(&mut self.taken) {
@@ -85,7 +85,7 @@ impl Model {
         }
     }
 
-    /// Line after line by due day; answers what is beyond all of them.
+    /// Consumes demand lines by due day. Returns the quantity left over.
     fn deliver_to(
         &mut self,
         (asset, plant): (AssetId, PlantId),
@@ -123,7 +123,7 @@ impl Model {
         self.purchases.iter().find(|purchase| purchase.id == id)
     }
 
-    /// Whether a plant works on a day. Day 0 was a Thursday.
+    /// Returns whether a plant works on a day. Day 0 is a Thursday.
     fn works_on(&self, plant: PlantId, day: Day) -> bool {
         let Some(calendar) = self.calendars.iter().find(|calendar| calendar.plant == plant) else {
             return true;
@@ -162,7 +162,7 @@ impl Model {
                     no.extend(taken.then_some(Rejection::OrderLinked));
                 }
             },
-            other => unreachable!("{other:?} is not of planning"),
+            other => unreachable!("{other:?} is not a planning command"),
         }
     }
 
@@ -194,7 +194,7 @@ impl Model {
                 vec![EventBody::PurchaseClosed(Box::new(PurchaseClosed { purchase }))]
             }
             Body::LinkPurchase(link) => vec![self.link(link.purchase, link.order)],
-            other => unreachable!("{other:?} is not of planning"),
+            other => unreachable!("{other:?} is not a planning command"),
         }
     }
 
@@ -204,7 +204,7 @@ impl Model {
         EventBody::PurchaseLinked(Box::new(PurchaseLinked { purchase: *purchase }))
     }
 
-    /// An order that buys a purchase buys its item for its location, and no other open order does.
+    /// Checks that the order buys the purchase's item for its location, and that no other open order is linked to it.
     pub(super) fn check_buy(&self, buy: &BuyPurchase, no: &mut Vec<Rejection>) {
         match self.purchase(buy.purchase) {
             None => no.push(Rejection::UnknownPurchase),
@@ -279,7 +279,7 @@ impl Model {
         let open = self.open_plan_mut(set.plan);
         let named =
             |line: &DemandLine| set.remove.contains(&line.line) || set.set.iter().any(|other| other.line == line.line);
-        // What was delivered of a line stays delivered, unless it asks for something else now.
+        // A line keeps its delivered quantity unless its product changes.
         let same = |old: &DemandLine| {
             set.set.iter().any(|new| (new.line, new.product) == (old.line, old.product)) || !named(old)
         };
@@ -299,7 +299,7 @@ impl Model {
         let Some(OpenPlan { plan, .. }) = self.open_plan(firm.plan) else {
             return no.push(Rejection::UnknownPlan);
         };
-        // Either nothing has changed since the calculation, or nothing but by the part of it before.
+        // The only change allowed since the calculation is an earlier part of the same firming.
         let changed = self.planning_changed.max(plan.changed.0);
         let fresh = (changed..=self.sequence).contains(&firm.computed_at.0);
         let next = plan.firming == Some(Firming { computed_at: firm.computed_at, last: Sequence(changed) });
@@ -381,7 +381,7 @@ impl Model {
         events
     }
 
-    /// The receipt that comes with goods of a purchase.
+    /// Returns the stock receipt that accompanies a purchase receipt, if any.
     fn receipt(purchase: &Purchase, receive: &ReceivePurchase) -> Option<Body> {
         let receipt = receive.receipt?;
         let (location, asset, quantity) = (purchase.location, purchase.item, receive.quantity);
@@ -418,7 +418,7 @@ impl Model {
         EventBody::PurchaseReceived(Box::new(PurchaseReceived { purchase: *purchase, quantity }))
     }
 
-    /// What a trade brought, when the buyer's order buys a purchase of it.
+    /// Records a trade as a receipt if the buy order is linked to a purchase of that item.
     pub(super) fn bought(
         &mut self,
         buyer: AccountId,
@@ -432,7 +432,7 @@ impl Model {
     }
 }
 
-/// The work order that a calculated order becomes; nothing when it is bought.
+/// Returns the work order for a planned order, or `None` if the item is bought.
 fn work_order(plan: &ProductionPlan, firm: &FirmPlan, order: &OrderToFirm) -> Option<CreateWorkOrder> {
     let version = Some(order.version?);
     Some(CreateWorkOrder {

@@ -1,4 +1,4 @@
-//! The release of work orders: what is reserved for them, brought to them, and missing.
+//! Models the release of work orders: reservations, staging from other locations, and shortages.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Body, ReleaseWorkOrder};
@@ -78,7 +78,7 @@ impl Model {
         events
     }
 
-    /// What the other locations of an order's plant can give of a component, one after the other.
+    /// Returns the quantities of a component that the plant's other locations can supply, in order.
     pub(super) fn to_bring(&self, order: &WorkOrder, component: AssetId, short: i128) -> Vec<(AccountId, i128)> {
         let is_active = |account: &AccountId| self.accounts[account].state == AccountState::Active;
         let mut not_allowed = Vec::new();
@@ -88,7 +88,7 @@ impl Model {
         if self.level < 2 || !not_allowed.is_empty() || !is_active(&order.location) {
             return brought;
         }
-        let plant = self.plant(order.plant).expect("plants stay");
+        let plant = self.plant(order.plant).expect("plants are never removed");
         for location in plant.locations.iter().filter(|it| **it != order.location && is_active(it)) {
             let part = self.unheld(*location, component).min(wanted);
             if part > 0 {
@@ -99,7 +99,7 @@ impl Model {
         brought
     }
 
-    /// Of a release that lacks materials: what is nowhere in the plant.
+    /// Returns the materials that a rejected release cannot find anywhere in the plant.
     pub(super) fn missing(&self, refused: &Body) -> Option<EventBody> {
         let Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: false }) = *refused else { return None };
         let mut no = Vec::new();

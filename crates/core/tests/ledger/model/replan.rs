@@ -1,4 +1,4 @@
-//! Work orders that are changed, and completions that are taken back.
+//! Models changes to work orders and undoing completions.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{ReplanWorkOrder, UndoCompletion};
@@ -13,7 +13,7 @@ use super::work_orders::{AT_WORK, OpenOrder};
 const OPEN: [WorkOrderState; 4] = [WorkOrderState::Planned, AT_WORK[0], AT_WORK[1], WorkOrderState::Completed];
 
 impl Model {
-    /// What an order of the new quantity requires, with what this one holds and was issued of it.
+    /// Returns the requirements for the new quantity, keeping the order's reserved and issued quantities.
     fn required_anew(&self, open: &OpenOrder, order: &WorkOrder) -> Option<Vec<Requirement>> {
         let (mut lines, _) = self.required(order)?;
         for (component, more) in &open.deviations {
@@ -44,7 +44,7 @@ impl Model {
         let Some(lines) = self.required_anew(open, &order).filter(|_| replan.quantity.0 > 0) else {
             return no.push(Rejection::UnknownBom);
         };
-        let (by_bill, _) = self.required(&order).expect("it was just found");
+        let (by_bill, _) = self.required(&order).expect("the bill of materials exists");
         for (component, more) in &open.deviations {
             let planned: u64 = by_bill.iter().filter(|it| it.component == *component).map(|it| it.required.0).sum();
             no.extend((planned as i64 + more < 0).then_some(Rejection::QuantityBelowDone));
@@ -100,7 +100,8 @@ impl Model {
                 [above.then_some(Rejection::UndoneAboveDone), Some(Rejection::Overflow)].into_iter().flatten(),
             );
         }
-        let (works, dump) = (self.works_of(order.plant), self.plant(order.plant).expect("plants stay").scrap);
+        let (works, dump) =
+            (self.works_of(order.plant), self.plant(order.plant).expect("plants are never removed").scrap);
         self.check_active(works, no);
         self.check_active(order.output, no);
         self.check_allowed(works, order.product, no);
@@ -123,7 +124,7 @@ impl Model {
         let units = good.0 + scrap.0 + loss.0;
         let by_products = self.yielded_behind(open, open.order.done() - units, units);
         let WorkOrder { plant, product, output, .. } = open.order;
-        let (works, dump) = (self.works_of(plant), self.plant(plant).expect("plants stay").scrap);
+        let (works, dump) = (self.works_of(plant), self.plant(plant).expect("plants are never removed").scrap);
         self.name_lot(product, lot);
         self.change(output, product, -i128::from(good.0), 0);
         self.change(dump, product, -i128::from(scrap.0), 0);

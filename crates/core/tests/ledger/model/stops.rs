@@ -1,4 +1,4 @@
-//! Orders with further terms. Every trade looks at every stop.
+//! Models orders with additional terms. Every trade checks every stop.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{EnterOrder, NewOrder, OrderTerms};
@@ -21,7 +21,7 @@ impl Order {
         });
     }
 
-    /// Sees a trade in its market, the event of this number.
+    /// Updates the stop for a trade in the order's market. `at` is the index of the trade's event.
     pub(super) fn see_trade(&mut self, price: Price, at: usize) {
         self.trail(price);
         if let Some(Price(stop)) = self.terms.stop.filter(|_| self.reached.is_none() && self.is_reached_by(price)) {
@@ -68,7 +68,7 @@ impl Model {
         (order.terms, order.reached) = (OrderTerms::default(), None);
         self.hold(&mut order);
         let NewOrder { account, market, side, time_in_force, .. } = order.new;
-        let (price, open) = (order.limit().expect("no budget waits"), Quantity(order.open as u64));
+        let (price, open) = (order.limit().expect("a stop order has no budget"), Quantity(order.open as u64));
         let triggered = OrderTriggered { order: order.id, account, market, side, price, open };
         events.push(EventBody::OrderTriggered(Box::new(triggered)));
         if time_in_force == TimeInForce::FillOrKill {
@@ -81,21 +81,21 @@ impl Model {
         self.execute(&mut order, events);
     }
 
-    /// Lets those in that were reached: one after the other, since each can reach more.
+    /// Enters the triggered orders one at a time, because each can trigger more.
     pub(super) fn follow_up(&mut self, events: &mut Vec<EventBody>) {
         while let Some(order) = self.next_reached() {
             self.trigger(order, events);
         }
     }
 
-    /// The same, one of them.
+    /// Enters only the next triggered order.
     pub(super) fn enter_next_reached(&mut self) -> Option<Vec<EventBody>> {
         let (order, mut events) = (self.next_reached()?, Vec::new());
         self.trigger(order, &mut events);
         Some(events)
     }
 
-    /// Takes out the order that enters next. Where nobody trades they wait for another trade.
+    /// Removes the next order to enter. If its market is not trading, an order waits for another trade instead.
     fn next_reached(&mut self) -> Option<Order> {
         loop {
             let (_, id) = self.orders.iter().filter_map(|it| Some((it.reached?, it.id))).min()?;

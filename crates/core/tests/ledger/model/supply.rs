@@ -1,4 +1,4 @@
-//! Purchase orders, as a buyer keeps them in a folder for each supplier.
+//! Models purchase orders.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Body, ConfirmPurchase, PlacePurchaseOrder, PurchaseOrderLine, ReturnPurchase};
@@ -23,7 +23,7 @@ impl Model {
                     self.check_goods(&given_back(give, &purchase, &terms), no);
                 }
             }
-            other => unreachable!("{other:?} is no purchase order"),
+            other => unreachable!("{other:?} is not a purchase order command"),
         }
     }
 
@@ -84,7 +84,7 @@ impl Model {
                 self.change(moved.to, moved.asset, moved.quantity.0.into(), 0);
                 let mut events = Vec::new();
                 self.tell(&mut events, EventBody::StockMoved(Box::new(moved)));
-                // No customer got it.
+                // A return to a supplier is not a delivery to a customer.
                 self.taken.clear();
                 let to_come = purchase.quantity.0.saturating_sub(purchase.received.0);
                 purchase.received.0 -= give.quantity.0;
@@ -96,11 +96,11 @@ impl Model {
                 events.push(EventBody::PurchaseReturned(Box::new(returned)));
                 events
             }
-            other => unreachable!("{other:?} is no purchase order"),
+            other => unreachable!("{other:?} is not a purchase order command"),
         }
     }
 
-    /// Makes the purchase of a line, which is the event of this place among the command's.
+    /// Creates the purchase for a line. `place` is the index of its event within the command.
     fn order_line(&mut self, order: &PlacePurchaseOrder, line: &PurchaseOrderLine, place: u64) -> EventBody {
         let PurchaseOrderLine { item, quantity, due, price, .. } = *line;
         let price = if price.0 == 0 { self.list_price(item, order.supplier, quantity) } else { price };

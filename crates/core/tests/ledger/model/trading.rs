@@ -1,4 +1,4 @@
-//! Orders. The book is a list; the next maker is found by looking at all of it.
+//! Models orders and matching. The book is a list, and the next maker is found by scanning it.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{CreateMarket, NewOrder, OrderTerms, Pricing};
@@ -7,7 +7,7 @@ use counterfoil_core::types::{Phase, Price, PurchaseId, SelfTradePrevention, Sid
 
 use super::{AccountId, Amount, AssetId, CancelReason, CommandId, Model, OrderId, OrderRef, Quantity, Sequence};
 
-/// An order that is open.
+/// An open order.
 #[derive(Debug, Clone)]
 pub struct Order {
     pub id: OrderId,
@@ -19,23 +19,23 @@ pub struct Order {
     pub exact: i128,
     /// The notional of its fills.
     pub spent: i128,
-    /// Fees of its fills before rounding, in millionths.
+    /// The fees of its fills before rounding, in millionths.
     pub fee_exact: i128,
     pub fee_paid: i128,
     pub held: i128,
     pub priority: Sequence,
-    /// What it waits for, until it is triggered. A trailing stop stands where it is now.
+    /// Its trigger conditions, until it is triggered. A trailing stop has its current price.
     pub terms: OrderTerms,
-    /// How much of it is shown at a time, and how much is now. What came in without that shows all it has.
+    /// The display quantity of an iceberg order. `shown` is the quantity displayed now, which for other orders is all.
     pub display: Option<i128>,
     pub shown: i128,
-    /// Its place among those that a trade has reached: which trade, how far the price went.
+    /// Its rank among triggered orders: by triggering trade, then by stop price.
     pub reached: Option<(usize, i128)>,
 }
 
 const MILLION: i128 = 1_000_000;
 
-/// Division that rounds up.
+/// Divides by a million, rounding up.
 fn up(number: i128) -> i128 {
     let whole = number / MILLION;
     if number > 0 && number % MILLION != 0 { whole + 1 } else { whole }
@@ -57,26 +57,26 @@ impl Order {
         }
     }
 
-    /// Whether what does not trade at once is left in the book.
+    /// Returns whether the unfilled remainder rests in the book.
     pub(super) fn stays(&self) -> bool {
         !matches!(self.new.time_in_force, TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill)
             && matches!(self.new.pricing, Pricing::Limit(_))
     }
 
-    /// What a buy pays for one more fill: all of its fills together are rounded up.
+    /// Returns the cost of one more fill of a buy. The sum of all its fills is rounded up.
     fn cost(&self, price: Price, quantity: i128, unit: i128) -> i128 {
         let up = |exact: i128| (exact + unit - 1) / unit;
         up(self.exact + i128::from(price.0) * quantity) - up(self.exact)
     }
 
-    /// What a fill of this notional adds to the fees that are due.
+    /// Returns the fee due after a fill of this notional.
     fn fee_due(&self, notional: i128, rate: i32) -> i128 {
         up(self.fee_exact + notional * i128::from(rate)) - self.fee_paid
     }
 }
 
 impl Model {
-    /// An order's market, and how many of the smallest units a whole one of its base asset has.
+    /// Returns an order's market, and the number of smallest units in one whole unit of its base asset.
     pub(super) fn terms_of(&self, order: &Order) -> (CreateMarket, i128) {
         let (market, _) = self.market(order.new.market).expect("an order's market exists");
         (market.clone(), self.unit(market))
@@ -91,8 +91,8 @@ impl Model {
         if order.new.side == Side::Buy { market.quote } else { market.base }
     }
 
-    /// The most that the open rest of an order can cost: a sell its stock; a buy its limit and the
-    /// higher of both fees; an order with a budget the rest of it.
+    /// Returns the maximum cost of an order's open quantity. For a sell, that is the quantity. For a buy, it is the
+    /// notional at the limit price plus the higher of the two fees. For a budget order, it is the remaining budget.
     pub(super) fn worst_case(&self, order: &Order) -> i128 {
         let (market, unit) = self.terms_of(order);
         match (order.new.side, order.new.pricing) {
@@ -108,7 +108,7 @@ impl Model {
         }
     }
 
-    /// Reserves what the order needs now, and no more.
+    /// Sets the order's reservation to exactly its current maximum cost.
     pub(super) fn hold(&mut self, order: &mut Order) {
         let needed = self.worst_case(order);
         let asset = self.asset_held(order);
@@ -135,7 +135,7 @@ impl Model {
                 }
                 let unit = self.unit(market);
                 let worth = |price: Price| i128::from(price.0) * i128::from(quantity.0);
-                // A market order that sells is worth what the best buyer offers.
+                // A market sell is valued at the best bid.
                 let resting = self.orders.iter().filter(|it| !it.terms.waits());
                 let bids = resting.filter(|it| it.new.market == market.market && it.new.side == Side::Buy);
                 let bid = bids.filter_map(Order::limit).max().filter(|_| side == Side::Sell);
@@ -151,7 +151,7 @@ impl Model {
         }
     }
 
-    /// An order as it would come in.
+    /// Builds an incoming order.
     pub(super) fn draft(&self, client_id: CommandId, new: &NewOrder) -> Order {
         Order {
             id: OrderId(self.sequence + 1),
@@ -188,13 +188,13 @@ impl Model {
         self.check_terms(market, &order, no);
         no.extend(new.expires_at.filter(|at| *at <= self.time).map(|_| Rejection::AlreadyExpired));
         self.check_allowed(new.account, if new.side == Side::Buy { market.base } else { market.quote }, no);
-        // Whether the stop leg can be traded, the core asks last.
+        // The core validates the stop leg last.
         if no.is_empty() || terms.stop_leg.is_some() {
             self.check_entry(&order, no);
         }
     }
 
-    /// What is asked of an order that comes in, or comes in anew; `held` is what it can reserve already.
+    /// Validates an order that enters or re-enters the book. `held` is its existing reservation.
     pub(super) fn check_entry(&self, order: &Order, no: &mut Vec<Rejection>) {
         let (asset, more) = (self.asset_held(order), self.worst_case(order) - order.held);
         if more > 0 {
@@ -204,9 +204,9 @@ impl Model {
         if order.new.post_only && self.best_maker(order).is_some() {
             no.push(Rejection::PostOnlyWouldTrade);
         }
-        // Of one that waits nobody can know.
+        // Whether a waiting stop order can be filled is not known yet.
         if order.new.time_in_force == TimeInForce::FillOrKill && !order.terms.waits() {
-            // Try it on a copy: whatever is left over, or was taken off, was not filled.
+            // Execute on a copy. Any quantity left open or removed counts as not filled.
             let (mut copy, mut order, quantity) = (self.clone(), order.clone(), order.new.quantity);
             copy.hold(&mut order);
             copy.execute(&mut order, &mut Vec::new());
@@ -226,7 +226,7 @@ impl Model {
         events
     }
 
-    /// Matches an order, then lets its rest stay or cancels it.
+    /// Matches an order, then rests or cancels its remainder.
     pub(super) fn execute(&mut self, order: &mut Order, events: &mut Vec<EventBody>) {
         let mut is_spent = false;
         if !self.trades(order.new.market) {
@@ -235,7 +235,7 @@ impl Model {
         let within_bands = self.price_range(order.new.market);
         while order.open > 0 {
             let Some(maker) = self.best_maker(order) else { break };
-            if !within_bands.contains(&maker.limit().expect("it rests")) {
+            if !within_bands.contains(&maker.limit().expect("a resting order has a limit")) {
                 return self.meet_band(order, events);
             }
             let quantity = self.affordable(order, &maker);
@@ -246,7 +246,7 @@ impl Model {
             if maker.new.account == order.new.account {
                 self.prevent_self_trade(order, maker.id, events);
             } else {
-                let price = maker.limit().expect("what rests has a limit");
+                let price = maker.limit().expect("a resting order has a limit");
                 self.trade(order, maker.id, quantity, price, events);
             }
         }
@@ -268,7 +268,7 @@ impl Model {
         }
     }
 
-    /// Puts an order into the book, where it shows a slice or all.
+    /// Adds an order to the book, displaying one slice or its whole quantity.
     pub(super) fn rest(&mut self, mut order: Order, events: &mut Vec<EventBody>) {
         order.shown = order.display.map_or(order.open, |display| display.min(order.open));
         if order.display.is_some() {
@@ -278,26 +278,26 @@ impl Model {
         self.orders.push(order);
     }
 
-    /// The order that the incoming one meets next: the best price it accepts, then the oldest.
+    /// Returns the next maker for an incoming order: the best acceptable price, then the oldest.
     fn best_maker(&self, taker: &Order) -> Option<Order> {
         let others = self.orders.iter().filter(|order| !order.terms.waits()).filter(|order| {
-            let price = order.limit().expect("what rests has a limit");
+            let price = order.limit().expect("a resting order has a limit");
             order.new.market == taker.new.market && order.new.side != taker.new.side && taker.accepts(price)
         });
         let rank = |order: &Order| {
-            let price = i128::from(order.limit().expect("what rests has a limit").0);
+            let price = i128::from(order.limit().expect("a resting order has a limit").0);
             (if order.new.side == Side::Sell { price } else { -price }, order.priority)
         };
         others.min_by_key(|order| rank(order)).cloned()
     }
 
-    /// How much of the maker the taker can have: lot by lot, as long as the budget pays.
+    /// Returns the quantity that the taker can fill from the maker: as many lots as its budget covers.
     fn affordable(&self, taker: &Order, maker: &Order) -> i128 {
         let most = taker.open.min(maker.shown);
         let Pricing::MarketForBudget(budget) = taker.new.pricing else { return most };
         let (market, unit) = self.terms_of(taker);
         let left = i128::from(budget.0) - taker.spent - taker.fee_paid;
-        let price = maker.limit().expect("what rests has a limit");
+        let price = maker.limit().expect("a resting order has a limit");
         let mut quantity = 0;
         while quantity < most {
             let paid = taker.cost(price, quantity + i128::from(market.lot.0), unit);
@@ -314,13 +314,13 @@ impl Model {
         self.orders.remove(place)
     }
 
-    /// Cancels an order of the book.
+    /// Cancels a resting order.
     pub(super) fn cancel(&mut self, id: OrderId, reason: CancelReason, events: &mut Vec<EventBody>) {
         let mut order = self.take(id);
         self.end(&mut order, reason, events);
     }
 
-    /// Ends an order that is in no book.
+    /// Cancels an order that is not in the book.
     pub(super) fn end(&mut self, order: &mut Order, reason: CancelReason, events: &mut Vec<EventBody>) {
         let open = std::mem::take(&mut order.open);
         self.hold(order);
@@ -329,7 +329,7 @@ impl Model {
         events.push(EventBody::OrderCancelled(OrderCancelled { order: order.id, account, market, open, reason }));
     }
 
-    /// Takes so much off an order of the book that it does not meet one of its own account.
+    /// Reduces a resting order by `less` to prevent a self-trade.
     pub(super) fn part_with(&mut self, id: OrderId, less: i128, events: &mut Vec<EventBody>) {
         let mut order = self.take(id);
         if order.open == less {
@@ -363,7 +363,7 @@ impl Model {
                 self.end(taker, reason, events);
             }
             SelfTradePrevention::Decrement => {
-                let resting = self.orders.iter().find(|order| order.id == maker).expect("it is open").open;
+                let resting = self.orders.iter().find(|order| order.id == maker).expect("the order is open").open;
                 let common = resting.min(taker.open);
                 self.part_with(maker, common, events);
                 if taker.open == common {
@@ -389,10 +389,10 @@ impl Model {
         let [buyer, seller] =
             if taker.new.side == Side::Buy { [&mut *taker, &mut maker] } else { [&mut maker, &mut *taker] };
         let paid = buyer.cost(price, quantity, unit);
-        // The seller gets the whole units of all his fills together; what is less of this one is a fee.
+        // The seller receives the sum of its fills rounded down. Any shortfall on this fill counts as a fee.
         let earned = (seller.exact + exact) / unit - seller.exact / unit;
         seller.fee_exact += (paid - earned) * MILLION;
-        // A unit that he did not get before can come from the fee account.
+        // The fee account can refund a unit that rounding withheld earlier.
         let rounds = i128::from(market.tick.0) * i128::from(market.lot.0) % unit != 0;
         let mut no = Vec::new();
         self.check_spend(market.fee_account, market.quote, 1, &mut no);
@@ -402,7 +402,7 @@ impl Model {
             Side::Sell => order.fee_due(paid, rate).max(least - kept_back).min(paid),
         };
         let taker_fee = fee(&*taker, market.taker_fee.0, 0);
-        // A rebate comes out of what the taker pays for this trade.
+        // A rebate is funded by the taker's fee for the same trade.
         let maker_fee = fee(&maker, market.maker_fee.0, -taker_fee.max(0));
         for (order, fee, rate) in
             [(&mut *taker, taker_fee, market.taker_fee), (&mut maker, maker_fee, market.maker_fee)]
@@ -417,7 +417,7 @@ impl Model {
         }
         let sides = [(&*taker, taker_fee), (&maker, maker_fee)];
         let [buyer, seller] = if taker.new.side == Side::Buy { sides } else { [sides[1], sides[0]] };
-        // Both give before anybody gets.
+        // Debit both sides before crediting either.
         self.change(seller.0.new.account, market.base, -quantity, 0);
         self.change(buyer.0.new.account, market.quote, -paid - buyer.1, 0);
         self.change(buyer.0.new.account, market.base, quantity, 0);
@@ -468,7 +468,7 @@ impl Model {
     pub(super) fn not_open(&self, account: AccountId, named: OrderRef) -> Vec<Rejection> {
         match self.find_order(account, named) {
             Some(_) => Vec::new(),
-            // The core cannot tell for every id whether there was such an order once.
+            // The core cannot always tell whether an order with this id once existed.
             None => vec![Rejection::UnknownOrder, Rejection::OrderNotOpen],
         }
     }
@@ -480,7 +480,7 @@ fn displayed(order: &Order, queued: bool) -> EventBody {
     EventBody::OrderDisplayed(Box::new(OrderDisplayed { order: order.id, account, market, shown, open, queued }))
 }
 
-/// Of an order that has lost something, and keeps its place, what nobody sees went first.
+/// Updates the display of a reduced order that keeps its priority. The hidden quantity is reduced first.
 pub(super) fn lose_hidden(order: &mut Order, less: i128) -> Option<EventBody> {
     let hid_some = less > 0 && order.open + less > order.shown;
     order.shown = order.shown.min(order.open);

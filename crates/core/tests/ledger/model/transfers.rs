@@ -1,4 +1,4 @@
-//! Transfers, pending ones, and reversals.
+//! Models transfers, pending transfers and reversals.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{PostPending, ReverseTransfer, Transfer, TransferMode};

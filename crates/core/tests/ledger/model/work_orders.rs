@@ -1,4 +1,4 @@
-//! Work orders: one list, each with what it requires and how far its operations are.
+//! Models work orders as a list, each with its requirements and the progress of its operations.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
@@ -23,30 +23,30 @@ use super::lots::IssuedLot;
 pub struct OpenOrder {
     pub order: WorkOrder,
     pub lines: Vec<Requirement>,
-    /// What it yields besides.
+    /// Its by-products.
     pub yields: Vec<OrderYield>,
-    /// Good and spoilt units of each operation.
+    /// The good and scrapped units of each operation.
     pub operations: Vec<(u64, u64)>,
-    /// The lots it was issued and has not given back.
+    /// The lots issued to it, net of returns.
     pub lots: Vec<IssuedLot>,
-    /// How much more it requires of components than its bill says.
+    /// The quantity required of each component in excess of the bill of materials.
     pub deviations: Vec<(AssetId, i64)>,
 }
 
 pub(super) const AT_WORK: [WorkOrderState; 2] = [WorkOrderState::Released, WorkOrderState::InProgress];
 
-/// A part of a whole, rounded up.
+/// Returns `whole × part / of`, rounded up.
 fn share_up(whole: u64, part: u64, of: u64) -> u64 {
     (u128::from(whole) * u128::from(part)).div_ceil(of.into()) as u64
 }
 
 impl OpenOrder {
-    /// Units that were completed, scrapped or lost behind the last operation.
+    /// Returns the units completed, scrapped or lost after the last operation.
     fn came_through(&self) -> u64 {
         self.order.done() - self.operations.iter().map(|(_, spoilt)| spoilt).sum::<u64>()
     }
 
-    /// What a backflush of `done` units issues: what they should have taken and have not.
+    /// Returns the materials that a backflush issues: the requirement of `done` units less what was already issued.
     fn backflush(&self, done: u64) -> Vec<Material> {
         let due = |line: &Requirement| share_up(line.required.0, done, self.order.quantity.0);
         let late = self.lines.iter().filter(|line| self.order.backflush && due(line) > line.issued.0);
@@ -68,7 +68,7 @@ impl Model {
         self.work_orders.iter_mut().find(|open| open.order.id == id).expect("checked")
     }
 
-    /// The order, if it can be worked on in one of these states.
+    /// Returns the order, and checks that it is in one of these states and not on hold.
     pub(super) fn workable(
         &self,
         id: WorkOrderId,
@@ -77,7 +77,7 @@ impl Model {
     ) -> Option<&OpenOrder> {
         let open = self.open(id);
         match open {
-            // The core cannot tell for every id whether there was such an order once.
+            // The core cannot always tell whether an order with this id once existed.
             None => no.extend([Rejection::UnknownWorkOrder, Rejection::WorkOrderNotOpen]),
             Some(open) => {
                 no.extend(open.order.held.then_some(Rejection::WorkOrderOnHold));
@@ -100,7 +100,7 @@ impl Model {
             Body::ReturnMaterials(give) => self.check_return(give, no),
             Body::ReportOperation(report) => self.check_report(report, no),
             Body::CompleteWorkOrder(complete) => self.check_complete(complete, no),
-            other => unreachable!("{other:?} is no work"),
+            other => unreachable!("{other:?} is not a work order command"),
         }
     }
 
@@ -121,7 +121,7 @@ impl Model {
             Body::ReturnMaterials(give) => self.take_back(give),
             Body::ReportOperation(report) => self.report(report),
             Body::CompleteWorkOrder(complete) => self.complete(complete),
-            other => unreachable!("{other:?} is no work"),
+            other => unreachable!("{other:?} is not a work order command"),
         }
     }
 
@@ -188,12 +188,12 @@ impl Model {
     }
 
     pub(super) fn bom_of(&self, order: &WorkOrder) -> &DefineBom {
-        self.boms_of(order.product).find(|bom| bom.version == order.version).expect("a version stays")
+        self.boms_of(order.product).find(|bom| bom.version == order.version).expect("versions are never removed")
     }
 
-    /// What an order requires of each component, and what it yields besides. A phantom is opened when nothing
-    /// else can need it; its lines come behind those that are there, and its by-products come in proportion
-    /// to the order's units. `None` when a phantom has no bill of materials.
+    /// Returns an order's component requirements and by-products, or `None` if a phantom has no bill of materials. A
+    /// phantom is exploded only after everything that can require it. Its lines follow the existing ones, and its
+    /// by-products are proportional to the order's quantity.
     pub(super) fn required(&self, order: &WorkOrder) -> Option<(Vec<Requirement>, Vec<OrderYield>)> {
         let mut lines: Vec<(AssetId, u64)> = Vec::new();
         let mut yields: Vec<OrderYield> = Vec::new();
@@ -225,7 +225,7 @@ impl Model {
                     None => list.push((line.component, needed)),
                 }
             }
-            // The highest one; of two the one that was defined first.
+            // Take the phantom with the most levels below it. Break ties by definition order.
             let place = |item: AssetId| self.items.iter().position(|known| known.asset == item);
             let rank = |item: AssetId| (std::cmp::Reverse(self.height(item)), place(item));
             let first = (0..phantoms.len()).min_by_key(|at| rank(phantoms[*at].0));
@@ -248,7 +248,7 @@ impl Model {
         Some((lines.into_iter().map(line).collect(), yields))
     }
 
-    /// What an order requires, released or not.
+    /// Returns an order's requirements, whether or not it is released.
     pub(super) fn lines_of(&self, open: &OpenOrder) -> Option<Vec<Requirement>> {
         if open.order.state == WorkOrderState::Planned {
             self.required(&open.order).map(|(lines, _)| lines)
@@ -294,7 +294,7 @@ impl Model {
         EventBody::WorkOrderChanged(Box::new(WorkOrderChanged { order, change }))
     }
 
-    /// Gives back all that an order holds.
+    /// Releases all of an order's reservations.
     fn give_back(&mut self, id: WorkOrderId) {
         let open = self.open_mut(id);
         let location = open.order.location;
@@ -306,7 +306,7 @@ impl Model {
     }
 
     pub(super) fn works_of(&self, plant: PlantId) -> AccountId {
-        self.plant(plant).expect("plants stay").production
+        self.plant(plant).expect("plants are never removed").production
     }
 
     fn check_issues(&self, open: &OpenOrder, asked: &[Material], no: &mut Vec<Rejection>) {
@@ -339,7 +339,7 @@ impl Model {
         i128::from(millionths) * i128::from(quantity) * 1_000_000 / 10_i128.pow(self.scale(component).into())
     }
 
-    /// Takes materials out of stock, what the order holds of them first. The order is in progress then.
+    /// Takes materials from stock, using the order's reservation first, and marks the order as in progress.
     fn issue(&mut self, id: WorkOrderId, asked: &[Material]) -> Vec<MaterialMoved> {
         let mut materials = Vec::new();
         for Material { component, quantity, lot } in asked {
@@ -361,7 +361,7 @@ impl Model {
         materials
     }
 
-    /// Puts what was taken out of stock into production.
+    /// Credits issued materials to the production account.
     fn receive_materials(&mut self, id: WorkOrderId, materials: &[MaterialMoved]) {
         let works = self.works_of(self.open(id).expect("checked").order.plant);
         for moved in materials {
@@ -391,7 +391,7 @@ impl Model {
         let Material { component, quantity, lot } = give.material;
         let open = self.open_mut(give.work_order);
         let line = open.lines.iter_mut().find(|line| line.component == component).expect("checked");
-        // What stays keeps its share of the cost, rounded down.
+        // The remaining material keeps its share of the cost, rounded down.
         let stays = i128::from(line.issued.0 - quantity.0) * line.cost / i128::from(line.issued.0);
         let cost = line.cost - stays;
         line.issued.0 -= quantity.0;
@@ -405,7 +405,7 @@ impl Model {
         EventBody::MaterialsReturned(Box::new(MaterialsReturned { order, material }))
     }
 
-    /// Who may be issued more than he requires may make more than he is for.
+    /// Returns whether the order may overproduce, which it may if it allows over-issue.
     fn makes_more(&self, order: &WorkOrder) -> bool {
         self.level >= 2 && order.over_issue == OverIssue::Warn
     }
@@ -458,14 +458,14 @@ impl Model {
         EventBody::OperationReported(Box::new(reported))
     }
 
-    /// An order with nothing left to make is completed, and gives back what it holds.
+    /// Completes an order that has nothing left to make, and releases its reservations.
     pub(super) fn finish(&mut self, id: WorkOrderId) -> WorkOrder {
         let order = &mut self.open_mut(id).order;
         if order.done() >= order.quantity.0 {
             order.state = WorkOrderState::Completed;
             self.give_back(id);
         }
-        self.open(id).expect("it is open").order
+        self.open(id).expect("the order is open").order
     }
 
     fn check_complete(&self, complete: &CompleteWorkOrder, no: &mut Vec<Rejection>) {
@@ -482,7 +482,7 @@ impl Model {
             return no.push(Rejection::OperationOutOfOrder);
         }
         self.check_issues(open, &open.backflush(order.done() + units), no);
-        let scrap = self.plant(order.plant).expect("plants stay").scrap;
+        let scrap = self.plant(order.plant).expect("plants are never removed").scrap;
         self.check_active(self.works_of(order.plant), no);
         self.check_active(order.output, no);
         self.check_active(scrap, no);
@@ -496,12 +496,13 @@ impl Model {
         }
     }
 
-    /// By-products come with every unit, spoilt ones too, in whole units of what all units so far yield.
+    /// Returns the by-products of `units` more units. Scrapped units count too, and the cumulative yield is rounded
+    /// down.
     fn yielded(&self, open: &OpenOrder, units: u64) -> Vec<ByProduct> {
         self.yielded_behind(open, open.order.done(), units)
     }
 
-    /// Those of the units behind the first ones.
+    /// Returns the by-products of `units` units that follow the first `before` units.
     pub(super) fn yielded_behind(&self, open: &OpenOrder, before: u64, units: u64) -> Vec<ByProduct> {
         let mut all: Vec<ByProduct> = Vec::new();
         for OrderYield { asset, quantity, per } in open.yields.iter().copied() {
@@ -522,8 +523,8 @@ impl Model {
         let open = self.open(work_order).expect("checked");
         let (asked, by_products) = (open.backflush(open.order.done() + units), self.yielded(open, units));
         let WorkOrder { plant, product, output, .. } = open.order;
-        let (works, dump) = (self.works_of(plant), self.plant(plant).expect("plants stay").scrap);
-        // What is given is given before anything is received.
+        let (works, dump) = (self.works_of(plant), self.plant(plant).expect("plants are never removed").scrap);
+        // All debits come before any credit.
         let materials = self.issue(work_order, &asked);
         self.make(works, output, dump, (product, good.0, scrap.0, lot), &by_products, &materials);
         let order = &mut self.open_mut(work_order).order;
@@ -570,7 +571,7 @@ impl Model {
     }
 }
 
-/// What an issue asks for: all that is outstanding, when it names nothing.
+/// Returns the materials that an issue requests: everything outstanding if it lists none.
 fn asked(open: &OpenOrder, issue: &IssueMaterials) -> Vec<Material> {
     if !issue.materials.is_empty() {
         return issue.materials.clone();

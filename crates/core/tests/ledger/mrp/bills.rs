@@ -1,4 +1,4 @@
-//! Bills of materials alone: explosion, indented bills, where-used and standard cost.
+//! Tests of bills of materials: explosion, indented bills, where-used and standard cost.
 
 use counterfoil_core::production::mrp::{
     ByProduct, CostError, Day, IndentedLine, Item, LotRule, Network, NetworkError, Operation, OrderContent, PlanError,
@@ -14,8 +14,7 @@ const STAND: u32 = 3;
 const WIRE: u32 = 4;
 const SCREW: u32 = 5;
 
-/// A lamp has a shade, a stand and two metres of wire; both sub-assemblies have screws, which come in
-/// bags of ten.
+/// A lamp has a shade, a stand and 2 m of wire. Both sub-assemblies use screws, which come in bags of ten.
 fn lamps() -> Vec<Item> {
     let mut screws = line(SCREW, 4);
     screws.multiple = Quantity(10);
@@ -38,7 +37,7 @@ fn an_explosion_sums_what_is_shared() {
         needs.iter().map(|need| (need.item.0, need.quantity.0, need.leaf)).collect()
     };
     assert_eq!(of(1), [(LAMP, 1, false), (SHADE, 1, false), (STAND, 1, false), (WIRE, 3, true), (SCREW, 13, true)]);
-    assert_eq!(of(5)[4], (SCREW, 15 + 20, true), "the bags of five stands are rounded once");
+    assert_eq!(of(5)[4], (SCREW, 15 + 20, true), "the screws of five stands are rounded to bags once");
     let too_many = network.explode(AssetId(LAMP), Quantity(i64::MAX as u64), Day(0));
     assert_eq!(too_many, Err(PlanError::Overflow(AssetId(WIRE))));
     assert_eq!(network.explode(AssetId(9), Quantity(1), Day(0)), Err(PlanError::UnknownItem(AssetId(9))));
@@ -74,7 +73,7 @@ fn where_used_goes_up_one_level_or_all() {
         found.iter().map(|(levels, item)| (*levels, item.0)).collect()
     };
     assert_eq!(all(SCREW), [(1, SHADE), (1, STAND), (2, LAMP)]);
-    assert_eq!(all(WIRE), [(1, LAMP), (1, STAND)], "a lamp has wire of its own");
+    assert_eq!(all(WIRE), [(1, LAMP), (1, STAND)], "a lamp also uses wire directly");
     assert!(all(LAMP).is_empty());
 }
 
@@ -91,7 +90,7 @@ fn an_order_says_what_it_takes_and_gives() {
         content,
         Ok(Some(OrderContent {
             version: 1,
-            // A quarter of each for a lamp; three shades are nine screws.
+            // Each lamp needs a quarter of each line, and three shades need nine screws.
             materials: vec![pair(STAND, 3), pair(WIRE, 5), pair(SCREW, 9)],
             by_products: vec![pair(WIRE, 2)],
             lead_days: 1,
@@ -112,7 +111,7 @@ fn purchases(costs: &[(u32, i64, u64)]) -> Vec<PurchaseCost> {
 #[test]
 fn standard_cost_is_rolled_up_level_by_level() {
     let mut items = lamps();
-    // An hour to set up and ten minutes a stand, at 36.00 an hour; stands are made by fives.
+    // Setup takes one hour and each stand ten minutes, at 36.00 per hour. Stands are made in lots of five.
     let turning = Operation {
         work_centre: crate::mrp::shop::centre(0),
         setup_seconds: 3_600,
@@ -123,17 +122,17 @@ fn standard_cost_is_rolled_up_level_by_level() {
     bill(&mut items[2]).operations = vec![turning];
     items[2].lot = LotRule::Fixed(Quantity(5));
     let network = network(&items);
-    // A metre of wire is 0.90; a hundred screws are 1.00.
+    // Wire costs 0.90 per metre, and screws 1.00 per hundred.
     let costs = network.roll_up(&purchases(&[(WIRE, 90, 1), (SCREW, 100, 100)]), Day(0)).expect("small costs");
     let of = |item: u32| costs[item as usize - 1].expect("all costs are known");
     assert_eq!(of(SCREW).total.of(Quantity(1)), Ok(Amount(1)));
     assert_eq!(of(SHADE).total.fraction(), (3, 1));
-    // Five stands: 5 m of wire and 20 screws are 4.70; 110 minutes are 66.00.
+    // For five stands, 5 m of wire and 20 screws cost 4.70, and 110 minutes cost 66.00.
     assert_eq!(of(STAND).lot, Quantity(5));
     assert_eq!(of(STAND).materials.fraction(), (94, 1));
     assert_eq!(of(STAND).operations.fraction(), (1_320, 1));
     assert_eq!(of(LAMP).total.of(Quantity(1)), Ok(Amount(3 + 1_414 + 180)));
-    // Nobody knows what a lamp costs without the wire.
+    // Without the cost of wire, the cost of a lamp is unknown.
     let unknown = network.roll_up(&purchases(&[(SCREW, 100, 100)]), Day(0)).expect("small costs");
     let known: Vec<bool> = unknown.iter().map(Option::is_some).collect();
     assert_eq!(known, [false, true, false, false, true]);
@@ -152,11 +151,11 @@ fn what_is_no_network_is_refused() {
     assert_eq!(error(vec![made(1, 0, &[(2, 1)])]), Some(unknown));
     let cycle = vec![made(1, 0, &[(2, 1)]), made(2, 0, &[(3, 1)]), made(3, 0, &[(2, 1), (4, 1)]), bought(4, 0)];
     let Some(NetworkError::Cycle(path)) = error(cycle) else {
-        panic!("2 and 3 contain one another");
+        panic!("expected a cycle between 2 and 3");
     };
     assert!(path == [id(2), id(3)] || path == [id(3), id(2)], "{path:?}");
     assert_eq!(error(vec![made(1, 0, &[(1, 1)])]), Some(NetworkError::Cycle(vec![id(1)])));
-    // A line that is left out today can be chosen tomorrow.
+    // An unselected optional line counts, because it can be selected later.
     let mut left_out = made(1, 0, &[(1, 1)]);
     bill(&mut left_out).lines[0].presence = Presence::LeftOut;
     assert_eq!(error(vec![left_out]), Some(NetworkError::Cycle(vec![id(1)])));
@@ -182,7 +181,7 @@ fn what_is_no_network_is_refused() {
     assert_eq!(error(vec![Item { phantom: true, ..bought(1, 0) }]), Some(NetworkError::BoughtPhantom(id(1))));
 }
 
-/// A chain of more items than any stack has room for.
+/// The chain of items is long enough to overflow the stack of a recursive algorithm.
 #[test]
 fn no_network_is_too_deep() {
     const DEEP: u32 = 300_000;

@@ -1,5 +1,5 @@
-//! What holds of every plan, whatever rules bind. Everything is computed anew, from the items and the
-//! situation alone, in the plainest way.
+//! The invariants of every plan, under any rules. Everything is recomputed from the items and the situation in the
+//! simplest way.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +33,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// All of it.
+    /// Checks all invariants.
     pub fn check(&self) {
         self.levels_are_longest_paths();
         self.supplies_are_what_was_given_and_ordered();
@@ -132,7 +132,7 @@ impl<'a> Checker<'a> {
         self.plan.order(index).expect("an order of the plan")
     }
 
-    /// What an order takes and gives: by the item's bill, and by those of phantoms, each summed first.
+    /// Returns an order's materials and by-products. Each phantom's quantity is summed before its bill is exploded.
     fn content(&self, order: &PlannedOrder) -> (Amounts<AssetId>, Amounts<AssetId>) {
         let (mut takes, mut gives) = (Amounts::new(), Amounts::new());
         let mut open = BTreeMap::from([((self.network.level(order.item), order.item), u128::from(order.quantity.0))]);
@@ -190,7 +190,7 @@ impl<'a> Checker<'a> {
         assert_eq!(found, expected);
     }
 
-    /// The size of one order that is asked to cover `need`.
+    /// Returns the size of one order that covers `need`.
     fn lot_of(&self, item: &Item, need: u128) -> u128 {
         match item.lot {
             LotRule::LotForLot => need,
@@ -204,7 +204,7 @@ impl<'a> Checker<'a> {
     fn lead_days(&self, item: &Item, size: u128, due: Day) -> u32 {
         let bom = match &item.source {
             Source::Buy { lead_days } => return *lead_days,
-            Source::Make(_) => bom_on(item, due).expect("what is made has a bill"),
+            Source::Make(_) => bom_on(item, due).expect("a manufactured item has a bill"),
         };
         let set_up: u128 = bom.operations.iter().map(|operation| u128::from(operation.setup_seconds)).sum();
         let run: u128 = bom.operations.iter().map(|operation| u128::from(operation.run_seconds)).sum();
@@ -214,23 +214,23 @@ impl<'a> Checker<'a> {
         (worked + days).max(item.lead_days_min)
     }
 
-    /// Sizes are legal and no larger than the rule makes them, days follow from the lead time, and each
-    /// order was needed: without it, something would not be covered by its due day.
+    /// Checks that order sizes are valid and no larger than the lot rule requires, that dates follow from the lead
+    /// time, and that each order is necessary to cover a requirement by its due day.
     fn orders_keep_their_rules(&self) {
         let calendar = &self.situation.calendar;
         let mut last: Option<(u32, AssetId, Day)> = None;
         for (_, order) in self.plan.orders() {
             let item = self.item(order.item);
             let (size, net) = (u128::from(order.quantity.0), u128::from(order.net.0));
-            assert!(net > 0 && net <= size, "{order:?} is not asked for");
+            assert!(net > 0 && net <= size, "{order:?} has an invalid net requirement");
             let sizes = self.lot_of(item, net)..=self.lot_of(item, net + u128::from(item.maximum.0));
-            assert!(sizes.contains(&size) && size == self.lot_of(item, size), "{order:?} breaks {:?}", item.lot);
+            assert!(sizes.contains(&size) && size == self.lot_of(item, size), "{order:?} violates {:?}", item.lot);
             assert_eq!(order.version, bom_on(item, order.due).map(|bom| bom.version));
             assert_eq!(order.lead_days, self.lead_days(item, size, order.due));
             assert!(calendar.is_working(order.due) && calendar.is_working(order.release));
             assert_eq!(order.release, walk_back(calendar, order.due, order.lead_days));
             let key = (self.network.level(order.item).expect("an item"), order.item, order.due);
-            assert!(last.is_none_or(|last| last <= key), "orders come by level, item and day");
+            assert!(last.is_none_or(|last| last <= key), "orders must be sorted by level, item and day");
             last = Some(key);
         }
     }
@@ -262,8 +262,8 @@ impl<'a> Checker<'a> {
         assert_eq!(from_requirements, from_supplies);
     }
 
-    /// As planned, supplies up to a day cover requirements up to it, and the orders are those that one
-    /// finds by walking through the days and ordering what is missing.
+    /// Checks that the planned supplies up to each day cover the requirements up to that day, and that the orders equal
+    /// those found by stepping through the days and ordering each shortage.
     fn every_need_is_covered_by_its_day(&self, item: &Item) {
         let up_to = |of: &Amounts<Day>, day: Day| of.range(..=day).map(|(_, quantity)| quantity).sum::<u128>();
         let (mut needed, mut given, mut there) = (Amounts::new(), Amounts::new(), Amounts::new());
@@ -281,7 +281,7 @@ impl<'a> Checker<'a> {
             assert!(up_to(&there, *day) >= up_to(&needed, *day), "{} is not covered on day {day}", item.id);
             let ordered: u128 = expected.iter().map(|(_, size, _)| size).sum();
             let mut missing = up_to(&needed, *day).saturating_sub(up_to(&given, *day) + ordered);
-            // What is there afterwards is the maximum, the safety stock included once that counts.
+            // The order raises the stock to the maximum, which includes the safety stock once that applies.
             let rows =
                 self.plan.requirements_of(item.id).filter(|(_, row)| row.need == Need::SafetyStock && row.day <= *day);
             let room = item.maximum.0.saturating_sub(rows.map(|(_, row)| row.quantity.0).sum());
@@ -298,8 +298,8 @@ impl<'a> Checker<'a> {
         assert_eq!(found, expected, "orders of {}", item.id);
     }
 
-    /// Where all can be in time, supplies serve requirements by day, the safety stock in its turn. Where
-    /// something cannot, nobody waits for what someone of less urgency got.
+    /// Checks the order of allocation. If nothing is late, supplies serve requirements by day, including the safety
+    /// stock. Otherwise no requirement waits for a supply that a less urgent one received.
     fn what_is_needed_first_is_served_first(&self, item: &Item) {
         let rows: Vec<_> = self.plan.requirements_of(item.id).collect();
         let mut pegs = Vec::new();
@@ -315,19 +315,22 @@ impl<'a> Checker<'a> {
         let urgency = |row: &Requirement| (row.day, row.need == Need::SafetyStock);
         if rows.iter().any(|(_, row)| row.ready > row.day && row.need != Need::SafetyStock) {
             let key = |row: &Requirement| (row.need == Need::SafetyStock, row.day);
-            assert!(rows.is_sorted_by_key(|(_, row)| key(row)), "{} is served in another order", item.id);
-            assert!(pegs.is_sorted_by_key(|(_, supply)| supply.ready), "{} is used in another order", item.id);
+            assert!(rows.is_sorted_by_key(|(_, row)| key(row)), "{}: requirements are out of order", item.id);
+            assert!(pegs.is_sorted_by_key(|(_, supply)| supply.ready), "{}: supplies are out of order", item.id);
         } else if rows.is_sorted_by_key(|(_, row)| urgency(row)) {
-            // By day; or by when they are there, if by day something would be late, such as for a by-product
-            // of an order that is late itself.
+            // Supplies are used by planned day, or by ready day if the former would make a requirement late, for
+            // example with a by-product of a late order.
             let by_day = pegs.is_sorted_by_key(|(_, supply)| supply.day);
             let by_ready = pegs.is_sorted_by_key(|(_, supply)| supply.ready);
-            assert!(by_day || by_ready, "{} is used in another order", item.id);
-            assert!(pegs.iter().all(|(row, supply)| supply.day <= row.day), "{} comes too late", item.id);
+            assert!(by_day || by_ready, "{}: supplies are out of order", item.id);
+            assert!(pegs.iter().all(|(row, supply)| supply.day <= row.day), "{}: a supply is late", item.id);
         } else {
-            // Something would be late, and is not, since it was served first.
-            assert!(rows.last().is_some_and(|(_, row)| row.need == Need::SafetyStock), "{item:?} has another order");
-            assert!(pegs.is_sorted_by_key(|(_, supply)| supply.ready), "{} is used in another order", item.id);
+            // A requirement would have been late, but is on time because it was served before the safety stock.
+            assert!(
+                rows.last().is_some_and(|(_, row)| row.need == Need::SafetyStock),
+                "safety stock is not last: {item:?}"
+            );
+            assert!(pegs.is_sorted_by_key(|(_, supply)| supply.ready), "{}: supplies are out of order", item.id);
         }
         let demands = rows.iter().filter_map(|(_, row)| match row.need {
             Need::Demand(demand) => Some(&self.situation.demands[demand as usize]),
@@ -348,7 +351,7 @@ impl<'a> Checker<'a> {
             for row in downward.materials(index) {
                 let row = self.plan.requirement(row).expect("a requirement of the plan");
                 assert_eq!(row.need, Need::Order(index));
-                // What is there before it is needed delays nothing.
+                // A material that is ready before it is needed causes no delay.
                 begin = begin.max(row.ready);
                 materials += 1;
             }
@@ -393,14 +396,14 @@ impl<'a> Checker<'a> {
         }
         let today = self.situation.planning_date;
         let overdue = self.situation.demands.iter().any(|demand| demand.due < today);
-        assert!(short.is_empty() || overdue || self.plan.past_due_orders().count() > 0, "a shortage has a cause");
+        assert!(short.is_empty() || overdue || self.plan.past_due_orders().count() > 0, "a shortage must have a cause");
         assert_eq!(self.plan.shortages().collect::<Vec<_>>(), short);
         let past_due: Vec<_> = self.plan.orders().filter(|(_, order)| order.release < today).collect();
         assert_eq!(self.plan.past_due_orders().collect::<Vec<_>>(), past_due);
     }
 
-    /// What each cause has of a requirement or an order adds up to it, and is what one finds from the
-    /// other end.
+    /// Checks that the shares of all causes sum to each requirement and order, and match the trace from the demand
+    /// side.
     fn traces_agree_both_ways(&self) {
         let downward = self.plan.downward();
         let (mut of_requirements, mut of_orders) = (Amounts::new(), Amounts::new());
@@ -418,8 +421,8 @@ impl<'a> Checker<'a> {
             }
             for ((requirement, supply), quantity) in pegs {
                 let mut pegs = self.plan.pegs_of_requirement(requirement);
-                let peg = pegs.find(|peg| peg.supply == supply).expect("what is taken is pegged");
-                assert!(quantity <= u128::from(peg.quantity.0), "more is taken than is pegged");
+                let peg = pegs.find(|peg| peg.supply == supply).expect("a contribution has a peg");
+                assert!(quantity <= u128::from(peg.quantity.0), "a contribution exceeds its peg");
             }
             let path = downward.critical_path(demand);
             let last = path.first().and_then(|supply| self.plan.supply(*supply));
@@ -436,7 +439,7 @@ impl<'a> Checker<'a> {
                 shares.iter().filter(is_demand).map(|share| ((index, share.cause), u128::from(share.quantity.0))),
             );
         }
-        assert_eq!(of_orders, expected, "what demands take of orders is what orders are for");
+        assert_eq!(of_orders, expected, "upward and downward traces of orders must agree");
         let mut expected = Amounts::new();
         for (index, row) in self.items.iter().flat_map(|item| self.plan.requirements_of(item.id)) {
             let shares = self.plan.causes_of_requirement(index);
@@ -445,11 +448,11 @@ impl<'a> Checker<'a> {
                 shares.iter().filter(is_demand).map(|share| ((index, share.cause), u128::from(share.quantity.0))),
             );
         }
-        assert_eq!(of_requirements, expected, "what demands take of requirements is what these are for");
+        assert_eq!(of_requirements, expected, "upward and downward traces of requirements must agree");
     }
 
-    /// Pegging of everything at once says what is said of each alone; within bounds it tells fewer causes apart,
-    /// never more of one than it has, and what is for the others adds up all the same.
+    /// Checks that pegging the whole plan agrees with tracing each row alone. With a limit on causes it distinguishes
+    /// fewer of them, never overstates one, and still sums to the total together with the "others" share.
     fn pegging_agrees_within_bounds(&self) {
         let agrees = |told: Vec<Share>, all: Vec<Share>, causes_max: usize| {
             let sum = |shares: &[Share]| shares.iter().map(|share| u128::from(share.quantity.0)).sum::<u128>();
@@ -457,7 +460,7 @@ impl<'a> Checker<'a> {
             let apart: Vec<&Share> = told.iter().filter(|share| share.cause != Cause::Others).collect();
             assert!(apart.len() <= causes_max, "{told:?}");
             for share in apart {
-                let whole = all.iter().find(|whole| whole.cause == share.cause).expect("a cause is one of all");
+                let whole = all.iter().find(|whole| whole.cause == share.cause).expect("the full trace has the cause");
                 assert!(share.quantity <= whole.quantity, "{told:?} of {all:?}");
             }
         };

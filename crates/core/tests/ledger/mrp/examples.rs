@@ -1,4 +1,4 @@
-//! Examples that a planner can follow with a pencil.
+//! Examples that are small enough to verify by hand.
 
 use counterfoil_core::production::mrp::{
     Buckets, ByProduct, Day, Item, LotRule, Operation, OrderIndex, Presence, Situation, Source,
@@ -37,7 +37,7 @@ fn what_is_there_need_not_be_made_of_anything() {
         ..idle()
     };
     let plan = plan(&bikes(), &situation);
-    // Six bikes; twelve wheels less five and two, since the hundred come too late; 150 spokes less one.
+    // 6 bikes. 12 wheels less 5 and 2; the receipt of 100 is too late. 150 spokes less 1.
     assert_eq!((ordered(&plan, BIKE), ordered(&plan, FRAME), ordered(&plan, WHEEL)), (6, 6, 5));
     assert_eq!(ordered(&plan, SPOKE), 149);
     assert_eq!(pegs(&plan, BIKE), ["4 of stock for demand 7", "6 ordered for 20 for demand 7"]);
@@ -48,8 +48,8 @@ fn what_is_there_need_not_be_made_of_anything() {
     assert!(shortages(&plan).is_empty());
 }
 
-/// A part of three sub-assemblies, of which there are some in stock. One that nets it in each of them
-/// by itself, with the stock each time or at the wrong level, orders 33.
+/// Three assemblies use a part that is partly in stock. A planner that nets it separately for each assembly, counting
+/// the stock each time or at the wrong level, orders 33.
 #[test]
 fn a_part_of_several_assemblies_is_netted_once() {
     let (top, left, right, deep, bolt) = (1, 2, 3, 4, 9);
@@ -62,8 +62,8 @@ fn a_part_of_several_assemblies_is_netted_once() {
     ];
     let situation = Situation { available: vec![stock(bolt, 15)], demands: vec![demand(1, top, 1, 30)], ..idle() };
     let plan = plan(&items, &situation);
-    assert_eq!(ordered(&plan, bolt), 18, "3 + 10 + 20 are 33, less the 15 that are there");
-    // The stock goes to what is needed first, deepest down.
+    assert_eq!(ordered(&plan, bolt), 18, "3 + 10 + 20 = 33, less 15 in stock");
+    // The stock goes to the earliest requirement, which is at the deepest level.
     assert_eq!(
         pegs(&plan, bolt),
         [
@@ -87,12 +87,12 @@ fn lot_rules_round_the_net_requirement() {
     assert_eq!(
         with(LotRule::Fixed(Quantity(10))),
         ["buy 10 of 1: 9 to 10", "buy 10 of 1: 9 to 10", "buy 10 of 1: 9 to 10", "buy 10 of 1: 11 to 12"],
-        "five are left over, which the three that are missing then do not use up"
+        "5 are left over, so the second requirement is short by 3 and needs one more lot"
     );
     let multiple = |minimum, multiple| LotRule::Multiple { minimum: Quantity(minimum), multiple: Quantity(multiple) };
     assert_eq!(with(multiple(0, 6)), ["buy 30 of 1: 9 to 10", "buy 6 of 1: 11 to 12"]);
     assert_eq!(with(multiple(20, 1)), ["buy 25 of 1: 9 to 10", "buy 20 of 1: 11 to 12"]);
-    assert_eq!(with(multiple(31, 6)), ["buy 36 of 1: 9 to 10"], "eleven are left over, enough for the eight");
+    assert_eq!(with(multiple(31, 6)), ["buy 36 of 1: 9 to 10"], "the 11 left over cover the 8");
 }
 
 #[test]
@@ -118,11 +118,11 @@ fn lead_times_skip_weekends_and_holidays() {
     let situation = Situation {
         calendar,
         planning_date: MONDAY,
-        // The second Saturday: done on the Friday before.
+        // Due on the second Saturday, so the order finishes on the Friday before.
         demands: vec![demand(1, 1, 1, MONDAY.0 + 12)],
         ..idle()
     };
-    // Three working days before Friday the 11th: Monday the 7th, over the holiday; two before that: Thursday.
+    // Three working days before Friday (day 11), skipping the holiday, is Monday (day 7). Two before that is Thursday.
     let day = |days: i32| MONDAY.0 + days;
     assert_eq!(
         orders(&plan(&items, &situation)),
@@ -134,7 +134,7 @@ fn lead_times_skip_weekends_and_holidays() {
 fn operations_take_their_time() {
     let mut item = made(1, 0, &[]);
     bill(&mut item).output = Quantity(10);
-    // One hour and then six minutes for ten pieces; then a day at the painter's.
+    // One hour of setup and six minutes per ten pieces, then one day of painting.
     bill(&mut item).operations = vec![
         Operation {
             work_centre: crate::mrp::shop::centre(0),
@@ -155,8 +155,8 @@ fn operations_take_their_time() {
         let situation = Situation { demands: vec![demand(1, 1, pieces, 100)], ..idle() };
         plan(std::slice::from_ref(&item), &situation).orders().next().map(|(_, order)| order.lead_days)
     };
-    assert_eq!(days(1), Some(2), "less than a working day, and the painter's");
-    assert_eq!(days(700), Some(2), "eight hours to the second");
+    assert_eq!(days(1), Some(2), "less than one working day, plus painting");
+    assert_eq!(days(700), Some(2), "exactly eight hours");
     assert_eq!(days(701), Some(3));
     assert_eq!(days(70_000), Some(1 + 88), "701 hours are 87.6 days");
 }
@@ -168,7 +168,7 @@ fn a_phantom_is_made_within_its_parents_order() {
     phantom.phantom = true;
     let items = [made(car, 1, &[(kit, 2), (screw, 1)]), phantom, bought(screw, 1), bought(nut, 1)];
     let situation = Situation {
-        // Kits that someone packed are not looked for.
+        // The stock of a phantom is ignored.
         available: vec![stock(kit, 1)],
         demands: vec![demand(1, car, 5, 20)],
         ..idle()
@@ -177,7 +177,7 @@ fn a_phantom_is_made_within_its_parents_order() {
         orders(&plan(&items, &situation)),
         ["make 5 of 1: 19 to 20", "buy 45 of 3: 18 to 19", "buy 40 of 4: 18 to 19"]
     );
-    // Demanded for itself it is a product like others.
+    // With its own demand, a phantom is planned like any other product.
     let spare = Situation { demands: vec![demand(1, kit, 3, 20)], ..situation };
     assert_eq!(
         orders(&plan(&items, &spare)),
@@ -199,10 +199,10 @@ fn losses_set_up_and_rounding_come_on_top() {
         let situation = Situation { demands: vec![demand(1, 1, boards, 9)], ..idle() };
         ordered(&plan(&[board, bought(2, 0)], &situation), 2)
     };
-    assert_eq!(needed(10, 1), 100, "40 and 2.5 % are 41; 91 with the set-up");
-    assert_eq!(needed(12, 1), 100, "48 and 2.5 % are 49.2, so 50; 100 with the set-up");
-    assert_eq!(needed(13, 1), 200, "52 and 2.5 % are 53.3, so 54; 104 with the set-up");
-    assert_eq!(needed(48, 4), 100, "a run of four boards takes four");
+    assert_eq!(needed(10, 1), 100, "40 + 2.5% = 41; 91 with setup");
+    assert_eq!(needed(12, 1), 100, "48 + 2.5% = 49.2, so 50; 100 with setup");
+    assert_eq!(needed(13, 1), 200, "52 + 2.5% = 53.3, so 54; 104 with setup");
+    assert_eq!(needed(48, 4), 100, "a run of four boards needs four");
 }
 
 #[test]
@@ -214,12 +214,12 @@ fn by_products_serve_who_needs_them() {
     let items = [sawing, bought(log, 1), bought(dust, 4), made(briquette, 1, &[(dust, 10)])];
     let situation = Situation { demands: vec![demand(1, board, 20, 10), demand(2, briquette, 3, 20)], ..idle() };
     let plan = plan(&items, &situation);
-    // 20 boards take 2.5 logs and leave 12.5 of dust.
+    // 20 boards need 2.5 logs and yield 12.5 of dust.
     assert_eq!(ordered(&plan, log), 3);
     assert_eq!(pegs(&plan, dust), ["12 left over from 1 on 10 for 4 on 19", "18 ordered for 19 for 4 on 19"]);
 }
 
-/// Swarf of a phantom comes when the order does that the phantom is made in, and that waits for steel.
+/// A phantom's by-product (swarf) is ready only when the parent order is, and that order waits for steel.
 #[test]
 fn what_a_phantom_leaves_is_as_late_as_its_parents_order() {
     let (gear, shaft, steel, swarf, brick) = (1, 2, 3, 4, 5);
@@ -240,7 +240,7 @@ fn what_a_phantom_leaves_is_as_late_as_its_parents_order() {
     );
 }
 
-/// Two refinings that each leave some of the other's product: no order of netting serves both.
+/// Two processes each yield the other's product as a by-product, so no netting order works for both.
 #[test]
 fn by_products_of_each_other_are_not_counted_in_advance() {
     let (petrol, diesel, crude) = (1, 2, 3);
@@ -274,7 +274,7 @@ fn safety_stock_is_kept_from_the_day_it_can_be_there() {
             "20 ordered for 17 for demand 2"
         ]
     );
-    // What comes before a new order could be may use it up; it is filled up again at once.
+    // Demand before the earliest possible receipt may consume the safety stock, which is replenished immediately.
     let sudden = with(50, vec![demand(1, 1, 45, 2)]);
     assert_eq!(orders(&sudden), ["buy 15 of 1: 0 to 5"]);
     assert!(shortages(&sudden).is_empty());
@@ -310,10 +310,10 @@ fn a_shortage_says_how_much_is_there_and_when_the_rest_can_be() {
     let downward = plan.downward();
     let path: Vec<u32> =
         downward.critical_path(0).iter().filter_map(|supply| Some(plan.supply(*supply)?.item.0)).collect();
-    assert_eq!(path, [BIKE, WHEEL, SPOKE], "as late as the frames, and last of the bill");
+    assert_eq!(path, [BIKE, WHEEL, SPOKE], "wheels are as late as frames, and come last in the bill");
 }
 
-/// The order for demand 1 would come on day 20. A receipt that was meant for demand 2 comes before.
+/// An order for demand 1 would arrive on day 20. A receipt intended for demand 2 arrives earlier.
 #[test]
 fn what_is_there_first_goes_to_what_is_needed_first() {
     let situation = Situation {
@@ -327,7 +327,7 @@ fn what_is_there_first_goes_to_what_is_needed_first() {
     assert_eq!(shortages(&plan), ["demand 1: 0 of 10 by 4, all by 9"]);
 }
 
-/// What the order is made of comes on day 20 only; until then the safety stock does.
+/// The order's materials arrive only on day 20. Until then, the safety stock covers the demand.
 #[test]
 fn safety_stock_serves_demand_that_would_be_late() {
     let items = [Item { safety_stock: Quantity(8), ..made(1, 1, &[(2, 1)]) }, bought(2, 20)];
@@ -390,7 +390,7 @@ fn every_requirement_leads_to_the_demand_that_caused_it() {
     };
     let plan = plan(&bikes(), &situation);
     let spokes: Vec<OrderIndex> = plan.orders_of(AssetId(SPOKE)).map(|(index, _)| index).collect();
-    // The wheels in stock serve demand 3 and the first two for the bikes of day 30.
+    // The wheels in stock cover demand 3 and the first two wheels for the bikes of day 30.
     assert_eq!(causes(&plan, &plan.causes_of_order(spokes[0])), ["540 for demand 1", "300 for demand 2"]);
     assert_eq!(causes(&plan, &plan.causes_of_order(spokes[1])), ["120 for demand 4"]);
     let downward = plan.downward();

@@ -1,5 +1,5 @@
-//! Networks and situations made of a seed. Item `n` is made of items of higher numbers only, so that
-//! there is no cycle, and its ids are in no order, so that none is found by accident.
+//! Generates networks and situations from a seed. Item `n` uses only items with higher numbers, so there are no cycles.
+//! Ids are shuffled, so that the code under test cannot rely on their order.
 
 use counterfoil_core::production::mrp::{
     Bom, ByProduct, Calendar, Day, Demand, Item, Line, LotRule, Operation, Presence, Receipt, Situation, Source, Stock,
@@ -8,10 +8,10 @@ use counterfoil_core::types::{Amount, AssetId, Quantity};
 
 use counterfoil_rng::Rng;
 
-/// The deepest network.
+/// The maximum depth of a network.
 pub const DEPTH_MAX: u64 = 8;
 
-/// How large, and whether rules of lots, losses and rounding bind.
+/// The size of a case, and whether lot, loss and rounding rules apply.
 #[derive(Debug, Clone, Copy)]
 pub struct Shape {
     pub seed: u64,
@@ -36,7 +36,7 @@ impl Case {
         Self { items, situation }
     }
 
-    /// The same, written down in another order.
+    /// Returns the same case with its input in a different order.
     pub fn shuffled(&self, seed: u64) -> Self {
         let mut rng = Rng::new(seed);
         let mut case = self.clone();
@@ -56,7 +56,7 @@ fn shuffle<T>(items: &mut [T], rng: &mut Rng) {
 struct Maker<'a> {
     rng: &'a mut Rng,
     shape: Shape,
-    /// The id of each item, and how many levels stand above it.
+    /// The id of each item. `depths` has the number of levels above it.
     ids: Vec<AssetId>,
     depths: Vec<u64>,
     planning_date: Day,
@@ -77,7 +77,7 @@ impl<'a> Maker<'a> {
     fn item(&mut self, place: u64) -> Item {
         let id = self.ids[place as usize];
         let below = self.shape.items - 1 - place;
-        // The upper ones are mostly made, so that networks grow deep.
+        // Most upper items are manufactured, so that networks are deep.
         let makes = below > 0 && self.depths[place as usize] < DEPTH_MAX && self.rng.chance(80);
         let source = if makes {
             let versions = if self.rng.chance(15) { 2 } else { 1 };
@@ -138,7 +138,7 @@ impl<'a> Maker<'a> {
         }
     }
 
-    /// An item of a higher number, mostly a near one.
+    /// Picks an item with a higher number, usually a close one.
     fn below(&mut self, place: u64) -> AssetId {
         let last = self.shape.items - 1;
         let far = if self.rng.chance(75) { (place + 3).min(last) } else { last };
@@ -150,8 +150,8 @@ impl<'a> Maker<'a> {
     fn situation(&mut self) -> Situation {
         let week = *self.rng.pick(&[[true; 7], [true, true, true, true, true, false, false]]);
         let holidays: Vec<Day> = (0..self.rng.below(4)).map(|_| self.day(-10, 40)).collect();
-        let calendar = Calendar::new(week, &holidays, 8 * 3_600).expect("some days are worked");
-        // Half of the situations have time enough.
+        let calendar = Calendar::new(week, &holidays, 8 * 3_600).expect("the week has working days");
+        // In half of the situations, there is enough time for all demand.
         let far = if self.rng.chance(50) { 60 } else { 0 };
         let demands: Vec<Demand> = (0..self.shape.demands)
             .map(|id| Demand {
@@ -172,13 +172,13 @@ impl<'a> Maker<'a> {
         Situation { calendar, planning_date: self.planning_date, available, receipts, demands, kept_elsewhere }
     }
 
-    /// Any item, mostly one of the upper ones.
+    /// Picks an item, usually from the upper levels.
     fn any(&mut self) -> AssetId {
         let far = if self.rng.chance(60) { self.shape.items.div_ceil(4) } else { self.shape.items };
         self.ids[self.rng.below(far) as usize]
     }
 
-    /// A day relative to the planning date.
+    /// Picks a day in a range relative to the planning date.
     fn day(&mut self, first: i64, last: i64) -> Day {
         Day(self.planning_date.0 + (first + self.rng.below((last - first + 1) as u64) as i64) as i32)
     }

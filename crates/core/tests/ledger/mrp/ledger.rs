@@ -1,6 +1,7 @@
-//! A network and its situation, told to a ledger the long way round: stock in boxes and in two locations, safety stock by
-//! policies, lead times and lots by suppliers, receipts as orders that were changed, demand as other plants' transfers and as
-//! work orders that take substitutes. The ledger has to plan what the reference planner does for the plain network.
+//! Enters a network and its situation into a ledger by indirect means: stock in boxes and at two locations, safety
+//! stock through policies, lead times and lots through suppliers, receipts as amended orders, and demand as transfers
+//! to another plant and as work orders with substitutes. The ledger's plan must equal the reference planner's plan for
+//! the plain network.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -26,12 +27,12 @@ const THERE: PlantId = PlantId(2);
 const ISSUER: AccountId = AccountId(1);
 const LOCATIONS: [AccountId; 2] = [AccountId(2), AccountId(3)];
 const OTHERS: AccountId = AccountId(4);
-/// The ids of a network's items are multiples of three.
+/// The network's item ids are multiples of three, so these ids are free.
 const MONEY: AssetId = AssetId(1);
-/// Made by the work orders that ask for something, of a blank.
+/// The product of the work orders that represent demand. It is made from `BLANK`.
 const JIG: AssetId = AssetId(2);
 const BLANK: AssetId = AssetId(4);
-/// What no plan may count on.
+/// A decoy value that no plan may use.
 const WRONG: u32 = 77;
 
 struct Story {
@@ -40,7 +41,7 @@ struct Story {
     rng: Rng,
     commands: u64,
     what_if: Vec<command::DemandLine>,
-    /// The items that come from the other plant.
+    /// The items that the other plant supplies.
     transferred: Vec<AssetId>,
     substitutes: BTreeMap<AssetId, Substitute>,
 }
@@ -99,13 +100,13 @@ fn bom(product: AssetId, bom: &mrp::Bom) -> Body {
 
 fn of_a_blank(product: AssetId) -> Body {
     let mrp::Source::Make(boms) = crate::mrp::shop::made(product.0, WRONG, &[(BLANK.0, 1)]).source else {
-        unreachable!("it is made")
+        unreachable!("the item is manufactured")
     };
     bom(product, &boms[0])
 }
 
 impl Story {
-    /// Carries out a command; answers its first event's sequence.
+    /// Applies a command and returns the sequence of its first event.
     fn tell(&mut self, body: Body) -> u64 {
         self.commands += 1;
         let (time, id) = (Timestamp(self.commands), CommandId(self.commands.into()));
@@ -119,7 +120,7 @@ impl Story {
             &mut effects,
         );
         let (sequence, event, _) =
-            effects.records().last().and_then(|record| record.events().next()).expect("an answer");
+            effects.records().last().and_then(|record| record.events().next()).expect("a record");
         assert!(!matches!(event, EventBody::Rejected(_)), "{event:?} of {:?}", proposal.commands);
         sequence.0
     }
@@ -258,11 +259,16 @@ impl Story {
         });
     }
 
-    /// A quantity as somebody types it, read by the item's units.
+    /// Converts a quantity to a random unit and parses it back using the item's units, as for user input.
     fn typed(&mut self, item: AssetId, quantity: u64) -> Quantity {
         let (thousandths, unit) = *self.rng.pick(&[(125, "box"), (1, "kg"), (1_000_000, "mg")]);
         let number = counterfoil_core::decimal::format((quantity * thousandths).into(), 3);
-        self.ledger.item_details(item).expect("it is described").units.quantity(&number, unit, 0).expect("whole grams")
+        self.ledger
+            .item_details(item)
+            .expect("the item has details")
+            .units
+            .quantity(&number, unit, 0)
+            .expect("whole grams")
     }
 
     fn stock(&mut self, stock: &Stock) {
@@ -275,7 +281,7 @@ impl Story {
         }
     }
 
-    /// Orders something for another day than `due` and for too much, and has it confirmed as it is.
+    /// Places a purchase order with a wrong day and too large a quantity, then confirms it with the correct values.
     fn purchase(
         &mut self,
         (plant, location, supplier): (PlantId, AccountId, AccountId),
@@ -303,7 +309,7 @@ impl Story {
     fn demand(&mut self, demand: &mrp::Demand) {
         let mrp::Demand { item, quantity, due, .. } = *demand;
         match self.rng.below(2) {
-            // What is entered by hand is to be sent at once, which is on the ledger's first day.
+            // A manually entered transfer ships immediately, which is on the ledger's first day.
             _ if due.0 <= 0 && !self.transferred.contains(&item) => {
                 self.keep(THERE, item, None, StockPolicy { from: Some(LOCATIONS[0]), ..StockPolicy::default() });
                 self.purchase((THERE, OTHERS, LOCATIONS[0]), item, quantity, Day(300));
@@ -318,7 +324,8 @@ impl Story {
         }
     }
 
-    /// A work order that takes the item in the place of four of its blanks, and is then for another day and for those four alone.
+    /// Creates a work order that substitutes the item for four of its blanks, then changes the order's day and reduces
+    /// it to those four.
     fn substituted(&mut self, by: AssetId, quantity: Quantity, start: Day) {
         let (location, far) = (LOCATIONS[0], Day(400));
         let (version, backflush, optional, over_issue) = (None, false, false, OverIssue::Refuse);
@@ -371,7 +378,7 @@ fn agrees(rules: bool) {
         case.situation.kept_elsewhere.clear();
         let expected = |case: &Case| match rules {
             false => reference::orders(&case.items, &case.situation),
-            // Where rules bind, the plain calculation stands in: it is checked against them on its own.
+            // With rules, compare with the direct calculation, which is checked against those rules separately.
             true => orders(&calculate(network, &case.situation).expect("generated numbers are small")),
         };
         let (story, today) = (Story::of(&case, plan.requirement_count() as u64), case.situation.planning_date);
@@ -406,10 +413,10 @@ fn agrees(rules: bool) {
         let after = expected(&case);
         assert_eq!(orders(&story.plan(today, true).plan), after);
         for it in &found.substitutes {
-            assert_eq!(sum(&after, it.by), 0, "{it:?} is to spare");
+            assert_eq!(sum(&after, it.by), 0, "{it:?} must use only surplus stock");
             assert!(
                 rules || sum(&before, it.item) - sum(&after, it.item) == it.quantity.0.into(),
-                "{it:?} is bought less"
+                "{it:?} must reduce the purchases"
             );
         }
         *proposals.borrow_mut() += 1;

@@ -1,8 +1,7 @@
-//! Material requirements planning: examples on paper, a slow and obvious reference that agrees, and
-//! what holds of every plan.
+//! Tests of material requirements planning: worked examples, comparison with a reference planner, and invariants.
 //!
-//! `PROPTEST_CASES` sets how many networks are generated. A failure is shrunk to the fewest items and
-//! lines of demand, and printed as a [`Shape`].
+//! `PROPTEST_CASES` sets the number of generated networks. A failure is shrunk to the fewest items and demand lines,
+//! and printed as a [`Shape`].
 
 mod bills;
 mod check;
@@ -42,7 +41,7 @@ fn for_all_networks(rules: bool, property: impl Fn(&Case, &Network, &Plan)) {
     result.unwrap_or_else(|failure| panic!("{failure}"));
 }
 
-/// Where no lot rule, loss, set-up or rounding binds.
+/// Uses networks without lot rules, losses, setup quantities or rounding.
 #[test]
 fn a_slow_and_obvious_planner_agrees() {
     let depths = RefCell::new(BTreeMap::<u32, u32>::new());
@@ -60,7 +59,7 @@ fn a_slow_and_obvious_planner_agrees() {
     assert!((0..=8).all(|depth| depths.get(&depth).is_some_and(|count| *count as u64 >= scaled(50))), "{depths:?}");
 }
 
-/// What was met, so that no property holds for want of something to hold of.
+/// Coverage counters, which show that no property holds vacuously.
 #[derive(Debug, Default)]
 struct Seen {
     orders: usize,
@@ -71,7 +70,7 @@ struct Seen {
     shared: usize,
 }
 
-/// Where all rules bind.
+/// Uses networks with all rules.
 #[test]
 fn every_plan_keeps_its_rules() {
     let seen = RefCell::new(Seen::default());
@@ -94,7 +93,7 @@ fn every_plan_keeps_its_rules() {
     assert!(all.iter().all(|count| *count as u64 >= scaled(200)), "{seen:?}");
 }
 
-/// The same items and lines, written down in another order, make the same plan.
+/// The same items and lines in a different order produce the same plan.
 #[test]
 fn a_plan_does_not_depend_on_the_order_of_its_input() {
     for_all_networks(true, |case, _, plan| {
@@ -112,7 +111,7 @@ fn a_plan_does_not_depend_on_the_order_of_its_input() {
     });
 }
 
-/// A component is made to contain what it goes into, at any distance.
+/// Makes a component contain one of its own parents, at every distance.
 #[test]
 fn a_cycle_is_found_and_told() {
     let found = RefCell::new(0);
@@ -126,7 +125,7 @@ fn a_cycle_is_found_and_told() {
             let item = items.iter_mut().find(|item| item.id == lowest).expect("an item of the case");
             *item = shop::made(lowest.0, 0, &[(parent.0, 1)]);
             let Err(NetworkError::Cycle(path)) = Network::new(items.clone()) else {
-                panic!("{lowest} contains {parent}");
+                panic!("expected a cycle: {lowest} contains {parent}");
             };
             let contains = |parent: AssetId, child: AssetId| {
                 items.iter().any(|item| item.id == parent && reference::components(item).contains(&child))

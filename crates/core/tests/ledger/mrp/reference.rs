@@ -1,26 +1,26 @@
-//! A slow and obvious planner: it explodes each line of demand alone, down to the last screw and as if
-//! nothing were there, and then takes away what need not be made because something is. It knows
-//! quantities that are in proportion only: no lot rule, loss, set-up or rounding.
+//! A simple reference planner. It fully explodes each demand line as if there were no stock, then subtracts whatever
+//! the available supplies make unnecessary. It supports only proportional quantities: no lot rules, losses, setup
+//! quantities or rounding.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::production::mrp::{Bom, Calendar, Day, Item, Situation, Source};
 use counterfoil_core::types::AssetId;
 
-/// What is planned of an item for a day: orders by item, release and due day.
+/// The planned quantity by item, release day and due day.
 pub type Orders = BTreeMap<(AssetId, Day, Day), i128>;
 
 struct Reference<'a> {
     items: &'a [Item],
     counted: BTreeSet<(AssetId, AssetId)>,
     situation: &'a Situation,
-    /// What is needed of each item on each day, above zero or not.
+    /// The requirement of each item on each day. It may be zero or negative.
     needs: BTreeMap<(AssetId, Day), i128>,
-    /// What comes out besides.
+    /// The by-products of each item and day.
     yields: BTreeMap<(AssetId, Day), i128>,
 }
 
-/// The orders for a situation without rules that bind.
+/// Returns the orders for a situation without lot, loss or rounding rules.
 pub fn orders(items: &[Item], situation: &Situation) -> Orders {
     let mut reference = Reference {
         items,
@@ -44,7 +44,7 @@ impl Reference<'_> {
         day.max(self.situation.planning_date)
     }
 
-    /// Adds what `quantity` of an item, and all that is made for it, needs; takes it away below zero.
+    /// Adds the requirements of `quantity` of an item at all levels. A negative quantity subtracts them.
     fn explode(&mut self, id: AssetId, quantity: i128, day: Day) {
         let day = self.not_past(day);
         *self.needs.entry((id, day)).or_default() += quantity;
@@ -65,7 +65,7 @@ impl Reference<'_> {
             let component = self.item(line.component).clone();
             let quantity = quantity * i128::from(line.quantity.0);
             if component.phantom {
-                let bom = bom_on(&component, due).expect("a phantom is made");
+                let bom = bom_on(&component, due).expect("a phantom has a bill");
                 self.explode_bom(component.id, bom, quantity, release, due);
             } else {
                 self.explode(line.component, quantity, release);
@@ -92,13 +92,13 @@ impl Reference<'_> {
             for day in days {
                 let asked = self.needs.get(&(id, day)).copied().unwrap_or_default();
                 let mut missing = asked + if day == safety_day { safety_stock } else { 0 };
-                assert!(missing >= 0, "more of {id} was taken away than was needed");
+                assert!(missing >= 0, "the requirement of {id} is negative");
                 for (_, there) in free.iter_mut().filter(|(from, _)| *from <= day) {
                     let taken = missing.min(*there);
                     *there -= taken;
                     missing -= taken;
                 }
-                // What goes into it was counted as if all that is asked for, and only that, were made.
+                // The components were counted for exactly the gross requirement. Correct them to the net requirement.
                 self.explode_below(id, missing - asked, day);
                 if missing > 0 {
                     let calendar = &self.situation.calendar;
@@ -111,7 +111,7 @@ impl Reference<'_> {
         orders
     }
 
-    /// What comes without an order for it, by day.
+    /// Returns the supplies that need no new order, by day.
     fn free(&self, id: AssetId) -> Vec<(Day, i128)> {
         let (today, situation) = (self.situation.planning_date, self.situation);
         let stock = situation.available.iter().filter(|stock| stock.item == id).map(|stock| (today, stock.quantity));
@@ -135,7 +135,7 @@ impl Reference<'_> {
     }
 }
 
-/// Items so that each stands behind all that it goes into, or comes out of.
+/// Sorts the items so that each follows every item that uses it or yields it.
 fn by_level(items: &[Item], counted: &BTreeSet<(AssetId, AssetId)>) -> Vec<AssetId> {
     let goes_into = |id: AssetId, parent: &Item| components(parent).contains(&id) || counted.contains(&(parent.id, id));
     let mut order: Vec<AssetId> = Vec::new();
@@ -149,13 +149,13 @@ fn by_level(items: &[Item], counted: &BTreeSet<(AssetId, AssetId)>) -> Vec<Asset
     order
 }
 
-/// What goes into an item, by any version and line.
+/// Returns an item's components in all versions and lines.
 pub fn components(item: &Item) -> Vec<AssetId> {
     let lines = boms(item).iter().flat_map(|bom| bom.lines.iter());
     lines.map(|line| line.component).collect()
 }
 
-/// What comes out besides, by any version.
+/// Returns an item's by-products in all versions.
 fn by_products(item: &Item) -> Vec<AssetId> {
     let yielded = boms(item).iter().flat_map(|bom| bom.by_products.iter());
     yielded.map(|by_product| by_product.item).collect()
@@ -168,9 +168,10 @@ fn boms(item: &Item) -> &[Bom] {
     }
 }
 
-/// The by-products that count, behind what yields them: those that do not go round in a circle, neither
-/// when one goes from what is made to all that goes in and comes out, nor when one goes from what is
-/// made to what goes in, and from what comes out to what yields it. What a phantom yields, its parents do.
+/// Returns the by-products that count as supply and are planned after the item that yields them. A by-product counts if
+/// it is on no cycle in either of two graphs: one with edges from a product to its components and by-products, and one
+/// with edges from a product to its components and from a by-product to its producer. A phantom's by-products belong to
+/// its parents.
 pub fn counted_by_products(items: &[Item]) -> BTreeSet<(AssetId, AssetId)> {
     let yielders = |of: &Item| -> Vec<AssetId> {
         let mut found = vec![of.id];
@@ -204,7 +205,7 @@ pub fn counted_by_products(items: &[Item]) -> BTreeSet<(AssetId, AssetId)> {
     counted
 }
 
-/// Whether steps lead from one item to the other.
+/// Returns whether `to` is reachable from `from` by `steps`.
 fn leads(items: &[Item], from: AssetId, to: AssetId, steps: &dyn Fn(&Item) -> Vec<AssetId>) -> bool {
     let mut seen = BTreeSet::new();
     let mut open = vec![from];
@@ -220,7 +221,7 @@ fn leads(items: &[Item], from: AssetId, to: AssetId, steps: &dyn Fn(&Item) -> Ve
     false
 }
 
-/// The bill in effect on this day, of what is made.
+/// Returns the bill in effect on this day, or `None` for a bought item.
 pub fn bom_on(item: &Item, day: Day) -> Option<&Bom> {
     let Source::Make(boms) = &item.source else {
         return None;
@@ -229,7 +230,7 @@ pub fn bom_on(item: &Item, day: Day) -> Option<&Bom> {
     begun.or_else(|| boms.iter().min_by_key(|bom| bom.effective_from))
 }
 
-/// Working days of an order whose size does not matter.
+/// Returns the lead time in working days of an order whose size does not affect it.
 fn lead_days(item: &Item, due: Day, calendar: &Calendar) -> u32 {
     match &item.source {
         Source::Buy { lead_days } => *lead_days,
@@ -242,7 +243,7 @@ fn lead_days(item: &Item, due: Day, calendar: &Calendar) -> u32 {
     }
 }
 
-/// `days` working days back from the last on or before `day`, day by day.
+/// Steps back `days` working days from the last working day on or before `day`.
 pub fn walk_back(calendar: &Calendar, day: Day, days: u32) -> Day {
     let (mut day, mut left) = (day, days);
     while !calendar.is_working(day) || left > 0 {
@@ -252,7 +253,7 @@ pub fn walk_back(calendar: &Calendar, day: Day, days: u32) -> Day {
     day
 }
 
-/// `days` working days on from the first on or after `day`, day by day.
+/// Steps forward `days` working days from the first working day on or after `day`.
 pub fn walk_on(calendar: &Calendar, day: Day, days: u32) -> Day {
     let (mut day, mut left) = (day, days);
     while !calendar.is_working(day) || left > 0 {

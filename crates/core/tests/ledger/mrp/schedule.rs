@@ -1,4 +1,4 @@
-//! The schedule against a slow one, which goes through the days of each work centre and looks for their gaps.
+//! Compares the scheduler with a reference that scans each work centre day by day for free time.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -8,17 +8,17 @@ use counterfoil_core::command::{Capacity, DayCapacity};
 use counterfoil_core::production::mrp::{Day, Job, OrderIndex, Origin, Plan, ScheduledStep, Scheduling, Workshop};
 use counterfoil_core::types::Code;
 
+use crate::mrp::for_all_networks;
 use crate::mrp::generate::Case;
 use crate::mrp::reference::{bom_on, walk_back, walk_on};
 use crate::mrp::shop::centre;
-use crate::mrp::{for_all_networks};
 use counterfoil_rng::Rng;
 use counterfoil_testkit::scale::scaled;
 
-/// Plans with more orders or more work take the slow schedule too long.
+/// Plans with more orders or more work are too slow for the reference scheduler.
 const ORDERS_MAX: usize = 40;
 const SECONDS_MAX: u64 = 200 * 3_600;
-/// All of such a plan is done within so many days.
+/// Every plan within these limits finishes within this many days.
 const DAYS: i32 = 400;
 
 struct Slow<'a> {
@@ -42,7 +42,8 @@ impl Slow<'_> {
         walk_back(&self.case.situation.calendar, release, self.ahead_days).max(self.case.situation.planning_date)
     }
 
-    /// When all that an order takes is there. What makes it must have had its turn.
+    /// Returns the day on which all of an order's materials are ready. The orders that make them must be scheduled
+    /// already.
     fn materials(&self, order: OrderIndex) -> Option<Day> {
         let rows: Vec<_> = self.plan.downward().materials(order).collect();
         let pegs = rows.into_iter().flat_map(|row| self.plan.pegs_of_requirement(row));
@@ -56,7 +57,7 @@ impl Slow<'_> {
         there.max()
     }
 
-    /// Works from a second of a day on; answers the first day, and moves both to where the work is over.
+    /// Books work from the given day and second, and advances both to its end. Returns the first day of work.
     fn work(&mut self, name: Code, seconds: u64, (day, second): &mut (Day, u64)) -> Day {
         let (mut left, mut first) = (seconds, None);
         while left > 0 {
@@ -76,13 +77,13 @@ impl Slow<'_> {
                 (left, *second, first) = (left - (until - *second), until, first.or(Some(*day)));
             }
         }
-        first.expect("there was work")
+        first.expect("the step has work")
     }
 
     fn lay(&mut self, index: OrderIndex) -> (Vec<ScheduledStep>, Day) {
         let (order, calendar) = (self.plan.order(index).expect("an order"), &self.case.situation.calendar);
         let item = self.case.items.iter().find(|item| item.id == order.item).expect("an item");
-        let bom = bom_on(item, order.due).expect("it is made");
+        let bom = bom_on(item, order.due).expect("the item is manufactured");
         let begin = self.materials(index).into_iter().fold(self.earliest(order.release), Day::max);
         let (mut now, mut steps) = ((begin, 0), Vec::new());
         for operation in &bom.operations {
@@ -104,7 +105,7 @@ impl Slow<'_> {
     }
 }
 
-/// Two of the three work centres have hours of their own, and days that differ.
+/// Returns a workshop in which two of the three work centres have their own hours and exception days.
 fn workshop(rng: &mut Rng, today: Day) -> Workshop {
     let capacity = |number| {
         let days = (0..rng.below(6) as i32)
@@ -125,7 +126,7 @@ fn a_slow_schedule_agrees_and_no_work_centre_works_longer_than_it_can() {
         let (today, rng) = (case.situation.planning_date, &mut Rng::new(plan.requirement_count() as u64));
         let (workshop, ahead_days) = (workshop(rng, today), rng.below(2) as u32 * 3);
         let how = Scheduling { bounds: (0..=DAYS).map(|days| Day(today.0 + days)).collect(), ahead_days };
-        let schedule = plan.schedule(network, &case.situation, &workshop, &how).expect("it is small");
+        let schedule = plan.schedule(network, &case.situation, &workshop, &how).expect("the plan is small");
         let seconds: u64 = schedule.orders.iter().flat_map(|it| &it.steps).map(|step| step.seconds).sum();
         if seconds > SECONDS_MAX || schedule.orders.iter().any(|it| it.ready.is_none()) {
             return;
@@ -133,12 +134,12 @@ fn a_slow_schedule_agrees_and_no_work_centre_works_longer_than_it_can() {
         let mut slow =
             Slow { case, plan, workshop: &workshop, ahead_days, taken: BTreeMap::new(), ready: BTreeMap::new() };
         for it in &schedule.orders {
-            let Job::Planned(index) = it.job else { panic!("nothing is under way") };
+            let Job::Planned(index) = it.job else { panic!("the case has no open work orders") };
             let (steps, ready) = slow.lay(index);
             assert_eq!((&it.steps, it.ready), (&steps, Some(ready)), "{it:?}");
             late.set(late.get() + usize::from(ready > plan.order(index).expect("an order").ready));
         }
-        assert_eq!(slow.ready.len(), schedule.orders.len(), "each order once");
+        assert_eq!(slow.ready.len(), schedule.orders.len(), "each order must be scheduled once");
         assert_eq!(slow.ready.len(), plan.orders().filter(|(_, order)| order.version.is_some()).count());
         for it in &schedule.load {
             let taken =
@@ -148,7 +149,7 @@ fn a_slow_schedule_agrees_and_no_work_centre_works_longer_than_it_can() {
             overloaded.set(overloaded.get() + usize::from(it.planned > it.capacity));
         }
         let sums = schedule.load.iter().fold((0, 0), |sums, it| (sums.0 + it.planned, sums.1 + it.scheduled));
-        assert_eq!(sums, (seconds, seconds), "all work is in the load, both ways");
+        assert_eq!(sums, (seconds, seconds), "the planned and scheduled loads must each include all work");
         compared.set(compared.get() + usize::from(seconds > 0));
     });
     let seen = [compared.get(), late.get(), overloaded.get()];

@@ -1,4 +1,4 @@
-//! A workshop to plan for: short ways to write items and situations, and a plan told in words.
+//! Test helpers: short constructors for items and situations, and text formats for plans.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -12,22 +12,22 @@ use counterfoil_core::types::{Amount, AssetId, Code, Quantity};
 /// Day 4 is the first Monday of 1970.
 pub const MONDAY: Day = Day(4);
 
-/// Every day is worked, for eight hours.
+/// Returns a calendar with eight working hours on every day.
 pub fn every_day() -> Calendar {
-    Calendar::new([true; 7], &[], 8 * 3_600).expect("all days are worked")
+    Calendar::new([true; 7], &[], 8 * 3_600).expect("the week has working days")
 }
 
-/// Monday to Friday, but not on these days, for eight hours.
+/// Returns a calendar with eight working hours from Monday to Friday, except on `holidays`.
 pub fn office(holidays: &[Day]) -> Calendar {
-    Calendar::new([true, true, true, true, true, false, false], holidays, 8 * 3_600).expect("five days are worked")
+    Calendar::new([true, true, true, true, true, false, false], holidays, 8 * 3_600).expect("the week has working days")
 }
 
-/// A work centre.
+/// Returns the name of a work centre.
 pub fn centre(number: u64) -> Code {
     Code::new(&format!("CENTRE-{number}")).expect("a code")
 }
 
-/// Something that is bought.
+/// Returns a purchased item.
 pub fn bought(id: u32, lead_days: u32) -> Item {
     Item {
         id: AssetId(id),
@@ -40,13 +40,13 @@ pub fn bought(id: u32, lead_days: u32) -> Item {
     }
 }
 
-/// Something that is made one by one of these components.
+/// Returns an item that is manufactured from these components, with quantities per unit.
 pub fn made(id: u32, lead_days: u32, components: &[(u32, u64)]) -> Item {
     let lines = components.iter().map(|(component, quantity)| line(*component, *quantity)).collect();
     Item { source: Source::Make(vec![bom(lead_days, lines)]), ..bought(id, 0) }
 }
 
-/// A bill of materials of one piece, from the first day on.
+/// Returns a bill of materials for one unit that is always in effect.
 pub fn bom(lead_days: u32, lines: Vec<Line>) -> Bom {
     Bom {
         version: 1,
@@ -64,7 +64,7 @@ pub fn bom(lead_days: u32, lines: Vec<Line>) -> Bom {
     }
 }
 
-/// A line without losses, set-up and rounding.
+/// Returns a line without loss, setup quantity or rounding.
 pub fn line(component: u32, quantity: u64) -> Line {
     Line {
         component: AssetId(component),
@@ -76,7 +76,7 @@ pub fn line(component: u32, quantity: u64) -> Line {
     }
 }
 
-/// The only bill of what is made.
+/// Returns the only bill of a manufactured item.
 pub fn bill(item: &mut Item) -> &mut Bom {
     match &mut item.source {
         Source::Make(boms) => &mut boms[0],
@@ -96,7 +96,7 @@ pub fn demand(id: u64, item: u32, quantity: u64, due: i32) -> Demand {
     Demand { id, item: AssetId(item), quantity: Quantity(quantity), due: Day(due) }
 }
 
-/// Nothing there and nothing asked for, from day 0 on, every day worked.
+/// Returns a situation with no stock and no demand, in which planning starts on day 0 and every day is a working day.
 pub fn idle() -> Situation {
     Situation {
         calendar: every_day(),
@@ -116,12 +116,12 @@ pub fn plan(items: &[Item], situation: &Situation) -> Plan {
     calculate(&network(items), situation).unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// What is ordered of an item in all.
+/// Returns the total planned quantity of an item.
 pub fn ordered(plan: &Plan, item: u32) -> u64 {
     plan.orders_of(AssetId(item)).map(|(_, order)| order.quantity.0).sum()
 }
 
-/// The planned orders, a line each: what, how much, from when to when, and when really.
+/// Formats the planned orders, one per line: item, quantity, release and due day, and the ready day if it is later.
 pub fn orders(plan: &Plan) -> Vec<String> {
     plan.orders()
         .map(|(_, order)| {
@@ -135,7 +135,7 @@ pub fn orders(plan: &Plan) -> Vec<String> {
         .collect()
 }
 
-/// The pegs of an item, a line each: how much of what for whom.
+/// Formats the pegs of an item, one per line: quantity, supply and requirement.
 pub fn pegs(plan: &Plan, item: u32) -> Vec<String> {
     let mut lines = Vec::new();
     for (index, requirement) in plan.requirements_of(AssetId(item)) {
@@ -169,7 +169,7 @@ fn item_of(plan: &Plan, order: OrderIndex) -> AssetId {
     plan.order(order).expect("an order of the plan").item
 }
 
-/// Shares, a line each.
+/// Formats shares, one per line.
 pub fn causes(plan: &Plan, shares: &[Share]) -> Vec<String> {
     shares
         .iter()
@@ -182,7 +182,7 @@ pub fn causes(plan: &Plan, shares: &[Share]) -> Vec<String> {
         .collect()
 }
 
-/// Demand that is short, a line each.
+/// Formats the demand with shortages, one per line.
 pub fn shortages(plan: &Plan) -> Vec<String> {
     plan.shortages()
         .map(|promise| {
