@@ -1,4 +1,4 @@
-//! The web console: what it shows, to whom, and what its forms do. `tests/console` looks at it in a browser.
+//! Tests the web console's pages, access control and forms over HTTP. `tests/console` tests it in a browser.
 
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
@@ -17,16 +17,16 @@ use super::http::ask::{Events, Web};
 use super::node::{ANN, MARKET, TIMEOUT, cancel, command, fresh_id, sell, set_up};
 use super::rights::{grant, take_every_role};
 
-/// A page as a browser asks for it, which has this cookie.
+/// Builds a browser's GET request with this cookie.
 fn page(path: &str, cookie: &str) -> Request<Full<Bytes>> {
-    Request::builder().uri(path).header("cookie", cookie).body(Full::default()).expect("a request")
+    Request::builder().uri(path).header("cookie", cookie).body(Full::default()).expect("valid request")
 }
 
-/// A form as a browser sends it from a page of this site, or another one.
+/// Builds a browser's form submission. `site` is the value of `Sec-Fetch-Site`.
 fn form(path: &str, cookie: &str, site: &str, fields: &str) -> Request<Full<Bytes>> {
     let request = Request::post(path).header("cookie", cookie).header("sec-fetch-site", site);
     let request = request.header("content-type", "application/x-www-form-urlencoded");
-    request.body(fields.to_owned().into()).expect("a request")
+    request.body(fields.to_owned().into()).expect("valid request")
 }
 
 fn header(headers: &HeaderMap, name: impl hyper::header::AsHeaderName) -> String {
@@ -43,17 +43,17 @@ async fn without_rights_it_reads_and_gives_no_commands() {
     let script = pb::CreateAsset { asset_id: 70, code: "<script>x()</script>".to_owned(), ..Default::default() };
     let script = pb::CreateAsset { kind: pb::AssetKind::Product.into(), ..script };
     node.accept(command(Body::CreateAsset(script))).await;
-    let order = node.accept(sell(ANN, 5, 100)).await.order.expect("an order").order_id;
+    let order = node.accept(sell(ANN, 5, 100)).await.order.expect("the result has an order").order_id;
     node.accept(cancel(ANN, order)).await;
     for (path, shown) in [
         ("/", "Members"),
         ("/markets", "AAPL/USD"),
-        (&format!("/markets/{MARKET}"), "Nobody offers anything"),
+        (&format!("/markets/{MARKET}"), "The order book is empty"),
         (&format!("/accounts/{ANN}"), "Open orders"),
         (&format!("/accounts/{ANN}?orders=all"), &format!("/orders/{order}")),
-        (&format!("/orders/{order}"), "Its owner asked for it."),
-        ("/production", "There is no plant yet"),
-        ("/backups", "No backups are made"),
+        (&format!("/orders/{order}"), "Cancellation was requested by the owner."),
+        ("/production", "No plants."),
+        ("/backups", "Backups are not configured"),
         ("/items/70", "&lt;script&gt;x()&lt;/script&gt;"),
         ("/search?q=%3Cscript%3Ex()%3C/script%3E", "/items/70"),
     ] {
@@ -70,11 +70,11 @@ async fn without_rights_it_reads_and_gives_no_commands() {
     cluster.stop().await;
 }
 
-/// Waits until something holds.
+/// Polls until a condition is true. Panics with `what` after `TIMEOUT`.
 async fn until(what: &str, holds: impl AsyncFn() -> bool) {
     let deadline = Instant::now() + TIMEOUT;
     while !holds().await {
-        assert!(Instant::now() < deadline, "{what}");
+        assert!(Instant::now() < deadline, "timed out waiting until {what}");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
@@ -82,24 +82,24 @@ async fn until(what: &str, holds: impl AsyncFn() -> bool) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_follower_shows_all_members_and_knows_after_a_restart_who_led() {
     let configs = Mutex::new(Vec::new());
-    let (mut cluster, web) = Web::start_with(3, |config| configs.lock().expect("no panic").push(config.clone())).await;
+    let (mut cluster, web) =
+        Web::start_with(3, |config| configs.lock().expect("not poisoned").push(config.clone())).await;
     let asked = (cluster.leader().await + 1) % 3;
-    let config = configs.into_inner().expect("no panic").swap_remove(asked);
+    let config = configs.into_inner().expect("not poisoned").swap_remove(asked);
     let status = cluster.nodes[asked].status().await;
     let shown = async || web.read(asked, page("/", "")).await.2;
     let version = format!("<td>{}</td>", status.version);
     until("each member's version is shown", async || shown().await.matches(&version).count() == 3).await;
 
     let (file, line) = (config.node.data_dir.join("LEADERS"), format!("{} {} ", status.term, status.leader_id));
-    until("who leads is written down", async || std::fs::read_to_string(&file).is_ok_and(|text| text.contains(&line)))
-        .await;
+    until("the leader is saved", async || std::fs::read_to_string(&file).is_ok_and(|text| text.contains(&line))).await;
     for node in &mut cluster.nodes {
-        node.node.take().expect("it runs").shutdown().await;
+        node.node.take().expect("the node is running").shutdown().await;
     }
-    // Alone it hears no leader, and nobody can tell it of one.
-    cluster.nodes[asked].node = Some(Node::start(config).await.expect("it starts again"));
+    // With the other nodes down, the node can learn the leadership history only from its own file.
+    cluster.nodes[asked].node = Some(Node::start(config).await.expect("the node restarts"));
     let text = shown().await;
-    assert!(text.contains(&format!("Node {} leads, in term {}", status.leader_id, status.term)), "{text}");
+    assert!(text.contains(&format!("Node {} became leader in term {}", status.leader_id, status.term)), "{text}");
     cluster.stop().await;
 }
 
@@ -109,12 +109,12 @@ async fn a_page_goes_on_as_a_stream_of_its_parts() {
     set_up(cluster.only()).await;
     let mut parts = Events::page(&web, 0, &format!("/markets/{MARKET}")).await;
     let mut until = async |id: &str, text: &str| loop {
-        let (_, part) = parts.next().await.expect("it goes on");
+        let (_, part) = parts.next().await.expect("the stream stays open");
         if part["id"] == id && part["html"].as_str().is_some_and(|html| html.contains(text)) {
             break;
         }
     };
-    until("book", "Nobody offers anything").await;
+    until("book", "The order book is empty").await;
     cluster.only().accept(sell(ANN, 5, 12_345)).await;
     until("book", "123.45").await;
     cluster.stop().await;
@@ -152,16 +152,16 @@ async fn who_signs_in_with_a_token_gives_a_command_once() {
 
     let order = ORDER.replace("account=1", &format!("account={ANN}"));
     let (_, _, asked) = web.read(0, page(&format!("/enter/order?{order}"), cookie)).await;
-    assert!(asked.contains("is to sell 2 AAPL at 1.07 USD or better"), "{asked}");
+    assert!(asked.contains("will sell 2 AAPL at 1.07 USD or better"), "{asked}");
     let enter = |site| web.read(0, form("/enter/order", cookie, site, &format!("{order}&id=a1")));
     assert_eq!(enter("cross-site").await.0, StatusCode::FORBIDDEN);
     let (status, headers, text) = enter("same-origin").await;
     let entered = header(&headers, LOCATION);
     assert!(status == StatusCode::SEE_OTHER && entered.starts_with("/orders/"), "{status}: {text}");
-    assert_eq!(header(&enter("same-origin").await.1, LOCATION), entered, "sent twice it takes effect once");
+    assert_eq!(header(&enter("same-origin").await.1, LOCATION), entered, "a resubmitted form should apply once");
     let (_, _, shown) = web.read(0, page(&entered, cookie)).await;
-    assert!(shown.contains("Accepted, by ann.") && shown.contains("1.07"), "{shown}");
-    // Somebody else's account is refused by the ledger, in words.
+    assert!(shown.contains("Accepted (submitted by ann).") && shown.contains("1.07"), "{shown}");
+    // The ledger rejects an order for another principal's account, and the page shows the reason.
     let others = ORDER.replace("account=1", "account=2") + "&id=a2";
     let (_, _, text) = web.read(0, form("/enter/order", cookie, "same-origin", &others)).await;
     assert!(text.contains("not allowed"), "{text}");

@@ -34,23 +34,23 @@ STATIC_PAGES = ("search", "lot")
 def pages(ids: Json) -> dict[str, tuple[str, list[str]]]:
     """Returns the path and the expected texts of every page, by name."""
     return {
-        "cluster": ("/", ["Members", "leads, in term"]),
+        "cluster": ("/", ["Members", "became leader in term"]),
         "markets": ("/markets", ["AAPL/USD", f"{SCRIPT}/USD"]),
         "market": ("/markets/1", ["187.28", "Spread 0.15", "continuous"]),
-        "market-of-a-script": ("/markets/2", [f"{SCRIPT}/USD", "Nobody has traded here yet"]),
+        "market-of-a-script": ("/markets/2", [f"{SCRIPT}/USD", "No trades yet"]),
         "accounts": ("/accounts", [str(ANN)]),
         "account": (f"/accounts/{ANN}", [SCRIPT, "AAPL", "Open orders"]),
         "account-with-all-orders": (f"/accounts/{ANN}?orders=all", ["cancelled requested", "filled"]),
-        "order": (f"/orders/{ids['cancelled']}", ["cancelled", "Why it ended: Its owner asked for it.", "Accepted"]),
+        "order": (f"/orders/{ids['cancelled']}", ["cancelled", "Reason: Cancellation was requested", "Accepted"]),
         "transfer": (f"/transfers/{ids['transfer']}", ["123.45 USD: pending"]),
-        "production": ("/production", ["that wait for a part", "15 WHEEL", "12 BIKE", f"by work order {ids['making']}"]),
+        "production": ("/production", ["waiting for parts", "15 WHEEL", "12 BIKE", f"from work order {ids['making']}"]),
         "plant-by-its-number": ("/plants/1", ["WORKS"]),
-        "plan": (f"/plans/{ids['plan']}", ["Plan WEEK-1", "buy 15 WHEEL"]),
+        "plan": (f"/plans/{ids['plan']}", ["Plan WEEK-1", "Buy 15 WHEEL"]),
         "work-order": (f"/work-orders/{ids['waiting']}", ["12 BIKE: released", "ASSEMBLY"]),
-        "item": (f"/items/{BIKE}", ["What goes into it", "8 BOLT-M6"]),
+        "item": (f"/items/{BIKE}", ["Bill of materials", "8 BOLT-M6"]),
         "item-with-lots": (f"/items/{WHEEL}", [FORMULA]),
         "lot": (f"/lots/{WHEEL}/{quote(FORMULA, safe='')}", [FORMULA, "receipt"]),
-        "backups": ("/backups", ["What can be restored", "when the ledger began"]),
+        "backups": ("/backups", ["Point-in-time restore", "(start of the ledger)"]),
         "search": (f"/search?q={quote(FORMULA, safe='')}", [f"Lot {FORMULA} of WHEEL"]),
     }
 
@@ -64,7 +64,7 @@ def check_exports(cluster: Cluster) -> None:
 
 
 def check_leader_at(page: "Page", at: datetime, expected: str) -> None:
-    page.get_by_label("At (UTC)").fill(at.strftime("%Y-%m-%d %H:%M:%S.%f")[:-3])
+    page.get_by_label("Time (UTC)").fill(at.strftime("%Y-%m-%d %H:%M:%S.%f")[:-3])
     with page.expect_navigation():
         page.keyboard.press("Enter")
     assert expected in page.inner_text("#led .answer"), page.inner_text("#led")
@@ -88,23 +88,23 @@ def check_failover(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
     cluster.kill(old)
     new = cluster.leader(survivor, excluded=old)
     cluster.trade(survivor, 18_731, 2)
-    standing = f"Node {survivor} " + ("leads" if new == survivor else f"follows node {new}")
+    standing = f"Node {survivor} " + ("(leader)" if new == survivor else f"(follower of node {new})")
     for name, page in opened.items():
         if name not in STATIC_PAGES:
             shows(page, [standing], "#standing")
     shows(opened["market"], ["187.31"], "#trades")
     shows(opened["account"], ["374.58"], "#postings")
-    shows(opened["cluster"], [f"Node {new} leads, in term", f"Node {old} has been silent for"])
-    shows(orphan, ["This node does not answer. What you see is from"])
+    shows(opened["cluster"], [f"Node {new} became leader in term", f"Node {old} has been silent for"])
+    shows(orphan, ["This node is not responding. Last updated at"])
     print(f"node {old} was killed, node {new} is the leader, and the pages kept updating")
     pictures.check_layout("failover", opened["cluster"])
 
     cluster.start(old)
-    shows(orphan, [f"Node {old} follows node {new}"], "#standing")
+    shows(orphan, [f"Node {old} (follower of node {new})"], "#standing")
     shows(orphan, ["187.31"], "#trades")
     orphan.wait_for_selector("#silent", state="hidden", timeout=TIMEOUT_MS)
     opened["cluster"].get_by_text("has been silent").wait_for(state="hidden", timeout=TIMEOUT_MS)
-    check_leader_at(tabs.open(cluster.url(old)), before, f"Node {old} led, in term")
+    check_leader_at(tabs.open(cluster.url(old)), before, f"Node {old} was the leader in term")
     print(f"node {old} restarted, its page reconnected, and its leadership history is intact")
 
 
@@ -112,12 +112,12 @@ def enter(page: "Page", fields: dict[str, str], prompt: str) -> None:
     """Fills in and submits a page's form, then waits for the confirmation prompt."""
     for label, text in fields.items():
         page.locator("#enter").get_by_label(label).fill(text)
-    page.get_by_role("button", name="Next").click()
+    page.get_by_role("button", name="Review").click()
     page.get_by_text(prompt).wait_for(timeout=TIMEOUT_MS)
 
 
 def confirm(page: "Page", result: str) -> None:
-    page.get_by_role("button", name="Yes, do it").click()
+    page.get_by_role("button", name="Confirm").click()
     page.get_by_text(result).first.wait_for(timeout=TIMEOUT_MS)
 
 
@@ -136,11 +136,11 @@ def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> No
     page.keyboard.press("Enter")
     page.wait_for_selector("#enter", timeout=TIMEOUT_MS)
     order = {"Account": str(ANN), "Quantity": "2", "Limit price": "180.05"}
-    enter(page, order, f"Account {ANN} is to buy 2 AAPL at 180.05 USD or better")
+    enter(page, order, f"Account {ANN} will buy 2 AAPL at 180.05 USD or better")
     pictures.check_layout("confirm", page)
-    confirm(page, "Accepted, by ann.")
+    confirm(page, "Accepted (submitted by ann).")
     page.goto(f"{url}/accounts/{ANN}")
-    enter(page, {"To account": str(BOB), "Asset": SCRIPT, "Amount": "5"}, f"5 {SCRIPT} are to go")
+    enter(page, {"To account": str(BOB), "Asset": SCRIPT, "Amount": "5"}, f"5 {SCRIPT} will be transferred")
     confirm(page, f"5 {SCRIPT}: posted")
     tabs.visit(page, f"{url}/audit", status=403)
     page.get_by_role("button", name="Sign out").click()
@@ -155,13 +155,13 @@ def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> No
     page.locator("#members").get_by_text(version, exact=True).nth(2).wait_for(timeout=TIMEOUT_MS)
     tabs.visit(page, f"{url}/production")
     stock = {"Item": "WHEEL", "Quantity": "3", "From account": str(SUPPLIER), "To account": str(SHELF), "Lot": SCRIPT}
-    enter(page, stock, f"3 WHEEL of lot {SCRIPT} are to be received")
-    confirm(page, "Work orders that wait for a part")
+    enter(page, stock, f"3 WHEEL of lot {SCRIPT} will be received")
+    confirm(page, "Work orders waiting for parts")
     tabs.visit(page, f"{url}/items/{WHEEL}")
     shows(page, [SCRIPT])
 
     audit = tabs.open(f"{url}/audit", certificate=cluster.administrator())
-    shows(audit, [f"{ADMINISTRATOR} made a token for ann", f"added the asset {SCRIPT}"])
+    shows(audit, [f"{ADMINISTRATOR} Created a token for ann", f"Created asset {SCRIPT}"])
     pictures.check_layout("audit", audit)
     print("the administrator received stock, and read the audit trail with a client certificate")
 

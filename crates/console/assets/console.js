@@ -1,16 +1,17 @@
-// Keeps a page up to date: the same address as a stream has the parts that have changed.
+// Live updates: requests the page's own URL as an event stream and applies the parts that have changed.
 "use strict";
 
-const SILENCE_MAX_MS = 4000; // The node says something every second.
+const SILENCE_MAX_MS = 4000; // The node sends an update every second.
 const RETRY_MS = 1000;
 
 const silent = document.getElementById("silent");
 let heard = Date.now();
 let heardAt = document.getElementById("clock")?.textContent ?? "";
 let source = null;
-let isOver = false; // The reader may see the page no more.
+let isOver = false; // The user has lost access to the page.
 
-// Makes `old` equal to `now`, and leaves alone what is equal: what is selected, typed, opened or focused stays.
+// Patches `old` to match `now`. Unchanged nodes are left alone, which preserves selection, input, open details and
+// focus.
 function update(old, now) {
   if (old.nodeType !== now.nodeType || old.nodeName !== now.nodeName) {
     old.replaceWith(now.cloneNode(true));
@@ -70,27 +71,27 @@ function follow() {
   source.addEventListener("over", (event) => {
     isOver = true;
     source.close();
-    say(`${JSON.parse(event.data)} What you see is from ${heardAt} UTC.`);
+    say(`${JSON.parse(event.data)} Last updated at ${heardAt} UTC.`);
   });
   source.addEventListener("trouble", (event) => {
     heard = Date.now();
-    say(`${JSON.parse(event.data)} What you see is from ${heardAt} UTC.`);
+    say(`${JSON.parse(event.data)} Last updated at ${heardAt} UTC.`);
   });
 }
 
 function look() {
   if (document.hidden || isOver) return;
   if (Date.now() - heard > SILENCE_MAX_MS) {
-    say(`This node does not answer. What you see is from ${heardAt} UTC. Other nodes have this page, too.`);
+    say(`This node is not responding. Last updated at ${heardAt} UTC. Try this page on another node.`);
   }
-  // A browser tries again by itself after a broken connection, and not after a refusal.
+  // Browsers reconnect automatically after a broken connection, but not after an HTTP error.
   if (source === null || source.readyState === EventSource.CLOSED) follow();
 }
 
 if (document.body.hasAttribute("data-live")) {
   follow();
   setInterval(look, RETRY_MS);
-  // A page that nobody sees costs nothing.
+  // Close the stream while the tab is hidden, so that it puts no load on the node.
   document.addEventListener("visibilitychange", () => {
     if (document.hidden) {
       source?.close();
@@ -102,7 +103,7 @@ if (document.body.hasAttribute("data-live")) {
   });
 }
 
-// What is pointed at in a chart says what it is, as long as it is pointed at.
+// Shows the values of the chart element under the pointer. Live updates do not overwrite them while the pointer stays.
 for (const kind of ["pointerover", "pointerdown"]) {
   document.addEventListener(kind, (event) => {
     const said = event.target.closest?.("[data-says]");

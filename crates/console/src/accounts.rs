@@ -1,4 +1,4 @@
-//! Accounts: what one has, what holds a part of it, its open orders, and what came and went.
+//! The account list and the account page: balances, reservations, orders and postings.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -12,18 +12,18 @@ use crate::page::{Page, Place, Problem, Reader};
 use crate::query::Query;
 use crate::table::head;
 
-/// Accounts on one page.
+/// Accounts per page.
 const ACCOUNTS_SHOWN: u32 = 100;
-/// Orders on one page.
+/// Orders per page.
 const ORDERS_SHOWN: u32 = 50;
-/// What asks for orders that have ended, too.
+/// The value of the `orders` query field that includes filled and cancelled orders.
 const ALL: &str = "all";
-/// Postings on one page.
+/// Postings per page.
 const POSTINGS_SHOWN: u32 = 50;
-/// Counterparties that are named; more are counted.
+/// The maximum number of counterparties listed for a posting. The rest are only counted.
 const COUNTERPARTIES_SHOWN: usize = 3;
 
-/// All accounts that the reader may read.
+/// Renders the list of accounts that the user may read.
 pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
     let page = Some(pb::Page { size: ACCOUNTS_SHOWN, token: query.get("page").to_owned(), descending: false });
     let answer = ask.of(pb::ListAccountsRequest { page, consistency: ask.fresh() }).await?;
@@ -31,17 +31,17 @@ pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
     let table = html! {
         form.line action="/search" {
             label {
-                "Account, order, transfer or command "
+                "Account, order, transfer or command ID "
                 input name="q" required size="34";
             }
-            button { "Find" }
+            button { "Search" }
         }
         @if answer.accounts.is_empty() {
-            p.quiet { "There is none that you may read." }
+            p.quiet { "There are no accounts that you have permission to view." }
         } @else {
             div.table {
                 table {
-                    (head("Account | State | Kind"))
+                    (head("Account | Status | Type"))
                     tbody {
                         @for account in &answer.accounts {
                             tr {
@@ -56,18 +56,18 @@ pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
         }
         @if !next.is_empty() {
             p {
-                a href=(query.with("/accounts", "page", next)) { "More accounts" }
+                a href=(query.with("/accounts", "page", next)) { "Next page" }
             }
         }
     };
     Ok(Page::new(Place::Accounts, "Accounts").part("accounts", table))
 }
 
-/// An account by its number, where it is known.
+/// Renders a link to an account, or a placeholder if the id is 0 (redacted or unknown).
 pub fn link(id: u64) -> Markup {
     html! {
         @if id == 0 {
-            span.quiet { "somebody" }
+            span.quiet { "undisclosed" }
         } @else {
             a href=(format!("/accounts/{id}")) { (id) }
         }
@@ -83,13 +83,13 @@ fn state(account: &pb::Account) -> Markup {
 
 fn kind(account: &pb::Account) -> &'static str {
     match (account.issuer, account.restricted) {
-        (true, _) => "issuer: may go below zero",
-        (_, true) => "holds what it is allowed to",
+        (true, _) => "Issuer (may go below zero)",
+        (_, true) => "Restricted (allowed assets only)",
         _ => "",
     }
 }
 
-/// One account.
+/// Renders an account's page.
 pub async fn page(ask: &Ask, query: &Query, reader: &Reader, account_id: u64) -> Result<Page, Problem> {
     let consistency = ask.fresh();
     let answer = ask.of(pb::GetAccountRequest { account_id, consistency }).await?;
@@ -138,28 +138,28 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader, account_id: u64) ->
     })
 }
 
-/// The open orders, or all: who looks for why one was cancelled seldom knows its number.
+/// Renders the open orders, or all orders: a user who wants to know why an order was cancelled rarely knows its id.
 fn order_list(list: &pb::ListOrdersResponse, markets: &orders::Markets, query: &Query, account_id: u64) -> Markup {
     let path = format!("/accounts/{account_id}");
     let has_ended = query.get("orders") == ALL;
     html! {
         h2 { "Orders" }
-        nav.choices aria-label="Which orders" {
+        nav.choices aria-label="Order filter" {
             a href=(format!("{path}#orders")) aria-current=[(!has_ended).then_some("true")] { "Open orders" }
             a href=(format!("{path}?orders={ALL}#orders")) aria-current=[has_ended.then_some("true")] {
-                "Filled and cancelled ones too"
+                "All orders"
             }
         }
         (orders::list(&list.orders, markets))
         @if !list.next_page_token.is_empty() {
             p {
-                a href=(query.with(&path, "older", &list.next_page_token) + "#orders") { "Older ones" }
+                a href=(query.with(&path, "older", &list.next_page_token) + "#orders") { "Older orders" }
             }
         }
     }
 }
 
-/// The balances at a time that was asked for.
+/// Fetches the balances at the time in the `at` query field. Returns `None` if the field is empty or invalid.
 async fn past(ask: &Ask, query: &Query, account_id: u64) -> Result<Option<(u64, Vec<pb::Balance>)>, Problem> {
     let Some(at) = read_time(query.get("at")) else { return Ok(None) };
     let request = pb::ListBalancesRequest {
@@ -175,7 +175,7 @@ fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Ass
     html! {
         form.line {
             label {
-                "As they were at (UTC) "
+                "Balances as of (UTC) "
                 input name="at" value=(query.get("at")) placeholder=(TIME_EXAMPLE) size="22";
             }
             button { "Show" }
@@ -192,11 +192,11 @@ fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Ass
 fn balances(balances: &[pb::Balance], assets: &Assets, account_id: u64) -> Markup {
     html! {
         @if balances.is_empty() {
-            p.quiet { "It has nothing." }
+            p.quiet { "No balances." }
         } @else {
             div.table {
                 table {
-                    (head("Asset | Available: | Held: | Settled:"))
+                    (head("Asset | Available: | Reserved: | Settled:"))
                     tbody {
                         @for balance in balances {
                             @let postings = format!(
@@ -239,13 +239,13 @@ fn holds(answer: &pb::GetAccountResponse, assets: &Assets) -> Markup {
         None => html! {},
     };
     html! {
-        h2 { "What holds a part of it" }
+        h2 { "Reservations" }
         @if answer.holds.is_empty() {
-            p.quiet { "Nothing: all of it is available." }
+            p.quiet { "No reservations." }
         } @else {
             div.table {
                 table {
-                    (head("Held by | Amount:"))
+                    (head("Reserved by | Amount:"))
                     tbody {
                         @for hold in &answer.holds {
                             tr {
@@ -258,12 +258,12 @@ fn holds(answer: &pb::GetAccountResponse, assets: &Assets) -> Markup {
             }
         }
         @if answer.holds_truncated {
-            p.quiet { "There are more than the " (count(answer.holds.len(), "hold")) " shown here." }
+            p.quiet { "Showing only the first " (count(answer.holds.len(), "reservation")) "." }
         }
     }
 }
 
-/// A transfer by its id.
+/// Renders a link to a transfer, labelled with the last 8 digits of its id.
 pub fn transfer(id: &[u8]) -> Markup {
     let id = hex(id);
     html! {
@@ -292,15 +292,15 @@ fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, acco
         }
         @if let Some(asset) = asset {
             p {
-                a href=(format!("{path}#postings")) { "All, not only " (assets.code(asset)) }
+                a href=(format!("{path}#postings")) { "Show all assets, not only " (assets.code(asset)) }
             }
         }
         @if list.postings.is_empty() {
-            p.quiet { "None." }
+            p.quiet { "No postings." }
         } @else {
             div.table {
                 table {
-                    (head("UTC | Asset | Amount: | Held: | Settled after it: | With | Command"))
+                    (head("Time (UTC) | Asset | Amount: | Reserved: | Settled balance: | Counterparty | Command"))
                     tbody {
                         @for entry in &list.postings {
                             @let posting = entry.posting.unwrap_or_default();
@@ -326,18 +326,18 @@ fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, acco
         }
         @if !list.next_page_token.is_empty() {
             p {
-                a href=(query.with(&path, "page", &list.next_page_token) + "#postings") { "Older ones" }
+                a href=(query.with(&path, "page", &list.next_page_token) + "#postings") { "Older postings" }
             }
         }
     }
 }
 
-/// A command by its id, which leads to what it did.
+/// Renders a link to a command's result. A posting without a command id was caused by an expiry.
 fn command(id: &[u8], account_id: u64) -> Markup {
     let id = hex(id);
     html! {
         @if id.is_empty() {
-            span.quiet { "by time" }
+            span.quiet { "expiry" }
         } @else {
             a href=(format!("/search?q={id}&account={account_id}")) title=(id) {
                 code { "…" (id.get(id.len().saturating_sub(8)..).unwrap_or(&id)) }

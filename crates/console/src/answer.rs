@@ -1,4 +1,4 @@
-//! What the console sends: pages, their style and script, and what a browser has to know about them.
+//! HTTP responses: pages, static files, redirects and security headers.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::LazyLock;
@@ -13,12 +13,12 @@ use hyper::header::{
 use hyper::{Response, StatusCode};
 use maud::Markup;
 
-/// Nothing runs in a page, and nothing is loaded, but what this node serves as a file of its own: text that users wrote cannot,
-/// even if it were not escaped. And no other page can show this one.
+/// The content security policy. A page runs and loads only files that this node serves, so user-supplied text cannot
+/// execute even if it is not escaped. No other page can embed the console in a frame.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
                       form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-/// A file that pages use.
+/// A static file that pages use.
 #[derive(Debug)]
 pub struct File {
     path: &'static str,
@@ -26,18 +26,18 @@ pub struct File {
     text: &'static str,
 }
 
-/// How pages look.
+/// The style sheet.
 pub const STYLE: File =
     File { path: "/console.css", kind: "text/css; charset=utf-8", text: include_str!("../assets/console.css") };
-/// What keeps them up to date.
+/// The script that applies live updates.
 pub const SCRIPT: File =
     File { path: "/console.js", kind: "text/javascript; charset=utf-8", text: include_str!("../assets/console.js") };
-/// The picture in a browser's tab.
+/// The favicon.
 pub const ICON: File = File { path: "/icon.svg", kind: "image/svg+xml", text: include_str!("../assets/icon.svg") };
 
 static FILES: [File; 3] = [STYLE, SCRIPT, ICON];
 
-/// Changes with the files, so that a browser keeps them until a node has others.
+/// A hash of the static files, for cache busting: browsers cache the files until a node serves different ones.
 static EDITION: LazyLock<String> = LazyLock::new(|| {
     let mut hasher = DefaultHasher::new();
     FILES.iter().for_each(|file| file.text.hash(&mut hasher));
@@ -45,13 +45,13 @@ static EDITION: LazyLock<String> = LazyLock::new(|| {
 });
 
 impl File {
-    /// Where a page finds it.
+    /// Returns the file's URL, including the cache-busting hash.
     pub fn address(&self) -> String {
         format!("{}?{}", self.path, *EDITION)
     }
 }
 
-/// The file at a path.
+/// Returns the response for the static file at `path`, if there is one.
 pub fn file(path: &str) -> Option<Response<Body>> {
     let file = FILES.iter().find(|file| file.path == path)?;
     let mut response = response(StatusCode::OK, file.kind, file.text.into());
@@ -59,12 +59,12 @@ pub fn file(path: &str) -> Option<Response<Body>> {
     Some(response)
 }
 
-/// An answer of any kind that is not to be kept.
+/// Builds an uncacheable response with the content type `kind` and the security headers.
 pub fn response(status: StatusCode, kind: &'static str, text: Bytes) -> Response<Body> {
     with_headers(status, kind, Full::new(text).boxed_unsync())
 }
 
-/// The same of a body that comes bit by bit.
+/// Like [`response`], but for a streamed body.
 pub fn with_headers(status: StatusCode, kind: &'static str, body: Body) -> Response<Body> {
     let mut response = Response::new(body);
     *response.status_mut() = status;
@@ -79,12 +79,12 @@ pub fn with_headers(status: StatusCode, kind: &'static str, body: Body) -> Respo
     response
 }
 
-/// A page.
+/// Builds an HTML response.
 pub fn page(status: StatusCode, page: Markup) -> Response<Body> {
     response(status, "text/html; charset=utf-8", page.into_string().into())
 }
 
-/// Sends a browser on, by a GET.
+/// Redirects the browser with 303 See Other, which it follows with a GET.
 pub fn see(address: &str) -> Response<Body> {
     let mut response = response(StatusCode::SEE_OTHER, "text/plain", Bytes::new());
     if let Ok(address) = HeaderValue::from_str(address) {
@@ -93,7 +93,7 @@ pub fn see(address: &str) -> Response<Body> {
     response
 }
 
-/// Says which methods a path takes.
+/// Adds an `Allow` header that lists `methods`.
 pub fn allowing(mut response: Response<Body>, methods: &'static str) -> Response<Body> {
     response.headers_mut().insert(ALLOW, HeaderValue::from_static(methods));
     response

@@ -1,4 +1,4 @@
-//! What a page asks the API, on behalf of its reader: by the same calls as any client, through the same access check.
+//! API calls on behalf of the console's user. They use the same methods and access control as any other client.
 
 use std::any::{Any, type_name};
 use std::collections::{HashMap, HashSet};
@@ -22,47 +22,47 @@ use tonic::{Code, Request, Status, Streaming};
 
 use crate::names::Names;
 
-/// How long an answer may take: nobody waits longer for a page.
+/// The timeout for an API call. Users do not wait longer than this for a page.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// How old the answer to what is asked seldom may be.
+/// How long [`Ask::seldom`] caches a response.
 const SELDOM: Duration = Duration::from_secs(15);
-/// How long it may take.
+/// The timeout for a call made by [`Ask::seldom`].
 const SELDOM_PATIENCE: Duration = Duration::from_secs(2);
 
-/// The largest answer, in bytes. Pages ask for no more than they show.
+/// The maximum size of a response, in bytes. Pages request only what they display.
 const ANSWER_BYTES_MAX: usize = 32 << 20;
 
-/// The API as one reader sees it. Cheap to clone.
+/// An API client that acts as one user. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Ask {
     api: Api,
-    /// What the services find about the connection.
+    /// The request extensions that describe the connection to the services.
     about: Extensions,
-    /// The token of who signed in.
+    /// The `authorization` header value, if the user signed in with a token.
     token: Option<MetadataValue<Ascii>>,
-    /// What the reader has just done, which the page must have.
+    /// The sequence of the user's last write, which reads must include; 0 for none.
     after: u64,
-    /// What this reader has no right to, and was told so.
+    /// The requests for which this user was already denied permission.
     refused: Arc<Mutex<HashSet<Question>>>,
-    /// What is asked seldom, and when it was.
+    /// The response cache of [`Ask::seldom`].
     answers: Arc<Mutex<HashMap<Question, Known>>>,
-    /// Assets that were asked for before.
+    /// The asset cache, shared by all users.
     pub names: Arc<Names>,
 }
 
-/// A request by its kind and its bytes.
+/// A cache key: the request's type name and its encoded bytes.
 type Question = (&'static str, Vec<u8>);
 
-/// An answer and its age. There is none when it was refused or did not come in time.
+/// A cached response and the time it was stored. The response is `None` if the call failed or timed out.
 type Known = (Instant, Option<Arc<dyn Any + Send + Sync>>);
 
-/// A request that has one answer.
+/// A request of a unary API method.
 pub trait Asked: prost::Message + Sized {
-    /// What it is answered with.
+    /// The response type.
     type Answer: Clone + Send + Sync + 'static;
 
-    /// Sends it.
+    /// Sends the request.
     fn send(api: Api, request: Request<Self>) -> impl Future<Output = Result<Self::Answer, Status>> + Send;
 }
 
@@ -88,17 +88,17 @@ counterfoil_proto::backup_calls!(asked BackupServiceClient);
 counterfoil_proto::access_calls!(asked AccessServiceClient);
 
 impl Ask {
-    /// The API for who sent a request on this connection.
+    /// Creates a client that acts as the peer of the connection that `about` describes.
     pub fn new(api: Api, about: Extensions, names: Arc<Names>) -> Self {
         Self { api, about, token: None, after: 0, refused: Arc::default(), answers: Arc::default(), names }
     }
 
-    /// The same for who has this token, which is sent as it is.
+    /// Sets the bearer token, which is sent unchanged.
     pub fn with_token(self, token: &str) -> Self {
         Self { token: format!("Bearer {token}").parse().ok(), ..self }
     }
 
-    /// The same for who has to see this event.
+    /// Requires reads to include the event with sequence `after`.
     pub fn after(self, after: u64) -> Self {
         Self { after, ..self }
     }
@@ -113,19 +113,19 @@ impl Ask {
         request
     }
 
-    /// Asks.
+    /// Sends a request and returns the response.
     ///
     /// # Errors
-    /// When the API refuses it.
+    /// Returns the API's error if the call fails.
     pub async fn of<T: Asked>(&self, message: T) -> Result<T::Answer, Status> {
         T::send(self.api.clone(), self.request(message)).await
     }
 
-    /// Asks for what this reader may have no right to, or this node no answer for. What was refused for want of a right is not
-    /// asked again for the same page: each refusal is a line of the audit trail.
+    /// Like [`Ask::of`], but returns `None` if the data is not found, not permitted or not provided by this node. A
+    /// denied request is not repeated for the same page, because each denial adds an entry to the audit trail.
     ///
     /// # Errors
-    /// When the API refuses it for another reason.
+    /// Returns the API's error if the call fails for any other reason.
     pub async fn if_there<T: Asked>(&self, message: T) -> Result<Option<T::Answer>, Status> {
         let question = (type_name::<T>(), message.encode_to_vec());
         if self.refused().contains(&question) {
@@ -143,8 +143,9 @@ impl Ask {
         }
     }
 
-    /// Asks for what takes other nodes or the target of the backups to answer. The same page has the same answer for a while,
-    /// and none when it does not come soon: a page about what is broken must not wait for it.
+    /// Sends a request that depends on other nodes or on the backup target, and caches the outcome for this page.
+    /// Returns `None` on an error or after a short timeout: a page that reports a failure must not wait for the failed
+    /// component.
     pub async fn seldom<T: Asked>(&self, message: T) -> Option<T::Answer> {
         let question = (type_name::<T>(), message.encode_to_vec());
         let known = self.answers().get(&question).cloned();
@@ -165,20 +166,20 @@ impl Ask {
         self.refused.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Records from an event on, as they are in the journal.
+    /// Streams journal records, starting at the requested event.
     ///
     /// # Errors
-    /// When the API refuses it.
+    /// Returns the API's error if the stream cannot be opened.
     pub async fn watch(&self, request: pb::WatchRequest) -> Result<Streaming<pb::WatchResponse>, Status> {
         let mut service = EventServiceClient::new(self.api.clone()).max_decoding_message_size(ANSWER_BYTES_MAX);
         let mut request = self.request(request);
-        // A stream has no deadline: who asks stops reading.
+        // A stream has no deadline: the caller ends it by dropping it.
         request.metadata_mut().remove("grpc-timeout");
         service.watch(request).await.map(tonic::Response::into_inner)
     }
 
-    /// How fresh a page is: as this node has it, and with what its reader has done. So pages work while nobody leads, and cost
-    /// the leader nothing.
+    /// Returns the read consistency for pages: this node's local state, including the user's last write. Pages
+    /// therefore work without a leader and put no load on the leader.
     pub fn fresh(&self) -> Option<pb::Consistency> {
         let level = match self.after {
             0 => pb::consistency::Level::Stale(true),
@@ -188,7 +189,7 @@ impl Ask {
     }
 }
 
-/// Whether a refusal says that there is nothing to see.
+/// Returns whether an error code means that there is nothing to display.
 fn is_nothing(code: Code) -> bool {
     matches!(code, Code::NotFound | Code::PermissionDenied | Code::FailedPrecondition | Code::Unimplemented)
 }

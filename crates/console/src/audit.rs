@@ -1,4 +1,4 @@
-//! The audit trail, where rights are asked for.
+//! The audit trail page, available when access control is enabled.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -11,10 +11,10 @@ use crate::principals::Principals;
 use crate::query::Query;
 use crate::table::head;
 
-/// Records on one page.
+/// Records per page.
 const RECORDS_SHOWN: u32 = 50;
 
-/// The page. Reading the trail is told there, so that it is not read again by itself.
+/// Renders the audit trail. The page has no live updates, because every read of the trail is itself audited.
 pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Problem> {
     let page = Some(pb::Page { size: RECORDS_SHOWN, token: query.get("page").to_owned(), descending: true });
     let answer = ask.of(pb::ListAuditTrailRequest { page }).await?;
@@ -22,14 +22,15 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Pro
     let next = &answer.next_page_token;
     let body = html! {
         p {
-            "Changes of rights and reference data, what was refused, who ran the cluster, and who read this. Newest first."
+            "Changes to permissions and reference data, denied requests, cluster operations and reads of the audit \
+             trail. Newest first."
         }
         @if answer.records.is_empty() {
-            p.quiet { "Nothing yet." }
+            p.quiet { "No audit records." }
         } @else {
             div.table {
                 table {
-                    (head("UTC | Who | What"))
+                    (head("Time (UTC) | Principal | Action"))
                     tbody {
                         @for record in &answer.records {
                             @for event in &record.events {
@@ -50,17 +51,17 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Pro
         }
         @if !next.is_empty() {
             p {
-                a href=(query.with("/audit", "page", next)) { "Older ones" }
+                a href=(query.with("/audit", "page", next)) { "Older records" }
             }
         }
     };
     Ok(Page::new(Place::Audit, "Audit trail").at(Pace::Still).part("trail", body))
 }
 
-/// Whom a node names that tells what somebody did.
+/// Returns the caller named in an audit entry that a node recorded, or `None` for any other event.
 fn told_by(body: &Body) -> Option<String> {
     match body {
-        Body::AuditEntryAdded(it) if it.principal.is_empty() => Some(format!("somebody at {}", it.address)),
+        Body::AuditEntryAdded(it) if it.principal.is_empty() => Some(format!("anonymous ({})", it.address)),
         Body::AuditEntryAdded(it) => Some(it.principal.clone()),
         _ => None,
     }
@@ -68,15 +69,15 @@ fn told_by(body: &Body) -> Option<String> {
 
 fn right(right: Option<&pb::Right>) -> String {
     use pb::right::Over;
-    let Some(right) = right else { return "a right".to_owned() };
+    let Some(right) = right else { return "(unknown)".to_owned() };
     let over = match right.over {
-        Some(Over::Everything(_)) | None => "everything".to_owned(),
+        Some(Over::Everything(_)) | None => "all resources".to_owned(),
         Some(Over::AccountId(id)) => format!("account {id}"),
         Some(Over::MarketId(id)) => format!("market {id}"),
         Some(Over::PlantId(id)) => format!("plant {id}"),
-        Some(Over::SameAsPrincipalId(id)) => format!("whatever principal {id} has it over"),
+        Some(Over::SameAsPrincipalId(id)) => format!("the same resources as principal {id}"),
     };
-    format!("{} over {over}", said!(pb::Role, "ROLE", right.role))
+    format!("{} on {over}", said!(pb::Role, "ROLE", right.role))
 }
 
 fn what(body: &Body) -> Markup {
@@ -84,9 +85,9 @@ fn what(body: &Body) -> Markup {
         @match body {
             Body::AuditEntryAdded(it) => {
                 @match pb::AuditAct::try_from(it.act) {
-                    Ok(pb::AuditAct::Refused) => span.bad { "was refused" },
-                    Ok(pb::AuditAct::Audited) => "read the audit trail",
-                    _ => "ran the cluster",
+                    Ok(pb::AuditAct::Refused) => span.bad { "Access denied" },
+                    Ok(pb::AuditAct::Audited) => "Read the audit trail",
+                    _ => "Cluster operation",
                 }
                 ": "
                 (it.what)
@@ -96,60 +97,62 @@ fn what(body: &Body) -> Markup {
                 (it.node_id)
             }
             Body::Rejected(reason) => {
-                span.bad { "was refused" }
+                span.bad { "Command rejected" }
                 ": "
                 (said!(pb::Rejection, "REJECTION", * reason))
             }
-            Body::RightMissing(missing) => { "lacked the role " (right(Some(missing))) }
+            Body::RightMissing(missing) => { "Missing role: " (right(Some(missing))) }
             Body::RoleSet(it) => {
-                @if it.granted { "gave " } @else { "took from " }
+                @if it.granted { "Granted to " } @else { "Revoked from " }
                 strong { (it.principal) }
-                " the role "
+                ": role "
                 (right(it.right.as_ref()))
             }
             Body::PrincipalSuspended(it) => {
-                @if it.suspended { "suspended " } @else { "let in again " }
+                @if it.suspended { "Suspended " } @else { "Reinstated " }
                 strong { (it.principal) }
             }
             Body::TokenAdded(it) => {
-                "made a token for "
+                "Created a token for "
                 strong { (it.principal) }
             }
-            Body::TokenRemoved(it) => { "ended a token of principal " (it.principal_id) }
+            Body::TokenRemoved(it) => { "Revoked a token of principal " (it.principal_id) }
             Body::AccessSet(it) => {
-                "switched rights "
-                @if it.enabled { "on" } @else { "off" }
+                "Access control "
+                @if it.enabled { "enabled" } @else { "disabled" }
             }
             Body::AssetCreated(it) => {
-                "added the asset "
+                "Created asset "
                 strong { (it.code) }
             }
-            Body::AccountCreated(it) => { "added account " (it.account_id) }
+            Body::AccountCreated(it) => { "Created account " (it.account_id) }
             Body::AccountStateSet(it) => {
-                "made account "
+                "Set account "
                 (it.account_id)
-                " "
+                " to "
                 (said!(pb::AccountState, "ACCOUNT_STATE", it.state))
             }
-            Body::AccountAssetSet(it) => { "set the terms of account " (it.account_id) " for asset " (it.asset_id) }
+            Body::AccountAssetSet(it) => { "Set the terms of account " (it.account_id) " for asset " (it.asset_id) }
             Body::MarketCreated(it) => {
-                "added the market "
+                "Created market "
                 strong { (it.symbol) }
             }
-            Body::MarketPhaseSet(it) => { "made market " (it.market_id) " " (said!(pb::Phase, "PHASE", it.phase)) }
+            Body::MarketPhaseSet(it) => {
+                "Set the phase of market " (it.market_id) " to " (said!(pb::Phase, "PHASE", it.phase))
+            }
             Body::PlantDefined(it) => {
-                "defined the plant "
+                "Defined plant "
                 strong { (it.name) }
             }
-            Body::CalendarSet(it) => { "set the calendar of plant " (it.plant_id) }
-            Body::ItemDefined(it) => { "defined how asset " (it.asset_id) " is planned" }
+            Body::CalendarSet(it) => { "Set the calendar of plant " (it.plant_id) }
+            Body::ItemDefined(it) => { "Defined asset " (it.asset_id) " as a production item" }
             Body::BomDefined(it) => {
-                "defined version "
+                "Defined version "
                 (it.version)
                 " of the bill of materials of asset "
                 (it.product_id)
             }
-            Body::FeatureLevelRaised(it) => { "raised the feature level to " (it.feature_level) }
+            Body::FeatureLevelRaised(it) => { "Raised the feature level to " (it.feature_level) }
             other => (format!("{other:?}").split(['(', ' ']).next().unwrap_or_default()),
         }
     }
@@ -177,7 +180,7 @@ mod tests {
     #[test]
     fn a_right_is_said_with_what_it_is_over() {
         let over = |over| right(Some(&pb::Right { role: pb::Role::Trader.into(), over: Some(over) }));
-        assert_eq!(over(pb::right::Over::AccountId(7)), "trader over account 7");
-        assert_eq!(over(pb::right::Over::Everything(true)), "trader over everything");
+        assert_eq!(over(pb::right::Over::AccountId(7)), "trader on account 7");
+        assert_eq!(over(pb::right::Over::Everything(true)), "trader on all resources");
     }
 }

@@ -1,4 +1,4 @@
-//! Backups: to when the ledger can be restored, and whether that was tried.
+//! The backups page: the restorable time ranges, the last test restore, and the list of backups.
 
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
@@ -13,16 +13,16 @@ use crate::page::{Pace, Page, Place, Problem};
 use crate::query::Query;
 use crate::table::head;
 
-/// How long the journal may take to say when something was.
+/// The timeout for reading an event's timestamp from the journal.
 const TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Backups that are shown.
+/// The maximum number of backups listed.
 const BACKUPS_SHOWN: usize = 100;
 
-/// Every moment between two times can be restored.
+/// A time range within which the ledger can be restored to any point.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Range {
-    /// Behind this event; 0 is the beginning of the ledger.
+    /// The range starts after this event; 0 is the start of the ledger.
     after_sequence: u64,
     through_sequence: u64,
     /// In milliseconds since the Unix epoch.
@@ -30,11 +30,11 @@ struct Range {
     until_ms: u64,
 }
 
-/// The page.
+/// Renders the backups page.
 pub async fn page(ask: &Ask, query: &Query) -> Result<Page, Problem> {
     let page = Page::new(Place::Backups, "Backups").at(Pace::Time);
     let Some(status) = ask.seldom(pb::GetBackupStatusRequest {}).await else {
-        let why = "This node says nothing about backups: it is too busy, or you may not see them.";
+        let why = "The backup status is unavailable: the node is too busy, or you do not have permission to view it.";
         return Ok(page.part(
             "restore",
             html! {
@@ -44,17 +44,17 @@ pub async fn page(ask: &Ask, query: &Query) -> Result<Page, Problem> {
     };
     if status.target.is_empty() {
         let body = html! {
-            p.alert { "No backups are made." }
+            p.alert { "Backups are not configured." }
             p {
-                "The key "
+                "To enable them, set "
                 code { "backup.target" }
-                " of the configuration names a folder or an object store for them."
+                " in the configuration to a directory or an object store."
             }
         };
         return Ok(page.part("restore", body));
     }
     let Some(list) = ask.seldom(pb::ListBackupsRequest {}).await else {
-        let why = "The target of the backups does not answer: what can be restored is not known now.";
+        let why = "The backup target is not responding, so the restorable ranges are unknown.";
         return Ok(page
             .part(
                 "restore",
@@ -74,7 +74,7 @@ pub async fn page(ask: &Ask, query: &Query) -> Result<Page, Problem> {
         .part("backups", list_of(&list.backups)))
 }
 
-/// Pieces of the history without a gap, oldest first, of the backups that nobody found damaged.
+/// Merges the backups into contiguous ranges, oldest first. Skips backups that failed verification.
 fn ranges(backups: &[pb::Backup]) -> Vec<Range> {
     let is_good = |backup: &&pb::Backup| backup.check.as_ref().is_none_or(|check| check.problem.is_empty());
     let mut pieces: Vec<Range> = backups
@@ -101,7 +101,7 @@ fn ranges(backups: &[pb::Backup]) -> Vec<Range> {
     ranges
 }
 
-/// When a range begins, as the journal has it.
+/// Reads a range's start time from the journal.
 async fn began(ask: &Ask, range: &Range) -> Result<u64, Problem> {
     let from_sequence = range.after_sequence.max(1);
     let mut records = ask.watch(pb::WatchRequest { from_sequence, filter: None }).await?;
@@ -114,41 +114,41 @@ async fn began(ask: &Ask, range: &Range) -> Result<u64, Problem> {
             }
         }
     };
-    // Who cannot read it sees when it ends alone.
+    // If the record cannot be read, fall back to the range's end time.
     Ok(timeout(TIMEOUT, first).await.ok().flatten().unwrap_or(range.until_ms))
 }
 
-/// Whether a moment can be restored, in a sentence.
+/// Returns a sentence that states whether the ledger can be restored to the time `at`.
 fn can_restore(ranges: &[Range], at: u64) -> String {
-    let Some(newest) = ranges.last() else { return "No: there is no good backup.".to_owned() };
+    let Some(newest) = ranges.last() else { return "Not restorable: there is no valid backup.".to_owned() };
     if ranges.iter().any(|range| (range.from_ms..=range.until_ms).contains(&at)) {
-        return format!("Yes: counterfoil restore --to-time {} brings it back.", in_form(at, "%Y-%m-%dT%H:%M:%SZ"));
+        return format!("Restorable: run counterfoil restore --to-time {}", in_form(at, "%Y-%m-%dT%H:%M:%SZ"));
     }
     match ranges.first() {
         _ if at > newest.until_ms => {
             format!(
-                "What happened until {} UTC can be restored. What came later is in no backup yet.",
+                "The latest restorable time is {} UTC. Later events are not backed up yet.",
                 time_ms(newest.until_ms)
             )
         }
         Some(first) if at < first.from_ms && first.after_sequence == 0 => {
-            format!("There was nothing yet: the ledger began at {} UTC.", time_ms(first.from_ms))
+            format!("Nothing to restore: the ledger's first event was at {} UTC.", time_ms(first.from_ms))
         }
-        _ => "No: no backup has that moment any more.".to_owned(),
+        _ => "Not restorable: no remaining backup covers that time.".to_owned(),
     }
 }
 
-/// Whether a whole day can be restored, in a few words.
+/// Returns a label that states how much of the day starting at `begin` is restorable.
 fn day(ranges: &[Range], begin: u64) -> &'static str {
     let end = begin + DAY_MS - 1;
     let is_first = |range: &Range| range.after_sequence == 0;
     let covers = |range: &&Range| (range.from_ms <= begin || is_first(range)) && range.until_ms >= end;
     let touches = |range: &&Range| range.from_ms <= end && range.until_ms >= begin;
     match ranges.iter().find(covers) {
-        Some(range) if range.from_ms > end => "the ledger had not begun",
-        Some(_) => "every moment can be restored",
-        None if ranges.iter().any(|range| touches(&range)) => "a part of it can be restored",
-        None => "nothing of it is in a backup",
+        Some(range) if range.from_ms > end => "Before the start of the ledger",
+        Some(_) => "Fully restorable",
+        None if ranges.iter().any(|range| touches(&range)) => "Partly restorable",
+        None => "Not covered by any backup",
     }
 }
 
@@ -162,51 +162,51 @@ fn restore(ranges: &[Range], backups: &[pb::Backup], asked: &str, now: u64) -> M
         None => Some(TIME_FORMS.to_owned()),
     };
     html! {
-        h2 { "What can be restored" }
+        h2 { "Point-in-time restore" }
         dl {
             @for range in ranges.iter().rev() {
-                dt { "Every moment" }
+                dt { "Restorable range" }
                 dd {
-                    "from "
+                    "From "
                     (time_ms(range.from_ms))
-                    @if range.after_sequence == 0 { ", when the ledger began," }
+                    @if range.after_sequence == 0 { " (start of the ledger)" }
                     " to "
                     strong { (time_ms(range.until_ms)) }
                     " UTC"
                 }
             }
             @if ranges.is_empty() {
-                dt { "Nothing" }
-                dd { "There is no good backup yet." }
+                dt { "Restorable range" }
+                dd { "None: there is no valid backup yet." }
             }
             dt { "Yesterday, " (in_form(today.saturating_sub(DAY_MS), "%Y-%m-%d")) }
             dd { (day(ranges, today.saturating_sub(DAY_MS))) }
-            dt { "Last restored on trial" }
+            dt { "Last test restore" }
             dd {
                 @match trial {
                     Some((backup, check)) => {
                         (time_ms(check.at_ms))
-                        " UTC, the backup of "
+                        " UTC, backup of "
                         (time_ms(backup.begun_ms))
-                        " UTC, in "
+                        " UTC, took "
                         (span(check.took_ms))
                         ": "
                         @if check.problem.is_empty() {
-                            span.good { "all is well" }
+                            span.good { "passed" }
                         } @else {
                             span.bad { (check.problem) }
                         }
                     }
-                    None => span.bad { "never" },
+                    None => span.bad { "Never" },
                 }
             }
         }
         form.line {
             label {
-                "At (UTC) "
+                "Time (UTC) "
                 input name="at" value=(asked) placeholder=(TIME_EXAMPLE) size="22";
             }
-            button { "Can this be restored?" }
+            button { "Check if restorable" }
         }
         @if let Some(answer) = answer {
             p.answer role="status" { (answer) }
@@ -216,7 +216,7 @@ fn restore(ranges: &[Range], backups: &[pb::Backup], asked: &str, now: u64) -> M
 
 fn state(status: &pb::GetBackupStatusResponse, problems: &[String]) -> Markup {
     html! {
-        h2 { "How they are doing" }
+        h2 { "Status" }
         @if !status.alarm.is_empty() {
             p.alert { (status.alarm) }
         }
@@ -225,20 +225,20 @@ fn state(status: &pb::GetBackupStatusResponse, problems: &[String]) -> Markup {
             dd {
                 code { (status.target) }
             }
-            dt { "Newest good one" }
+            dt { "Latest valid backup" }
             dd {
-                @if status.newest_good_id.is_empty() { "none" } @else {
-                    "begun "
+                @if status.newest_good_id.is_empty() { "None" } @else {
+                    "Started "
                     (span(status.newest_good_age_ms / 1_000 * 1_000))
                     " ago"
                 }
             }
             @if !status.work.is_empty() {
-                dt { "This node" }
+                dt { "In progress on this node" }
                 dd { (status.work) ", " (bytes(status.work_bytes)) }
             }
             @if !status.last_problem.is_empty() {
-                dt { "Last problem" }
+                dt { "Last error" }
                 dd.bad { (status.last_problem) }
             }
         }
@@ -265,7 +265,7 @@ fn list_of(backups: &[pb::Backup]) -> Markup {
         @if !backups.is_empty() {
             div.table {
                 table {
-                    (head("Begun (UTC) | Kind | Size: | Node | Up to (UTC) | Event: | Checked"))
+                    (head("Started (UTC) | Type | Size: | Node | Covers up to (UTC) | Last event: | Verification"))
                     tbody {
                         @for backup in backups.iter().rev().take(BACKUPS_SHOWN) {
                             tr {
@@ -285,7 +285,7 @@ fn list_of(backups: &[pb::Backup]) -> Markup {
             }
         }
         @if backups.len() > BACKUPS_SHOWN {
-            p.quiet { "The newest " (BACKUPS_SHOWN) " are shown." }
+            p.quiet { "Showing the latest " (BACKUPS_SHOWN) " backups." }
         }
     }
 }
@@ -293,10 +293,10 @@ fn list_of(backups: &[pb::Backup]) -> Markup {
 fn checked(check: Option<&pb::BackupCheck>) -> Markup {
     html! {
         @match check {
-            None => "not yet",
+            None => "Not verified",
             Some(check) if !check.problem.is_empty() => span.bad { (check.problem) },
-            Some(check) if check.trial => "restored on trial",
-            Some(_) => "read",
+            Some(check) if check.trial => "Test restore passed",
+            Some(_) => "Verified",
         }
     }
 }
@@ -313,7 +313,7 @@ mod tests {
     #[test]
     fn backups_that_meet_are_one_range() {
         let list =
-            [backup(0, 10, 100, ""), backup(10, 20, 200, ""), backup(20, 30, 300, "damaged"), backup(30, 40, 400, "")];
+            [backup(0, 10, 100, ""), backup(10, 20, 200, ""), backup(20, 30, 300, "corrupt"), backup(30, 40, 400, "")];
         let found: Vec<_> =
             ranges(&list).iter().map(|it| (it.after_sequence, it.through_sequence, it.until_ms)).collect();
         assert_eq!(found, [(0, 20, 200), (30, 40, 400)]);
@@ -328,14 +328,19 @@ mod tests {
             until_ms,
         };
         let ranges = [range(0, 1_000, 5_000), range(20, 7_000, 9_000)];
-        for (at, said) in [(500, "nothing yet"), (3_000, "Yes"), (6_000, "No"), (9_500, "in no backup yet")] {
+        for (at, said) in [
+            (500, "Nothing to restore"),
+            (3_000, "Restorable:"),
+            (6_000, "Not restorable"),
+            (9_500, "not backed up yet"),
+        ] {
             assert!(can_restore(&ranges, at).contains(said), "{at}: {}", can_restore(&ranges, at));
         }
-        assert!(can_restore(&[], 7).starts_with("No"));
+        assert!(can_restore(&[], 7).starts_with("Not restorable"));
         let days = [range(0, DAY_MS + 5, 3 * DAY_MS + 7)];
         let said = [0, 1, 2, 3, 4].map(|it| day(&days, it * DAY_MS));
-        assert_eq!(said[0], "the ledger had not begun");
-        assert_eq!((said[1], said[2]), ("every moment can be restored", "every moment can be restored"));
-        assert_eq!((said[3], said[4]), ("a part of it can be restored", "nothing of it is in a backup"));
+        assert_eq!(said[0], "Before the start of the ledger");
+        assert_eq!((said[1], said[2]), ("Fully restorable", "Fully restorable"));
+        assert_eq!((said[3], said[4]), ("Partly restorable", "Not covered by any backup"));
     }
 }

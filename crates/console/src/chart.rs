@@ -1,4 +1,4 @@
-//! Charts as SVG, made by the node: places are given in per cent, so that they fit every screen, and text keeps its size.
+//! Server-rendered SVG charts. Coordinates are percentages, so a chart fits any screen without scaling its text.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -6,39 +6,39 @@ use maud::{Markup, html};
 use crate::format::{NANOS_PER_MS, in_form};
 use crate::names::Assets;
 
-/// All of a chart's width or height, in hundredths of a per cent.
+/// A chart's full width or height, in hundredths of a percent.
 const WHOLE: u64 = 10_000;
-/// Where prices begin and end in the height, and volumes below them. Times have the rest.
+/// The top and bottom of the price area, and of the volume area below it. Time labels use the remaining height.
 const PRICES: (u64, u64) = (600, 7_600);
 const VOLUMES: (u64, u64) = (7_900, 9_200);
-/// What candles have of the width. Prices are written behind them.
+/// The width of the candle area. Price labels are to its right.
 const CANDLES: u64 = 8_800;
-/// Lines across, and times below: one for so many candles.
+/// The number of intervals between horizontal grid lines, and the number of candles per time label.
 const LINES: u64 = 4;
 const CANDLES_PER_TIME: usize = 30;
 
-/// Hundredths of a per cent as SVG takes them.
+/// Formats hundredths of a percent as an SVG percentage.
 fn per_cent(hundredths: u64) -> String {
     format!("{}.{:02}%", hundredths / 100, hundredths % 100)
 }
 
-/// Candles of a market with their volumes, oldest first. Each says what it is when it is pointed at.
+/// Renders a market's candles and volumes, oldest first. Hovering over a candle shows its values.
 pub fn candles(candles: &[pb::Candle], market: &pb::Market, assets: &Assets, seconds: u32) -> Markup {
     let (base, quote) = (market.base_asset_id, market.quote_asset_id);
     let highest = candles.iter().map(|candle| candle.high).max().unwrap_or(0);
     let lowest = candles.iter().map(|candle| candle.low).min().unwrap_or(0);
-    // One price alone stands in the middle.
+    // If there is only one price, centre it vertically.
     let (lowest, range) = if highest == lowest { (lowest.saturating_sub(1), 2) } else { (lowest, highest - lowest) };
     let most = candles.iter().map(|candle| candle.quantity).max().unwrap_or(0).max(1);
     let part = |value: u64, of: u64, whole: u64| {
         u64::try_from(u128::from(value) * u128::from(whole) / u128::from(of)).unwrap_or(whole)
     };
     let at = |price: u64| PRICES.1 - part(price.saturating_sub(lowest).min(range), range, PRICES.1 - PRICES.0);
-    // A few candles do not fill the whole width.
+    // Keep a minimum number of slots, so that a few candles are not stretched across the chart.
     let slots = candles.len().max(CANDLES_PER_TIME) as u64;
     let left = |place: usize| CANDLES * place as u64 / slots;
     let wide = CANDLES / slots;
-    // The last ones have no room for a time below them.
+    // Omit time labels near the right edge, where they would not fit.
     let timed =
         candles.iter().enumerate().step_by(CANDLES_PER_TIME).filter(|(place, _)| left(*place) < CANDLES * 3 / 4);
     let form = if seconds >= 86_400 { "%Y-%m-%d" } else { "%m-%d %H:%M" };
@@ -85,7 +85,7 @@ pub fn candles(candles: &[pb::Candle], market: &pb::Market, assets: &Assets, sec
     }
 }
 
-/// What can be bought and sold up to each price, as two hills.
+/// Renders the depth chart: the cumulative bid and ask quantity at each price.
 pub fn depth(book: &pb::GetBookResponse) -> Markup {
     let sums = |levels: &[pb::BookLevel]| {
         let mut sum = 0_u64;
@@ -102,7 +102,7 @@ pub fn depth(book: &pb::GetBookResponse) -> Markup {
     let range = u128::from(highest - lowest).max(1);
     let across = |price: u64| u128::from(price - lowest) * 1_000 / range;
     let up = |sum: u64| 100 - u128::from(sum) * 96 / u128::from(most);
-    // From the best price outwards, by steps.
+    // A stepped outline, from the best price outwards.
     let hill = |side: &[(u64, u64)], end: u128| {
         let Some((best, _)) = side.first() else { return String::new() };
         let mut path = format!("M{} 100", across(*best));
@@ -112,14 +112,14 @@ pub fn depth(book: &pb::GetBookResponse) -> Markup {
         path + &format!("H{end}V100Z")
     };
     html! {
-        svg.depth viewBox="0 0 1000 100" preserveAspectRatio="none" role="img" aria-label="Depth" {
+        svg.depth viewBox="0 0 1000 100" preserveAspectRatio="none" role="img" aria-label="Market depth" {
             path.bid d=(hill(&bids, 0)) {}
             path.ask d=(hill(&asks, 1_000)) {}
         }
     }
 }
 
-/// A bar of a part of the width, in per cent.
+/// Renders a horizontal bar that fills `value / most` of the available width.
 pub fn bar(class: &str, value: u64, most: u64) -> Markup {
     let part = u128::from(value) * 10_000 / u128::from(most.max(1));
     html! {
@@ -129,20 +129,20 @@ pub fn bar(class: &str, value: u64, most: u64) -> Markup {
     }
 }
 
-/// Something that lasts from one day to another.
+/// A bar in a Gantt chart.
 #[derive(Debug)]
 pub struct Span {
     pub name: Markup,
     pub from_day: i32,
     pub until_day: i32,
-    /// How far it is, in hundredths of a per cent.
+    /// The progress, in hundredths of a percent.
     pub done: u64,
-    /// How it looks.
+    /// The bar's CSS class.
     pub class: &'static str,
     pub says: String,
 }
 
-/// Spans on a common axis of days, one below the other.
+/// Renders a Gantt chart: one row per span, on a shared axis of days.
 pub fn days(spans: &[Span], today: i32, day: impl Fn(i32) -> String) -> Markup {
     let from = spans.iter().map(|span| span.from_day).min().unwrap_or(today).min(today);
     let until = spans.iter().map(|span| span.until_day).max().unwrap_or(today).max(today);

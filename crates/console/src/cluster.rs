@@ -1,4 +1,4 @@
-//! The cluster: what needs attention, who leads and who led, the members, and what happened to them.
+//! The cluster page: health findings, members, leadership history and recent events.
 
 use counterfoil_client::health::{DISK_FREE_MIN, Observation, SILENCE_MAX_MS};
 use counterfoil_machine as machine;
@@ -13,14 +13,14 @@ use crate::query::Query;
 use crate::survey::{Survey, merge_terms};
 use crate::table::head;
 
-/// Happenings that are shown.
+/// The maximum number of recent events listed.
 const HAPPENINGS_MAX: usize = 30;
 
-/// What the page is made of.
+/// The data from which the cluster page is rendered.
 #[derive(Debug)]
 struct Seen<'a> {
     status: &'a pb::GetStatusResponse,
-    /// The other members that answered.
+    /// The status of each other member that responded.
     others: Vec<pb::GetStatusResponse>,
     terms: Vec<pb::TermLeader>,
     backup: Option<pb::GetBackupStatusResponse>,
@@ -28,7 +28,7 @@ struct Seen<'a> {
 }
 
 impl Seen<'_> {
-    /// What each node says of itself.
+    /// Returns this node's status, followed by that of each member that responded.
     fn all(&self) -> impl Iterator<Item = &pb::GetStatusResponse> {
         std::iter::once(self.status).chain(&self.others)
     }
@@ -41,9 +41,9 @@ impl Seen<'_> {
     }
 }
 
-/// The page.
+/// Renders the cluster page.
 pub async fn page(ask: &Ask, query: &Query, reader: &Reader, survey: Survey) -> Result<Page, Problem> {
-    // Where no backups are made nobody says anything of them.
+    // If backups are not configured, the page does not mention them.
     let backup = ask.seldom(pb::GetBackupStatusRequest {}).await.filter(|backup| !backup.target.is_empty());
     let backups = match &backup {
         Some(_) => ask.seldom(pb::ListBackupsRequest {}).await.map(|list| list.backups).unwrap_or_default(),
@@ -76,7 +76,7 @@ fn worries(seen: &Seen<'_>) -> Vec<String> {
 fn attention(worries: &[String]) -> Markup {
     html! {
         @if worries.is_empty() {
-            p.good { "Nothing needs attention." }
+            p.good { "No issues detected." }
         } @else {
             h2 { "Needs attention" }
             ul.worries {
@@ -98,7 +98,7 @@ fn members(seen: &Seen<'_>) -> Markup {
         h2 { "Members" }
         div.table {
             table {
-                (head("Node | Role | Behind: | Last heard: | Disk free: | Version | Clients reach it at"))
+                (head("Node | Role | Lag (entries): | Last contact: | Free disk: | Version | Client address"))
                 tbody {
                     @for member in &status.members {
                         @let told = observation.status_of(member.node_id);
@@ -107,7 +107,7 @@ fn members(seen: &Seen<'_>) -> Markup {
                                 (member.node_id)
                                 @if member.node_id == status.node_id {
                                     " "
-                                    span.tag { "this one" }
+                                    span.tag { "this node" }
                                 }
                             }
                             td { (part(status, member)) }
@@ -132,7 +132,7 @@ fn members(seen: &Seen<'_>) -> Markup {
     }
 }
 
-/// When a member was last heard.
+/// Renders the time since the last contact with a member.
 fn heard(member: &pb::Member) -> Markup {
     html! {
         @match member.silence_ms {
@@ -145,51 +145,54 @@ fn heard(member: &pb::Member) -> Markup {
 
 fn part(status: &pb::GetStatusResponse, member: &pb::Member) -> Markup {
     html! {
-        @if member.node_id == status.leader_id {
-            strong { "leads" }
-        } @else if member.under_repair {
-            span.bad { "under repair" }
-        } @else if member.silence_ms.is_some_and(|silence| silence > SILENCE_MAX_MS) {
-            span.bad { "silent" }
-        } @else if member.voter { "follows" } @else { "follows, without a vote" }
-    }
+            @if member.node_id == status.leader_id {
+                strong { "Leader" }
+            } @else if member.under_repair {
+                span.bad { "Under repair" }
+            } @else if member.silence_ms.is_some_and(|silence| silence > SILENCE_MAX_MS) {
+        span.bad { "Unreachable" }
+    } @else if member.voter { "Follower" } @else { "Learner (non-voting)" }
+        }
 }
 
-/// Something that happened, in milliseconds since the Unix epoch.
+/// A cluster event: its time in milliseconds since the Unix epoch, and its description.
 type Happening = (u64, String);
 
-/// What is known to have happened, newest first.
+/// Returns the recent leader changes, repairs and backup events, newest first.
 fn happenings(seen: &Seen<'_>) -> Vec<Happening> {
     let mut list = Vec::new();
     for (place, term) in seen.terms.iter().enumerate().rev().take(HAPPENINGS_MAX) {
         let gap = place.checked_sub(1).and_then(|before| seen.terms.get(before)).map(|before| {
             let gap = span(term.from_ms.saturating_sub(before.until_ms));
-            format!(", {gap} after node {} was last seen to lead", before.node_id)
+            format!(", {gap} after node {} was last seen as leader", before.node_id)
         });
         let gap = gap.unwrap_or_default();
-        list.push((term.from_ms, format!("Node {} leads, in term {}{gap}.", term.node_id, term.term)));
+        list.push((term.from_ms, format!("Node {} became leader in term {}{gap}.", term.node_id, term.term)));
     }
     for (id, repair) in seen.all().filter_map(|told| Some((told.node_id, told.repair.as_ref()?))) {
-        list.push((repair.begun_ms, format!("A repair of node {id} began: {}.", repair.damage)));
+        list.push((repair.begun_ms, format!("Repair of node {id} started: {}.", repair.damage)));
         if repair.ended_ms > 0 {
             let (got, from) = (bytes(repair.bytes), repair.from_node_id);
-            list.push((repair.ended_ms, format!("Node {id} was repaired: {got} came from node {from}.")));
+            list.push((repair.ended_ms, format!("Repair of node {id} completed: received {got} from node {from}.")));
         }
     }
     for backup in &seen.backups {
         let kind = said!(pb::BackupKind, "BACKUP_KIND", backup.kind);
         list.push((
             backup.ended_ms,
-            format!("Node {} made a backup: {kind}, {}.", backup.node_id, bytes(backup.bytes)),
+            format!("Node {} completed a backup ({kind}, {}).", backup.node_id, bytes(backup.bytes)),
         ));
         if let Some(check) = backup.check.as_ref().filter(|check| check.trial || !check.problem.is_empty()) {
-            let what = if check.trial { "restored on trial" } else { "read" };
-            let found = if check.problem.is_empty() { "all is well" } else { &check.problem };
-            list.push((check.at_ms, format!("The backup of {} UTC was {what}: {found}.", time_ms(backup.begun_ms))));
+            let what = if check.trial { "Test restore" } else { "Verification" };
+            let found = if check.problem.is_empty() { "passed" } else { &check.problem };
+            list.push((check.at_ms, format!("{what} of the backup from {} UTC: {found}.", time_ms(backup.begun_ms))));
         }
     }
     for failure in seen.backup.iter().flat_map(|backup| &backup.failures) {
-        list.push((failure.at_ms, format!("Node {} failed: {}: {}.", failure.node_id, failure.work, failure.reason)));
+        list.push((
+            failure.at_ms,
+            format!("Backup task failed on node {} ({}): {}.", failure.node_id, failure.work, failure.reason),
+        ));
     }
     list.sort_by_key(|(at, _)| std::cmp::Reverse(*at));
     list.truncate(HAPPENINGS_MAX);
@@ -198,9 +201,9 @@ fn happenings(seen: &Seen<'_>) -> Vec<Happening> {
 
 fn happened(list: &[Happening]) -> Markup {
     html! {
-        h2 { "What happened" }
+        h2 { "Recent events" }
         @if list.is_empty() {
-            p.quiet { "Nothing yet." }
+            p.quiet { "No events." }
         }
         ol.happenings {
             @for (at, what) in list {
@@ -212,7 +215,7 @@ fn happened(list: &[Happening]) -> Markup {
             }
         }
         @if !list.is_empty() {
-            p.quiet { "Times are UTC. Of repairs, the last one of each node is told." }
+            p.quiet { "Times are in UTC. Only the latest repair of each node is listed." }
         }
     }
 }
@@ -221,10 +224,10 @@ fn node(status: &pb::GetStatusResponse) -> Markup {
     let figures = status.figures.unwrap_or_default();
     let average = figures.log_sync_total_us.checked_div(figures.log_syncs).unwrap_or(0);
     let gone = match figures.leaderless_count {
-        0 => "never".to_owned(),
+        0 => "None".to_owned(),
         times => format!(
-            "{}, {} in all",
-            count(usize::try_from(times).unwrap_or(usize::MAX), "time"),
+            "{}, {} in total",
+            count(usize::try_from(times).unwrap_or(usize::MAX), "period"),
             span(figures.leaderless_total_ms)
         ),
     };
@@ -235,17 +238,17 @@ fn node(status: &pb::GetStatusResponse) -> Markup {
             dd { (status.version) ", feature level " (status.feature_level) }
             dt { "Last command" }
             dd { (time(status.time)) " UTC" }
-            dt { "Log" }
+            dt { "Raft log" }
             dd { (status.applied_index) " of " (status.committed_index) " committed entries applied" }
-            dt { "A sync of the log takes" }
-            dd { (average) " µs, at most " (figures.log_sync_max_us) " µs" }
-            dt { "Leaderless since its start" }
+            dt { "Log fsync latency" }
+            dd { (average) " µs average, " (figures.log_sync_max_us) " µs maximum" }
+            dt { "Time without a leader since startup" }
             dd { (gone) }
-            dt { "State" }
+            dt { "State digest" }
             dd {
                 code { (status.state_digest.get(..16).unwrap_or(&status.state_digest)) }
             }
-            dt { "Ledger" }
+            dt { "Ledger ID" }
             dd {
                 code { (status.ledger_id) }
             }
@@ -289,7 +292,7 @@ mod tests {
         assert!(worries[0].contains("Node 1 has been silent for 90 s"));
         assert!(worries[1].contains("Node 3 is 4990 log entries behind"));
         let happened = happenings(&seen);
-        assert!(happened[0].1.contains("Node 2 leads, in term 3, 400 ms after node 1"), "{happened:?}");
+        assert!(happened[0].1.contains("Node 2 became leader in term 3, 400 ms after node 1"), "{happened:?}");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The way of a request: whose it is, which page it asks for, and in which of two ways.
+//! Request handling: identifies the user, then serves a page, its live updates or a form submission.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,24 +19,24 @@ use crate::query::Query;
 use crate::survey::Surveys;
 use crate::{answer, forms, live, page, route, sign_in};
 
-/// Pages that are made at one time; more wait.
+/// The maximum number of pages rendered concurrently. Further requests wait.
 const PAGES_AT_ONCE: usize = 8;
-/// For how long.
+/// How long a request waits for a render permit.
 const PAGE_WAIT: Duration = Duration::from_secs(5);
 
-/// Answers requests.
+/// The console's request handler.
 #[derive(Debug)]
 pub struct Console {
     api: Api,
     surveys: Surveys,
-    /// Served by TLS. Without it there are neither names nor rights.
+    /// Whether the console is served over TLS. Without TLS there are no principals and no access control.
     is_secure: bool,
     names: Arc<Names>,
     turns: Arc<Semaphore>,
     live: Arc<Semaphore>,
 }
 
-/// Where a page is, and for whom.
+/// A request's path and fields, with an API client for its user.
 #[derive(Debug, Clone)]
 pub struct Address {
     pub path: String,
@@ -58,14 +58,14 @@ impl Console {
         }
     }
 
-    /// The answer to a request.
+    /// Handles a request.
     pub async fn answer(self: Arc<Self>, request: Request<Incoming>) -> Response<Body> {
         let path = request.uri().path();
         match *request.method() {
             Method::GET | Method::HEAD => {}
             Method::POST => return self.post(request).await,
             _ => {
-                let problem = Problem::Missing("This takes GET and POST.".to_owned());
+                let problem = Problem::Missing("Method not allowed. Use GET or POST.".to_owned());
                 let answer = answer::page(StatusCode::METHOD_NOT_ALLOWED, page::trouble(&problem, &Reader::default()));
                 return answer::allowing(answer, "GET, HEAD, POST");
             }
@@ -77,7 +77,9 @@ impl Console {
         if wants_events(request.headers()) {
             return match self.live.clone().try_acquire_owned() {
                 Ok(place) => live::events(self, address, place),
-                Err(_) => answer::response(StatusCode::SERVICE_UNAVAILABLE, "text/plain", "too many readers\n".into()),
+                Err(_) => {
+                    answer::response(StatusCode::SERVICE_UNAVAILABLE, "text/plain", "too many live pages\n".into())
+                }
             };
         }
         let (reader, standing) = match self.reader(&address).await {
@@ -110,13 +112,15 @@ impl Console {
         let is_form =
             |kind: &hyper::header::HeaderValue| kind.as_bytes().starts_with(b"application/x-www-form-urlencoded");
         if !request.headers().get(CONTENT_TYPE).is_some_and(is_form) {
-            return refuse("This takes a form.");
+            return refuse("The request body must be a URL-encoded form.");
         }
         if !forms::is_own(request.headers(), request.uri()) {
-            return refuse("This form was sent by a page that is not this console's.");
+            return refuse("The form was not submitted from this console. Cross-origin requests are not allowed.");
         }
         let mut address = self.address(&request);
-        let Some(form) = forms::read(request.into_body()).await else { return refuse("The form is too large.") };
+        let Some(form) = forms::read(request.into_body()).await else {
+            return refuse("The form is too large or incomplete.");
+        };
         address.query = form;
         match address.path.as_str() {
             sign_in::PATH => sign_in::sign_in(&self, &address).await,
@@ -125,7 +129,7 @@ impl Console {
         }
     }
 
-    /// What is asked for, and for whom.
+    /// Extracts the path, the query and the user's credentials from a request.
     fn address(&self, request: &Request<Incoming>) -> Address {
         let uri = request.uri();
         let query = Query::read(uri.query().unwrap_or_default().as_bytes());
@@ -140,24 +144,24 @@ impl Console {
         Address { path: uri.path().to_owned(), query, ask, has_token }
     }
 
-    /// Who reads, and how things stand.
+    /// Fetches the user's identity and the node's status.
     ///
     /// # Errors
-    /// When the API refuses to say.
+    /// Returns `UNAUTHENTICATED` if the user must sign in, or the API's error if a call fails.
     pub async fn reader(&self, address: &Address) -> Result<Reader, Status> {
         let caller = address.ask.of(pb::GetCallerRequest {}).await?;
         if caller.enabled && caller.principal.is_empty() {
-            // The same refusal as the API's, but for the line in the audit trail.
-            return Err(Status::unauthenticated("Sign in to see this."));
+            // The API would return the same error, but would also add an entry to the audit trail.
+            return Err(Status::unauthenticated("Sign in to view this page."));
         }
         let status = address.ask.of(pb::GetStatusRequest {}).await?;
         Ok(Reader { status, caller, has_token: address.has_token })
     }
 
-    /// The page at an address, when its turn comes.
+    /// Waits for a render permit, then renders the page at `address`.
     ///
     /// # Errors
-    /// When there is none, or this reader may not see it.
+    /// Returns a [`Problem`] if the page does not exist, the user may not view it, or the wait or an API call fails.
     pub async fn page(&self, address: &Address, reader: &Reader) -> Result<Page, Problem> {
         let _turn = self.turn().await?;
         route::page(address, reader, &self.surveys).await
@@ -167,11 +171,11 @@ impl Console {
         let turn = timeout(PAGE_WAIT, self.turns.clone().acquire_owned()).await;
         turn.ok()
             .and_then(Result::ok)
-            .ok_or_else(|| Status::resource_exhausted("Too many pages are asked for at once."))
+            .ok_or_else(|| Status::resource_exhausted("The console is serving too many requests. Try again shortly."))
     }
 }
 
-/// Whether the script of a page asks for what has changed since.
+/// Returns whether the request is for a page's stream of live updates.
 fn wants_events(headers: &HeaderMap) -> bool {
     headers.get(ACCEPT).is_some_and(|accept| accept.as_bytes().starts_with(live::KIND.as_bytes()))
 }

@@ -1,4 +1,4 @@
-//! How times, days, ids and the API's enumerations are said.
+//! Formatting and parsing of times, dates, ids and API enums.
 
 use std::time::Duration;
 
@@ -10,47 +10,47 @@ pub use counterfoil_client::id_to_hex as hex;
 use counterfoil_client::{dates, id_from_hex, id_to_bytes};
 use counterfoil_machine as machine;
 
-/// Nanoseconds of a millisecond.
+/// Nanoseconds per millisecond.
 pub const NANOS_PER_MS: u64 = 1_000_000;
-/// Milliseconds of a day.
+/// Milliseconds per day.
 pub const DAY_MS: u64 = 86_400_000;
 
-/// What is said where there is nothing.
+/// The placeholder for a missing value.
 pub const NOTHING: &str = "–";
 
-/// Nanoseconds since the Unix epoch as a date and a time, UTC.
+/// Formats nanoseconds since the Unix epoch as a UTC date and time.
 pub fn time(nanoseconds: u64) -> String {
     time_ms(nanoseconds / NANOS_PER_MS)
 }
 
-/// The same of milliseconds.
+/// Formats milliseconds since the Unix epoch as a UTC date and time.
 pub fn time_ms(milliseconds: u64) -> String {
     if milliseconds == 0 { NOTHING.to_owned() } else { dates::format_time_ms(milliseconds) }
 }
 
-/// The time alone, of what happened a moment ago.
+/// Formats only the time of day, for recent timestamps.
 pub fn clock_ms(milliseconds: u64) -> String {
     in_form(milliseconds, "%H:%M:%S")
 }
 
-/// The time alone of what happened today, and with its date of anything else.
+/// Formats a timestamp as the time of day if it is from today, and with its date otherwise.
 pub fn lately(milliseconds: u64, today: i32) -> String {
     let is_today = i32::try_from(milliseconds / DAY_MS) == Ok(today);
     if is_today { clock_ms(milliseconds) } else { in_form(milliseconds, "%Y-%m-%d %H:%M:%S") }
 }
 
-/// Milliseconds since the Unix epoch in a form of `chrono`'s.
+/// Formats milliseconds since the Unix epoch with a `chrono` format string.
 pub fn in_form(milliseconds: u64, form: &str) -> String {
     let time = i64::try_from(milliseconds).ok().and_then(DateTime::from_timestamp_millis);
     time.filter(|_| milliseconds > 0).map_or_else(|| NOTHING.to_owned(), |time| time.format(form).to_string())
 }
 
-/// What stands in a field for a time while it is empty.
+/// The placeholder text of a time field.
 pub const TIME_EXAMPLE: &str = "2026-11-28 17:00";
-/// What is said of a time that cannot be read.
-pub const TIME_FORMS: &str = "A time is written as 2026-11-28 17:00, as yesterday 17:00, or as 17:00 for today.";
+/// The error message for a time that cannot be parsed.
+pub const TIME_FORMS: &str = "Invalid time. Use 2026-11-28 17:00, yesterday 17:00, or 17:00 for today.";
 
-/// The time that a form was filled in with, in milliseconds since the Unix epoch, UTC.
+/// Parses a UTC time entered in a form into milliseconds since the Unix epoch.
 pub fn read_time(text: &str) -> Option<u64> {
     read_time_on(text, today())
 }
@@ -71,7 +71,7 @@ fn read_time_on(text: &str, today: i32) -> Option<u64> {
     u64::try_from(time.or_else(midnight)?.and_utc().timestamp_millis()).ok()
 }
 
-/// Today, in days since 1970-01-01.
+/// Returns today's date, in days since 1970-01-01.
 pub fn today() -> i32 {
     i32::try_from(machine::unix_ms() / DAY_MS).unwrap_or(i32::MAX)
 }
@@ -91,7 +91,7 @@ pub fn word(name: &str, prefix: &str) -> String {
     enum_name(name, prefix).replace('-', " ")
 }
 
-/// Says a value of an enumeration that came as its number.
+/// Formats the numeric value of a protobuf enum as words, or as the number if the value is unknown.
 macro_rules! said {
     ($kind:ty, $prefix:literal, $number:expr) => {{
         let number: i32 = $number;
@@ -101,7 +101,7 @@ macro_rules! said {
 }
 pub(crate) use said;
 
-/// So many of something: `1 order`, `2 orders`.
+/// Formats a count with its noun: `1 order`, `2 orders`.
 pub fn count(number: usize, what: &str) -> String {
     format!("{number} {what}{}", if number == 1 { "" } else { "s" })
 }

@@ -1,8 +1,9 @@
-//! Forms for an order, a transfer and a movement of stock, where rights are asked for.
+//! Forms for orders, transfers and stock movements, available when access control is enabled.
 //!
-//! A form leads to a page that says what is about to happen, and that one gives the command: by the same call as any client,
-//! with an id of its own, so that a form that is sent twice takes effect once. The page has to be the console's: a browser says
-//! which one sent a form ([`is_own`]), and keeps the token's cookie to this site besides.
+//! A form leads to a confirmation page, which submits the command through the same API call as any other client. The
+//! confirmation page carries the command id, so a form that is submitted twice takes effect once. There are two
+//! defences against cross-site request forgery: the browser must report the console as the form's origin ([`is_own`]),
+//! and the token cookie is `SameSite=Strict`.
 
 use std::time::Duration;
 
@@ -27,18 +28,19 @@ use crate::page::{Pace, Page, Place, Problem, Reader, trouble};
 use crate::query::Query;
 use crate::{answer, page};
 
-/// The longest form, in bytes.
+/// The maximum size of a form body, in bytes.
 const FORM_BYTES_MAX: usize = 64 << 10;
-/// How long it may take to arrive.
+/// The timeout for receiving a form body.
 const ARRIVAL_MAX: Duration = Duration::from_secs(10);
 
-/// The fields of a form that was sent.
+/// Reads the fields of a submitted form. Returns `None` if the body is too large, incomplete or times out.
 pub async fn read(body: Incoming) -> Option<Query> {
     let body = timeout(ARRIVAL_MAX, Limited::new(body, FORM_BYTES_MAX).collect()).await.ok()?.ok()?;
     Some(Query::read(&body.to_bytes()))
 }
 
-/// Whether a form was sent by a page of this console. Browsers say so since 2020, and before then at least from which host.
+/// Returns whether a form was submitted from this console. Browsers have sent `Sec-Fetch-Site` since 2020; for older
+/// ones, `Origin` must match the host.
 pub fn is_own(headers: &HeaderMap, uri: &Uri) -> bool {
     let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
     if let Some(site) = text("sec-fetch-site") {
@@ -49,16 +51,16 @@ pub fn is_own(headers: &HeaderMap, uri: &Uri) -> bool {
     origin.is_some() && origin == host
 }
 
-/// Whether somebody may give commands that take this role.
+/// Returns whether access control is enabled and the user has `role` in any scope.
 fn may(reader: &Reader, role: pb::Role) -> bool {
     reader.caller.enabled && reader.caller.rights.iter().any(|right| right.role == i32::from(role))
 }
 
-/// A form for an order on this market.
+/// Renders the order form for a market, if the user is a trader.
 pub fn order(reader: &Reader, market: &pb::Market) -> Option<Markup> {
     may(reader, pb::Role::Trader).then(|| {
         html! {
-            h2 { "Enter an order" }
+            h2 { "Place an order" }
             form.sheet action="/enter/order" {
                 input type="hidden" name="market" value=(market.symbol);
                 label {
@@ -80,17 +82,17 @@ pub fn order(reader: &Reader, market: &pb::Market) -> Option<Markup> {
                     "Limit price"
                     input name="price" inputmode="decimal" required;
                 }
-                button { "Next" }
+                button { "Review" }
             }
         }
     })
 }
 
-/// A form for a transfer from this account.
+/// Renders the form for a transfer from an account, if the user is a trader.
 pub fn transfer(reader: &Reader, account: u64) -> Option<Markup> {
     may(reader, pb::Role::Trader).then(|| {
         html! {
-            h2 { "Transfer" }
+            h2 { "New transfer" }
             form.sheet action="/enter/transfer" {
                 input type="hidden" name="from" value=(account);
                 label {
@@ -105,20 +107,20 @@ pub fn transfer(reader: &Reader, account: u64) -> Option<Markup> {
                     "Amount"
                     input name="quantity" inputmode="decimal" required;
                 }
-                button { "Next" }
+                button { "Review" }
             }
         }
     })
 }
 
-/// A form for a movement of stock of this plant.
+/// Renders the stock movement form for a plant, if the user is a planner.
 pub fn stock(reader: &Reader, plant: &pb::Plant) -> Option<Markup> {
     may(reader, pb::Role::Planner).then(|| {
         html! {
-            h2 { "Move stock" }
+            h2 { "New stock movement" }
             form.sheet action="/enter/stock" {
                 label {
-                    "What"
+                    "Type"
                     select name="kind" {
                         option { "receive" }
                         option { "issue" }
@@ -143,14 +145,14 @@ pub fn stock(reader: &Reader, plant: &pb::Plant) -> Option<Markup> {
                 }
                 label {
                     "Lot"
-                    input name="lot" placeholder="the oldest";
+                    input name="lot" placeholder="Oldest first";
                 }
                 datalist id="locations" {
                     @for id in &plant.location_ids {
                         option value=(id) {}
                     }
                 }
-                button { "Next" }
+                button { "Review" }
             }
         }
     })
@@ -161,15 +163,16 @@ fn wrong(what: String) -> Problem {
 }
 
 fn account(form: &Query, name: &str) -> Result<u64, Problem> {
-    form.number(name).ok_or_else(|| wrong(format!("{:?} is no account.", form.get(name))))
+    form.number(name).ok_or_else(|| wrong(format!("{:?} is not a valid account ID.", form.get(name))))
 }
 
 fn amount(form: &Query, name: &str, asset: &pb::Asset) -> Result<u64, Problem> {
     let text = form.get(name);
-    amounts::parse(text, asset.scale).map_err(|why| wrong(format!("{text:?} is no amount of {}: {why}.", asset.code)))
+    amounts::parse(text, asset.scale)
+        .map_err(|why| wrong(format!("{text:?} is not a valid {} amount: {why}.", asset.code)))
 }
 
-/// What a form asks for: the command, and how it is said.
+/// Builds the command that a form specifies, and its description for the confirmation page.
 async fn command(ask: &Ask, kind: &str, form: &Query) -> Result<(Command, String), Problem> {
     if kind == "order" {
         let key = Some(pb::get_market_request::Key::Symbol(form.get("market").to_owned()));
@@ -185,7 +188,7 @@ async fn command(ask: &Ask, kind: &str, form: &Query) -> Result<(Command, String
             ..pb::NewOrder::default()
         };
         let said = format!(
-            "Account {} is to {} {} {} at {} {} or better, good till cancelled.",
+            "Account {} will {} {} {} at {} {} or better, good till cancelled.",
             order.account_id,
             if side == pb::Side::Sell { "sell" } else { "buy" },
             form.get("quantity"),
@@ -204,25 +207,25 @@ async fn command(ask: &Ask, kind: &str, form: &Query) -> Result<(Command, String
         ("transfer", _) => {
             let (debit_account_id, credit_account_id, amount) = (from, to, quantity);
             let transfer = pb::Transfer { debit_account_id, credit_account_id, asset_id, amount, ..Default::default() };
-            (Command::Transfer(transfer), "go")
+            (Command::Transfer(transfer), "transferred")
         }
         ("stock", "receive") => {
             let receive = pb::ReceiveStock { location_id: to, asset_id, quantity, from_account_id: from, lot };
-            (Command::ReceiveStock(receive), "be received")
+            (Command::ReceiveStock(receive), "received")
         }
         ("stock", "issue") => {
             let issue = pb::IssueStock { location_id: from, asset_id, quantity, to_account_id: to, lot };
-            (Command::IssueStock(issue), "be issued")
+            (Command::IssueStock(issue), "issued")
         }
         ("stock", "move") => {
             let moved = pb::MoveStock { from_location_id: from, to_location_id: to, asset_id, quantity, lot };
-            (Command::MoveStock(moved), "be moved")
+            (Command::MoveStock(moved), "moved")
         }
-        _ => return Err(Problem::Missing("There is no such form.".to_owned())),
+        _ => return Err(Problem::Missing("Form not found.".to_owned())),
     };
     let lot = if form.get("lot").is_empty() { String::new() } else { format!(" of lot {}", form.get("lot")) };
     let said =
-        format!("{} {}{lot} are to {does} from account {from} to account {to}.", form.get("quantity"), asset.code);
+        format!("{} {}{lot} will be {does} from account {from} to account {to}.", form.get("quantity"), asset.code);
     Ok((command, said))
 }
 
@@ -231,15 +234,15 @@ async fn asset(ask: &Ask, id: u32) -> Result<pb::Asset, Status> {
     Ok(ask.of(pb::GetAssetRequest { key, consistency: ask.fresh() }).await?.asset.unwrap_or_default())
 }
 
-/// The fields that forms have.
+/// The names of all form fields, which the confirmation page carries over as hidden inputs.
 const FIELDS: [&str; 10] = ["market", "account", "side", "quantity", "price", "asset", "from", "to", "kind", "lot"];
 
-/// Says what a form is about to do, and asks whether it is meant.
+/// Renders the confirmation page for a form, with a new random command id.
 pub async fn confirm(ask: &Ask, reader: &Reader, kind: &str, form: &Query) -> Result<Page, Problem> {
     check_enabled(reader)?;
     let (_, said) = command(ask, kind, form).await?;
     let id = (u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1));
-    Ok(Page::new(Place::Elsewhere, "Is this meant?").at(Pace::Still).part(
+    Ok(Page::new(Place::Elsewhere, "Review and confirm").at(Pace::Still).part(
         "confirm",
         html! {
             p.headline { (said) }
@@ -250,25 +253,25 @@ pub async fn confirm(ask: &Ask, reader: &Reader, kind: &str, form: &Query) -> Re
                         input type="hidden" name=(name) value=(form.get(name));
                     }
                 }
-                button autofocus { "Yes, do it" }
+                button autofocus { "Confirm" }
             }
-            p.quiet { "Sent twice it takes effect once." }
+            p.quiet { "The command is applied only once, even if you submit this form again." }
         },
     ))
 }
 
-/// Without rights whoever reaches the address is somebody else's page as well as a person.
+/// Denies forms unless access control is enabled. Without it, any web page could submit a form anonymously.
 fn check_enabled(reader: &Reader) -> Result<(), Problem> {
     if reader.caller.enabled {
         return Ok(());
     }
     Err(Status::permission_denied(
-        "The console only reads as long as no rights are asked for (docs/operations/security.md).",
+        "The console is read-only because access control is disabled. See docs/operations/security.md.",
     )
     .into())
 }
 
-/// Carries out what a form asks for.
+/// Executes a confirmed form's command, then redirects to the result or shows the rejection or error.
 pub async fn take(console: &Console, address: &Address) -> Response<Body> {
     let reader = match console.reader(address).await {
         Ok(reader) => reader,
@@ -277,15 +280,15 @@ pub async fn take(console: &Console, address: &Address) -> Response<Body> {
     match try_take(address, &reader).await {
         Ok(Done::At(path)) => answer::see(&path),
         Ok(Done::Rejected(why)) => {
-            let page = Page::new(Place::Elsewhere, "Refused").at(Pace::Still).part(
+            let page = Page::new(Place::Elsewhere, "Command rejected").at(Pace::Still).part(
                 "refused",
                 html! {
                     p.headline {
-                        "The ledger refused it: "
+                        "The ledger rejected the command: "
                         strong { (why) }
                         "."
                     }
-                    p { "Nothing has changed. Go back to mend it." }
+                    p { "Nothing was changed. Go back to correct the form." }
                 },
             );
             answer::page(hyper::StatusCode::OK, page::whole(&page, &reader))
@@ -299,7 +302,7 @@ fn refused(problem: &Problem, reader: &Reader) -> Response<Body> {
 }
 
 enum Done {
-    /// What became of it is shown there.
+    /// The command was applied. Holds the URL of the page that shows the result.
     At(String),
     Rejected(String),
 }
@@ -308,14 +311,14 @@ async fn try_take(address: &Address, reader: &Reader) -> Result<Done, Problem> {
     check_enabled(reader)?;
     let kind = address.path.strip_prefix("/enter/").unwrap_or_default();
     let (body, _) = command(&address.ask, kind, &address.query).await?;
-    let no_id = || Problem::Refused(Status::invalid_argument("The form has no id."));
+    let no_id = || Problem::Refused(Status::invalid_argument("The form's command ID is missing or invalid."));
     let id: Bytes = read_hex(address.query.get("id")).ok_or_else(no_id)?.into();
     let command = pb::Command { id: id.clone(), linked: false, body: Some(body) };
     let result = address.ask.of(pb::ExecuteRequest { command: Some(command) }).await?.result.unwrap_or_default();
     if result.rejection != 0 {
         return Ok(Done::Rejected(said!(pb::Rejection, "REJECTION", result.rejection)));
     }
-    // The page has to have what was done.
+    // The next page must include this command's effects (read-your-writes).
     let after = result.position.unwrap_or_default().sequence;
     let at = match (&result.order, kind) {
         (Some(order), _) => format!("/orders/{}", order.order_id),
@@ -332,9 +335,9 @@ mod tests {
     #[test]
     fn a_form_of_another_page_is_none_of_ours() {
         let own = |headers: &[(&'static str, &str)]| {
-            let headers = headers
-                .iter()
-                .map(|(name, value)| (hyper::header::HeaderName::from_static(name), value.parse().expect("a header")));
+            let headers = headers.iter().map(|(name, value)| {
+                (hyper::header::HeaderName::from_static(name), value.parse().expect("valid header value"))
+            });
             is_own(&headers.collect(), &Uri::from_static("/enter/order"))
         };
         let host = ("host", "10.0.0.1:7700");
@@ -346,6 +349,6 @@ mod tests {
         for origin in ["https://example.com", "null", "https://10.0.0.1"] {
             assert!(!own(&[host, ("origin", origin)]), "{origin}");
         }
-        assert!(!own(&[host]), "who says nothing is no browser, and has the API");
+        assert!(!own(&[host]), "a client that sends neither header is not a browser and should use the API");
     }
 }

@@ -1,12 +1,13 @@
-//! The web console: pages about the cluster, its markets, accounts and production, made by the node that is asked.
+//! The web console: server-rendered pages for the cluster, markets, accounts and production. Any node can serve it.
 //!
-//! A page is a function of its address and of what the API answers to its reader ([`ask`]): it passes the access check like
-//! every client, and sees what that client would see. The same address asked as a stream of events is the page again, part by
-//! part, whenever one has changed ([`live`]). So a page that was loaded goes on by itself, also while the cluster changes its
-//! leader, and no page has a second way to its data. The cluster's page alone also has what the other members say (`survey`).
+//! A page is a function of its URL and of the API's responses to the user (`api`). It passes the same access control as
+//! any other client and sees only what that client would see. Requesting the same URL as an event stream sends each
+//! part of the page again when it changes (`live`). An open page therefore keeps updating, even during a leader change,
+//! and no page has a second path to its data. The one exception is the cluster page, which also shows the status of the
+//! other members (`survey`).
 //!
-//! [`route`] knows the addresses, [`page`] what surrounds each page, [`words`] how things are said. It may call the API through
-//! `counterfoil_http`, and the client library for formatting and health rules.
+//! `route` maps URLs to pages, `page` has the shared layout, and `format` formats values. This crate may call the API
+//! through `counterfoil_http`, and the client library for formatting and health rules.
 
 mod accounts;
 mod answer;
@@ -41,7 +42,8 @@ use self::console::Console;
 pub use self::survey::{Survey, Surveys, merge_terms};
 use counterfoil_http::{Api, Pages};
 
-/// The console's pages, made of what `api` answers and of the node's `surveys`. `is_secure` says that they are served by TLS.
+/// Returns the service that renders the console's pages from `api` and the node's `surveys`. `is_secure` is true if the
+/// pages are served over TLS.
 #[must_use]
 pub fn pages(api: Api, surveys: Surveys, is_secure: bool) -> Pages {
     let console = Arc::new(Console::new(api, surveys, is_secure));

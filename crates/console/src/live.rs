@@ -1,7 +1,8 @@
-//! A page that goes on: the same address as a stream of the parts that have changed.
+//! Live updates: a page's URL, requested as server-sent events, streams the parts that change.
 //!
-//! The page is made again at its own pace, by the same code, and a part is sent when its text differs from what was sent
-//! before. So a page has no second description of what can change in it, and it costs its node a few reads a second.
+//! The page is re-rendered at its own pace by the code that first rendered it, and a part is sent only if its HTML
+//! differs from the last version sent. A page therefore needs no separate update logic, and costs the node a few reads
+//! per second.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -21,55 +22,57 @@ use crate::console::{Address, Console};
 use crate::page::{Pace, Page, Problem, Reader, STANDING, standing};
 use crate::{answer, page};
 
-/// What such a stream is.
+/// The content type of an update stream.
 pub const KIND: &str = "text/event-stream";
-/// Pages that go on at one time.
+/// The maximum number of concurrent update streams.
 pub const READERS_MAX: usize = 128;
-/// How often a page is looked at.
+/// The polling interval.
 const TICK: Duration = Duration::from_millis(500);
-/// After so many looks a page is made again, though nothing has happened.
+/// The number of ticks after which a page is re-rendered even without new events.
 const TICKS_QUIET: u32 = 20;
-/// A page rests for so many times as long as it took to make: however large it is, it takes no more of a node's time than that.
+/// After a render, a page waits this many times the render time. This bounds its share of the node's time, whatever its
+/// size.
 const RESTS: u32 = 40;
-/// But no longer than this.
+/// The upper limit on the wait after a render.
 const REST_MAX: Duration = Duration::from_secs(10);
-/// So many looks lie between two pages that take much to make.
+/// The minimum number of ticks between renders of an expensive page.
 const TICKS_SELDOM: u32 = 6;
-/// And between two that have times in them: nobody reads faster.
+/// The number of ticks between renders of a page that shows elapsed times. Faster updates would be unreadable.
 const TICKS_TIME: u32 = 2;
-/// A stream ends in time for its reader to begin another: one that takes longer than this to read loses its connection.
+/// The lifetime of a stream. It ends, and the browser opens another, before the server would close the connection for
+/// exceeding `READING_MAX`.
 const LIFE: Duration = Duration::from_secs(READING_MAX.as_secs() / 5 * 4);
 
-/// What was sent to one reader.
+/// The state of one update stream.
 #[derive(Debug)]
 struct Follower {
     console: Arc<Console>,
     address: Address,
     until: Instant,
-    /// The text of each part.
+    /// The HTML last sent for each part.
     sent: HashMap<&'static str, String>,
-    /// When the page was made last.
+    /// The last render.
     made: Option<Made>,
-    /// Why it could not be made again, if it could not.
+    /// The error message, if the last update failed.
     trouble: Option<String>,
-    /// The reader may see it no more.
+    /// Whether the user has lost access to the page, which ends the stream.
     is_over: bool,
     _place: OwnedSemaphorePermit,
 }
 
-/// A page that was made.
+/// The record of a render, used to schedule the next one.
 #[derive(Debug, Clone, Copy)]
 struct Made {
     pace: Pace,
-    /// The last event then.
+    /// The sequence of the last event at the time of the render.
     sequence: u64,
-    /// Looks since then.
+    /// The number of ticks since the render.
     looks: u32,
-    /// Before this it is not made again.
+    /// The earliest time for the next render.
     rests_until: Instant,
 }
 
-/// The changes of a page.
+/// Returns the response that streams a page's updates.
 pub fn events(console: Arc<Console>, address: Address, place: OwnedSemaphorePermit) -> Response<Body> {
     let until = Instant::now() + LIFE;
     let sent = HashMap::new();
@@ -79,15 +82,15 @@ pub fn events(console: Arc<Console>, address: Address, place: OwnedSemaphorePerm
         let is_over = follower.is_over || Instant::now() > follower.until;
         if is_over { None } else { Some((follower.look().await, (follower, TICK))) }
     });
-    // A reader comes back at once.
+    // Make the browser reconnect 100 ms after the stream ends.
     let events = futures::stream::once(async { "retry: 100\n\n".to_owned() }).chain(events);
     let frames = events.map(|text| Ok(Frame::data(Bytes::from(text))));
     answer::with_headers(StatusCode::OK, KIND, StreamBody::new(frames).boxed_unsync())
 }
 
 impl Follower {
-    /// What has changed since the last look, as events. There is always one within a second: a reader who hears nothing knows
-    /// that the node is gone.
+    /// Returns the changes since the last poll as server-sent events. The clock in the status line changes every
+    /// second, so a browser that receives nothing knows that the node is unreachable.
     async fn look(&mut self) -> String {
         let mut text = String::new();
         match self.console.reader(&self.address).await {
@@ -102,7 +105,7 @@ impl Follower {
         if let Some(trouble) = &self.trouble {
             text += &event(if self.is_over { "over" } else { "trouble" }, &json!(trouble));
         }
-        // A line that says nothing.
+        // An empty comment, as a keep-alive.
         if text.is_empty() { ":\n\n".to_owned() } else { text }
     }
 
@@ -125,7 +128,7 @@ impl Follower {
 
     fn fail(&mut self, problem: &Problem) {
         self.trouble = Some(problem.message().to_owned());
-        // Who is refused is noted in the audit trail: once.
+        // End the stream after a denial, so that the audit trail records the denial only once.
         self.is_over = matches!(problem.status(), StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN);
     }
 
@@ -138,7 +141,7 @@ impl Follower {
 }
 
 impl Made {
-    /// Whether it is time to make the page again.
+    /// Counts a tick and returns whether the page should be re-rendered.
     fn is_due(&mut self, sequence: u64) -> bool {
         self.looks += 1;
         let has_news = self.sequence != sequence || self.looks >= TICKS_QUIET;
@@ -156,7 +159,7 @@ fn parts(page: Page) -> impl Iterator<Item = (&'static str, String)> {
     page.parts.into_iter().map(|page::Part { id, body }| (id, body.into_string()))
 }
 
-/// JSON has no line breaks outside of its texts, and escapes them there.
+/// Encodes a server-sent event. The data fits on one line, because compact JSON has no unescaped line breaks.
 fn event(name: &str, data: &serde_json::Value) -> String {
     format!("event: {name}\ndata: {data}\n\n")
 }

@@ -1,4 +1,4 @@
-//! Markets: all of them with their day, and one with its candles, its book and its trades.
+//! The market list with daily statistics, and the market page with candles, order book and trades.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -12,26 +12,26 @@ use crate::page::{Page, Place, Problem, Reader};
 use crate::query::Query;
 use crate::table::head;
 
-/// Markets on one page.
+/// Markets per page.
 const MARKETS_SHOWN: u32 = 50;
-/// Candles in a chart.
+/// Candles per chart.
 const CANDLES_SHOWN: u32 = 90;
-/// Levels of each side: in the hills, and in the ladder.
+/// Price levels per side: in the depth chart, and in the order book table.
 const LEVELS: u32 = 50;
 const LEVELS_SHOWN: usize = 10;
-/// Trades that are shown.
+/// The number of recent trades listed.
 const TRADES_SHOWN: u32 = 20;
-/// How long candles can be, in seconds.
+/// The selectable candle intervals, in seconds, with their labels.
 const INTERVALS: [(u32, &str); 5] = [(60, "1 min"), (300, "5 min"), (3_600, "1 h"), (14_400, "4 h"), (86_400, "1 day")];
 
-/// All markets.
+/// Renders the market list.
 pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
     let page = Some(pb::Page { size: MARKETS_SHOWN, token: query.get("page").to_owned(), descending: false });
     let answer = ask.of(pb::ListMarketsRequest { page, consistency: ask.fresh() }).await?;
     let mut rows = Vec::new();
     for market in answer.markets {
         let request = pb::GetStatisticsRequest { market_id: market.market_id, consistency: ask.fresh() };
-        // Whoever may not read a market still knows that it is there.
+        // A market is listed even if the user may not read its statistics.
         let statistics = ask.if_there(request).await?.and_then(|answer| answer.statistics).unwrap_or_default();
         rows.push((market, statistics));
     }
@@ -39,7 +39,7 @@ pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
     let next = &answer.next_page_token;
     let table = html! {
         @if rows.is_empty() {
-            p.quiet { "There is no market yet: counterfoil ctl market create adds one." }
+            p.quiet { "No markets. Create one with counterfoil ctl market create." }
         } @else {
             div.table {
                 table {
@@ -52,7 +52,7 @@ pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
         }
         @if !next.is_empty() {
             p {
-                a href=(query.with("/markets", "page", next)) { "More markets" }
+                a href=(query.with("/markets", "page", next)) { "Next page" }
             }
         }
     };
@@ -82,7 +82,7 @@ fn last(market: &pb::Market, price: u64, assets: &Assets) -> String {
     if price == 0 { NOTHING.to_owned() } else { assets.amount(market.quote_asset_id, price) }
 }
 
-/// How the last price differs from that of the day before.
+/// Renders the percentage change of the last price from the previous close.
 fn change(day: &pb::MarketStatistics) -> Markup {
     if day.previous_close == 0 || day.last_price == 0 {
         return html! {
@@ -91,7 +91,7 @@ fn change(day: &pb::MarketStatistics) -> Markup {
     }
     let (last, before) = (i128::from(day.last_price), i128::from(day.previous_close));
     let (class, sign) = if last < before { ("down", "−") } else { ("up", "+") };
-    // In hundredths of a per cent, to the nearest.
+    // In hundredths of a percent, rounded to the nearest.
     let size = ((last - before).abs() * 20_000 / before + 1) / 2;
     html! {
         span.(class) { (sign) (grouped(&(size / 100).to_string())) "." (format!("{:02}", size % 100)) " %" }
@@ -105,7 +105,7 @@ fn phase(number: i32) -> Markup {
     }
 }
 
-/// One market.
+/// Renders a market's page.
 pub async fn page(ask: &Ask, query: &Query, reader: &Reader, market_id: u32) -> Result<Page, Problem> {
     let consistency = ask.fresh();
     let key = Some(pb::get_market_request::Key::MarketId(market_id));
@@ -136,7 +136,7 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader, market_id: u32) -> 
             }
         }
         @if candles.is_empty() {
-            p.quiet { "Nobody has traded here yet." }
+            p.quiet { "No trades yet." }
         } @else { (chart::candles(&candles, &market, &assets, seconds)) }
     };
     let page = Page::new(Place::Markets, market.symbol.clone())
@@ -158,7 +158,7 @@ fn today(market: &pb::Market, day: &pb::MarketStatistics, assets: &Assets) -> Ma
         ("Open", price(traded.open)),
         ("High", price(traded.high)),
         ("Low", price(traded.low)),
-        ("Close before", price(day.previous_close)),
+        ("Previous close", price(day.previous_close)),
         ("Volume", assets.sum(base, traded.quantity)),
         ("Turnover", assets.sum(quote, traded.notional)),
         ("Trades", grouped(&traded.trades.to_string())),
@@ -183,11 +183,11 @@ fn today(market: &pb::Market, day: &pb::MarketStatistics, assets: &Assets) -> Ma
         }
         @if let Some(auction) = &day.auction {
             p {
-                "An auction would trade " (assets.amount(base, auction.quantity)) " " (assets.code(base)) " at "
-                strong { (price(auction.price)) } " now."
+                "Indicative auction result: " (assets.amount(base, auction.quantity)) " " (assets.code(base)) " at "
+                strong { (price(auction.price)) } "."
             }
         }
-        p.quiet { "The day begins at midnight UTC." }
+        p.quiet { "Daily statistics start at midnight UTC." }
     }
 }
 
@@ -197,7 +197,7 @@ fn ladder(market: &pb::Market, book: &pb::GetBookResponse, assets: &Assets) -> M
     let (bids, mut asks) = (shown(&book.bids), shown(&book.asks));
     let most = bids.iter().chain(&asks).map(|level| level.quantity).max().unwrap_or(1);
     let best = book.asks.first().zip(book.bids.first());
-    // While orders are collected there can be less than none.
+    // The book can be crossed while an auction collects orders, which would make the spread negative.
     let spread = best.map(|(ask, bid)| ask.price.checked_sub(bid.price));
     asks.reverse();
     let level = |class: &'static str, level: &pb::BookLevel| {
@@ -213,9 +213,9 @@ fn ladder(market: &pb::Market, book: &pb::GetBookResponse, assets: &Assets) -> M
         }
     };
     html! {
-        h2 { "Book" }
+        h2 { "Order book" }
         @if bids.is_empty() && asks.is_empty() {
-            p.quiet { "Nobody offers anything." }
+            p.quiet { "The order book is empty." }
         } @else {
             (chart::depth(book))
             table.ladder {
@@ -233,8 +233,8 @@ fn ladder(market: &pb::Market, book: &pb::GetBookResponse, assets: &Assets) -> M
                         td colspan="4" {
                             @match spread {
                                 Some(Some(spread)) => { "Spread " (assets.amount(quote, spread)) }
-                                Some(None) => { "Orders are collected" }
-                                None => { "One side is empty" }
+                                Some(None) => { "Crossed: collecting orders for an auction" }
+                                None => { "No spread: one side is empty" }
                             }
                         }
                     }
@@ -248,17 +248,17 @@ fn ladder(market: &pb::Market, book: &pb::GetBookResponse, assets: &Assets) -> M
 fn tape(market: &pb::Market, trades: &[pb::Trade], assets: &Assets) -> Markup {
     let (base, quote) = (market.base_asset_id, market.quote_asset_id);
     html! {
-        h2 { "Trades" }
+        h2 { "Recent trades" }
         @if trades.is_empty() {
-            p.quiet { "None yet." }
+            p.quiet { "No trades yet." }
         } @else {
             table {
                 thead {
                     tr {
-                        th { "UTC" }
+                        th { "Time (UTC)" }
                         th.number { "Price" }
                         th.number { (assets.code(base)) }
-                        th { "Taker" }
+                        th { "Taker side" }
                     }
                 }
                 tbody {
@@ -273,7 +273,7 @@ fn tape(market: &pb::Market, trades: &[pb::Trade], assets: &Assets) -> Markup {
                             }
                             td.number { (assets.amount(base, trade.quantity)) }
                             td {
-                                @if buys { "buys" } @else { "sells" }
+                                @if buys { "buy" } @else { "sell" }
                             }
                         }
                     }
@@ -307,7 +307,7 @@ mod tests {
         for shown in ["187.23", "1,000", "Spread 0.07"] {
             assert!(text.contains(shown), "{shown}: {text}");
         }
-        assert!(text.find("187.31") < text.find("187.30"), "the best price stands next to the spread");
+        assert!(text.find("187.31") < text.find("187.30"), "the best ask should be next to the spread");
         let day = pb::MarketStatistics { last_price: 9_900, previous_close: 10_000, ..Default::default() };
         let text = today(&market, &day, &assets).into_string();
         assert!(text.contains("−1.00 %") && text.contains("&lt;script&gt;") && !text.contains("<script>"), "{text}");

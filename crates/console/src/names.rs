@@ -1,4 +1,4 @@
-//! The codes and scales of assets, which never change: asked for once, and then known to all pages.
+//! A cache of asset codes and scales. They never change, so each asset is fetched once and shared by all pages.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};
@@ -11,22 +11,22 @@ use tonic::Status;
 use crate::api::Ask;
 use crate::format::grouped;
 
-/// Assets that are known at a time. When there are more, all are asked for again.
+/// The maximum number of cached assets. The cache is cleared when it is full.
 const KNOWN_MAX: usize = 100_000;
 
-/// What is known of assets.
+/// The asset cache, keyed by asset id.
 #[derive(Debug, Default)]
 pub struct Names(Mutex<HashMap<u32, pb::Asset>>);
 
-/// The assets of one page.
+/// The assets that one page displays.
 #[derive(Debug, Default, Clone)]
 pub struct Assets(HashMap<u32, pb::Asset>);
 
 impl Ask {
-    /// The assets with these ids. Those that do not exist are left out.
+    /// Returns the assets with these ids, omitting any that do not exist.
     ///
     /// # Errors
-    /// When the API refuses it.
+    /// Returns the API's error if fetching an asset fails.
     pub fn assets(&self, ids: impl IntoIterator<Item = u32>) -> BoxFuture<'_, Result<Assets, Status>> {
         let ids = ids.into_iter().filter(|id| *id != 0).collect();
         Box::pin(self.known_or_asked(ids))
@@ -62,7 +62,7 @@ impl Ask {
 }
 
 impl Assets {
-    /// These, for tests.
+    /// Builds a set of assets from `(id, code, scale)` tuples.
     #[cfg(test)]
     pub fn of(assets: &[(u32, &str, u32)]) -> Self {
         let asset = |&(asset_id, code, scale): &(u32, &str, u32)| {
@@ -71,22 +71,22 @@ impl Assets {
         Self(assets.iter().map(asset).collect())
     }
 
-    /// An asset's code.
+    /// Returns an asset's code, or `asset ID` if the asset is unknown.
     pub fn code(&self, id: u32) -> String {
         self.0.get(&id).map_or_else(|| format!("asset {id}"), |asset| asset.code.clone())
     }
 
-    /// Its decimal places.
+    /// Returns an asset's number of decimal places.
     pub fn scale(&self, id: u32) -> u8 {
         self.0.get(&id).and_then(|asset| u8::try_from(asset.scale).ok()).unwrap_or(0)
     }
 
-    /// An amount of it, as a decimal with commas between the thousands.
+    /// Formats an amount of an asset as a decimal with thousands separators.
     pub fn amount(&self, id: u32, amount: impl Into<i128>) -> String {
         grouped(&amounts::format(amount, self.scale(id).into()))
     }
 
-    /// An amount with the asset's code.
+    /// Formats an amount followed by the asset's code.
     pub fn sum(&self, id: u32, amount: impl Into<i128>) -> String {
         format!("{} {}", self.amount(id, amount), self.code(id))
     }

@@ -1,4 +1,4 @@
-//! Orders and transfers: what became of them, and why.
+//! The order and transfer pages, order lists, and command results.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -17,19 +17,19 @@ use crate::page::{Page, Place, Problem, Reader};
 use crate::principals::Principals;
 use crate::table::head;
 
-/// How long the journal may be searched for what became of an order.
+/// The time limit for searching the journal for an order's history.
 const SEARCH: Duration = Duration::from_millis(1_500);
-/// Steps of an order's life that are shown.
+/// The maximum number of events shown in an order's history.
 const STEPS_SHOWN: usize = 200;
 
-/// Markets by their ids, with the assets that they trade.
+/// Markets by id, with the assets that they trade.
 #[derive(Debug, Default)]
 pub struct Markets {
     markets: HashMap<u32, pb::Market>,
     assets: Assets,
 }
 
-/// The markets of these orders.
+/// Fetches the markets of these orders.
 pub async fn markets(ask: &Ask, orders: &[pb::Order]) -> Result<Markets, Status> {
     let mut markets = HashMap::new();
     for order in orders {
@@ -66,22 +66,22 @@ impl Markets {
         use pb::order::Pricing;
         match order.pricing {
             Some(Pricing::LimitPrice(price)) => self.money(order, price),
-            Some(Pricing::WorstPrice(price)) => format!("market, at worst {}", self.money(order, price)),
-            Some(Pricing::QuoteBudget(budget)) => format!("market, for at most {}", self.money(order, budget)),
+            Some(Pricing::WorstPrice(price)) => format!("market, worst price {}", self.money(order, price)),
+            Some(Pricing::QuoteBudget(budget)) => format!("market, budget {}", self.money(order, budget)),
             None => "market".to_owned(),
         }
     }
 }
 
-/// Orders, one a line.
+/// Renders a table of orders.
 pub fn list(orders: &[pb::Order], markets: &Markets) -> Markup {
     html! {
         @if orders.is_empty() {
-            p.quiet { "None." }
+            p.quiet { "No orders." }
         } @else {
             div.table {
                 table {
-                    (head("Order | Market | Side | Price: | Quantity: | Open: | State | Entered (UTC)"))
+                    (head("Order | Market | Side | Price: | Quantity: | Open: | Status | Created (UTC)"))
                     tbody {
                         @for order in orders {
                             tr {
@@ -120,43 +120,41 @@ fn side(number: i32) -> Markup {
 
 fn status(order: &pb::Order) -> String {
     if order.waiting {
-        "waits for its stop price".to_owned()
+        "waiting for stop price".to_owned()
     } else {
         said!(pb::OrderStatus, "ORDER_STATUS", order.status)
     }
 }
 
-/// Why an order ended before all of it was filled, in a sentence.
+/// Returns a sentence that explains why an order ended before it was completely filled.
 fn why(reason: i32) -> Option<&'static str> {
     use pb::CancelReason as Reason;
     Some(match Reason::try_from(reason).ok()? {
         Reason::Unspecified => return None,
-        Reason::Requested => "Its owner asked for it.",
-        Reason::MassCancel => "A mass cancel named it: all orders of its account, of a market or of a side.",
-        Reason::NotFilled => "It was to trade at once, or in an auction, and nobody offered more at its price.",
-        Reason::SelfTrade => "It would have traded with another order of its own account.",
-        Reason::Expired => "Its time in force was over.",
-        Reason::AccountFrozen => "Its account was frozen.",
-        Reason::MatchLimit => "It met 65,536 resting orders, as many as one command may.",
-        Reason::BudgetSpent => "It bought what its budget pays for, so that it counts as filled.",
-        Reason::BudgetTooSmall => "Its budget does not pay for one lot.",
-        Reason::OutOfRange => {
-            "When its stop price was reached, the sums that it takes part in would have left their range."
+        Reason::Requested => "Cancellation was requested by the owner.",
+        Reason::MassCancel => "The order was included in a mass cancel by account, market or side.",
+        Reason::NotFilled => {
+            "The order had to trade immediately or in an auction, and found no more liquidity at its price."
         }
-        Reason::NotCalledAgain => {
-            "Its account did not call again in time, as it had set for itself (cancel all after)."
-        }
+        Reason::SelfTrade => "The order would have traded with another order of the same account.",
+        Reason::Expired => "The order's time in force expired.",
+        Reason::AccountFrozen => "The account was frozen.",
+        Reason::MatchLimit => "The order matched 65,536 resting orders, the limit for one command.",
+        Reason::BudgetSpent => "The order spent its budget and counts as filled.",
+        Reason::BudgetTooSmall => "The order's budget was too small to buy one lot.",
+        Reason::OutOfRange => "The stop was triggered, but entering the order would have overflowed a total.",
+        Reason::NotCalledAgain => "The account's dead man's switch (CancelAllAfter) was not renewed in time.",
         Reason::PriceBand => {
-            "It would have traded outside of the market's price bands: too far from the last price, or from that of the last auction."
+            "The order would have traded outside the price bands: too far from the last trade or auction price."
         }
         Reason::GoodsGone => {
-            "The goods that it sells were found gone by a count, an adjustment or scrap, or their lot was blocked."
+            "The reserved goods were written off by a count, an adjustment or scrap, or their lot was blocked."
         }
-        Reason::PrincipalSuspended => "Who entered it was suspended.",
+        Reason::PrincipalSuspended => "The principal that placed the order was suspended.",
     })
 }
 
-/// One order with its life.
+/// Renders an order's page, including its history.
 pub async fn order(ask: &Ask, reader: &Reader, order_id: u64) -> Result<Page, Problem> {
     let reference = pb::OrderReference { reference: Some(pb::order_reference::Reference::OrderId(order_id)) };
     let answer =
@@ -171,7 +169,7 @@ pub async fn order(ask: &Ask, reader: &Reader, order_id: u64) -> Result<Page, Pr
         .part(
             "life",
             html! {
-                h2 { "What happened to it" }
+                h2 { "History" }
                 ol.happenings {
                     @for step in &life.steps {
                         li {
@@ -183,12 +181,12 @@ pub async fn order(ask: &Ask, reader: &Reader, order_id: u64) -> Result<Page, Pr
                 }
                 @if !life.is_whole {
                     p.quiet {
-                        "The search ended after "
+                        "The history may be incomplete: the search stops after "
                         (SEARCH.as_millis())
-                        " ms: later steps are not shown. What became of the order is said above."
+                        " ms or when the list is full. The order's current status is shown above."
                     }
                 }
-                p.quiet { "Times are UTC." }
+                p.quiet { "Times are in UTC." }
             },
         )
         .part("fills", fills(&order, &answer.fills, &markets)))
@@ -207,7 +205,7 @@ fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Mar
             strong { (status(order)) }
         }
         @if let Some(why) = why(order.end_reason) {
-            p.answer { "Why it ended: " (why) }
+            p.answer { "Reason: " (why) }
         }
         dl {
             dt { "Account" }
@@ -219,18 +217,18 @@ fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Mar
                 dd { (markets.money(order, order.stop_price)) }
             }
             @if order.trail != 0 {
-                dt { "Trails by" }
+                dt { "Trailing distance" }
                 dd { (markets.money(order, order.trail)) }
             }
             @if order.stop_limit_price != 0 {
-                dt { "Price from its stop on" }
+                dt { "Price after trigger" }
                 dd { (markets.money(order, order.stop_limit_price)) }
             } @else if order.stop_worst_price != 0 {
-                dt { "Price from its stop on" }
-                dd { "market, at worst " (markets.money(order, order.stop_worst_price)) }
+                dt { "Price after trigger" }
+                dd { "market, worst price " (markets.money(order, order.stop_worst_price)) }
             }
             @if order.display_quantity != 0 {
-                dt { "Shown at a time" }
+                dt { "Display quantity" }
                 dd { (markets.quantity(order, order.display_quantity)) }
             }
             dt { "Filled" }
@@ -243,17 +241,17 @@ fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Mar
             }
             dt { "Open" }
             dd { (markets.quantity(order, order.open)) }
-            dt { "In force" }
+            dt { "Time in force" }
             dd {
                 (said!(pb::TimeInForce, "TIME_IN_FORCE", order.time_in_force))
                 @if order.expires_at != 0 { " until " (time(order.expires_at)) " UTC" }
             }
-            dt { "Client order id" }
+            dt { "Client order ID" }
             dd {
                 code { (id) }
             }
             @if order.principal_id != 0 {
-                dt { "Entered by" }
+                dt { "Placed by" }
                 dd { (principals.name(order.principal_id)) }
             }
         }
@@ -264,11 +262,11 @@ fn fills(order: &pb::Order, fills: &[pb::Trade], markets: &Markets) -> Markup {
     html! {
         h2 { "Trades" }
         @if fills.is_empty() {
-            p.quiet { "None." }
+            p.quiet { "No trades." }
         } @else {
             div.table {
                 table {
-                    (head("UTC | Price: | Quantity: | With | Fee:"))
+                    (head("Time (UTC) | Price: | Quantity: | Counterparty | Fee:"))
                     tbody {
                         @for fill in fills {
                             @let is_maker = fill.maker_order_id == order.order_id;
@@ -294,23 +292,24 @@ fn fills(order: &pb::Order, fills: &[pb::Trade], markets: &Markets) -> Markup {
     }
 }
 
-/// What the journal has of an order.
+/// An order's history, as read from the journal.
 #[derive(Debug, Default)]
 struct Life {
     steps: Vec<Step>,
-    /// Whether that is all.
+    /// Whether the history is complete.
     is_whole: bool,
 }
 
 #[derive(Debug)]
 struct Step {
     time: u64,
-    /// Who gave the command; 0 when that is not known.
+    /// The principal that submitted the command; 0 if unknown.
     principal: u32,
     body: Body,
 }
 
-/// Reads the journal from the order's beginning until its end, or for as long as a reader waits.
+/// Reads an order's events from the journal. Stops at the order's end, at sequence `last`, after [`STEPS_SHOWN`] events
+/// or after [`SEARCH`], whichever comes first.
 async fn life(ask: &Ask, order: &pb::Order, last: u64) -> Result<Life, Status> {
     let filter = pb::EventFilter { account_ids: vec![order.account_id], ..pb::EventFilter::default() };
     let mut records = ask.watch(pb::WatchRequest { from_sequence: order.order_id, filter: Some(filter) }).await?;
@@ -337,7 +336,7 @@ async fn life(ask: &Ask, order: &pb::Order, last: u64) -> Result<Life, Status> {
         }
         Ok::<(), Status>(())
     };
-    // What was found until then is shown.
+    // On a timeout, return the events found so far.
     if let Ok(read) = timeout(SEARCH, read).await {
         read?;
     }
@@ -369,7 +368,7 @@ impl Step {
         let quantity = |quantity| markets.quantity(order, quantity);
         let by = match self.principal {
             0 => String::new(),
-            id => format!(", by {}", principals.name(id)),
+            id => format!(" (submitted by {})", principals.name(id)),
         };
         match &self.body {
             Body::OrderAccepted(_) => html! {
@@ -379,7 +378,7 @@ impl Step {
             },
             Body::OrderTriggered(it) => {
                 html! {
-                    "Its stop price was reached: it entered the book with "
+                    "Stop triggered; entered the book with quantity "
                     (quantity(it.open))
                     "."
                 }
@@ -392,12 +391,12 @@ impl Step {
                     " at "
                     (markets.money(order, it.price))
                     "; "
-                    @if open == 0 { "filled." } @else { (quantity(open)) " left." }
+                    @if open == 0 { "filled." } @else { (quantity(open)) " remaining." }
                 }
             }
             Body::OrderReplaced(it) => {
                 html! {
-                    "Changed to "
+                    "Amended to "
                     (quantity(it.quantity))
                     " at "
                     (markets.money(order, it.limit_price))
@@ -407,9 +406,9 @@ impl Step {
             }
             Body::OrderReduced(it) => {
                 html! {
-                    "Lost "
+                    "Reduced by "
                     (quantity(it.reduced))
-                    ", so as not to trade with its own account."
+                    " to prevent a self-trade."
                 }
             }
             Body::OrderCancelled(it) => {
@@ -428,9 +427,9 @@ impl Step {
     }
 }
 
-/// One transfer.
+/// Renders a transfer's page.
 pub async fn transfer(ask: &Ask, id: &str) -> Result<Page, Problem> {
-    let bytes = read_hex(id).ok_or_else(|| Problem::Missing(format!("{id:?} is no id of a transfer.")))?;
+    let bytes = read_hex(id).ok_or_else(|| Problem::Missing(format!("{id:?} is not a valid transfer ID.")))?;
     let answer = ask.of(pb::GetTransferRequest { transfer_id: bytes.into(), consistency: ask.fresh() }).await?;
     let transfer = answer.transfer.unwrap_or_default();
     let assets = ask.assets([transfer.asset_id]).await?;
@@ -443,7 +442,7 @@ pub async fn transfer(ask: &Ask, id: &str) -> Result<Page, Problem> {
             strong { (state) }
         }
         @if rejected {
-            p.answer { "Refused: " (said!(pb::Rejection, "REJECTION", answer.rejection)) "." }
+            p.answer { "Rejected: " (said!(pb::Rejection, "REJECTION", answer.rejection)) "." }
         } @else {
             dl {
                 dt { "From" }
@@ -452,7 +451,7 @@ pub async fn transfer(ask: &Ask, id: &str) -> Result<Page, Problem> {
                 dd { (link(transfer.credit_account_id)) }
                 dt { "Settled" }
                 dd { (assets.sum(transfer.asset_id, answer.posted_amount)) }
-                dt { "Given" }
+                dt { "Created" }
                 dd { (time(answer.time)) " UTC" }
                 @if answer.ended_at != 0 {
                     dt { "Ended" }
@@ -466,7 +465,7 @@ pub async fn transfer(ask: &Ask, id: &str) -> Result<Page, Problem> {
                     dt { "Code" }
                     dd { (transfer.code) }
                 }
-                dt { "Id" }
+                dt { "ID" }
                 dd {
                     code { (hex(&answer.transfer_id)) }
                 }
@@ -476,15 +475,15 @@ pub async fn transfer(ask: &Ask, id: &str) -> Result<Page, Problem> {
     Ok(Page::new(Place::Accounts, "Transfer").part("transfer", body))
 }
 
-/// What a command was answered.
+/// Renders a command's result.
 pub fn result(scope: &str, answer: &pb::GetCommandResultResponse, principals: &Principals) -> Markup {
     let result = answer.result.clone().unwrap_or_default();
     let position = result.position.unwrap_or_default();
     html! {
-        h3 { "Command in " (scope) }
+        h3 { "Command: " (scope) }
         p {
-            @if result.rejection == 0 { "Carried out" } @else {
-                strong { "Refused: " (said!(pb::Rejection, "REJECTION", result.rejection)) }
+            @if result.rejection == 0 { "Applied" } @else {
+                strong { "Rejected: " (said!(pb::Rejection, "REJECTION", result.rejection)) }
             }
             " at "
             (time(result.time))
@@ -492,7 +491,7 @@ pub fn result(scope: &str, answer: &pb::GetCommandResultResponse, principals: &P
             (position.sequence)
             ", term "
             (position.term)
-            @if answer.principal_id != 0 { ", given by " (principals.name(answer.principal_id)) }
+            @if answer.principal_id != 0 { ", submitted by " (principals.name(answer.principal_id)) }
             "."
         }
         @if let Some(order) = &result.order {

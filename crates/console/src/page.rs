@@ -1,4 +1,4 @@
-//! What surrounds each page, and how it says for when it holds.
+//! The layout that all pages share, including the status line that shows how current a page is.
 
 use counterfoil_client::health::SILENCE_MAX_MS;
 use counterfoil_machine as machine;
@@ -10,7 +10,7 @@ use tonic::{Code, Status};
 use crate::answer::{ICON, SCRIPT, STYLE};
 use crate::format::{clock_ms, span};
 
-/// A part of the console.
+/// A section of the console's navigation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Place {
     Cluster,
@@ -19,7 +19,7 @@ pub enum Place {
     Production,
     Backups,
     Audit,
-    /// What belongs to none of them.
+    /// No section is highlighted.
     Elsewhere,
 }
 
@@ -32,20 +32,20 @@ const PLACES: [(Place, &str, &str); 6] = [
     (Place::Audit, "/audit", "Audit"),
 ];
 
-/// How a page keeps up with the ledger.
+/// When a page is re-rendered for live updates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Pace {
-    /// It is as it was loaded.
+    /// Never: the page is static.
     Still,
-    /// It is made again as soon as something has happened.
+    /// As soon as there are new events.
     Events,
-    /// It is made again when something has happened, but seldom: it takes much to make.
+    /// After new events, but at a reduced rate, because the page is expensive to render.
     Seldom,
-    /// It is made again all the time: it has times in it.
+    /// Periodically, because the page shows elapsed times.
     Time,
 }
 
-/// A page: parts that are sent again by themselves when they change.
+/// A page, made of parts that are updated independently.
 #[derive(Debug)]
 pub struct Page {
     pub title: String,
@@ -54,7 +54,7 @@ pub struct Page {
     pub parts: Vec<Part>,
 }
 
-/// A part of a page, by its id there.
+/// A part of a page, identified by its element id.
 #[derive(Debug)]
 pub struct Part {
     pub id: &'static str,
@@ -62,29 +62,29 @@ pub struct Part {
 }
 
 impl Page {
-    /// A page without parts, which is made again when something has happened.
+    /// Creates an empty page that is re-rendered after new events.
     pub fn new(place: Place, title: impl Into<String>) -> Self {
         Self { title: title.into(), place, pace: Pace::Events, parts: Vec::new() }
     }
 
-    /// The same at another pace.
+    /// Sets the page's pace.
     pub fn at(self, pace: Pace) -> Self {
         Self { pace, ..self }
     }
 
-    /// The same with another part.
+    /// Appends a part.
     pub fn part(mut self, id: &'static str, body: Markup) -> Self {
         self.parts.push(Part { id, body });
         self
     }
 }
 
-/// Why there is no page.
+/// An error that prevents a page from being rendered.
 #[derive(Debug)]
 pub enum Problem {
-    /// There is nothing at the address.
+    /// The URL does not identify a page.
     Missing(String),
-    /// The API refused what it takes.
+    /// An API call failed, or the request was invalid or denied.
     Refused(Status),
 }
 
@@ -95,7 +95,7 @@ impl From<Status> for Problem {
 }
 
 impl Problem {
-    /// In words.
+    /// Returns the message for the user.
     pub fn message(&self) -> &str {
         match self {
             Self::Missing(what) => what,
@@ -103,7 +103,7 @@ impl Problem {
         }
     }
 
-    /// As HTTP says it.
+    /// Returns the corresponding HTTP status.
     pub fn status(&self) -> StatusCode {
         match self {
             Self::Missing(_) => StatusCode::NOT_FOUND,
@@ -121,45 +121,48 @@ impl Problem {
     }
 }
 
-/// Who reads, and of whom: what every page says at its top.
+/// The user and the serving node, as shown at the top of every page.
 #[derive(Debug, Clone, Default)]
 pub struct Reader {
-    /// The answering node and how it sees the cluster.
+    /// The serving node's status, including its view of the cluster.
     pub status: pb::GetStatusResponse,
-    /// For whom the API takes the reader.
+    /// The user's identity and permissions, as reported by the API.
     pub caller: pb::GetCallerResponse,
-    /// Whether there is a token to take back.
+    /// Whether the user signed in with a token, and can therefore sign out.
     pub has_token: bool,
 }
 
-/// Why what the node shows may be old, if it may.
+/// Returns a warning if the node's data may be stale because it has no contact with a leader.
 pub fn old(status: &pb::GetStatusResponse) -> Option<String> {
     let figures = status.figures.unwrap_or_default();
     if status.leader_id == 0 {
         let since = match figures.leaderless_now_ms {
             0 => String::new(),
-            since => format!(" for {}", span(since)),
+            since => format!(" (for {})", span(since)),
         };
-        return Some(format!("Node {} knows no leader{since}. What it shows may be old.", status.node_id));
+        return Some(format!("Node {} has no leader{since}. This page may be out of date.", status.node_id));
     }
     let leader = status.members.iter().find(|member| member.node_id == status.leader_id);
     let silence = leader.filter(|_| status.leader_id != status.node_id).and_then(|leader| leader.silence_ms);
     silence.filter(|silence| *silence > SILENCE_MAX_MS).map(|silence| {
         let (node, leader) = (status.node_id, status.leader_id);
-        format!("Node {node} has not heard its leader, node {leader}, for {}. What it shows may be old.", span(silence))
+        format!(
+            "Node {node} has had no contact with its leader, node {leader}, for {}. This page may be out of date.",
+            span(silence)
+        )
     })
 }
 
-/// The id of the part that says how things stand.
+/// The element id of the status line.
 pub const STANDING: &str = "standing";
 
-/// How things stand, and since when this is known.
+/// Renders the status line: the node's role, its last event, the current time and any staleness warning.
 pub fn standing(reader: &Reader) -> Markup {
     let status = &reader.status;
     let role = match status.leader_id {
-        0 => "knows no leader".to_owned(),
-        leader if leader == status.node_id => "leads".to_owned(),
-        leader => format!("follows node {leader}"),
+        0 => "(no leader)".to_owned(),
+        leader if leader == status.node_id => "(leader)".to_owned(),
+        leader => format!("(follower of node {leader})"),
     };
     let old = old(status);
     html! {
@@ -179,7 +182,7 @@ pub fn standing(reader: &Reader) -> Markup {
     }
 }
 
-/// The whole page.
+/// Renders a page as a complete HTML document.
 pub fn whole(page: &Page, reader: &Reader) -> Markup {
     frame(
         &page.title,
@@ -194,10 +197,10 @@ pub fn whole(page: &Page, reader: &Reader) -> Markup {
     )
 }
 
-/// A page that says why there is no other.
+/// Renders an error page.
 pub fn trouble(problem: &Problem, reader: &Reader) -> Markup {
     frame(
-        "Nothing to show",
+        "Unable to load this page",
         Place::Elsewhere,
         false,
         reader,
@@ -212,7 +215,7 @@ pub fn trouble(problem: &Problem, reader: &Reader) -> Markup {
                 } {
                     p {
                         a href="/sign-in" { "Sign in" }
-                        " as somebody who may see it."
+                        " as a user with the required permission."
                     }
                 }
             }
@@ -220,7 +223,7 @@ pub fn trouble(problem: &Problem, reader: &Reader) -> Markup {
     )
 }
 
-/// What surrounds everything.
+/// Renders the document head, the navigation and the status line around `body`.
 pub fn frame(title: &str, place: Place, is_live: bool, reader: &Reader, body: &Markup) -> Markup {
     let has_audit = reader.caller.enabled;
     html! {
@@ -241,10 +244,10 @@ pub fn frame(title: &str, place: Place, is_live: bool, reader: &Reader, body: &M
                 }
             }
             body data-live[is_live] {
-                a.skip href="#main" { "To the page" }
+                a.skip href="#main" { "Skip to content" }
                 header {
                     a.brand href="/" { "Counterfoil" }
-                    nav aria-label="Parts" {
+                    nav aria-label="Main" {
                         @for (other, path, name) in {
                             PLACES
                                 .iter()
@@ -259,7 +262,7 @@ pub fn frame(title: &str, place: Place, is_live: bool, reader: &Reader, body: &M
                     (who(reader))
                 }
                 div id=(STANDING) {
-                    // Who may know nothing is told nothing.
+                    // Omit the status line if the node's status was not fetched, as for an unauthenticated user.
                     @if reader.status.node_id != 0 { (standing(reader)) }
                 }
                 p #silent.alert role="status" hidden {}
@@ -272,7 +275,7 @@ pub fn frame(title: &str, place: Place, is_live: bool, reader: &Reader, body: &M
     }
 }
 
-/// Who has signed in, where that matters.
+/// Renders the user's name and the sign-in or sign-out control, if access control is enabled.
 fn who(reader: &Reader) -> Markup {
     let caller = &reader.caller;
     html! {
@@ -305,7 +308,7 @@ mod tests {
             ..pb::GetStatusResponse::default()
         };
         assert_eq!(old(&status(1, 400)), None);
-        assert_eq!(old(&status(2, 9_000)), None, "a leader hears from others");
+        assert_eq!(old(&status(2, 9_000)), None, "a silent follower does not make the leader's data stale");
         assert!(old(&status(1, 9_000)).is_some_and(|why| why.contains("node 1, for 9.0 s")));
         assert!(old(&status(0, 0)).is_some_and(|why| why.contains("no leader")));
     }

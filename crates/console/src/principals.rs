@@ -1,4 +1,4 @@
-//! Who is behind the number by which the ledger names a principal.
+//! Resolves principal ids to names.
 
 use std::collections::HashMap;
 
@@ -8,18 +8,19 @@ use tonic::Status;
 use crate::api::Ask;
 use crate::page::Reader;
 
-/// Principals that are known by name.
+/// The maximum number of principal names fetched.
 const PRINCIPALS_MAX: u32 = 1_000;
 
-/// The names that a reader may know: an administrator all, everybody else their own.
+/// The principal names that a user may see: all names for an administrator, and otherwise only the user's own.
 #[derive(Debug, Default)]
 pub struct Principals(HashMap<u32, String>);
 
 impl Principals {
-    /// Those of this reader. Who may not ask does not: a refusal would stand in the audit trail.
+    /// Fetches the names that this user may see. Lists the principals only for an administrator, because a denied
+    /// request would appear in the audit trail.
     ///
     /// # Errors
-    /// When the API refuses it.
+    /// Returns the API's error if listing the principals fails.
     pub async fn known_to(ask: &Ask, reader: &Reader) -> Result<Self, Status> {
         let caller = &reader.caller;
         let mut names = HashMap::from([(caller.principal_id, caller.principal.clone())]);
@@ -31,7 +32,7 @@ impl Principals {
         Ok(Self(names))
     }
 
-    /// The name, or the number; nothing where the ledger names nobody.
+    /// Returns a principal's name, `principal ID` if the name is unknown, or an empty string for id 0.
     pub fn name(&self, id: u32) -> String {
         match self.0.get(&id) {
             _ if id == 0 => String::new(),

@@ -1,26 +1,26 @@
-//! What stands behind the question mark of an address, or in a form that was sent.
+//! URL query strings, form bodies and path segments.
 
-/// Fields by name, each once; of a field that is there twice the first counts.
+/// The fields of a query string or form. If a name is repeated, lookups return its first value.
 #[derive(Debug, Clone, Default)]
 pub struct Query(Vec<(String, String)>);
 
 impl Query {
-    /// Reads it.
+    /// Parses URL-encoded fields.
     pub fn read(text: &[u8]) -> Self {
         Self(form_urlencoded::parse(text).into_owned().collect())
     }
 
-    /// A field without the spaces around it; empty when it is not there.
+    /// Returns a field's value without surrounding whitespace, or an empty string if the field is absent.
     pub fn get(&self, name: &str) -> &str {
         self.0.iter().find(|(other, _)| other == name).map_or("", |(_, value)| value.trim())
     }
 
-    /// A field that is a number.
+    /// Parses a field as a number.
     pub fn number<T: std::str::FromStr>(&self, name: &str) -> Option<T> {
         self.get(name).parse().ok()
     }
 
-    /// The address of `path` with these fields, changed by one.
+    /// Returns the URL of `path` with these fields, but with `name` set to `value`. Omits empty fields.
     pub fn with(&self, path: &str, name: &str, value: &str) -> String {
         let mut query = form_urlencoded::Serializer::new(String::new());
         for (other, value) in self.0.iter().filter(|(other, value)| other != name && !value.is_empty()) {
@@ -34,15 +34,15 @@ impl Query {
     }
 }
 
-/// A text as a part of a path.
+/// Percent-encodes text as a path segment.
 pub fn in_path(text: &str) -> String {
-    // A space is a plus in a query alone.
+    // `+` means a space only in a query string.
     form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>().replace('+', "%20")
 }
 
-/// The text that a part of a path means.
+/// Decodes a percent-encoded path segment.
 pub fn from_path(part: &str) -> String {
-    // Here, a plus is a plus.
+    // In a path, `+`, `&` and `=` are literal characters.
     let part = part.replace('+', "%2B").replace('&', "%26").replace('=', "%3D");
     form_urlencoded::parse(part.as_bytes()).next().map(|(text, _)| text.into_owned()).unwrap_or_default()
 }

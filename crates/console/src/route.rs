@@ -1,4 +1,4 @@
-//! Which page is at which address.
+//! Maps URL paths to pages.
 
 use crate::console::Address;
 use crate::page::{Page, Problem, Reader};
@@ -6,10 +6,10 @@ use crate::query::from_path;
 use crate::survey::Surveys;
 use crate::{accounts, audit, backups, cluster, forms, markets, orders, production, search};
 
-/// The page at an address.
+/// Renders the page at `address`.
 ///
 /// # Errors
-/// When there is none, or its reader may not see it.
+/// Returns a [`Problem`] if the page does not exist, the user may not view it, or an API call fails.
 pub async fn page(address: &Address, reader: &Reader, surveys: &Surveys) -> Result<Page, Problem> {
     let Address { path, query, ask, .. } = address;
     let parts: Vec<String> = path.split('/').filter(|part| !part.is_empty()).map(from_path).collect();
@@ -32,10 +32,10 @@ pub async fn page(address: &Address, reader: &Reader, surveys: &Surveys) -> Resu
         ["audit"] => audit::page(ask, query, reader).await,
         ["enter", kind] => forms::confirm(ask, reader, kind, query).await,
         ["search"] => search::page(ask, query, reader).await,
-        _ => Err(Problem::Missing("There is no page at this address.".to_owned())),
+        _ => Err(Problem::Missing("Page not found.".to_owned())),
     }
 }
 
 fn number<T: std::str::FromStr>(part: &str) -> Result<T, Problem> {
-    part.parse().map_err(|_| Problem::Missing(format!("{part:?} is no number of anything.")))
+    part.parse().map_err(|_| Problem::Missing(format!("{part:?} is not a valid ID.")))
 }

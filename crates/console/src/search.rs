@@ -1,4 +1,4 @@
-//! Search: whatever a number, an id or a name can mean.
+//! The search page: looks up a term as every kind of id or name that it could be.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -12,7 +12,7 @@ use crate::page::{Pace, Page, Place, Problem, Reader};
 use crate::principals::Principals;
 use crate::query::{Query, in_path};
 
-/// What was found.
+/// Renders the search form and its results.
 pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Problem> {
     let asked = query.get("q");
     let mut found = Vec::new();
@@ -26,29 +26,29 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Pro
     let body = html! {
         form.line {
             label {
-                "For "
+                "Search for "
                 input type="search" name="q" value=(asked) size="36";
             }
             label {
-                "of account "
+                "Account (optional) "
                 input name="account" value=(query.get("account")) size="8";
             }
-            button { "Find" }
+            button { "Search" }
         }
         @if found.is_empty() && !asked.is_empty() {
             p.answer {
-                "Nothing is called "
+                "No results for "
                 strong { (asked) }
-                ", as far as you may see."
+                ". Results include only what you have permission to view."
             }
         }
         @for found in &found {
             div.found { (found) }
         }
         p.quiet {
-            "It takes numbers of accounts, orders and work orders, ids of transfers and other commands in hexadecimal, \
-             codes of assets, symbols of markets, and lot numbers. The id of a trading command is unique for its \
-             account alone: name that, too."
+            "Search by account, order or work order ID, hexadecimal transfer or command ID, asset code, market symbol \
+             or lot number. To find a trading command, also enter its account: its ID is unique only within that \
+             account."
         }
     };
     Ok(Page::new(Place::Elsewhere, "Search").at(Pace::Still).part("found", body))
@@ -89,7 +89,7 @@ async fn identified(
     let consistency = ask.fresh();
     let scopes = [
         (Scope::Transfer, "transfers"),
-        (Scope::Admin, "assets, accounts, markets and rights"),
+        (Scope::Admin, "assets, accounts, markets and permissions"),
         (Scope::Production, "production"),
         (Scope::Trading, "trading"),
     ];
@@ -137,7 +137,7 @@ async fn named(ask: &Ask, name: &str, found: &mut Vec<Markup>) -> Result<(), Sta
             a href=(format!("/items/{}", asset.asset_id)) { (asset.code) }
         });
     }
-    // Lots have their numbers for one item alone.
+    // A lot number is unique only within an item, so check every lot-tracked item.
     let page = Some(pb::Page { size: 1_000, ..pb::Page::default() });
     let items = ask.if_there(pb::ListItemsRequest { page, consistency }).await?.unwrap_or_default().items;
     for item in items.iter().filter(|item| item.lot_tracked) {
@@ -145,7 +145,7 @@ async fn named(ask: &Ask, name: &str, found: &mut Vec<Markup>) -> Result<(), Sta
         let page = Some(pb::Page { size: 1, ..pb::Page::default() });
         let request = pb::ListLotsRequest { asset_id: item.asset_id, of, page, consistency };
         let lots = match ask.of(request).await {
-            // Who may not follow one lot may follow none.
+            // A user who may not list one item's lots may not list those of any item.
             Err(status) if status.code() == tonic::Code::PermissionDenied => break,
             answer => there(answer)?.unwrap_or_default().lots,
         };
@@ -162,7 +162,7 @@ async fn named(ask: &Ask, name: &str, found: &mut Vec<Markup>) -> Result<(), Sta
     Ok(())
 }
 
-/// What can be no name of its kind is none.
+/// Treats an error, such as an invalid name, as no match. Passes on only `UNAVAILABLE` and `RESOURCE_EXHAUSTED`.
 fn there<T>(answer: Result<T, Status>) -> Result<Option<T>, Status> {
     match answer {
         Ok(answer) => Ok(Some(answer)),

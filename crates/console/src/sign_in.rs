@@ -1,4 +1,4 @@
-//! Signing in with a token, where rights are asked for. Who shows a certificate needs none.
+//! Token sign-in, used when access control is enabled. A user with a client certificate needs no token.
 
 use counterfoil_http::Body;
 use counterfoil_proto::v1 as pb;
@@ -10,32 +10,32 @@ use crate::answer;
 use crate::console::{Address, Console};
 use crate::page::{Place, Problem, Reader, frame};
 
-/// Where one signs in.
+/// The sign-in path.
 pub const PATH: &str = "/sign-in";
-/// Where one signs out.
+/// The sign-out path.
 pub const OUT: &str = "/sign-out";
 
-/// The cookie with the token. Browsers take one of this prefix by TLS alone, for this host alone. No script reads it, and no
-/// page of another site has it sent.
+/// The name of the token cookie. Browsers accept a `__Host-` cookie only over TLS and only for this host. Its
+/// attributes hide it from scripts and exclude it from cross-site requests.
 const COOKIE: &str = "__Host-counterfoil-token";
 const TERMS: &str = "Path=/; Secure; HttpOnly; SameSite=Strict";
 
-/// The longest token.
+/// The maximum length of a token, in bytes.
 const TOKEN_BYTES_MAX: usize = 512;
 
-/// The token in a browser's cookies.
+/// Extracts the token from a `Cookie` header.
 pub fn token(cookies: &HeaderValue) -> Option<String> {
     let mut pairs = cookies.to_str().ok()?.split(';').filter_map(|pair| pair.trim().split_once('='));
     pairs.find(|(name, _)| *name == COOKIE).map(|(_, token)| token.to_owned()).filter(|token| is_token(token))
 }
 
-/// Whether a text can stand in a cookie and in a header as it is.
+/// Returns whether `text` has a valid length and can be used in a cookie and a header without escaping.
 fn is_token(text: &str) -> bool {
     let may = |letter: char| letter.is_ascii_alphanumeric() || "-_.~+/=:".contains(letter);
     (1..=TOKEN_BYTES_MAX).contains(&text.len()) && text.chars().all(may)
 }
 
-/// The form, which leads back to where one wanted to go.
+/// Renders the sign-in form, which redirects to `to` on success. `wrong` is the error of the previous attempt.
 pub fn page(reader: &Reader, to: &str, wrong: Option<&str>) -> Markup {
     frame(
         "Sign in",
@@ -49,7 +49,7 @@ pub fn page(reader: &Reader, to: &str, wrong: Option<&str>) -> Markup {
                 }
                 form.sheet method="post" action=(PATH) {
                     input type="hidden" name="to" value=(to);
-                    // Password managers ask for whom a password is.
+                    // Password managers expect a username field.
                     input name="username" autocomplete="username" hidden;
                     label {
                         "Token"
@@ -58,22 +58,22 @@ pub fn page(reader: &Reader, to: &str, wrong: Option<&str>) -> Markup {
                     button { "Sign in" }
                 }
                 p.quiet {
-                    "An administrator makes a token by "
+                    "An administrator can create a token with "
                     code { "counterfoil ctl access token NAME" }
-                    ". Who shows a certificate needs none."
+                    ". You do not need a token if you use a client certificate."
                 }
             }
         },
     )
 }
 
-/// Keeps a token, if it is one.
+/// Validates the submitted token. Stores it in a cookie and redirects if it is valid, or shows the form again if not.
 pub async fn sign_in(console: &Console, address: &Address) -> Response<Body> {
     let given = address.query.get("token");
     let known = if is_token(given) {
         address.ask.clone().with_token(given).of(pb::GetCallerRequest {}).await
     } else {
-        Err(tonic::Status::unauthenticated("This is no token."))
+        Err(tonic::Status::unauthenticated("Invalid token format."))
     };
     if let Err(status) = known {
         let reader = console.reader(address).await.unwrap_or_default();
@@ -83,13 +83,14 @@ pub async fn sign_in(console: &Console, address: &Address) -> Response<Body> {
     with_cookie(answer::see(own_page(address.query.get("to"))), &format!("{COOKIE}={given}; {TERMS}"))
 }
 
-/// The address if it is one of this console. Two slashes lead to another host, and browsers drop a tab between them.
+/// Returns `to` if it is a local path and `/` otherwise, to prevent open redirects. A leading `//` names another host,
+/// and browsers ignore a tab between the slashes.
 fn own_page(to: &str) -> &str {
     let is_plain = to.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\');
     if is_plain && to.starts_with('/') && !to.starts_with("//") { to } else { "/" }
 }
 
-/// Forgets the token.
+/// Clears the token cookie and redirects to the sign-in page.
 pub fn sign_out() -> Response<Body> {
     with_cookie(answer::see(PATH), &format!("{COOKIE}=; {TERMS}; Max-Age=0"))
 }
@@ -114,7 +115,7 @@ mod tests {
 
     #[test]
     fn the_token_is_found_among_cookies() {
-        let found = |text: &str| token(&HeaderValue::from_str(text).expect("a header"));
+        let found = |text: &str| token(&HeaderValue::from_str(text).expect("valid header value"));
         assert_eq!(found("a=b; __Host-counterfoil-token=cf_1a.B-; c=d").as_deref(), Some("cf_1a.B-"));
         assert_eq!((found("a=b"), found("__Host-counterfoil-token=")), (None, None));
         assert_eq!(found("__Host-counterfoil-token=\"x y\""), None);

@@ -1,6 +1,7 @@
-//! What a node knows of its cluster beyond its own status: what the other members say, and who led before it started.
+//! Cluster information beyond a node's own status: the other members' status, and the leaders from before it started.
 //!
-//! The node gathers it, once for all readers. It is shown to whoever may ask for the status, which they could ask of each node.
+//! The node collects this information once for all users. Any user who may call `GetStatus` can see it, because that
+//! user could query each node directly.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,21 +11,21 @@ use counterfoil_proto::v1 as pb;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, timeout};
 
-/// Terms that are remembered; the oldest goes first.
+/// The maximum number of terms retained. The oldest are dropped first.
 const TERMS_MAX: usize = 1_024;
-/// An older survey says nothing of now.
+/// The age beyond which a survey is stale.
 const AGE_MAX: Duration = Duration::from_secs(4);
-/// How long a page waits for a new one.
+/// How long a page waits for a fresh survey.
 const WAIT: Duration = Duration::from_millis(1_200);
 
-/// What was gathered last.
+/// The result of polling the other members.
 #[derive(Debug, Clone, Default)]
 pub struct Survey {
-    /// When the others were asked, if they were.
+    /// When the members were polled; `None` if they have not been.
     pub at: Option<Instant>,
-    /// The status of each other member that answered.
+    /// The status of each other member that responded.
     pub others: Vec<pb::GetStatusResponse>,
-    /// Who led, oldest first.
+    /// The leadership history, oldest first.
     pub terms: Vec<pb::TermLeader>,
 }
 
@@ -34,17 +35,18 @@ impl Survey {
     }
 }
 
-/// Where surveys come from. Cheap to clone.
+/// A handle for requesting and receiving surveys. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Surveys {
-    /// Told when a page would like another one.
+    /// Notified when a page needs a new survey.
     pub wanted: Arc<Notify>,
-    /// The last one.
+    /// The latest survey.
     pub last: watch::Receiver<Survey>,
 }
 
 impl Surveys {
-    /// The last survey. A page that goes on keeps it recent, so that it never waits for a member that hangs.
+    /// Requests a new survey and returns the latest one, without the members' status if it is still stale after
+    /// [`WAIT`]. A live page keeps the survey fresh, so it never waits for an unresponsive member.
     pub(crate) async fn recent(&self) -> Survey {
         self.wanted.notify_one();
         let mut last = self.last.clone();
@@ -54,7 +56,8 @@ impl Surveys {
     }
 }
 
-/// Each term once, oldest first: from when anybody first knew its leader until anybody last did.
+/// Merges observations into one entry per term, oldest first. Each entry spans from the first to the last time that any
+/// node observed the term's leader.
 #[must_use]
 pub fn merge_terms(seen: impl IntoIterator<Item = pb::TermLeader>) -> Vec<pb::TermLeader> {
     let mut terms = BTreeMap::new();

@@ -1,9 +1,9 @@
-//! What stands above a table's columns.
+//! Table headers.
 
 use maud::{Markup, html};
 
-/// The names of columns, with bars between them. A colon behind one puts it to the right, as in Markdown: numbers stand one
-/// below the other.
+/// Renders a header row from column names separated by `|`. A trailing colon right-aligns the column, as in Markdown;
+/// use it for numbers.
 pub fn head(columns: &str) -> Markup {
     html! {
         thead {

@@ -1,4 +1,4 @@
-//! An item: what goes into it, what it goes into, and how much there is of it where.
+//! The item page: bill of materials, where-used list, and stock by location.
 
 use std::collections::BTreeMap;
 
@@ -15,14 +15,14 @@ use crate::page::{Pace, Page, Place, Problem};
 use crate::query::in_path;
 use crate::table::head;
 
-/// Bills of materials that one tree is made of.
+/// The maximum number of bills of materials fetched for one tree.
 const BOMS_MAX: usize = 300;
-/// Lines that it shows: a part can stand in many places.
+/// The maximum number of lines in the tree. A component can appear many times.
 const LINES_MAX: usize = 2_000;
-/// Lots of one location that are shown.
+/// The maximum number of lots listed per location.
 const LOTS_SHOWN: u32 = 50;
 
-/// One item.
+/// Renders an item's page.
 pub async fn item(ask: &Ask, asset_id: u32) -> Result<Page, Problem> {
     let consistency = ask.fresh();
     let key = Some(pb::get_asset_request::Key::AssetId(asset_id));
@@ -33,7 +33,10 @@ pub async fn item(ask: &Ask, asset_id: u32) -> Result<Page, Problem> {
         return Ok(page.part(
             "item",
             html! {
-                p { (kind) ", with " (count(asset.scale as usize, "decimal place")) ". It is not planned." }
+                p {
+                    "Type: " (kind) ", " (count(asset.scale as usize, "decimal place"))
+                    ". This asset is not a production item."
+                }
             },
         ));
     };
@@ -58,12 +61,12 @@ pub async fn item(ask: &Ask, asset_id: u32) -> Result<Page, Problem> {
         .part(
             "tree",
             html! {
-                h2 { "What goes into it" }
+                h2 { "Bill of materials" }
                 @if boms.contains_key(&asset_id) {
-                    p.quiet { "By the bills of materials in effect today, " (day(today())) "." }
+                    p.quiet { "Showing the versions in effect today, " (day(today())) "." }
                     ul.tree { (branch(&boms, asset_id, &assets, &mut Vec::new(), &mut 0)) }
                 } @else {
-                    p.quiet { "It has no bill of materials." }
+                    p.quiet { "No bill of materials." }
                 }
             },
         )
@@ -71,7 +74,7 @@ pub async fn item(ask: &Ask, asset_id: u32) -> Result<Page, Problem> {
         .part("stock", stocked(&stock, &lots, asset_id, &assets)))
 }
 
-/// The bills of materials of a product and of all that goes into it, by product.
+/// Fetches the bills of materials of a product and of its components at every level, keyed by product.
 async fn boms(ask: &Ask, product: u32) -> Result<BTreeMap<u32, pb::Bom>, Status> {
     let (mut boms, mut ahead, mut seen) = (BTreeMap::new(), vec![product], vec![product]);
     while let Some(product_id) = ahead.pop() {
@@ -89,7 +92,8 @@ async fn boms(ask: &Ask, product: u32) -> Result<BTreeMap<u32, pb::Bom>, Status>
     Ok(boms)
 }
 
-/// What one run of a product takes, and so on down. The ledger refuses a product that goes into itself.
+/// Renders the components of one run of a product, recursively. The ledger rejects cycles, but `above` guards against
+/// them anyway.
 fn branch(
     boms: &BTreeMap<u32, pb::Bom>,
     product: u32,
@@ -119,14 +123,16 @@ fn branch(
         }
         @for by_product in &bom.by_products {
             li.quiet {
-                "yields "
+                "By-product: "
                 (assets.amount(by_product.asset_id, by_product.quantity))
                 " "
                 (item_link(assets, by_product.asset_id))
-                " besides"
+                " per run"
             }
         }
-        li.quiet { "for " (assets.amount(product, bom.output)) " " (assets.code(product)) ", version " (bom.version) }
+        li.quiet {
+            "Output: " (assets.amount(product, bom.output)) " " (assets.code(product)) ", version " (bom.version)
+        }
     };
     above.pop();
     markup
@@ -143,12 +149,12 @@ fn summary(item: &pb::Item, kind: &str, assets: &Assets) -> Markup {
                     dd { (text) }
                 }
             }
-            dt { "Kind" }
+            dt { "Type" }
             dd {
                 (kind)
                 ", "
                 (said!(pb::Source, "SOURCE", item.source))
-                @if item.phantom { ", never stocked as such" }
+                @if item.phantom { ", phantom (never stocked)" }
             }
             dt { "Lead time" }
             dd { (count(item.lead_days as usize, "working day")) }
@@ -156,7 +162,7 @@ fn summary(item: &pb::Item, kind: &str, assets: &Assets) -> Markup {
             dd { (assets.amount(id, item.safety_stock)) }
             dt { "Reorder point" }
             dd {
-                @if item.reorder_point == 0 { "none" } @else { (assets.amount(id, item.reorder_point)) }
+                @if item.reorder_point == 0 { "None" } @else { (assets.amount(id, item.reorder_point)) }
             }
             dt { "Standard cost" }
             dd { (assets.sum(item.currency_asset_id, item.standard_cost)) }
@@ -166,9 +172,9 @@ fn summary(item: &pb::Item, kind: &str, assets: &Assets) -> Markup {
 
 fn used(uses: &[pb::WhereUsed], assets: &Assets) -> Markup {
     html! {
-        h2 { "What it goes into" }
+        h2 { "Where used" }
         @if uses.is_empty() {
-            p.quiet { "Nothing." }
+            p.quiet { "Not used in any bill of materials." }
         }
         ul.list {
             @for used in uses {
@@ -177,7 +183,7 @@ fn used(uses: &[pb::WhereUsed], assets: &Assets) -> Markup {
                     (item_link(assets, used.product_id))
                     ": "
                     (assets.amount(line.component_id, line.quantity))
-                    " for "
+                    " per "
                     (assets.amount(used.product_id, used.output))
                     ", version "
                     (used.version)
@@ -202,11 +208,11 @@ fn stocked(stock: &[(String, pb::LocationStock)], lots: &[pb::Lot], id: u32, ass
     html! {
         h2 { "Stock" }
         @if stock.is_empty() {
-            p.quiet { "None." }
+            p.quiet { "No stock." }
         } @else {
             div.table {
                 table {
-                    (head("Plant | Location | On hand: | Held: | Free:"))
+                    (head("Plant | Location | On hand: | Reserved: | Available:"))
                     tbody {
                         @for (plant, location) in stock {
                             tr {
@@ -239,7 +245,7 @@ fn stocked(stock: &[(String, pb::LocationStock)], lots: &[pb::Lot], id: u32, ass
                     }
                 }
             }
-            p.quiet { "The oldest first, at most " (LOTS_SHOWN) " of a location." }
+            p.quiet { "Oldest first, up to " (LOTS_SHOWN) " lots per location." }
         }
     }
 }

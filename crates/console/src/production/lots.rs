@@ -1,4 +1,4 @@
-//! A lot: where its units came from, and what became of them.
+//! The lot page: movements, and backward and forward traces.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -11,7 +11,7 @@ use crate::page::{Pace, Page, Place, Problem};
 use crate::query::in_path;
 use crate::table::head;
 
-/// One lot, traced both ways.
+/// Renders a lot's page, tracing it in both directions.
 pub async fn lot(ask: &Ask, asset_id: u32, lot: &str) -> Result<Page, Problem> {
     let trace = async |direction: pb::TraceDirection| {
         let request = pb::TraceLotRequest {
@@ -31,12 +31,12 @@ pub async fn lot(ask: &Ask, asset_id: u32, lot: &str) -> Result<Page, Problem> {
         .part(
             "moves",
             html! {
-                h2 { "Where it went" }
+                h2 { "Movements" }
                 @if let Some(own) = to.lots.first() { (moves(own, &assets)) }
             },
         )
-        .part("from", traced("What it was made of", &from, &assets))
-        .part("to", traced("What it went into", &to, &assets)))
+        .part("from", traced("Made from (backward trace)", &from, &assets))
+        .part("to", traced("Used in (forward trace)", &to, &assets)))
 }
 
 fn traced(title: &str, trace: &pb::TraceLotResponse, assets: &Assets) -> Markup {
@@ -44,7 +44,7 @@ fn traced(title: &str, trace: &pb::TraceLotResponse, assets: &Assets) -> Markup 
     html! {
         h2 { (title) }
         @if others.is_empty() {
-            p.quiet { "Nothing that is known." }
+            p.quiet { "No lots found." }
         }
         @for lot in others {
             details {
@@ -54,17 +54,17 @@ fn traced(title: &str, trace: &pb::TraceLotResponse, assets: &Assets) -> Markup 
                         " "
                         (lot.lot)
                     }
-                    " by work order "
+                    " via work order "
                     a href=(format!("/work-orders/{}", lot.by_work_order_id)) { (lot.by_work_order_id) }
                     @if lot.depth > 1 {
-                        span.quiet { ", " (lot.depth) " steps away" }
+                        span.quiet { ", " (lot.depth) " levels away" }
                     }
                 }
                 (moves(lot, assets))
             }
         }
         @if trace.truncated {
-            p.quiet { "There are more than are shown." }
+            p.quiet { "The trace is truncated: not all results are shown." }
         }
     }
 }
@@ -92,7 +92,7 @@ fn moves(lot: &pb::TracedLot, assets: &Assets) -> Markup {
     html! {
         div.table {
             table {
-                (head("UTC | Quantity: | From | To | By"))
+                (head("Time (UTC) | Quantity: | From | To | Cause"))
                 tbody {
                     @for step in &lot.moves {
                         tr {

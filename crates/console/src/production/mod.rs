@@ -1,6 +1,6 @@
-//! Production: what lacks a part, what is made, and what there is of everything.
+//! The production pages: shortages, work in progress and stock.
 //!
-//! [`plants`] are where one begins; [`plans`], [`work_orders`], [`items`] and [`lots`] are what one follows from there.
+//! [`plants`] is the entry point, and links to [`plans`], [`work_orders`], [`items`] and [`lots`].
 
 mod items;
 mod lots;
@@ -19,14 +19,14 @@ use maud::{Markup, html};
 use crate::format::today;
 use crate::names::Assets;
 
-/// An item by its code.
+/// Renders a link to an item, labelled with its code.
 fn item_link(assets: &Assets, id: u32) -> Markup {
     html! {
         a href=(format!("/items/{id}")) { (assets.code(id)) }
     }
 }
 
-/// A day on which something is due, and whether that is over.
+/// Renders a due date, highlighted if it is overdue.
 fn due(day: i32) -> Markup {
     html! {
         span.bad[day < today()] { (crate::format::day(day)) }

@@ -1,4 +1,4 @@
-//! A production plan: its demand, and its orders on a time axis.
+//! The production plan page: demand, and a timeline of the plan's orders.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -11,13 +11,13 @@ use crate::names::Assets;
 use crate::page::{Pace, Page, Place, Problem};
 use crate::table::head;
 
-/// Orders that are looked at, and that the axis has room for.
+/// The maximum number of orders fetched, and the maximum number shown on the timeline.
 const ORDERS_MAX: u32 = 1_000;
 const ORDERS_SHOWN: usize = 200;
-/// Lines of demand that are shown.
+/// The maximum number of demand lines shown.
 const LINES_SHOWN: usize = 200;
 
-/// One plan.
+/// Renders a plan's page.
 pub async fn plan(ask: &Ask, plan_id: u64) -> Result<Page, Problem> {
     let consistency = ask.fresh();
     let answer = ask.of(pb::GetPlanRequest { plan_id, consistency }).await?;
@@ -70,7 +70,7 @@ fn axis(orders: &[pb::WorkOrder], purchases: &[pb::Purchase], assets: &Assets) -
     });
     let bought = purchases.iter().map(|purchase| Span {
         name: html! {
-            "buy "
+            "Buy "
             (assets.amount(purchase.item_id, purchase.quantity))
             " "
             (item_link(assets, purchase.item_id))
@@ -88,17 +88,17 @@ fn axis(orders: &[pb::WorkOrder], purchases: &[pb::Purchase], assets: &Assets) -
     html! {
         h2 { "Orders" }
         @if spans.is_empty() {
-            p.quiet { "None yet: they are made when the plan is firmed." }
+            p.quiet { "No orders yet. Orders are created when the plan is firmed." }
         } @else {
             (days(&spans, today(), day))
             p.legend {
                 @for (class, what) in {
                     [
-                        ("make", "made"),
-                        ("buy", "bought"),
-                        ("late", "late"),
-                        ("done", "done so far"),
-                        ("today", "today"),
+                        ("make", "Work order"),
+                        ("buy", "Purchase"),
+                        ("late", "Overdue"),
+                        ("done", "Completed"),
+                        ("today", "Today"),
                     ]
                 } {
                     span {
@@ -109,7 +109,7 @@ fn axis(orders: &[pb::WorkOrder], purchases: &[pb::Purchase], assets: &Assets) -
             }
         }
         @if all > ORDERS_SHOWN {
-            p.quiet { "The first " (ORDERS_SHOWN) " of " (all) " are shown." }
+            p.quiet { "Showing the first " (ORDERS_SHOWN) " of " (all) " orders." }
         }
     }
 }
@@ -118,7 +118,7 @@ fn demand(lines: &[pb::DemandLine], assets: &Assets) -> Markup {
     html! {
         h2 { "Demand" }
         @if lines.is_empty() {
-            p.quiet { "None yet." }
+            p.quiet { "No demand yet." }
         } @else {
             div.table {
                 table {
@@ -142,7 +142,7 @@ fn demand(lines: &[pb::DemandLine], assets: &Assets) -> Markup {
             }
         }
         @if lines.len() > LINES_SHOWN {
-            p.quiet { "The first " (LINES_SHOWN) " of " (lines.len()) " are shown." }
+            p.quiet { "Showing the first " (LINES_SHOWN) " of " (lines.len()) " lines." }
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A plant at one moment: first what lacks a part.
+//! The plant list and the plant page, which shows a plant's current state with shortages first.
 
 use std::collections::BTreeMap;
 
@@ -14,14 +14,14 @@ use crate::page::{Pace, Page, Place, Problem, Reader};
 use crate::query::Query;
 use crate::table::head;
 
-/// Plants on one page.
+/// Plants per page.
 const PLANTS_SHOWN: u32 = 100;
-/// Rows of each list.
+/// The maximum number of rows in each table.
 const ROWS_SHOWN: usize = 100;
-/// Work orders that are named for a part that is short; more are counted.
+/// The maximum number of blocked work orders listed per shortage. The rest are only counted.
 const STOPPED_SHOWN: usize = 5;
 
-/// All plants; the only one at once.
+/// Renders the plant list, or the plant's page if there is only one plant.
 pub async fn plants(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Problem> {
     let page = Some(pb::Page { size: PLANTS_SHOWN, token: query.get("page").to_owned(), descending: false });
     let answer = ask.of(pb::ListPlantsRequest { page, consistency: ask.fresh() }).await?;
@@ -32,9 +32,9 @@ pub async fn plants(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, P
     let body = html! {
         @if answer.plants.is_empty() {
             p.quiet {
-                "There is no plant yet: "
+                "No plants. Create one with "
                 code { "counterfoil ctl plant define" }
-                " adds one."
+                "."
             }
         }
         ul.list {
@@ -46,14 +46,14 @@ pub async fn plants(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, P
         }
         @if !next.is_empty() {
             p {
-                a href=(query.with("/production", "page", next)) { "More plants" }
+                a href=(query.with("/production", "page", next)) { "Next page" }
             }
         }
     };
     Ok(Page::new(Place::Production, "Production").part("plants", body))
 }
 
-/// One plant.
+/// Renders a plant's page.
 pub async fn plant(ask: &Ask, reader: &Reader, plant_id: u32) -> Result<Page, Problem> {
     let state = ask.of(pb::GetProductionStateRequest { plant_id, consistency: ask.fresh() }).await?;
     let plant = state.plant.clone().unwrap_or_default();
@@ -89,12 +89,12 @@ pub async fn plant(ask: &Ask, reader: &Reader, plant_id: u32) -> Result<Page, Pr
 fn more(shown: usize, truncated: bool) -> Markup {
     html! {
         @if truncated || shown > ROWS_SHOWN {
-            p.quiet { "The first " (ROWS_SHOWN) " are shown." }
+            p.quiet { "Showing the first " (ROWS_SHOWN) " rows." }
         }
     }
 }
 
-/// The work orders that wait for a part, by what they wait for.
+/// Renders the work orders that are waiting for parts, with their shortages, earliest due date first.
 fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
     let mut lacking: BTreeMap<u64, Vec<&pb::MaterialShortage>> = BTreeMap::new();
     state.shortages.iter().for_each(|shortage| lacking.entry(shortage.work_order_id).or_default().push(shortage));
@@ -104,13 +104,13 @@ fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
     let mut rows: Vec<_> = lacking.iter().collect();
     rows.sort_by_key(|(id, _)| (due_of(id), **id));
     html! {
-        h2 { "Work orders that wait for a part" }
+        h2 { "Work orders waiting for parts" }
         @if rows.is_empty() {
-            p.good { "None: every released work order has its materials." }
+            p.good { "No shortages: every released work order has its materials." }
         } @else {
             div.table {
                 table {
-                    (head("Work order | Lacks | Makes | Due"))
+                    (head("Work order | Missing parts | Product | Due"))
                     tbody {
                         @for (id, shortages) in rows.iter().take(ROWS_SHOWN) {
                             tr {
@@ -145,7 +145,7 @@ fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
     }
 }
 
-/// The parts that are missing, and what comes of them.
+/// Renders the shortages by part, with each part's next expected receipt.
 fn lacking_parts(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
     let mut parts: BTreeMap<u32, (u64, Vec<u64>)> = BTreeMap::new();
     for shortage in &state.shortages {
@@ -156,10 +156,10 @@ fn lacking_parts(state: &pb::GetProductionStateResponse, assets: &Assets) -> Mar
     let level = |id: u32| state.stock.iter().find(|level| level.asset_id == id).cloned().unwrap_or_default();
     html! {
         @if !parts.is_empty() {
-            h2 { "Parts that are short" }
+            h2 { "Shortages" }
             div.table {
                 table {
-                    (head("Part | Short: | Stops work orders | Free in stock: | On order: | Comes next"))
+                    (head("Part | Shortage: | Blocked work orders | Available: | On order: | Next receipt"))
                     tbody {
                         @for (id, (short, orders)) in parts.iter().take(ROWS_SHOWN) {
                             tr {
@@ -183,13 +183,13 @@ fn lacking_parts(state: &pb::GetProductionStateResponse, assets: &Assets) -> Mar
                 }
             }
             @if parts.keys().any(|id| level(*id).available > 0) {
-                p.quiet { "What is free in stock goes to a work order when that is released again." }
+                p.quiet { "To reserve available stock for a work order, release the work order again." }
             }
         }
     }
 }
 
-/// The purchase or the work order that is due first to bring more of a part.
+/// Renders the purchase or work order with the earliest due date that supplies a part.
 fn comes_next(state: &pb::GetProductionStateResponse, assets: &Assets, id: u32) -> Markup {
     let bought = state.purchases.iter().filter(|purchase| purchase.item_id == id);
     let bought = bought.map(|it| (it.due_day, it.quantity.saturating_sub(it.received), None));
@@ -204,22 +204,22 @@ fn comes_next(state: &pb::GetProductionStateResponse, assets: &Assets, id: u32) 
             " due "
             (due(due_day))
             @if let Some(order) = order {
-                ", by work order "
+                ", from work order "
                 a href=(format!("/work-orders/{order}")) { (order) }
-            } @else { ", by a purchase" }
+            } @else { ", from a purchase" }
         } @else {
-            span.bad { "nothing is planned" }
+            span.bad { "None planned" }
         }
     }
 }
 
 fn counts(state: &pb::GetProductionStateResponse) -> Markup {
     let counts = [
-        ("planned", state.planned_count),
-        ("released", state.released_count),
-        ("in progress", state.in_progress_count),
-        ("completed, not closed", state.completed_count),
-        ("on hold", state.held_count),
+        ("Planned", state.planned_count),
+        ("Released", state.released_count),
+        ("In progress", state.in_progress_count),
+        ("Completed, not closed", state.completed_count),
+        ("On hold", state.held_count),
     ];
     html! {
         dl.row {
@@ -237,11 +237,11 @@ fn plans(state: &pb::GetProductionStateResponse) -> Markup {
     html! {
         h2 { "Plans" }
         @if state.plans.is_empty() {
-            p.quiet { "None is open." }
+            p.quiet { "No open plans." }
         } @else {
             div.table {
                 table {
-                    (head("Plan | State | Lines: | Work orders: | Purchases:"))
+                    (head("Plan | Status | Lines: | Work orders: | Purchases:"))
                     tbody {
                         @for open in state.plans.iter().take(ROWS_SHOWN) {
                             @let plan = open.plan.clone().unwrap_or_default();
@@ -265,13 +265,13 @@ fn plans(state: &pb::GetProductionStateResponse) -> Markup {
 
 fn purchases(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
     html! {
-        h2 { "Purchases to come" }
+        h2 { "Open purchases" }
         @if state.purchases.is_empty() {
-            p.quiet { "None." }
+            p.quiet { "No open purchases." }
         } @else {
             div.table {
                 table {
-                    (head("Item | Quantity: | Came: | To order by | Due | Bought by"))
+                    (head("Item | Quantity: | Received: | Release date | Due | Ordered via"))
                     tbody {
                         @for purchase in state.purchases.iter().take(ROWS_SHOWN) {
                             @let is_bought = !purchase.client_order_id.is_empty();
@@ -286,7 +286,7 @@ fn purchases(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup 
                                 }
                                 td { (due(purchase.due_day)) }
                                 td {
-                                    @if is_bought { "an order on a market" }
+                                    @if is_bought { "Order on a market" }
                                 }
                             }
                         }
@@ -302,11 +302,11 @@ fn stock_table(state: &pb::GetProductionStateResponse, assets: &Assets) -> Marku
     html! {
         h2 { "Stock" }
         @if state.stock.is_empty() {
-            p.quiet { "Nothing." }
+            p.quiet { "No stock." }
         } @else {
             div.table {
                 table {
-                    (head("Item | On hand: | Held: | Free: | On order: | "))
+                    (head("Item | On hand: | Reserved: | Available: | On order: | "))
                     tbody {
                         @for level in state.stock.iter().take(ROWS_SHOWN) {
                             @let id = level.asset_id;
@@ -323,7 +323,7 @@ fn stock_table(state: &pb::GetProductionStateResponse, assets: &Assets) -> Marku
                                 td.number { (assets.amount(id, level.on_order)) }
                                 td {
                                     @if is_low {
-                                        span.bad { "to reorder" }
+                                        span.bad { "Reorder" }
                                     }
                                 }
                             }
@@ -360,14 +360,14 @@ mod tests {
         };
         let assets = Assets::of(&[(1, "BOLT<M6>", 0), (2, "PAINT", 1), (3, "BIKE", 0)]);
         let text = waiting(&state, &assets).into_string();
-        assert!(text.find("/work-orders/41") < text.find("/work-orders/40"), "what is due first comes first");
+        assert!(text.find("/work-orders/41") < text.find("/work-orders/40"), "rows should be sorted by due date");
         assert!(
             !text.contains("/work-orders/42") && text.contains("BOLT&lt;M6&gt;") && text.contains("0.5\u{a0}"),
             "{text}"
         );
         let text = lacking_parts(&state, &assets).into_string();
         assert!(text.contains("<strong>40</strong>") && text.contains(">40</a>, <a"), "{text}");
-        assert!(comes_next(&state, &assets, 1).into_string().contains("nothing is planned"));
+        assert!(comes_next(&state, &assets, 1).into_string().contains("None planned"));
         let made = comes_next(&state, &assets, 3).into_string();
         assert!(made.starts_with("5 due") && made.contains("/work-orders/42"), "{made}");
     }

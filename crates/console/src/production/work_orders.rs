@@ -1,4 +1,4 @@
-//! A work order: what it takes, how far it is, what it lacks.
+//! The work order page: materials, shortages and progress.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -11,16 +11,16 @@ use crate::names::Assets;
 use crate::page::{Page, Place, Problem};
 use crate::table::head;
 
-/// Work orders, one a line.
+/// Renders a table of work orders.
 pub fn list<'a>(orders: impl Iterator<Item = &'a pb::WorkOrder>, assets: &Assets) -> Markup {
     let mut orders = orders.peekable();
     html! {
         @if orders.peek().is_none() {
-            p.quiet { "None." }
+            p.quiet { "No work orders." }
         } @else {
             div.table {
                 table {
-                    (head("Work order | Makes | Quantity: | Done: | Start | Due | State"))
+                    (head("Work order | Product | Quantity: | Completed: | Start | Due | Status"))
                     tbody {
                         @for order in orders {
                             tr {
@@ -46,13 +46,13 @@ pub fn list<'a>(orders: impl Iterator<Item = &'a pb::WorkOrder>, assets: &Assets
     }
 }
 
-/// Whether nothing is left to make.
+/// Returns whether a work order is completed, closed or cancelled.
 pub fn has_ended(order: &pb::WorkOrder) -> bool {
     use pb::WorkOrderState as State;
     matches!(State::try_from(order.state), Ok(State::Completed | State::Closed | State::Cancelled))
 }
 
-/// Where it stands.
+/// Renders a work order's state, and whether it is on hold.
 pub fn state(order: &pb::WorkOrder) -> Markup {
     html! {
         (said!(pb::WorkOrderState, "WORK_ORDER_STATE", order.state))
@@ -63,7 +63,7 @@ pub fn state(order: &pb::WorkOrder) -> Markup {
     }
 }
 
-/// One work order.
+/// Renders a work order's page.
 pub async fn work_order(ask: &Ask, work_order_id: u64) -> Result<Page, Problem> {
     let answer =
         ask.of(pb::GetWorkOrderRequest { work_order_id, consistency: ask.fresh(), with_standard: false }).await?;
@@ -91,26 +91,26 @@ fn summary(order: &pb::WorkOrder, assets: &Assets, currency: u32) -> Markup {
             strong { (state(order)) }
         }
         dl {
-            dt { "From" }
+            dt { "Schedule" }
             dd {
                 (day(order.start_day))
                 " to "
                 @if has_ended(order) { (day(order.due_day)) } @else { (due(order.due_day)) }
             }
-            dt { "Good" }
+            dt { "Completed" }
             dd { (assets.amount(product, order.completed)) }
             dt { "Scrapped or lost" }
             dd { (assets.amount(product, order.scrapped.saturating_add(order.lost))) }
             dt { "Bill of materials" }
             dd { "version " (order.version) }
-            dt { "Materials from" }
+            dt { "Material location" }
             dd { (accounts::link(order.location_id)) }
-            dt { "Products to" }
+            dt { "Output location" }
             dd { (accounts::link(order.output_id)) }
-            dt { "Materials cost so far" }
+            dt { "Material cost to date" }
             dd { (assets.sum(currency, order.cost)) }
             @if order.plan_id != 0 {
-                dt { "For" }
+                dt { "Source" }
                 dd {
                     a href=(format!("/plans/{}", order.plan_id)) { "plan " (order.plan_id) }
                 }
@@ -123,11 +123,11 @@ fn materials(lines: &[pb::Requirement], order: &pb::WorkOrder, assets: &Assets) 
     html! {
         h2 { "Materials" }
         @if lines.is_empty() {
-            p.quiet { "It has none until it is released." }
+            p.quiet { "No material requirements until the work order is released." }
         } @else {
             div.table {
                 table {
-                    (head("Part | Required: | Held: | Issued: | Lacks:"))
+                    (head("Part | Required: | Reserved: | Issued: | Shortage:"))
                     tbody {
                         @for line in lines {
                             @let lacks = line
