@@ -92,13 +92,18 @@ fn disk_free(status: &pb::GetStatusResponse) -> Option<u64> {
     status.load.as_ref()?.disk_free_bytes
 }
 
+/// Returns the commit from which a node was built. Older nodes do not report one.
+fn commit(status: &pb::GetStatusResponse) -> Option<&str> {
+    Some(status.commit.as_str()).filter(|commit| !commit.is_empty())
+}
+
 fn members(seen: &Seen<'_>) -> Markup {
     let (status, observation) = (seen.status, seen.observation());
     html! {
         h2 { "Members" }
         div.table {
             table {
-                (head("Node | Role | Lag (entries): | Last contact: | Free disk: | Version | Client address"))
+                (head("Node | Role | Lag (entries): | Last contact: | Free disk: | Version | Commit | Client address"))
                 tbody {
                     @for member in &status.members {
                         @let told = observation.status_of(member.node_id);
@@ -123,6 +128,7 @@ fn members(seen: &Seen<'_>) -> Markup {
                                 } @else { (NOTHING) }
                             }
                             td { (told.map_or(NOTHING, |told| told.version.as_str())) }
+                            td { (told.and_then(commit).unwrap_or(NOTHING)) }
                             td { (member.client_endpoint) }
                         }
                     }
@@ -235,7 +241,12 @@ fn node(status: &pb::GetStatusResponse) -> Markup {
         h2 { "Node " (status.node_id) }
         dl {
             dt { "Version" }
-            dd { (status.version) ", feature level " (status.feature_level) }
+            dd {
+                (status.version)
+                @if let Some(commit) = commit(status) { " (commit " (commit) ")" }
+                ", feature level "
+                (status.feature_level)
+            }
             dt { "Last command" }
             dd { (time(status.time)) " UTC" }
             dt { "Raft log" }
@@ -293,6 +304,17 @@ mod tests {
         assert!(worries[1].contains("Node 3 is 4990 log entries behind"));
         let happened = happenings(&seen);
         assert!(happened[0].1.contains("Node 2 became leader in term 3, 400 ms after node 1"), "{happened:?}");
+    }
+
+    #[test]
+    fn commit_is_shown_only_for_nodes_that_report_one() {
+        let newer = pb::GetStatusResponse { version: "0.2.0".to_owned(), commit: "0123abc".to_owned(), ..status() };
+        let older = pb::GetStatusResponse { node_id: 3, version: "0.1.0".to_owned(), ..status() };
+        assert!(node(&newer).into_string().contains("0.2.0 (commit 0123abc), feature level"));
+        assert!(node(&older).into_string().contains("0.1.0, feature level"));
+        let table = members(&seen(&newer, vec![older])).into_string();
+        assert!(table.contains("<td>0.2.0</td><td>0123abc</td>"), "{table}");
+        assert!(table.contains(&format!("<td>0.1.0</td><td>{NOTHING}</td>")), "{table}");
     }
 
     #[test]
