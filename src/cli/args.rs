@@ -1,4 +1,4 @@
-//! Options that several subcommands share.
+//! Options shared by several subcommands.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -13,75 +13,75 @@ use crate::net::tls::{Credentials, TlsFiles, dial_tls, dial_uncertified};
 use crate::net::{Dial, dial_tcp};
 use crate::proto::convert::access::TOKEN_PREFIX;
 
-/// How answers are printed.
+/// The output format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Default)]
 pub enum Output {
-    /// Tables, for people
+    /// Human-readable tables
     #[default]
     Table,
-    /// JSON, for programs: integers in the smallest unit
+    /// JSON, with amounts as integers in the smallest unit
     Json,
 }
 
-/// What a command's own options are told apart from in its help.
+/// The help heading that separates connection options from a subcommand's own options.
 const CONNECTION: &str = "Connection";
 
-/// Which cluster.
+/// Options for connecting to a cluster.
 #[derive(Debug, Clone, Default, Args)]
 pub struct Connection {
-    /// Nodes to ask, separated by commas; one is enough to find the others [default: those of `dev`]
+    /// Node endpoints, comma-separated; one is enough to discover the others [default: the nodes of `counterfoil dev`]
     #[arg(long, global = true, help_heading = CONNECTION, value_delimiter = ',', env = "COUNTERFOIL_ENDPOINT", value_name = "URL")]
     pub endpoint: Vec<String>,
-    /// The authority of the nodes' certificates, in PEM; connections are secured by TLS with it
+    /// CA certificate (PEM) used to verify the nodes; enables TLS
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_CA_FILE", value_name = "FILE")]
     pub ca_file: Option<PathBuf>,
-    /// The certificate to show to the nodes, in PEM
+    /// Client certificate (PEM) for mutual TLS
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_CERTIFICATE_FILE", value_name = "FILE")]
     pub certificate_file: Option<PathBuf>,
-    /// The certificate's private key, in PEM
+    /// Private key (PEM) of the client certificate
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_KEY_FILE", value_name = "FILE")]
     pub key_file: Option<PathBuf>,
-    /// A token to show to the nodes, instead of a certificate of one's own
+    /// Access token to authenticate with instead of a client certificate
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_TOKEN", hide_env_values = true, value_name = "TOKEN")]
     pub token: Option<String>,
-    /// A named set of these options, from counterfoil/profiles.toml in the user's configuration folder
+    /// Read connection options from this profile in counterfoil/profiles.toml in the user's configuration directory
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_PROFILE", value_name = "NAME")]
     pub profile: Option<String>,
-    /// How long to try, in seconds
+    /// Request timeout in seconds, including retries
     #[arg(long, global = true, help_heading = CONNECTION, default_value_t = 15, value_name = "SECONDS",
           value_parser = clap::value_parser!(u64).range(1..=86_400))]
     pub timeout: u64,
 }
 
 impl Connection {
-    /// A client of that cluster.
+    /// Creates a client for the cluster.
     pub fn client(&self) -> Result<Client, CliError> {
         let options = ClientOptions { deadline: Duration::from_secs(self.timeout), ..ClientOptions::default() };
         self.client_of(&self.endpoints()?, options)
     }
 
-    /// The nodes to ask.
+    /// Returns the endpoints to connect to.
     pub fn endpoints(&self) -> Result<Vec<String>, CliError> {
         let given = self.with_profile()?.endpoint;
         Ok(if given.is_empty() { DEFAULT_ENDPOINTS.map(str::to_owned).to_vec() } else { given })
     }
 
-    /// Where it leads, and how that is changed, for people.
+    /// Describes the endpoints in use and how to choose others.
     pub fn describe(&self) -> Result<String, CliError> {
         let connection = self.with_profile()?;
         let whose = if connection.endpoint.is_empty() { " (the nodes of `counterfoil dev`)" } else { "" };
-        let how = if connection.is_secure() { "by" } else { "without" };
+        let how = if connection.is_secure() { "with" } else { "without" };
         let nodes = connection.endpoints()?.join(", ");
-        Ok(format!("{nodes}{whose} {how} TLS; --endpoint, COUNTERFOIL_ENDPOINT or --profile name other nodes"))
+        Ok(format!("{nodes}{whose} {how} TLS; use --endpoint, COUNTERFOIL_ENDPOINT or --profile to choose other nodes"))
     }
 
-    /// A client of these nodes.
+    /// Creates a client for the given endpoints.
     pub fn client_of<S: AsRef<str>>(&self, endpoints: &[S], options: ClientOptions) -> Result<Client, CliError> {
         let connection = self.with_profile()?;
         let client = Client::over(connection.dial()?, endpoints, options)?;
         Ok(match &connection.token {
             Some(token) if !token.starts_with(TOKEN_PREFIX) => {
-                let reason = format!("a token begins with {TOKEN_PREFIX}");
+                let reason = format!("invalid token: it must start with {TOKEN_PREFIX}");
                 return Err(CliError::Usage { option: "--token", reason });
             }
             Some(token) => client.with_token(token)?,
@@ -89,12 +89,12 @@ impl Connection {
         })
     }
 
-    /// Whether it shows who asks.
+    /// Returns whether the connection uses TLS.
     pub const fn is_secure(&self) -> bool {
         self.ca_file.is_some()
     }
 
-    /// With what its profile says of what it leaves out.
+    /// Returns these options with the missing ones filled in from the profile.
     fn with_profile(&self) -> Result<Self, CliError> {
         let Some(name) = &self.profile else { return Ok(self.clone()) };
         let profile = profiles::load(name)?;
@@ -123,7 +123,8 @@ impl Connection {
                 ..TlsFiles::default()
             }),
             _ => {
-                let reason = "it belongs together with --certificate-file and --key-file, or with --token".to_owned();
+                let reason =
+                    "TLS requires --ca-file with both --certificate-file and --key-file, or with --token".to_owned();
                 return Err(CliError::Usage { option: "--ca-file", reason });
             }
         };
@@ -131,21 +132,21 @@ impl Connection {
     }
 }
 
-/// Where a node's configuration comes from.
+/// Options that specify a node's configuration.
 #[derive(Debug, Clone, clap::Args)]
 pub struct ConfigSource {
-    /// The configuration file
+    /// Configuration file
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// A key of the configuration, such as raft.heartbeat_ms=50; comes before file and environment
+    /// Set a configuration key, such as raft.heartbeat_ms=50; overrides the file and the environment (repeatable)
     #[arg(long, value_name = "KEY=VALUE")]
     set: Vec<String>,
 }
 
 impl ConfigSource {
-    /// Reads it: file, environment, flags.
+    /// Loads the configuration from the file, the environment and `--set`, in increasing order of precedence.
     pub fn load(&self) -> Result<Config, CliError> {
-        // These tell clients where to go and who they are, and are no keys of a node.
+        // These variables configure clients. They are not node configuration keys.
         let of_clients = ["COUNTERFOIL_ENDPOINT", "COUNTERFOIL_TOKEN", "COUNTERFOIL_PROFILE"];
         let environment = machine::environment().filter(|(name, _)| !of_clients.contains(&name.as_str()));
         Ok(Config::load(self.config.as_deref(), environment, &self.set)?)

@@ -1,8 +1,8 @@
-//! Messages of the API as JSON for programs.
+//! Converts API messages to the JSON of `--output json`.
 //!
-//! Keys are the field names of the .proto files. Amounts are integers in the smallest unit, ids of 16
-//! bytes are hexadecimal, enum values go without their prefix (`"BUY"`), what is unspecified is null,
-//! and of a oneof only the member that is set appears.
+//! Keys are the field names of the .proto files. Amounts are integers in the smallest unit, 16-byte ids are
+//! hexadecimal, enum values have no prefix (`"BUY"`), and unspecified values are null. A oneof contributes only the
+//! member that is set.
 
 use std::sync::OnceLock;
 
@@ -19,16 +19,16 @@ fn pool() -> &'static DescriptorPool {
     POOL.get_or_init(|| DescriptorPool::decode(crate::proto::FILE_DESCRIPTOR_SET).unwrap_or_default())
 }
 
-/// What is known of a message of `counterfoil.v1`.
+/// Returns the descriptor of a `counterfoil.v1` message.
 #[cfg(test)]
 pub fn descriptor(name: &str) -> prost_reflect::MessageDescriptor {
-    pool().get_message_by_name(&format!("counterfoil.v1.{name}")).expect("a message of the API")
+    pool().get_message_by_name(&format!("counterfoil.v1.{name}")).expect("the API defines this message")
 }
 
-/// A message of `counterfoil.v1` as JSON.
+/// Converts a `counterfoil.v1` message to JSON.
 #[must_use]
 pub fn to_json<M: Message>(message: &M) -> Value {
-    // The Rust type of a message has the message's name.
+    // A generated Rust type has the same name as its protobuf message.
     let name = std::any::type_name::<M>().rsplit("::").next().unwrap_or_default();
     let Some(descriptor) = pool().get_message_by_name(&format!("counterfoil.v1.{name}")) else { return Value::Null };
     match DynamicMessage::decode(descriptor, message.encode_to_vec().as_slice()) {

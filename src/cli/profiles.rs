@@ -1,4 +1,4 @@
-//! Profiles: where clusters are and what to show them, by name, in a file below the user's configuration folder.
+//! Profiles: named sets of endpoints and credentials, stored in a file in the user's configuration directory.
 //!
 //! ```toml
 //! [books]
@@ -17,12 +17,12 @@ use serde::Deserialize;
 use super::CliError;
 use crate::machine;
 
-/// The file with all profiles.
+/// The name of the file that holds all profiles.
 const FILE: &str = "profiles.toml";
-/// Rights of others to a file.
+/// The file mode bits for group and others.
 const OTHERS: u32 = 0o077;
 
-/// How to reach a cluster. What is left out is what it is without a profile.
+/// The connection options of one profile. Omitted options keep their defaults.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Profile {
@@ -33,17 +33,17 @@ pub struct Profile {
     pub token: Option<String>,
 }
 
-/// A file in the user's configuration folder.
+/// Returns the path of `file` in Counterfoil's per-user configuration directory.
 pub fn configuration(file: &str) -> Option<PathBuf> {
     let of = |name: &str| machine::environment().find(|(key, _)| key == name).map(|(_, value)| PathBuf::from(value));
     let folder = of("XDG_CONFIG_HOME").filter(|path| path.is_absolute());
     Some(folder.or_else(|| of("HOME").map(|home| home.join(".config")))?.join("counterfoil").join(file))
 }
 
-/// The profile of this name.
+/// Loads the profile with the given name.
 pub fn load(name: &str) -> Result<Profile, CliError> {
-    let path =
-        configuration(FILE).ok_or_else(|| wrong("neither HOME nor XDG_CONFIG_HOME says where it is".to_owned()))?;
+    let path = configuration(FILE)
+        .ok_or_else(|| wrong("cannot locate profiles.toml: set HOME or XDG_CONFIG_HOME".to_owned()))?;
     read(&path, name)
 }
 
@@ -54,13 +54,16 @@ fn wrong(reason: String) -> CliError {
 fn read(path: &Path, name: &str) -> Result<Profile, CliError> {
     let file = |source| CliError::File { path: path.to_owned(), source };
     if std::fs::metadata(path).map_err(file)?.permissions().mode() & OTHERS != 0 {
-        return Err(wrong(format!("others can read {0}, which can hold secrets: chmod 600 {0}", path.display())));
+        return Err(wrong(format!(
+            "{0} may contain secrets but is accessible to other users: run chmod 600 {0}",
+            path.display()
+        )));
     }
     let text = std::fs::read_to_string(path).map_err(file)?;
     let mut profiles: BTreeMap<String, Profile> =
         toml::from_str(&text).map_err(|error| wrong(format!("{}: {error}", path.display())))?;
     let known = || profiles.keys().cloned().collect::<Vec<_>>().join(", ");
-    let missing = wrong(format!("{} has no {name:?}, it has: {}", path.display(), known()));
+    let missing = wrong(format!("{} has no profile {name:?}; available profiles: {}", path.display(), known()));
     profiles.remove(name).ok_or(missing)
 }
 
@@ -70,15 +73,15 @@ mod tests {
 
     #[test]
     fn a_profile_is_read_by_its_owner_alone() {
-        let folder = tempfile::tempdir().expect("a folder");
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let path = folder.path().join("profiles.toml");
         std::fs::write(&path, "[books]\nendpoint = [\"10.0.0.1:7400\"]\ntoken = \"cf_1_2\"\n").expect("written");
         let allow = |mode| std::fs::set_permissions(&path, std::fs::Permissions::from_mode(mode)).expect("set");
         allow(0o640);
-        assert!(read(&path, "books").is_err_and(|error| error.to_string().contains("others can read")));
+        assert!(read(&path, "books").is_err_and(|error| error.to_string().contains("accessible to other users")));
         allow(0o600);
         let books = read(&path, "books").expect("a profile");
         assert_eq!((books.endpoint, books.token.as_deref()), (vec!["10.0.0.1:7400".to_owned()], Some("cf_1_2")));
-        assert!(read(&path, "stock").is_err_and(|error| error.to_string().contains("it has: books")));
+        assert!(read(&path, "stock").is_err_and(|error| error.to_string().contains("available profiles: books")));
     }
 }

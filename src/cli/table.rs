@@ -1,4 +1,4 @@
-//! Tables for people.
+//! Formats tables as text or CSV.
 
 use comfy_table::{Cell, CellAlignment, ColumnConstraint, LineStyle, Table, TableStyle, Width, presets};
 
@@ -6,33 +6,34 @@ pub use crate::client::amounts::{FINE_PLACES, format as amount, format_fine as f
 use crate::client::dates;
 pub use crate::client::format::enum_name as word;
 
-/// One line below the headings, and nothing else to look past.
+/// A rule below the headings, and no other borders.
 const STYLE: TableStyle = TableStyle::new().header_separator(LineStyle::none().fill('─').junction('─'));
 
-/// One column: its heading, and whether it holds numbers, which stand to the right.
+/// A column's heading and content type.
 #[derive(Debug, Clone, Copy)]
 pub enum Column {
-    /// Words.
+    /// Text, left-aligned.
     Text(&'static str),
-    /// Numbers.
+    /// Numbers, right-aligned.
     Number(&'static str),
 }
 
-/// A table of rows under headings.
+/// Formats rows as a table with headings.
 #[must_use]
 pub fn table(columns: &[Column], rows: impl IntoIterator<Item = Vec<String>>) -> String {
     Sheet::default().part(columns, rows)
 }
 
-/// A table that is printed part by part, while its rows come.
+/// A table that is printed incrementally, as its rows arrive.
 #[derive(Debug, Default)]
 pub struct Sheet {
-    /// How wide each column is by now; none before the first part.
+    /// The width of each column so far. Empty before the first part.
     widths: Vec<u16>,
 }
 
 impl Sheet {
-    /// The next rows. The first ones stand under the headings; those behind are in the same columns, as far as they fit.
+    /// Formats the next rows. Only the first part has headings; later parts keep its column widths unless a cell is
+    /// wider.
     #[must_use]
     pub fn part(&mut self, columns: &[Column], rows: impl IntoIterator<Item = Vec<String>>) -> String {
         let mut table = Table::new();
@@ -60,15 +61,14 @@ impl Sheet {
     }
 }
 
-/// Letters with which a formula begins, by which a spreadsheet would do something instead of showing the text (OWASP, "CSV
-/// injection").
+/// Characters that make a spreadsheet evaluate a cell as a formula when they start it (OWASP, "CSV injection").
 const FORMULA_SIGNS: [char; 6] = ['=', '+', '-', '@', '\t', '\r'];
 
 impl Sheet {
-    /// The next rows as comma-separated values, the first ones under the headings. Text stays text in a spreadsheet.
+    /// Formats the next rows as CSV, with headings in the first part. Text that looks like a formula is escaped.
     ///
     /// # Errors
-    /// When there is no memory for it.
+    /// Returns an error if writing to the in-memory buffer fails.
     pub fn csv(
         &mut self,
         columns: &[Column],
@@ -93,7 +93,7 @@ impl Sheet {
     }
 }
 
-/// A list of names with their values, without headings.
+/// Formats key/value pairs as a table without headings.
 #[must_use]
 pub fn list(rows: impl IntoIterator<Item = (&'static str, String)>) -> String {
     let mut table = Table::new();
@@ -104,7 +104,7 @@ pub fn list(rows: impl IntoIterator<Item = (&'static str, String)>) -> String {
     table.trim_fmt()
 }
 
-/// Nanoseconds since the Unix epoch as a date and time that says it is UTC; empty for 0.
+/// Formats nanoseconds since the Unix epoch as a date and time with the suffix "UTC". Returns an empty string for 0.
 #[must_use]
 pub fn time(nanoseconds: u64) -> String {
     if nanoseconds == 0 { String::new() } else { format!("{} UTC", dates::format_time_ms(nanoseconds / 1_000_000)) }
@@ -119,9 +119,9 @@ mod tests {
         let columns = [Column::Text("lot"), Column::Number("amount")];
         let rows = |text: &str, number: &str| vec![vec![text.to_owned(), number.to_owned()]];
         let mut sheet = Sheet::default();
-        let first = sheet.csv(&columns, rows("=1+1", "-1.50")).expect("memory");
+        let first = sheet.csv(&columns, rows("=1+1", "-1.50")).expect("valid CSV");
         assert_eq!(String::from_utf8_lossy(&first), "lot,amount\n'=1+1,-1.50\n");
-        let next = sheet.csv(&columns, rows("a, \"b\"", "2")).expect("memory");
+        let next = sheet.csv(&columns, rows("a, \"b\"", "2")).expect("valid CSV");
         assert_eq!(String::from_utf8_lossy(&next), "\"a, \"\"b\"\"\",2\n");
     }
 

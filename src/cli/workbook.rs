@@ -1,13 +1,14 @@
-//! Tables as workbooks for spreadsheets: numbers are numbers there, and text is never a formula.
+//! Writes tables as XLSX workbooks. Numbers are stored as numbers, and text is never evaluated as a formula.
 
 use rust_xlsxwriter::{Format, FormatAlign, Workbook, Worksheet, XlsxError};
 
 use super::table::Column;
 
-/// Digits that a spreadsheet's numbers keep. An id or an amount with more is written as text, so that none is lost.
+/// The precision of spreadsheet numbers, in digits. Longer ids and amounts are written as text so that no digit is
+/// lost.
 const DIGITS_MAX: usize = 15;
 
-/// One table that is put together part by part.
+/// A worksheet that is built incrementally.
 #[derive(Default)]
 pub struct Table {
     sheet: Worksheet,
@@ -15,10 +16,10 @@ pub struct Table {
 }
 
 impl Table {
-    /// Adds rows, the first ones under the headings.
+    /// Appends rows below the headings.
     ///
     /// # Errors
-    /// When they are more than a worksheet has.
+    /// Returns an error if the rows exceed the limits of a worksheet.
     pub fn add(&mut self, columns: &[Column], rows: impl IntoIterator<Item = Vec<String>>) -> Result<(), XlsxError> {
         for (place, column) in (0..).zip(columns) {
             let (heading, align) = match column {
@@ -39,10 +40,10 @@ impl Table {
         Ok(())
     }
 
-    /// The bytes of the file.
+    /// Returns the contents of the XLSX file.
     ///
     /// # Errors
-    /// When there is no memory for them.
+    /// Returns an error if the workbook cannot be serialized.
     pub fn finish(mut self) -> Result<Vec<u8>, XlsxError> {
         self.sheet.set_freeze_panes(1, 0)?.autofit();
         let mut workbook = Workbook::new();
@@ -51,7 +52,8 @@ impl Table {
     }
 }
 
-/// A decimal that a spreadsheet keeps whole, with the format that shows all its places.
+/// Parses a decimal that a spreadsheet can store without loss, and returns it with a format that shows all its decimal
+/// places.
 fn number(text: &str) -> Option<(f64, Format)> {
     let digits = text.bytes().filter(u8::is_ascii_digit).count();
     let number = text.parse().ok().filter(|_| (1..=DIGITS_MAX).contains(&digits))?;
@@ -71,10 +73,10 @@ mod tests {
         let columns = [Column::Text("lot"), Column::Number("quantity")];
         let mut table = Table::default();
         for row in [["=1+1", "-2.50"], ["0042", "9223372036854775807"]] {
-            table.add(&columns, [row.map(str::to_owned).to_vec()]).expect("there is room");
+            table.add(&columns, [row.map(str::to_owned).to_vec()]).expect("the row fits");
         }
-        let mut file = Xlsx::new(std::io::Cursor::new(table.finish().expect("there is room"))).expect("a workbook");
-        let sheet = file.worksheet_range_at(0).expect("a worksheet").expect("it can be read");
+        let mut file = Xlsx::new(std::io::Cursor::new(table.finish().expect("serialized"))).expect("a workbook");
+        let sheet = file.worksheet_range_at(0).expect("a worksheet").expect("a readable worksheet");
         let text = |text: &str| Data::String(text.to_owned());
         let expected = [
             [text("lot"), text("quantity")],

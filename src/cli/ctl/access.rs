@@ -1,4 +1,4 @@
-//! `ctl access`: who may do what.
+//! `ctl access`: roles, tokens and the audit trail.
 
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -15,82 +15,81 @@ use crate::proto::convert::access::TOKEN_PREFIX;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Say for whom the cluster takes you, and what you may do
+    /// Show your principal and its roles
     Whoami,
-    /// List everybody who has a role, or had one
+    /// List all principals that have or had a role
     List {
         #[command(flatten)]
         page: PageArgs,
     },
-    /// Show the audit trail: who changed rights and reference data, who ran the cluster, and who was refused
+    /// Show the audit trail: changes to permissions and reference data, cluster operations, and denied requests
     Audit {
         #[command(flatten)]
         page: PageArgs,
     },
-    /// Give somebody a role
+    /// Grant a role to a principal
     Grant {
         #[command(flatten)]
         right: Right,
         #[command(flatten)]
         key: Key,
     },
-    /// Take a role away
+    /// Revoke a role from a principal
     Revoke {
         #[command(flatten)]
         right: Right,
         #[command(flatten)]
         key: Key,
     },
-    /// Stop somebody at once: nothing of theirs is carried out any more, their sessions and streams end, and their open
-    /// orders are cancelled
+    /// Suspend a principal immediately: reject its commands, close its sessions and streams, and cancel its open orders
     Suspend {
-        /// Who
+        /// Principal name
         name: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Let somebody in again who was suspended
+    /// Reinstate a suspended principal
     Resume {
-        /// Who
+        /// Principal name
         name: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Make a token, which stands for a certificate. It is shown once
+    /// Create an access token to use instead of a client certificate. The token is printed only once
     Token {
-        /// Whose: somebody who has a role
+        /// Name of the principal that the token authenticates; it must have a role
         name: String,
-        /// When it ends by itself, in days; never when left out
+        /// Days until the token expires [default: never]
         #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u64).range(1..=36_500))]
         expires_in: Option<u64>,
     },
-    /// End a token
+    /// Revoke an access token
     EndToken {
-        /// Its id, as `list` shows it
+        /// Token id, as shown by `ctl access list`
         #[arg(value_name = "TOKEN")]
         token: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Ask everybody for rights from now on
+    /// Enable access control
     Enable {
         #[command(flatten)]
         key: Key,
     },
-    /// Let everybody who is let in do anything, as before
+    /// Disable access control: every client that can connect has full access
     Disable {
         #[command(flatten)]
         key: Key,
     },
 }
 
-/// A role of somebody's, and what it is over.
+/// A principal, a role and the role's scope.
 #[derive(Debug, clap::Args)]
 #[group(skip)]
 pub struct Right {
-    /// Whose: the name that a certificate shows
+    /// Principal name, as it appears in the client certificate
     name: String,
-    /// Which
+    /// Role
     #[arg(ignore_case = true, value_enum)]
     role: words::Role,
     #[command(flatten)]
@@ -100,19 +99,19 @@ pub struct Right {
 #[derive(Debug, clap::Args)]
 #[group(required = true, multiple = false)]
 pub struct Over {
-    /// Over all there is
+    /// Scope the role to everything
     #[arg(long)]
     everything: bool,
-    /// Over an account
+    /// Scope the role to one account
     #[arg(long, value_name = "ID")]
     account: Option<u64>,
-    /// Over a market: symbol or id
+    /// Scope the role to one market (symbol or id)
     #[arg(long)]
     market: Option<String>,
-    /// Over a plant: name or id
+    /// Scope the role to one plant (name or id)
     #[arg(long)]
     plant: Option<String>,
-    /// Over whatever somebody else has the same role over: a group that is named once
+    /// Use the scopes that another principal has for the same role, so that the other principal acts as a group
     #[arg(long, value_name = "NAME")]
     same_as: Option<String>,
 }
@@ -126,7 +125,7 @@ impl Over {
             Self { plant: Some(plant), .. } => Wire::PlantId(context.names.plant(plant).await?.plant_id),
             Self { same_as: Some(name), .. } => {
                 let known = context.names.principals().await?.iter().find(|known| known.name == *name);
-                let reason = || format!("nobody called {name:?} ever had a role");
+                let reason = || format!("unknown principal {name:?}: it has never had a role");
                 let id = known.map(|known| known.principal_id);
                 Wire::SameAsPrincipalId(id.ok_or_else(|| CliError::Usage { option: "--same-as", reason: reason() })?)
             }
@@ -168,7 +167,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Resume { name, key } => context.execute(key, suspend(name, false)).await,
         Verb::Token { name, expires_in } => token(context, name, expires_in).await,
         Verb::EndToken { token, key } => {
-            let reason = || format!("{token:?} is no id in hexadecimal");
+            let reason = || format!("{token:?} is not a hexadecimal token id");
             let id = id_from_hex(&token).ok_or_else(|| CliError::Usage { option: "TOKEN", reason: reason() })?;
             context.execute(key, Body::RemoveToken(api::RemoveToken { token_id: id_to_bytes(id) })).await
         }
@@ -183,10 +182,10 @@ async fn set(context: &mut Context, right: Right, key: Key, granted: bool) -> Re
     context.execute(key, Body::SetRole(api::SetRole { principal: right.name, right: Some(wire), granted })).await
 }
 
-/// One command cancels a bounded number of orders.
+/// Reports the effect of a suspension. One command cancels a bounded number of orders, so some may remain open.
 async fn say_what_is_left(context: &Context, name: &str, result: &api::CommandResult) -> Result<(), CliError> {
     if !context.client.get_caller(api::GetCallerRequest {}).await?.enabled {
-        let reason = "rights are not asked for, so that it has no effect until `ctl access enable`";
+        let reason = "access control is disabled, so this has no effect until you run `ctl access enable`";
         return Err(CliError::Check(format!("{name} is suspended, but {reason}")));
     }
     let sequence = result.position.map_or(0, |position| position.sequence);
@@ -197,7 +196,7 @@ async fn say_what_is_left(context: &Context, name: &str, result: &api::CommandRe
     });
     match told {
         Some(told) if told.left > 0 => Err(CliError::Check(format!(
-            "{name} is suspended, and {} open order(s) are left: suspend again to cancel them",
+            "{name} is suspended, but {} order(s) remain open: repeat the command to cancel them",
             told.left
         ))),
         Some(told) if !context.prints_json() => print(&format!("{} open order(s) cancelled", told.cancelled)),
@@ -208,7 +207,7 @@ async fn say_what_is_left(context: &Context, name: &str, result: &api::CommandRe
 async fn token(context: &mut Context, principal: String, expires_in: Option<u64>) -> Result<(), CliError> {
     let now = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
     let end = expires_in.map(|days| now + Duration::from_secs(days * 24 * 60 * 60));
-    // Twice the 122 random bits of an id.
+    // The secret has 244 random bits: two ids of 122 each.
     let secret = id_to_hex(&id_to_bytes(random_id())) + &id_to_hex(&id_to_bytes(random_id()));
     let id = random_id();
     let add = api::AddToken {
@@ -229,14 +228,14 @@ async fn whoami(context: &mut Context) -> Result<(), CliError> {
     if context.printed_json(&caller)? {
         return Ok(());
     }
-    let name = if caller.principal.is_empty() { "nobody in particular".to_owned() } else { caller.principal.clone() };
+    let name = if caller.principal.is_empty() { "anonymous".to_owned() } else { caller.principal.clone() };
     let may = match (caller.enabled, caller.suspended) {
-        (false, _) => "anything: rights are not asked for".to_owned(),
-        (true, true) => "nothing: suspended".to_owned(),
-        (true, false) if caller.rights.is_empty() => "nothing".to_owned(),
+        (false, _) => "full access (access control is disabled)".to_owned(),
+        (true, true) => "none (suspended)".to_owned(),
+        (true, false) if caller.rights.is_empty() => "none".to_owned(),
         (true, false) => context.told_rights(&caller.rights).await,
     };
-    print(&list([("name", name), ("may", may)]))
+    print(&list([("principal", name), ("permissions", may)]))
 }
 
 async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Result<(), CliError> {
@@ -262,7 +261,7 @@ async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Resu
 }
 
 impl Context {
-    /// Rights as people say them, one a line.
+    /// Formats permissions, one per line.
     async fn told_rights(&mut self, rights: &[api::Right]) -> String {
         let mut told = Vec::new();
         for right in rights {
@@ -271,7 +270,7 @@ impl Context {
         told.join("\n")
     }
 
-    /// A right as people say it.
+    /// Formats a permission as its role and scope. The text also appears in CSV output, so it must not change.
     pub async fn told_right(&mut self, right: &api::Right) -> String {
         use api::right::Over;
         let over = match right.over {
@@ -290,11 +289,11 @@ impl Context {
         format!("{} over {over}", word(right.role().as_str_name(), "ROLE"))
     }
 
-    /// Why a command was refused, with the right that its caller lacks.
+    /// Formats a rejection code, with the missing permission if there is one.
     pub async fn told_rejection(&mut self, result: &api::CommandResult) -> String {
         let reason = words::rejection(result.rejection);
         match &result.right_missing {
-            Some(right) => format!("{reason}: it takes the role {}", self.told_right(right).await),
+            Some(right) => format!("{reason}: requires the role {}", self.told_right(right).await),
             None => reason,
         }
     }

@@ -1,4 +1,4 @@
-//! `ctl account`.
+//! `ctl account`: creates, configures and shows accounts.
 
 use super::pages::PageArgs;
 use super::values::parse;
@@ -9,88 +9,88 @@ use crate::client::{api, id_from_hex, id_to_bytes, id_to_hex};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Add an account
+    /// Create an account
     Create {
-        /// A number of your choice, above 0
+        /// Id of the new account: any unused number above 0
         #[arg(long)]
         account_id: u64,
-        /// May go below zero in every asset: where value enters the books
+        /// Make it an issuer: an account that may go below zero in every asset, through which value enters the ledger
         #[arg(long)]
         issuer: bool,
-        /// May hold only assets that set-asset allows
+        /// Restrict the account to the assets allowed with `set-asset`
         #[arg(long)]
         restricted: bool,
-        /// A number of your own, in hexadecimal
+        /// Application-defined value: up to 32 hexadecimal digits
         #[arg(long, value_name = "HEX")]
         user_data: Option<String>,
         #[command(flatten)]
         key: Key,
     },
-    /// Show one, with its balances and what holds its reservations
+    /// Show an account with its balances, holds and trading limits
     Get {
-        /// Its id
+        /// Account id
         account: u64,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List them
+    /// List accounts
     List {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// Let nothing in or out, and cancel its orders
+    /// Freeze an account: block all debits and credits, and cancel its orders
     Freeze {
-        /// Its id
+        /// Account id
         account: u64,
         #[command(flatten)]
         key: Key,
     },
-    /// Put it in use again
+    /// Reactivate a frozen account
     Unfreeze {
-        /// Its id
+        /// Account id
         account: u64,
         #[command(flatten)]
         key: Key,
     },
-    /// End it for good; every balance must be zero
+    /// Close an account permanently; all its balances must be zero
     Close {
-        /// Its id
+        /// Account id
         account: u64,
         #[command(flatten)]
         key: Key,
     },
-    /// Set how much of an asset it may trade at most; what is left out has no limit
+    /// Set an account's trading limits for one asset; an omitted limit is removed
     SetLimits {
-        /// Its id
+        /// Account id
         account: u64,
-        /// Code or id
+        /// Asset code or id
         #[arg(long)]
         asset: String,
-        /// What one order may hold of it: of the quote asset to buy, of the base asset to sell
+        /// Maximum amount that one order may reserve; a buy reserves the quote asset, a sell the base asset
         #[arg(long, default_value = "0", hide_default_value = true)]
         order_max: String,
-        /// What may be held of it in all when an order comes in
+        /// Maximum total reserved amount, checked when an order is placed
         #[arg(long, default_value = "0", hide_default_value = true)]
         open_max: String,
-        /// What the account may have of it, with all that its open orders would buy
+        /// Maximum position: the balance plus everything that the account's open orders would buy
         #[arg(long, default_value = "0", hide_default_value = true)]
         position_max: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Set its terms for one asset
+    /// Set an account's credit limit for an asset, and whether it may hold the asset
     SetAsset {
-        /// Its id
+        /// Account id
         account: u64,
-        /// Code or id
+        /// Asset code or id
         #[arg(long)]
         asset: String,
-        /// Forbid a restricted account to hold it, instead of allowing it
+        /// Forbid a restricted account to hold the asset [default: allow]
         #[arg(long)]
         forbid: bool,
-        /// How far below zero its available balance may go
+        /// Credit limit: how far below zero the available balance may go
         #[arg(long, default_value = "0")]
         credit_limit: String,
         #[command(flatten)]
@@ -139,11 +139,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// A 16-byte number of the client's own, from hexadecimal.
+/// Parses the hexadecimal value of `--user-data` into 16 bytes.
 pub fn user_number(text: &str) -> Result<bytes::Bytes, CliError> {
     let number = id_from_hex(text).ok_or_else(|| CliError::Usage {
         option: "--user-data",
-        reason: "it is 1 to 32 hexadecimal digits, not all 0".to_owned(),
+        reason: "expected 1 to 32 hexadecimal digits, not all 0".to_owned(),
     })?;
     Ok(id_to_bytes(number))
 }

@@ -1,4 +1,4 @@
-//! `ctl asset`.
+//! `ctl asset`: creates and shows assets.
 
 use super::options::is_typed;
 use super::pages::PageArgs;
@@ -10,31 +10,31 @@ use crate::client::api;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Add an asset
+    /// Create an asset
     Create {
-        /// A number of your choice, above 0
+        /// Id of the new asset: any unused number above 0
         #[arg(long)]
         asset_id: u32,
-        /// Its unique code: "USD", "BOLT-M6"
+        /// Unique asset code, such as USD or BOLT-M6
         #[arg(long)]
         code: String,
-        /// Decimal places, for good: 2 for a currency with cents
+        /// Number of decimal places, such as 2 for a currency with cents; cannot be changed later
         #[arg(long, default_value_t = 0)]
         scale: u32,
-        /// What it is
+        /// Kind of asset
         #[arg(long, ignore_case = true, value_enum)]
         kind: AssetKind,
         #[command(flatten)]
         key: Key,
     },
-    /// Show one
+    /// Show an asset
     Get {
-        /// Code or id
+        /// Asset code or id
         asset: String,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List them
+    /// List assets
     List {
         #[command(flatten)]
         page: PageArgs,
@@ -51,8 +51,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             context.execute(key, api::command::Body::CreateAsset(asset)).await?;
             if wants_cents {
                 eprintln!(
-                    "counterfoil: {code} is counted in whole units for good, since --scale was not given; --scale 2 creates a \
-                     currency with cents"
+                    "counterfoil: {code} has no decimal places because --scale was not given, and this cannot be changed; \
+                     use --scale 2 to create a currency with cents"
                 );
             }
             Ok(())

@@ -1,4 +1,4 @@
-//! `ctl backup`: the backups of a cluster that runs.
+//! `ctl backup`: runs, lists and verifies the backups of a running cluster.
 
 use std::time::Duration;
 
@@ -7,19 +7,19 @@ use crate::cli::CliError;
 use crate::cli::table::{Column, list, table, time};
 use crate::client::api;
 
-/// Between two looks at whether a backup is complete.
+/// The interval between polls for the completion of a backup.
 const POLL: Duration = Duration::from_millis(500);
 
 const NANOS_PER_MS: u64 = 1_000_000;
 
-/// What is backed up.
+/// The kind of backup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum Kind {
-    /// Everything
+    /// All data
     Full,
-    /// What came since the last full one
+    /// Changes since the last full backup
     Differential,
-    /// What came since the last one of any kind
+    /// Changes since the last backup of any kind
     Incremental,
 }
 
@@ -35,27 +35,27 @@ impl Kind {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// How the backups are doing, as the first node that answers sees it
+    /// Show the backup status, as reported by the first node that responds
     Status,
-    /// Make one now, on a follower if there is one
+    /// Start a backup now, on a follower if there is one
     Run {
-        /// What is backed up
+        /// Kind of backup
         #[arg(ignore_case = true, value_enum)]
         kind: Kind,
-        /// Wait until it is complete and checked, as long as this many seconds
+        /// Wait up to this many seconds for the backup to complete and be verified
         #[arg(long, value_name = "SECONDS")]
         wait: Option<u64>,
     },
-    /// The complete ones
+    /// List completed backups
     List,
-    /// Check one now
+    /// Verify a backup now
     Verify {
-        /// Which
+        /// Backup id, as shown by `ctl backup list`
         backup: String,
-        /// Restore it on trial, too
+        /// Also run a test restore
         #[arg(long)]
         trial: bool,
-        /// Wait until it is checked, as long as this many seconds
+        /// Wait up to this many seconds for the verification to finish
         #[arg(long, value_name = "SECONDS")]
         wait: Option<u64>,
     },
@@ -79,7 +79,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 return if done {
                     Ok(())
                 } else {
-                    print(&format!("node {} makes {}", answer.node_id, answer.backup_id))
+                    print(&format!("node {} started backup {}", answer.node_id, answer.backup_id))
                 };
             };
             let made = wait_for(context, seconds, (&answer.backup_id, &[]), |backups| {
@@ -95,7 +95,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let answer = client.check_backup(request).await?;
             let Some(seconds) = wait else {
                 let done = context.printed_json(&answer)?;
-                return if done { Ok(()) } else { print(&format!("node {} checks it", answer.node_id)) };
+                return if done { Ok(()) } else { print(&format!("node {} is verifying the backup", answer.node_id)) };
             };
             let checked = wait_for(context, seconds, (&backup, &failed_before), |backups| {
                 let found = find(backups, &backup)?;
@@ -110,7 +110,8 @@ fn find(backups: &[api::Backup], id: &str) -> Option<api::Backup> {
     backups.iter().find(|backup| backup.backup_id == id).cloned()
 }
 
-/// Looks at the list until it has what is waited for, or the work on this backup has failed, other than it had before.
+/// Polls the backup list until `wanted` returns a backup. Fails on timeout, or if a failure that is not in
+/// `failed_before` is reported for this backup.
 async fn wait_for(
     context: &Context,
     seconds: u64,
@@ -130,13 +131,13 @@ async fn wait_for(
         }
         if tokio::time::Instant::now() > deadline {
             let why = if status.last_problem.is_empty() { String::new() } else { format!(": {}", status.last_problem) };
-            return Err(CliError::Check(format!("not done within {seconds} s{why}")));
+            return Err(CliError::Check(format!("timed out after {seconds} s waiting for the backup{why}")));
         }
         tokio::time::sleep(POLL).await;
     }
 }
 
-/// Prints a backup that was checked; one that is not good is a failure.
+/// Prints a verified backup, and returns an error if verification found a problem.
 fn finish(context: &Context, backup: api::Backup) -> Result<(), CliError> {
     let problem = backup.check.as_ref().map(|check| check.problem.clone()).unwrap_or_default();
     if !context.printed_json(&backup)? {
@@ -154,19 +155,19 @@ fn backups(backups: &[api::Backup]) -> String {
     let columns = [
         Column::Text("backup"),
         Column::Number("node"),
-        Column::Text("complete at"),
+        Column::Text("completed at"),
         Column::Number("bytes"),
         Column::Number("from event"),
         Column::Number("to event"),
-        Column::Text("of the time"),
-        Column::Text("checked"),
+        Column::Text("last event at"),
+        Column::Text("verified"),
     ];
     let checked = |check: Option<&api::BackupCheck>| match check {
         None => "no".to_owned(),
         Some(check) if !check.problem.is_empty() => check.problem.clone(),
         Some(check) if check.trial => {
-            let but = if check.log_applied { "" } else { " but for applying the log" };
-            format!("good, restored on trial{but}, {} recovered", check.recovery_rate)
+            let but = if check.log_applied { "" } else { " (log not replayed)" };
+            format!("good, test restore passed{but}, {} recovered", check.recovery_rate)
         }
         Some(_) => "good".to_owned(),
     };
@@ -196,11 +197,11 @@ fn print_status(answer: &api::GetBackupStatusResponse) -> Result<(), CliError> {
         ("newest good", none(&answer.newest_good_id)),
     ];
     if !answer.newest_good_id.is_empty() {
-        facts.push(("begun", format!("{:?} ago", Duration::from_millis(answer.newest_good_age_ms))));
+        facts.push(("started", format!("{:?} ago", Duration::from_millis(answer.newest_good_age_ms))));
     }
     facts.push(("alarm", none(&answer.alarm)));
     facts.push((
-        "at work",
+        "in progress",
         if answer.work.is_empty() { "no".to_owned() } else { format!("{}, {} bytes", answer.work, answer.work_bytes) },
     ));
     facts.push(("last problem", none(&answer.last_problem)));

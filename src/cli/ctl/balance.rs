@@ -1,4 +1,4 @@
-//! `ctl balance`.
+//! `ctl balance`: shows current and historical balances.
 
 use super::pages::PageArgs;
 use super::posting::moment;
@@ -10,19 +10,20 @@ use crate::client::api;
 pub enum Verb {
     /// List an account's balances
     List {
-        /// Whose
+        /// Account id
         #[arg(long)]
         account: u64,
-        /// As they were after this event [default: now]
+        /// Show the balances as of just after the event with this sequence number [default: now]
         #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
         at_sequence: u64,
-        /// As they were before this time: 2027-01-01, 2026-12-31T17:00:00Z, in UTC where no zone is named
+        /// Show the balances as of just before this time, such as 2027-01-01 or 2026-12-31T17:00:00Z; UTC unless a zone
+        /// is given
         #[arg(long, value_name = "TIME", value_parser = moment, conflicts_with = "at_sequence")]
         at: Option<u64>,
-        /// How many entries [default: all, at one sequence]
+        /// Maximum number of entries [default: all, read at one sequence number]
         #[arg(long, value_name = "COUNT")]
         limit: Option<u32>,
-        /// Go on where an earlier list ended: its next_page_token
+        /// Continue an earlier listing from its next_page_token
         #[arg(long, value_name = "TOKEN")]
         page_token: Option<String>,
         #[command(flatten)]
@@ -35,7 +36,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     let (client, consistency) = (context.client.clone(), fresh.consistency());
     let is_paged = limit.is_some() || page_token.is_some();
     let fetch = async |page| {
-        // Without a page it is one answer, in which the balances belong together.
+        // An unpaged request returns all balances in one response, so they are mutually consistent.
         let page = Some(page).filter(|_| is_paged);
         let at_time = at.unwrap_or(0);
         let request = api::ListBalancesRequest { account_id: account, at_sequence, consistency, page, at_time };

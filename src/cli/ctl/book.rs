@@ -1,4 +1,4 @@
-//! `ctl book`.
+//! `ctl book`: shows a market's order book.
 
 use super::{Context, Fresh, print};
 use crate::cli::CliError;
@@ -7,20 +7,20 @@ use crate::client::api;
 use crate::client::names::Market;
 use api::stream_book_response::Update;
 
-/// The most levels that the API gives.
+/// The maximum depth that the API returns.
 const DEPTH_MAX: u32 = 1_000;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Symbol or id
+    /// Market symbol or id
     market: String,
-    /// Levels (or orders) per side
+    /// Number of price levels (or orders, with --by-order) per side
     #[arg(long, default_value_t = 10)]
     depth: u32,
-    /// Every order instead of every price
+    /// Show individual orders instead of price levels
     #[arg(long)]
     by_order: bool,
-    /// Print it again after every change, until interrupted
+    /// Print the book again after every change, until interrupted
     #[arg(long)]
     watch: bool,
     #[command(flatten)]
@@ -33,7 +33,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     if !args.watch {
         return Ok(());
     }
-    // The stream of events would tell a trader of its own orders alone.
+    // Use the book stream, because the event stream shows a trader only their own orders.
     let mut changes = context.client.feed(api::StreamBookRequest { market_id: market.market.market_id });
     loop {
         let sequence = match changes.next().await?.update {
@@ -52,7 +52,7 @@ fn sequence_of(position: Option<api::Position>) -> u64 {
     position.map_or(0, |position| position.sequence)
 }
 
-/// Prints the book, and returns the sequence that it is of.
+/// Prints the book and returns the sequence number at which it was read.
 async fn show(
     context: &Context,
     market: &Market,
@@ -60,7 +60,7 @@ async fn show(
     consistency: Option<api::Consistency>,
 ) -> Result<u64, CliError> {
     let market_id = market.market.market_id;
-    // One more than is shown tells whether that is all.
+    // Fetch one extra entry to detect whether the output is truncated.
     let looks_further = !context.prints_json() && (1..DEPTH_MAX).contains(&args.depth);
     let depth = args.depth + u32::from(looks_further);
     let (is_cut, position) = if args.by_order {
@@ -83,19 +83,19 @@ async fn show(
         (is_cut, answer.position)
     };
     if is_cut {
-        print("… and more: --depth shows them")?;
+        print("… and more: increase --depth to see them")?;
     }
     Ok(sequence_of(position))
 }
 
-/// Cuts a side of the book to what is shown; whether there was more.
+/// Truncates one side of the book to `depth`, and returns whether anything was removed.
 fn cut<T>(side: &mut Vec<T>, depth: u32) -> bool {
     let is_longer = side.len() > depth as usize;
     side.truncate(depth as usize);
     is_longer
 }
 
-/// Bids to the left, asks to the right, best on top.
+/// Formats price levels with bids on the left, asks on the right, and the best prices on top.
 fn by_price(market: &Market, book: &api::GetBookResponse) -> String {
     let level = |level: Option<&api::BookLevel>| match level {
         Some(level) => [level.order_count.to_string(), market.quantity(level.quantity), market.price(level.price)],
@@ -119,7 +119,7 @@ fn by_price(market: &Market, book: &api::GetBookResponse) -> String {
     format!("{} at sequence {sequence}, last {last}\n{}", market.market.symbol, table(&columns, rows))
 }
 
-/// Asks from the worst down to the best, then bids from the best down.
+/// Formats orders by descending price: asks from worst to best, then bids from best to worst.
 fn by_order(market: &Market, book: &api::GetOrderBookResponse) -> String {
     let row = |side: &str, order: &api::BookOrder| {
         vec![

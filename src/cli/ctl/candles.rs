@@ -1,4 +1,4 @@
-//! `ctl market candles` and `ctl market statistics`: what a market's trades came to.
+//! `ctl market candles` and `ctl market statistics`: aggregates of a market's trades.
 
 use super::pages::PageArgs;
 use super::posting::Period;
@@ -8,36 +8,40 @@ use crate::cli::table::{Column, time};
 use crate::client::api;
 use crate::client::names::Market;
 
-/// How long a candle is.
+/// The duration of a candle.
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]
 pub enum Interval {
-    /// A minute
+    /// 1 minute
     #[value(name = "1m")]
     Minute = 60,
+    /// 5 minutes
     #[value(name = "5m")]
     FiveMinutes = 300,
+    /// 15 minutes
     #[value(name = "15m")]
     Quarter = 900,
+    /// 30 minutes
     #[value(name = "30m")]
     HalfHour = 1_800,
-    /// An hour
+    /// 1 hour
     #[value(name = "1h")]
     Hour = 3_600,
+    /// 4 hours
     #[value(name = "4h")]
     FourHours = 14_400,
-    /// A day, from midnight UTC on
+    /// 1 day, starting at midnight UTC
     #[value(name = "1d")]
     Day = 86_400,
 }
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Symbol or id
+    /// Market symbol or id
     market: String,
-    /// How long each is
+    /// Duration of each candle
     #[arg(long, value_enum, default_value_t = Interval::Hour)]
     interval: Interval,
-    /// Go on with each one that changes, until interrupted; without --from it begins with the one of now
+    /// Stream candle updates until interrupted; starts with the current candle unless --from is given
     #[arg(long, conflicts_with_all = ["to", "limit", "newest_first", "page_token"])]
     watch: bool,
     #[command(flatten)]
@@ -48,7 +52,7 @@ pub struct Args {
     fresh: Fresh,
 }
 
-/// The average price of all that was traded.
+/// Formats a candle's volume-weighted average price.
 fn average(market: &Market, candle: &api::Candle) -> String {
     let unit = 10_u128.pow(market.base.scale);
     let average = (u128::from(candle.notional) * unit).checked_div(u128::from(candle.quantity));
@@ -117,7 +121,7 @@ fn statistics_of(market: &Market, it: &api::MarketStatistics) -> String {
     let price = |price: u64| if price == 0 { "-".to_owned() } else { market.price(price) };
     let best = |level: Option<api::BookLevel>| {
         level.map_or("-".to_owned(), |best| {
-            format!("{} for {}", market.quantity(best.quantity), market.price(best.price))
+            format!("{} at {}", market.quantity(best.quantity), market.price(best.price))
         })
     };
     let mut lines = vec![
@@ -135,7 +139,7 @@ fn statistics_of(market: &Market, it: &api::MarketStatistics) -> String {
             }
         };
         let quantity = market.quantity(auction.quantity);
-        lines.push(("auction", format!("{quantity} at {} as it stands{left}", market.price(auction.price))));
+        lines.push(("auction", format!("{quantity} at {} (indicative){left}", market.price(auction.price))));
     }
     if let Some(day) = &it.day {
         lines.extend([
@@ -144,7 +148,7 @@ fn statistics_of(market: &Market, it: &api::MarketStatistics) -> String {
             ("low", price(day.low)),
             ("average", average(market, day)),
             ("quantity", market.quantity(day.quantity)),
-            ("for", market.money(day.notional)),
+            ("notional", market.money(day.notional)),
             ("trades", day.trades.to_string()),
         ]);
     } else {

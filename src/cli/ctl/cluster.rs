@@ -1,4 +1,4 @@
-//! `ctl cluster`: how the nodes are doing, who belongs to the cluster, and who leads it.
+//! `ctl cluster`: node status, membership changes and leadership transfer.
 
 use std::time::{Duration, Instant};
 
@@ -7,100 +7,103 @@ use crate::cli::CliError;
 use crate::cli::table::{Column, list, table, time};
 use crate::client::{ClientError, api};
 
-/// Between two looks at whether a new node has caught up.
+/// The interval between checks of whether a new node has caught up.
 const SYNC_POLL: Duration = Duration::from_millis(500);
 
-/// Nanoseconds of a millisecond.
+/// Nanoseconds per millisecond.
 const NANOS: u64 = 1_000_000;
 
-/// The reason of the refusal of a node that has not.
+/// The error reason for a node that has not caught up yet.
 const NOT_IN_SYNC: &str = "NOT_IN_SYNC";
 
-/// Where a node is.
+/// A node's advertised addresses.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Addresses {
-    /// Where clients reach it
+    /// Address at which clients reach the node
     #[arg(long = "client", value_name = "HOST:PORT")]
     client_endpoint: String,
-    /// Where the other nodes reach it
+    /// Address at which the other nodes reach the node
     #[arg(long = "raft", value_name = "HOST:PORT")]
     raft_endpoint: String,
 }
 
-/// How long a new node may take to catch up.
+/// The timeout for a new node to catch up.
 #[derive(Debug, Clone, Copy, clap::Args)]
 pub struct CatchUp {
-    /// How long the new node may take to catch up, in seconds
+    /// Seconds to wait for the new node to catch up
     #[arg(long = "catch-up", value_name = "SECONDS", default_value_t = 600)]
     seconds: u64,
 }
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// How the first node that answers sees the cluster. Ends with 1 when it knows no leader, so that it cannot serve
+    /// Show the cluster status, as reported by the first node that responds. Exits with 1 if that node knows of no
+    /// leader and so cannot serve requests
     Status {
-        /// End with 0 also then, as long as a node answers: for who restarts what is not healthy
+        /// Exit with 0 whenever a node responds, even without a leader; for liveness probes
         #[arg(long)]
         alive: bool,
     },
-    /// Add a node that runs with an empty folder and `cluster.join = true`; it follows without a vote
+    /// Add a node as a learner (non-voting member). It must be running with an empty data directory and `cluster.join =
+    /// true`
     Add {
-        /// Its id, never used before
+        /// Id of the new node; must never have been used in this cluster
         node: u64,
         #[command(flatten)]
         at: Addresses,
-        /// Give it a vote as soon as it has caught up
+        /// Promote the node to voter as soon as it has caught up
         #[arg(long)]
         promote: bool,
         #[command(flatten)]
         catch_up: CatchUp,
     },
-    /// Give a node a vote, as soon as it has caught up
+    /// Promote a learner to voter as soon as it has caught up
     Promote {
-        /// Which
+        /// Node id
         node: u64,
         #[command(flatten)]
         catch_up: CatchUp,
     },
-    /// Remove a node; its id is never used again
+    /// Remove a node; its id cannot be reused
     Remove {
-        /// Which
+        /// Node id
         node: u64,
     },
-    /// Put a new node in the place of one that is dead or lost its disk
+    /// Replace a node that has failed or lost its disk with a new node
     Replace {
-        /// The one that goes
+        /// Id of the node to remove
         old: u64,
-        /// The id of the new one, never used before
+        /// Id of the new node; must never have been used in this cluster
         new: u64,
-        /// Where clients reach it [default: where they reached the old one]
+        /// Address at which clients reach the new node [default: the old node's]
         #[arg(long, value_name = "HOST:PORT", requires = "raft")]
         client: Option<String>,
-        /// Where the other nodes reach it [default: where they reached the old one]
+        /// Address at which the other nodes reach the new node [default: the old node's]
         #[arg(long, value_name = "HOST:PORT", requires = "client")]
         raft: Option<String>,
         #[command(flatten)]
         catch_up: CatchUp,
     },
-    /// Change where a node is reached; it runs there already
+    /// Change a node's addresses; the node must already be listening on the new ones
     SetAddress {
-        /// Which
+        /// Node id
         node: u64,
         #[command(flatten)]
         at: Addresses,
     },
-    /// Raise the feature level, once every member runs this version: there is no way back to an older one
+    /// Raise the feature level once every member runs this version. Downgrading is not possible afterwards
     Upgrade,
-    /// Change which log lines a node writes, until it ends: the first one that answers
+    /// Change the log filter of the first node that responds, until that node restarts
     LogFilter {
-        /// As `telemetry.log_filter`, such as info,counterfoil::replication=debug [default: what is configured]
+        /// Filter in the syntax of `telemetry.log_filter`, such as info,counterfoil::replication=debug [default: the
+        /// configured filter]
         #[arg(default_value = "", hide_default_value = true)]
         filter: String,
     },
-    /// Move leadership to another node
+    /// Transfer leadership to another node
     #[command(alias = "transfer-leadership")]
     Transfer {
-        /// To this one [default: the one that is furthest]
+        /// Id of the new leader [default: the most up-to-date follower]
         #[arg(default_value_t = 0, hide_default_value = true)]
         node: u64,
     },
@@ -118,7 +121,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 return Ok(());
             }
             let node = answer.node_id;
-            Err(CliError::Check(format!("node {node} knows no leader that hears from a majority: it cannot serve")))
+            Err(CliError::Check(format!(
+                "node {node} cannot serve requests: it knows of no leader in contact with a majority"
+            )))
         }
         Verb::Add { node, at, promote, catch_up } => {
             let added = client.add_member(add(node, at)).await?;
@@ -154,7 +159,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 return Ok(());
             }
             let api::SetLogFilterResponse { node_id, filter, previous_filter: before } = answer;
-            print(&format!("node {node_id} writes log lines by {filter}; before by {before}"))
+            print(&format!("node {node_id} now uses log filter {filter} (was {before})"))
         }
         Verb::Upgrade => {
             let answer = client.upgrade_cluster(api::UpgradeClusterRequest {}).await?;
@@ -162,8 +167,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 return Ok(());
             }
             let api::UpgradeClusterResponse { feature_level: now, previous_feature_level: before } = answer;
-            let was = if now == before { "it was already".to_owned() } else { format!("it was at {before}") };
-            print(&format!("the cluster is at feature level {now}; {was}"))
+            let was = if now == before { "unchanged".to_owned() } else { format!("was {before}") };
+            print(&format!("the cluster is at feature level {now} ({was})"))
         }
         Verb::Transfer { node } => {
             let request = api::TransferLeadershipRequest { node_id: node };
@@ -171,7 +176,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             if context.printed_json(&answer)? {
                 return Ok(());
             }
-            print(&format!("node {} leads", answer.leader_id))
+            print(&format!("node {} is the leader", answer.leader_id))
         }
     }
 }
@@ -181,13 +186,13 @@ fn add(node_id: u64, at: Addresses) -> api::AddMemberRequest {
     api::AddMemberRequest { node_id, client_endpoint, raft_endpoint }
 }
 
-/// Where the new node is, if it was added before, or else the old one.
+/// Returns the addresses of the new node if it is already a member, and otherwise those of the old node.
 async fn addresses_of(context: &Context, old: u64, new: u64) -> Result<Addresses, CliError> {
     let status = context.client.get_status(api::GetStatusRequest {}).await?;
     let find = |id| status.members.iter().find(|member| member.node_id == id);
     let member = find(new).or_else(|| find(old)).ok_or_else(|| {
         CliError::Check(format!(
-            "node {} knows no member {old}: ask another node, or see `cluster status`",
+            "node {} does not list node {old} as a member: check `ctl cluster status`, or connect to another node",
             status.node_id
         ))
     })?;
@@ -201,7 +206,7 @@ async fn promoted(context: &Context, node: u64, catch_up: CatchUp) -> Result<(),
     if context.printed_json(&answer)? { Ok(()) } else { print_members(&answer.members) }
 }
 
-/// Asks again as long as the answer is that the node has not caught up; says how far it is.
+/// Retries a request while it fails because the node has not caught up, and prints the node's progress.
 async fn when_in_sync<T>(catch_up: CatchUp, ask: impl AsyncFn() -> Result<T, ClientError>) -> Result<T, CliError> {
     let deadline = Instant::now() + Duration::from_secs(catch_up.seconds);
     loop {
@@ -223,7 +228,10 @@ fn print_status(status: &api::GetStatusResponse) -> Result<(), CliError> {
     let mut rows = vec![
         ("cluster", ids(status)),
         ("leader", leader),
-        ("asked", format!("node {}, {}, version {}", status.node_id, words::node_role(status.role), status.version)),
+        (
+            "reported by",
+            format!("node {}, {}, version {}", status.node_id, words::node_role(status.role), status.version),
+        ),
         ("feature level", feature_level(status)),
         ("term", status.term.to_string()),
         ("sequence", status.sequence.to_string()),
@@ -240,8 +248,8 @@ fn print_status(status: &api::GetStatusResponse) -> Result<(), CliError> {
             ),
         ),
         ("digest", status.state_digest.clone()),
-        ("without a leader", status.figures.as_ref().map(leaderless).unwrap_or_default()),
-        ("copies in sync", status.figures.as_ref().map(copies).unwrap_or_default()),
+        ("leaderless", status.figures.as_ref().map(leaderless).unwrap_or_default()),
+        ("replicas in sync", status.figures.as_ref().map(copies).unwrap_or_default()),
     ];
     rows.extend(missing_votes(&status.members).map(|missing| ("votes", missing)));
     rows.extend(status.repair.as_ref().map(|repair| ("repair", repaired(repair))));
@@ -252,7 +260,8 @@ fn print_status(status: &api::GetStatusResponse) -> Result<(), CliError> {
     print_members(&status.members)
 }
 
-/// Clusters of one name have one id. That they were formed apart shows in the ledger's.
+/// Formats the cluster id and the ledger id. Clusters with the same name share a cluster id; only the ledger id shows
+/// that they were bootstrapped separately.
 fn ids(status: &api::GetStatusResponse) -> String {
     match status.ledger_id.as_str() {
         "" if status.leader_id != 0 => format!("{}, empty, led by node {}", status.cluster_id, status.leader_id),
@@ -270,7 +279,7 @@ fn feature_level(status: &api::GetStatusResponse) -> String {
     }
 }
 
-/// Who has no vote for now, and what that means for an election.
+/// Describes the voters that cannot vote during repair, and the effect on elections.
 fn missing_votes(members: &[api::Member]) -> Option<String> {
     let voters: Vec<_> = members.iter().filter(|member| member.voter).collect();
     let without: Vec<_> =
@@ -280,28 +289,28 @@ fn missing_votes(members: &[api::Member]) -> Option<String> {
     }
     let (have, needed) = (voters.len() - without.len(), voters.len() / 2 + 1);
     let then = if have < needed {
-        format!("an election needs {needed} votes, so that a leader that is lost cannot be replaced until then")
+        format!("an election needs {needed} votes, so a failed leader cannot be replaced until then")
     } else {
         format!("an election needs {needed} of the {have} other votes")
     };
     let verb = if without.len() == 1 { "is" } else { "are" };
-    Some(format!(
-        "{} {verb} under repair, without a vote until a leader has brought it up; {then}",
-        without.join(" and ")
-    ))
+    Some(format!("{} {verb} under repair and cannot vote until resynced by a leader; {then}", without.join(" and ")))
 }
 
 fn repaired(repair: &api::Repair) -> String {
     let api::Repair { count, damage, aside, begun_ms, ended_ms, goal_index, matched_index, .. } = repair;
     if repair.under_way {
         let goal = match goal_index {
-            0 => "until a leader has brought it up; it has heard of none yet".to_owned(),
-            goal => format!("until its log has entry {goal}; it has entry {matched_index}"),
+            0 => "until resynced by a leader; no leader has contacted it yet".to_owned(),
+            goal => format!("until its log reaches entry {goal}; it is at entry {matched_index}"),
         };
-        return format!("under way since {}: no vote {goal}; {damage}; set aside in {aside}", time(begun_ms * NANOS));
+        return format!(
+            "in progress since {}: the node cannot vote {goal}; {damage}; corrupt files moved to {aside}",
+            time(begun_ms * NANOS)
+        );
     }
     format!(
-        "{count} in all, the last at {}: {} log entries and {} KiB from node {} in {} ms; {damage}; set aside in {aside}",
+        "{count} in total, the last at {}: {} log entries and {} KiB from node {} in {} ms; {damage}; corrupt files moved to {aside}",
         time(ended_ms * NANOS),
         repair.entries,
         repair.bytes.div_ceil(1 << 10),
@@ -312,20 +321,20 @@ fn repaired(repair: &api::Repair) -> String {
 
 fn leaderless(figures: &api::Figures) -> String {
     let api::Figures { leaderless_count: count, leaderless_last_ms: last, leaderless_total_ms: total, .. } = figures;
-    let before = format!("{count} times since the node's start, last {last} ms, together {total} ms");
+    let before = format!("{count} times since the node started, last {last} ms, total {total} ms");
     match figures.leaderless_now_ms {
         0 => before,
-        now => format!("for {now} ms now; before, {before}"),
+        now => format!("currently for {now} ms; previously {before}"),
     }
 }
 
 fn copies(figures: &api::Figures) -> String {
     if figures.copies_in_sync == 0 {
-        return "the leader knows".to_owned();
+        return "known only to the leader".to_owned();
     }
     let back = match figures.resync_count {
         0 => String::new(),
-        count => format!("; {count} returns, the last in sync after {} ms", figures.resync_last_ms),
+        count => format!("; {count} resync(s), the last took {} ms", figures.resync_last_ms),
     };
     format!("{} of {}{back}", figures.copies_in_sync, figures.copies_wanted)
 }
@@ -350,10 +359,10 @@ fn print_members(members: &[api::Member]) -> Result<(), CliError> {
     let columns = [
         Column::Number("node"),
         Column::Text("vote"),
-        Column::Text("clients"),
-        Column::Text("nodes"),
+        Column::Text("client address"),
+        Column::Text("raft address"),
         Column::Number("matched"),
-        Column::Number("silent"),
+        Column::Number("last contact"),
         Column::Number("φ"),
     ];
     print(&table(&columns, rows))

@@ -1,4 +1,4 @@
-//! `ctl command`.
+//! `ctl command`: looks up the result of an earlier command.
 
 use super::words::CommandScope;
 use super::{Context, Fresh};
@@ -8,15 +8,15 @@ use crate::core::types::CommandId;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Show the answer that a command got
+    /// Show the result of an earlier command
     Result {
-        /// The command's id, in hexadecimal
+        /// Command id (idempotency key), in hexadecimal
         #[arg(value_parser = super::command_id)]
         command: CommandId,
-        /// Which space of ids
+        /// Scope in which the id is unique
         #[arg(long, ignore_case = true, value_enum)]
         scope: CommandScope,
-        /// Whose; needed in the trading scope
+        /// Account id; required for the trading scope
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         account: u64,
         #[command(flatten)]

@@ -1,4 +1,4 @@
-//! `ctl inventory disassemble`.
+//! `ctl inventory disassemble`: takes products apart and returns their components to stock.
 
 use super::inventory::Goods;
 use super::production::material;
@@ -12,13 +12,14 @@ use crate::client::{api, dates};
 pub struct Disassemble {
     #[command(flatten)]
     goods: Goods,
-    /// The products' lot, which may be blocked
+    /// Lot of the products; it may be expired or quarantined
     #[arg(long, default_value = "", hide_default_value = true)]
     lot: String,
-    /// All parts come back that the bill of materials of this day has, without losses, set-up and optional lines
+    /// Recover all components of the bill of materials in effect on this date, excluding losses, setup quantities and
+    /// optional lines
     #[arg(long, group = "parts", value_parser = dates::parse, value_name = "DATE")]
     as_made_on: Option<i32>,
-    /// Or what comes back, again for each: WHEEL=4, or GLUE=0.5,lot=G-9
+    /// A recovered component, such as WHEEL=4 or GLUE=0.5,lot=G-9 (repeatable)
     #[arg(long, group = "parts", value_name = "ITEM=QUANTITY[,lot=LOT]")]
     recovered: Vec<String>,
     #[command(flatten)]

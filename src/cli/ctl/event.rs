@@ -1,7 +1,7 @@
-//! Events as people read them: things by their names, numbers with their decimal places, days and times as such.
+//! Formats events for display: ids become names, amounts get their decimal places, and dates and times are formatted.
 //!
-//! The API's messages say of no field what it counts, its name does: [`unit`] has them all. Whose decimal places a quantity
-//! has is told by what stands beside it, or else above it.
+//! API messages do not declare the unit of a field, so [`unit`] derives it from the field name. A quantity takes its
+//! scale from the asset named in the same object, in a sibling object, or else in the enclosing object.
 
 use std::collections::HashMap;
 
@@ -15,32 +15,33 @@ use crate::client::{api, dates};
 
 type Fields = Map<String, Value>;
 
-/// Decimal places of a share in percent, of which the API has millionths.
+/// The scale that converts the API's millionths to percent.
 const PERCENT_SCALE: u32 = 4;
-/// Fields with the asset that an object is about, the first that it has.
+/// Fields that name the asset an object refers to. The first one present is used.
 const SUBJECTS: [&str; 4] = ["asset_id", "product_id", "component_id", "item_id"];
-/// Fields that say what their neighbours are about, the first that there is: a line of an order comes before the order.
+/// Fields whose asset also applies to their siblings. The first one present is used, so an order line takes precedence
+/// over its order.
 const NEIGHBOURS: [&str; 3] = ["line", "work_order", "purchase"];
-/// Events that bring something about, which has its id beside its name.
+/// Events that create an entity. Its id is printed as a number, because the event also contains its name.
 const CREATIONS: [&str; 3] = ["asset_created", "market_created", "plant_defined"];
 
-/// What a number is.
+/// The unit of a numeric field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Unit {
-    /// A count, or an id that people use.
+    /// A count, or an id that is displayed as a number.
     Plain,
     Asset,
     Market,
     Plant,
-    /// Of the asset that it is about; in a market, of what is traded.
+    /// A quantity of the object's asset, or of the base asset in a market.
     Quantity,
-    /// Of what the object above is about.
+    /// A quantity of the enclosing object's asset.
     QuantityAbove,
-    /// In the quote asset of its market.
+    /// An amount of the market's quote asset.
     Price,
-    /// In the currency of the item that it is about.
+    /// An amount of the item's currency.
     Cost,
-    /// In millionths of that.
+    /// An amount in millionths of the smallest unit of the item's currency.
     FineCost,
     Percent,
     Day,
@@ -48,7 +49,7 @@ enum Unit {
     Time,
 }
 
-/// What a field counts.
+/// Returns the unit of a field, based on its name.
 fn unit(field: &str) -> Option<Unit> {
     Some(match field {
         "asset_id" | "base_asset_id" | "quote_asset_id" | "currency_asset_id" | "product_id" | "component_id"
@@ -89,13 +90,13 @@ fn unit(field: &str) -> Option<Unit> {
     })
 }
 
-/// What the events seen so far are about, by id.
+/// A cache of the assets, markets and plants that events have referred to, by id.
 #[derive(Debug, Default)]
 pub struct Things {
     assets: HashMap<u32, api::Asset>,
     markets: HashMap<u32, Market>,
     plants: HashMap<u32, String>,
-    /// Of each item, what its costs are counted in.
+    /// The currency asset id of each item.
     currencies: HashMap<u32, u32>,
 }
 
@@ -104,13 +105,13 @@ fn id(value: Option<&Value>) -> Option<u32> {
 }
 
 impl Things {
-    /// An event's name, and what it says in words.
+    /// Returns an event's name and its formatted fields.
     pub async fn describe(&mut self, context: &mut Context, event: &Value) -> (String, String) {
         let fields = event.as_object().into_iter().flatten();
         let body = fields.clone().find(|(key, _)| !["sequence", "postings"].contains(&key.as_str()));
         let Some((name, body)) = body else { return Default::default() };
         self.learn(context, event).await;
-        // What a pending transfer was about, its end does not say.
+        // The event that ends a pending transfer does not name the asset, so take it from the first posting.
         let posting = event["postings"].as_array().and_then(|postings| postings.first());
         let asset = posting.and_then(|posting| id(posting.get("asset_id")));
         let about = About { asset: asset.and_then(|id| self.assets.get(&id)), ..About::default() };
@@ -121,7 +122,8 @@ impl Things {
         (name.replace('_', " "), said)
     }
 
-    /// Asks for what is named and not known. What cannot be learnt is shown by its id.
+    /// Fetches the entities that the event refers to and that are not cached. An entity whose lookup fails is shown by
+    /// id.
     async fn learn(&mut self, context: &mut Context, event: &Value) {
         let mut open = vec![event];
         while let Some(value) = open.pop() {
@@ -153,7 +155,7 @@ impl Things {
         }
     }
 
-    /// An object as `key value` pairs, without what says nothing.
+    /// Formats an object as `key value` pairs, omitting empty and zero values.
     fn object(&self, above: About, fields: &Fields, is_new: bool) -> String {
         let about = self.about(above, fields);
         let says_something = |value: &Value| match value {
@@ -165,7 +167,7 @@ impl Things {
         };
         let said = fields.iter().filter(|(_, value)| says_something(value)).map(|(field, value)| {
             let is_own_id = is_new && ["asset_id", "market_id", "plant_id"].contains(&field.as_str());
-            // Of a market they are rates, of a trade money.
+            // These fields are rates in a market definition, but amounts in a trade.
             let is_rate = is_new && ["maker_fee", "taker_fee"].contains(&field.as_str());
             let text = if is_own_id || is_rate { value.to_string() } else { self.value(about, field, value) };
             let is_named = !is_own_id && matches!(unit(field), Some(Unit::Asset | Unit::Market | Unit::Plant));
@@ -220,13 +222,13 @@ impl Things {
         }
     }
 
-    /// What the numbers of an object are about.
+    /// Determines the market, asset and currency that apply to an object's numbers.
     fn about<'a>(&'a self, above: About<'a>, fields: &Fields) -> About<'a> {
         let subject = |fields: &Fields| SUBJECTS.iter().find_map(|field| id(fields.get(*field)));
         let beside = |field: &str| fields.get(field).and_then(Value::as_object).and_then(subject);
         let own = subject(fields);
         let subject = own.or_else(|| NEIGHBOURS.iter().find_map(|field| beside(field)));
-        // Materials cost in the currency of the product that they go into.
+        // Material costs are in the currency of the product that consumes the materials.
         let product = own.or_else(|| beside("work_order"));
         let currency = id(fields.get("currency_asset_id"));
         let currency = currency.or_else(|| product.and_then(|id| self.currencies.get(&id).copied()));
@@ -239,7 +241,7 @@ impl Things {
     }
 }
 
-/// What numbers are about.
+/// The market, assets and currency that determine how numbers are formatted.
 #[derive(Debug, Clone, Copy, Default)]
 struct About<'a> {
     market: Option<&'a Market>,
@@ -313,7 +315,7 @@ mod tests {
         assert_eq!(said(&lost), format!("line ({line}), lost 1.5, work order (product AAPL, quantity 10)"));
     }
 
-    /// Every number that an event can have has a unit, so that none is shown raw since it is new.
+    /// Every numeric event field must have a unit, so that a newly added field is not printed as a raw integer.
     #[test]
     fn every_number_of_an_event_is_known_by_its_field() {
         let (mut open, mut seen): (Vec<MessageDescriptor>, _) = (vec![descriptor("Event")], BTreeSet::new());
@@ -322,10 +324,10 @@ mod tests {
                 match field.kind() {
                     Kind::Message(message) if seen.insert(message.full_name().to_owned()) => open.push(message),
                     Kind::Message(_) | Kind::Enum(_) | Kind::String | Kind::Bytes | Kind::Bool => {}
-                    _ => assert!(unit(field.name()).is_some(), "say in `unit` what {} counts", field.full_name()),
+                    _ => assert!(unit(field.name()).is_some(), "add the unit of {} to `unit`", field.full_name()),
                 }
             }
         }
-        assert!(seen.len() > 20, "the events were found: {seen:?}");
+        assert!(seen.len() > 20, "too few event messages were found: {seen:?}");
     }
 }

@@ -1,4 +1,5 @@
-//! `ctl market hours`: a market's hours, in the time of the place where it is, as the changes of phase that the ledger keeps.
+//! `ctl market hours`: converts a market's local trading hours into the schedule of phase changes that the ledger
+//! stores.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -13,33 +14,33 @@ use crate::client::calendar::{CalendarError, TradingHours};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Symbol or id; alone it shows what is to come
+    /// Market symbol or id. With no options, the upcoming schedule is shown
     market: String,
-    /// When it opens: 09:00
+    /// Opening time, such as 09:00
     #[arg(long, value_name = "HH:MM", value_parser = clock, requires = "close")]
     open: Option<NaiveTime>,
-    /// When it closes, on the same day
+    /// Closing time, on the same day
     #[arg(long, value_name = "HH:MM", value_parser = clock, requires = "open")]
     close: Option<NaiveTime>,
-    /// The time zone of these: Europe/Berlin
+    /// Time zone of --open and --close, such as Europe/Berlin
     #[arg(long, default_value_t = Tz::UTC, value_parser = zone, requires = "open")]
     zone: Tz,
-    /// Collect orders for so many minutes before it opens
+    /// Duration of the auction before the opening time, in minutes
     #[arg(long, value_name = "MINUTES", default_value_t = 0, hide_default_value = true, requires = "open")]
     opening_auction: u16,
-    /// The same before it closes
+    /// Duration of the auction before the closing time, in minutes
     #[arg(long, value_name = "MINUTES", default_value_t = 0, hide_default_value = true, requires = "open")]
     closing_auction: u16,
-    /// The days on which it opens
+    /// Trading days of the week, comma-separated
     #[arg(long, value_delimiter = ',', default_value = "mon,tue,wed,thu,fri", requires = "open")]
     days: Vec<Weekday>,
-    /// A day on which it does not: 2027-01-01; may be given several times
+    /// Date on which the market stays closed, such as 2027-01-01 (repeatable)
     #[arg(long, value_name = "DATE", value_delimiter = ',', requires = "open")]
     holiday: Vec<NaiveDate>,
-    /// The last day [default: a year from now]
+    /// Last day of the schedule [default: one year from now]
     #[arg(long, value_name = "DATE", requires = "open")]
     until: Option<NaiveDate>,
-    /// Set no hours: the phase changes by hand alone
+    /// Remove the schedule, so that the phase changes only manually
     #[arg(long, conflicts_with_all = ["open", "until"])]
     none: bool,
     #[command(flatten)]
@@ -49,11 +50,11 @@ pub struct Args {
 }
 
 fn zone(text: &str) -> Result<Tz, String> {
-    text.parse().map_err(|_| "a time zone is named like Europe/Berlin".to_owned())
+    text.parse().map_err(|_| "expected a time zone name such as Europe/Berlin".to_owned())
 }
 
 fn clock(text: &str) -> Result<NaiveTime, String> {
-    NaiveTime::parse_from_str(text, "%H:%M").map_err(|_| "a time of the day is written as 09:00".to_owned())
+    NaiveTime::parse_from_str(text, "%H:%M").map_err(|_| "expected a time of day such as 09:00".to_owned())
 }
 
 pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
@@ -75,7 +76,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     Ok(())
 }
 
-/// The changes of phase after `now`.
+/// Returns the phase changes after `now`.
 fn changes(
     args: &Args,
     (open, close): (NaiveTime, NaiveTime),
@@ -109,7 +110,7 @@ async fn show(context: &mut Context, market: &str, fresh: Fresh) -> Result<(), C
     }
     let schedule = answer.market.unwrap_or_default().schedule;
     if schedule.is_empty() {
-        return print("it has no hours: its phase changes by hand alone");
+        return print("the market has no schedule: its phase changes only manually");
     }
     let rows = schedule.iter().map(|change| vec![time(change.time), words::phase(change.phase)]);
     context.print_table(&[Column::Text("from"), Column::Text("phase")], rows)
@@ -131,12 +132,12 @@ mod tests {
         let words = ["hours", "AAPL/USD"].into_iter().chain(line.split_whitespace());
         let Line { args } = Line::try_parse_from(words).map_err(|error| error.to_string())?;
         let now = DateTime::parse_from_rfc3339("2027-03-26T10:00:00Z").expect("a time").to_utc();
-        let changes = changes(&args, (args.open.expect("named"), args.close.expect("named")), now);
+        let changes = changes(&args, (args.open.expect("--open"), args.close.expect("--close")), now);
         let changes = changes.map_err(|error| error.to_string())?;
         Ok(changes.iter().map(|change| (time(change.time)[..16].to_owned(), words::phase(change.phase))).collect())
     }
 
-    /// In Berlin summer time begins on 2027-03-28.
+    /// Daylight saving time starts in Berlin on 2027-03-28.
     #[test]
     fn hours_are_those_of_the_place_and_holidays_have_none() {
         let line = "--open 09:00 --close 17:30 --closing-auction 5 --zone Europe/Berlin --until 2027-03-30 --holiday 2027-03-30";
@@ -155,7 +156,7 @@ mod tests {
         for (line, cause) in [
             ("--open 09:00 --close 08:00", "close after it opens"),
             ("--holiday 2027-12-24", "--open"),
-            ("--open 9 --close 17:30", "written as 09:00"),
+            ("--open 9 --close 17:30", "such as 09:00"),
             ("--open 02:30 --close 17:30 --zone Europe/Berlin --days sun", "clocks skip"),
             ("--open 09:00 --close 17:30 --until 2049-01-01", "earlier day"),
             ("--open 09:00 --close 17:30 --days sat --until 2027-03-26", "never opens"),

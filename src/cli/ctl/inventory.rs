@@ -1,4 +1,4 @@
-//! `ctl inventory`.
+//! `ctl inventory`: stock movements, stock levels and lot tracing.
 
 use super::pages::PageArgs;
 use super::values::{above_zero, in_units};
@@ -14,31 +14,31 @@ pub enum Verb {
     Lot(lots::Verb),
     #[command(flatten)]
     Policy(policies::Verb),
-    /// Take products apart, and put their parts into stock
+    /// Disassemble products and return their components to stock
     Disassemble(disassembly::Disassemble),
-    /// Show what a plant's stock is worth, and why that changed
+    /// Show the value of a plant's stock and the causes of its changes
     Value(stock_value::Ask),
-    /// Take goods in
+    /// Receive goods into stock
     Receive {
         #[command(flatten)]
         goods: Goods,
-        /// The account that gives them, such as a supplier's
+        /// Id of the source account, such as a supplier's
         #[arg(long)]
         from: u64,
-        /// Their lot number; a tracked item gets one without
+        /// Lot number [default: generated for a lot-tracked item]
         #[arg(long, default_value = "", hide_default_value = true)]
         lot: String,
-        /// The last day on which the lot may be used
+        /// Last day on which the lot may be used
         #[arg(long, requires = "lot", value_parser = dates::parse, value_name = "DATE")]
         expires: Option<i32>,
         #[command(flatten)]
         key: Key,
     },
-    /// Give goods out
+    /// Issue goods from stock
     Issue {
         #[command(flatten)]
         goods: Goods,
-        /// The account that gets them
+        /// Id of the receiving account
         #[arg(long)]
         to: u64,
         #[command(flatten)]
@@ -46,11 +46,11 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Book a known difference
+    /// Adjust stock by a known difference
     Adjust {
         #[command(flatten)]
         place: Place,
-        /// How much more there is, or less: -2.5
+        /// Quantity to add, or to remove if negative, such as -2.5
         #[arg(long, allow_hyphen_values = true)]
         by: String,
         #[command(flatten)]
@@ -60,11 +60,11 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Say how much was counted; the difference is booked
+    /// Record a physical count and post the difference
     Count {
         #[command(flatten)]
         place: Place,
-        /// How much was counted, of the lot if one is named
+        /// Counted quantity; refers to one lot if --lot is given
         #[arg(long)]
         counted: String,
         #[command(flatten)]
@@ -74,7 +74,7 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Throw goods away
+    /// Scrap goods
     Scrap {
         #[command(flatten)]
         goods: Goods,
@@ -89,7 +89,7 @@ pub enum Verb {
     Move {
         #[command(flatten)]
         goods: Goods,
-        /// The location that gets them
+        /// Account id of the destination location
         #[arg(long)]
         to: u64,
         #[command(flatten)]
@@ -97,14 +97,14 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// List what a plant has, in all and by location
+    /// List a plant's stock, in total and by location
     OnHand {
-        /// Name or id
+        /// Plant name or id
         plant: String,
-        /// Of this item alone: code or id
+        /// Show only this item (code or id)
         #[arg(long)]
         asset: Option<String>,
-        /// Of this location alone
+        /// Show only this location (account id)
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         location: u64,
         #[command(flatten)]
@@ -114,23 +114,23 @@ pub enum Verb {
     },
     /// List the items that are at or below their reorder point
     Reorder {
-        /// Name or id of the plant
+        /// Plant name or id
         plant: String,
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List the lots of an item at a location, or who has units of a lot
+    /// List an item's lots at a location, or the accounts that hold a lot
     #[command(group = clap::ArgGroup::new("of").required(true))]
     Lots {
-        /// Code or id
+        /// Item code or id
         #[arg(long)]
         asset: String,
-        /// What this account has, oldest first
+        /// List the lots held by this account, oldest first
         #[arg(long, group = "of")]
         location: Option<u64>,
-        /// Where units of this lot are
+        /// List the accounts that hold this lot
         #[arg(long, group = "of")]
         lot: Option<String>,
         #[command(flatten)]
@@ -138,15 +138,15 @@ pub enum Verb {
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// Follow a lot to what it went into, through work orders, transfers and trades
+    /// Trace a lot forward to the products made from it, through work orders, transfers and trades
     Trace {
-        /// Code or id
+        /// Item code or id
         #[arg(long)]
         asset: String,
-        /// The lot number
+        /// Lot number
         #[arg(long)]
         lot: String,
-        /// To what it was made of instead
+        /// Trace backward to the lot's components instead
         #[arg(long)]
         backward: bool,
         #[command(flatten)]
@@ -154,12 +154,12 @@ pub enum Verb {
     },
 }
 
-/// Some quantity of an item at a location.
+/// A quantity of an item at a location.
 #[derive(Debug, clap::Args)]
 pub struct Goods {
     #[command(flatten)]
     place: Place,
-    /// How much: 12, or with one of the item's units: 3box, 250g
+    /// Quantity, optionally with one of the item's units, such as 12, 3box or 250g
     #[arg(long)]
     quantity: String,
 }
@@ -167,26 +167,26 @@ pub struct Goods {
 /// An item at a location.
 #[derive(Debug, clap::Args)]
 pub struct Place {
-    /// The location: the account that has them
+    /// Account id of the location that holds the goods
     #[arg(long)]
     location: u64,
-    /// Code or id
+    /// Item code or id
     #[arg(long)]
     asset: String,
 }
 
-/// Which units.
+/// The lot that a stock movement applies to.
 #[derive(Debug, clap::Args)]
 pub struct Lot {
-    /// Of this lot; without one of those that expire first, then of the oldest
+    /// Lot number [default: the lots that expire first, then the oldest]
     #[arg(long, default_value = "", hide_default_value = true)]
     lot: String,
 }
 
-/// Why.
+/// The reason recorded with a stock movement.
 #[derive(Debug, clap::Args)]
 pub struct Reason {
-    /// Why: 1 to 24 characters, no spaces
+    /// Reason code: 1 to 24 characters, no spaces
     #[arg(long)]
     reason: String,
 }
@@ -198,7 +198,7 @@ impl Place {
 }
 
 impl Goods {
-    /// Location, item and quantity.
+    /// Returns the location id, the item id and the quantity.
     pub async fn read(&self, context: &mut Context) -> Result<(u64, u32, u64), CliError> {
         let asset = self.place.asset(context).await?;
         Ok((self.place.location, asset.asset_id, context.quantity("--quantity", &self.quantity, &asset).await?))
@@ -269,7 +269,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// A quantity with its sign.
+/// Parses a signed, non-zero quantity.
 fn difference(text: &str, asset: &api::Asset, units: &api::Units) -> Result<i64, CliError> {
     let (sign, text) = text.strip_prefix('-').map_or((1, text), |less| (-1, less));
     let out_of_range = |_| CliError::Usage { option: "--by", reason: "is out of range".to_owned() };
@@ -297,7 +297,7 @@ async fn on_hand(
     context.print_pages(page, fetch, async |context, answer| print_stock(context, &answer.stock).await).await
 }
 
-/// Prints stock, an item's sums and behind them what its locations have.
+/// Prints each item's total stock, followed by its stock at each location.
 pub async fn print_stock(context: &mut Context, stock: &[api::StockLevel]) -> Result<(), CliError> {
     let mut rows = Vec::new();
     let any_blocked = stock.iter().any(|level| level.blocked != 0);
@@ -309,7 +309,7 @@ pub async fn print_stock(context: &mut Context, stock: &[api::StockLevel]) -> Re
             [only] => only.location_id.to_string(),
             _ => "all".to_owned(),
         };
-        // Most plants have nothing that must not be used.
+        // Most plants have no blocked stock, so the column appears only when needed.
         let blocked = |blocked: i64| any_blocked.then_some(blocked);
         let mut row = vec![asset.code.clone(), place];
         row.extend([level.on_hand, level.reserved].into_iter().chain(blocked(level.blocked)).map(number));
@@ -385,7 +385,7 @@ async fn list_lots(
     ];
     let show = async |context: &mut Context, answer: &api::ListLotsResponse| {
         let state = |lot: &api::Lot| lots::state(lot.expires_day, lot.expired, lot.quarantined);
-        // Of most lots there is nothing to know.
+        // Most lots have no expiry date or quarantine, so the column appears only when needed.
         let is_any = answer.lots.iter().any(|lot| !state(lot).is_empty());
         let columns = if is_any { &columns[..] } else { &columns[..4] };
         let rows = answer.lots.iter().map(|lot| {
@@ -425,11 +425,11 @@ async fn trace(context: &mut Context, asset: &str, lot: String, backward: bool, 
     let columns = [
         Column::Text("item"),
         Column::Text("lot"),
-        Column::Text("by"),
+        Column::Text("via"),
         Column::Number("quantity"),
         Column::Number("from"),
         Column::Number("to"),
-        Column::Text("because of"),
+        Column::Text("cause"),
         Column::Text("time"),
     ];
     print(&table(&columns, rows))?;

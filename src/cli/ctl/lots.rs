@@ -1,4 +1,4 @@
-//! What `ctl inventory` says and asks of lots: when they expire, quarantine, recall.
+//! The lot subcommands of `ctl inventory`: expiry, quarantine and recall.
 
 use super::pages::PageArgs;
 use super::{Context, Fresh, Key, print, words};
@@ -10,55 +10,55 @@ use api::set_lot::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Say until when a lot may be used
+    /// Set a lot's expiry date
     #[command(group = clap::ArgGroup::new("until").required(true))]
     Expiry {
         #[command(flatten)]
         lot: LotArgs,
-        /// The last day
+        /// Last day on which the lot may be used
         #[arg(long, group = "until", value_parser = dates::parse, value_name = "DATE")]
         day: Option<i32>,
-        /// It does not expire
+        /// Remove the expiry date
         #[arg(long, group = "until")]
         never: bool,
         #[command(flatten)]
         key: Key,
     },
-    /// Say that a lot must not be used: no order, transfer or work order gets it any more
+    /// Quarantine a lot, so that no order, transfer or work order can use it
     Quarantine {
         #[command(flatten)]
         lot: LotArgs,
-        /// Why: 1 to 24 characters, no spaces
+        /// Reason code: 1 to 24 characters, no spaces
         #[arg(long)]
         reason: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Say that a lot in quarantine may be used again
+    /// Release a lot from quarantine
     Release {
         #[command(flatten)]
         lot: LotArgs,
-        /// Why: 1 to 24 characters, no spaces
+        /// Reason code: 1 to 24 characters, no spaces
         #[arg(long)]
         reason: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Find a lot and all that was made of it: in stock, thrown away, or with whom
+    /// Locate a lot and everything made from it, whether in stock, scrapped or delivered
     Recall {
         #[command(flatten)]
         lot: LotArgs,
-        /// Put every lot that is found into quarantine, for this reason
+        /// Also quarantine every lot found, with this reason code
         #[arg(long, value_name = "REASON")]
         quarantine: Option<String>,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List the lots of a plant that expire soon, have expired, or are in quarantine
+    /// List a plant's lots that expire soon, have expired or are quarantined
     Expiring {
-        /// Name or id of the plant
+        /// Plant name or id
         plant: String,
-        /// Those whose last day is this one or before
+        /// Include lots that expire on or before this date
         #[arg(long, value_parser = dates::parse, value_name = "DATE")]
         by: i32,
         #[command(flatten)]
@@ -68,13 +68,13 @@ pub enum Verb {
     },
 }
 
-/// Which lot.
+/// Options that identify a lot.
 #[derive(Debug, clap::Args)]
 pub struct LotArgs {
-    /// Code or id
+    /// Item code or id
     #[arg(long)]
     asset: String,
-    /// The lot number
+    /// Lot number
     #[arg(long)]
     lot: String,
 }
@@ -114,7 +114,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// Says something of a lot before its goods come. Who sends the receipt again says it again.
+/// Applies a change to a lot as a separate command, for example before its goods are received. The command has a random
+/// id, so retrying the receipt applies the change again.
 pub async fn say(context: &Context, asset_id: u32, lot: String, change: Change) -> Result<(), CliError> {
     let body = Body::SetLot(api::SetLot { asset_id, lot, change: Some(change) });
     let command = api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) };
@@ -124,7 +125,7 @@ pub async fn say(context: &Context, asset_id: u32, lot: String, change: Change) 
     }
 }
 
-/// What is known of a lot, in a few words.
+/// Formats a lot's expiry and quarantine status.
 pub fn state(expires_day: Option<i32>, expired: bool, quarantined: bool) -> String {
     let day = expires_day.map(|day| format!("{} {}", if expired { "expired" } else { "until" }, dates::format(day)));
     let quarantined = quarantined.then(|| "in quarantine".to_owned());
@@ -186,7 +187,7 @@ async fn recall(context: &mut Context, lot: LotArgs, quarantine: Option<String>,
     let columns = [
         Column::Text("item"),
         Column::Text("lot"),
-        Column::Text("by"),
+        Column::Text("via"),
         Column::Text("state"),
         Column::Number("quantity"),
         Column::Text("where"),
@@ -200,9 +201,9 @@ async fn recall(context: &mut Context, lot: LotArgs, quarantine: Option<String>,
 const fn place(place: api::LotPlace) -> &'static str {
     match place {
         api::LotPlace::Stock => "in stock",
-        api::LotPlace::Production => "used up",
-        api::LotPlace::Scrap => "thrown away",
-        api::LotPlace::Adjustment => "not found",
+        api::LotPlace::Production => "consumed",
+        api::LotPlace::Scrap => "scrapped",
+        api::LotPlace::Adjustment => "written off",
         api::LotPlace::Receiver | api::LotPlace::Unspecified => "received by",
     }
 }

@@ -1,4 +1,4 @@
-//! `ctl market`.
+//! `ctl market`: creates, configures and shows markets.
 
 use super::pages::PageArgs;
 use super::values::positive;
@@ -10,66 +10,67 @@ use crate::client::api;
 use crate::core::command::PriceBands;
 use crate::core::decimal;
 
-/// Decimal places of a percentage of which the API has millionths.
+/// The scale that converts the API's millionths to percent.
 const PERCENT_SCALE: u8 = 4;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Add a market
+    /// Create a market
     Create(Box<Create>),
-    /// Show one
+    /// Show a market
     Get {
-        /// Symbol or id
+        /// Market symbol or id
         market: String,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List them
+    /// List markets
     List {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// Show what its trades came to, interval by interval
+    /// Show a market's candles: open, high, low, close and volume per interval
     Candles(candles::Args),
-    /// Show the day so far, and the best prices
+    /// Show today's trading statistics and the best bid and ask
     Statistics {
-        /// Symbol or id
+        /// Market symbol or id
         market: String,
-        /// Print it again when it has changed, until interrupted
+        /// Print the statistics again after every change, until interrupted
         #[arg(long)]
         watch: bool,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// Set its hours, by which its phase changes by itself, or show them
+    /// Set or show the trading hours, which change the market's phase automatically
     Hours(Box<hours::Args>),
-    /// Set how far from the prices of others an order may trade, or show it
+    /// Set or show the price bands, which limit how far from a reference price an order may trade
     #[command(group = clap::ArgGroup::new("bands").multiple(true))]
     Bands {
-        /// Symbol or id
+        /// Market symbol or id
         market: String,
-        /// From the price of the last auction: 10%
+        /// Maximum deviation from the last auction price, such as 10%
         #[arg(long = "static", value_name = "PERCENT", value_parser = percent, group = "bands")]
         static_band: Option<u32>,
-        /// From the price of the last trade before the order came: 2%
+        /// Maximum deviation from the last trade price before the order arrived, such as 2%
         #[arg(long = "dynamic", value_name = "PERCENT", value_parser = percent, group = "bands")]
         dynamic_band: Option<u32>,
-        /// Go on with an auction after so many seconds, instead of cancelling the order's rest
+        /// When an order reaches a band, hold an auction of this many seconds instead of cancelling the order's
+        /// remainder
         #[arg(long, value_name = "SECONDS", default_value_t = 0, hide_default_value = true, requires = "bands")]
         auction: u32,
-        /// Lift them
+        /// Remove the price bands
         #[arg(long, conflicts_with = "bands")]
         none: bool,
         #[command(flatten)]
         key: Key,
     },
-    /// Move it to another trading phase
+    /// Change a market's trading phase
     Phase {
-        /// Symbol or id
+        /// Market symbol or id
         market: String,
-        /// The new phase
+        /// New phase
         #[arg(ignore_case = true, value_enum)]
         phase: Phase,
         #[command(flatten)]
@@ -79,40 +80,40 @@ pub enum Verb {
 
 #[derive(Debug, clap::Args)]
 pub struct Create {
-    /// A number of your choice, above 0
+    /// Id of the new market: any unused number above 0
     #[arg(long)]
     market_id: u32,
-    /// Its unique symbol: "AAPL/USD"
+    /// Unique market symbol, such as AAPL/USD
     #[arg(long)]
     symbol: String,
-    /// What is traded: code or id
+    /// Base asset, which is bought and sold (code or id)
     #[arg(long)]
     base: String,
-    /// What it is traded for: code or id
+    /// Quote asset, in which prices are expressed (code or id)
     #[arg(long)]
     quote: String,
-    /// Prices are multiples of this
+    /// Tick size: prices must be multiples of it
     #[arg(long)]
     tick: String,
-    /// Quantities are multiples of this
+    /// Lot size: quantities must be multiples of it
     #[arg(long)]
     lot: String,
-    /// What the resting side pays, in hundredths of a basis point; negative is a rebate
+    /// Fee for the resting order, in hundredths of a basis point; a negative fee is a rebate
     #[arg(long, default_value_t = 0, allow_negative_numbers = true)]
     maker_fee: i32,
-    /// What the incoming side pays, in hundredths of a basis point
+    /// Fee for the incoming order, in hundredths of a basis point
     #[arg(long, default_value_t = 0, allow_negative_numbers = true)]
     taker_fee: i32,
-    /// Where fees go
+    /// Id of the account that collects the fees
     #[arg(long)]
     fee_account: u64,
-    /// The largest quantity of one order
+    /// Maximum quantity of one order
     #[arg(long)]
     quantity_max: String,
-    /// The largest price × quantity of one order
+    /// Maximum notional value (price × quantity) of one order
     #[arg(long)]
     notional_max: String,
-    /// The phase it opens in
+    /// Initial trading phase
     #[arg(long, ignore_case = true, value_enum, default_value_t = Phase::Continuous)]
     phase: Phase,
     #[command(flatten)]
@@ -153,7 +154,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let set = api::SetPriceBands { market_id: market.market_id, bands: Some(bands) };
             context.execute(key, api::command::Body::SetPriceBands(set)).await?;
             if bands.static_band > 0 && market.auction_price == 0 {
-                eprintln!("counterfoil: the static band holds nothing back until {} has had an auction", market.symbol);
+                eprintln!("counterfoil: the static band has no effect until {} has had an auction", market.symbol);
             }
             Ok(())
         }
@@ -171,30 +172,30 @@ async fn show_bands(context: &mut Context, market: &str) -> Result<(), CliError>
         return Ok(());
     }
     let market = context.names.with_assets(answer.market.unwrap_or_default()).await?;
-    let Some(bands) = market.market.bands else { return print("it has no price bands") };
+    let Some(bands) = market.market.bands else { return print("the market has no price bands") };
     let from = |price| if price == 0 { "no price yet".to_owned() } else { market.price(price) };
     let band = |band: u32, reference| match band {
         0 => "none".to_owned(),
         _ => format!("{}% from {}", decimal::format(band.into(), PERCENT_SCALE), from(reference)),
     };
     let beyond = match bands.auction_seconds {
-        0 => "the order's rest is cancelled".to_owned(),
-        seconds => format!("an auction after {seconds} s"),
+        0 => "the order's remainder is cancelled".to_owned(),
+        seconds => format!("an auction of {seconds} s"),
     };
     print(&list([
         ("static", band(bands.static_band, market.market.auction_price)),
         ("dynamic", band(bands.dynamic_band, market.market.last_price)),
-        ("beyond", beyond),
+        ("on breach", beyond),
     ]))
 }
 
-/// Reads `2.5%` as parts of a million.
+/// Parses a percentage such as `2.5%` into millionths.
 fn percent(text: &str) -> Result<u32, String> {
-    let wrong = || format!("{text:?} is no percentage, such as 2.5%");
+    let wrong = || format!("{text:?} is not a percentage such as 2.5%");
     let number = text.trim().strip_suffix('%').ok_or_else(wrong)?;
     let parts = decimal::parse(number.trim(), PERCENT_SCALE).map_err(|_| wrong())?;
     let parts = u32::try_from(parts).ok().filter(|parts| *parts <= PriceBands::UNIT);
-    parts.ok_or_else(|| "a band is 100% at most".to_owned())
+    parts.ok_or_else(|| "a band cannot exceed 100%".to_owned())
 }
 
 async fn create_market(context: &mut Context, create: Create) -> Result<(), CliError> {

@@ -1,7 +1,7 @@
-//! `counterfoil ctl`: everything that the API does, for people and for scripts.
+//! `counterfoil ctl`: the command-line client for the whole API, for interactive use and for scripts.
 //!
-//! People read tables and decimals of each asset's scale; `--output json` prints the API's own
-//! messages, with integers in the smallest unit. Assets and markets are named by code or by id (see
+//! The default output is tables, with amounts as decimals in each asset's scale. `--output json` prints the API's
+//! messages, with amounts as integers in the smallest unit. Assets and markets are specified by code or by id (see
 //! [`crate::client::names`]).
 
 mod access;
@@ -47,42 +47,44 @@ use crate::client::names::Names;
 use crate::client::{Client, api, id_from_hex};
 use crate::core::types::CommandId;
 
-/// How answers are printed.
+/// The output format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Default)]
 enum Output {
-    /// Tables, for people
+    /// Human-readable tables
     #[default]
     Table,
-    /// JSON, for programs: integers in the smallest unit
+    /// JSON, with amounts as integers in the smallest unit
     Json,
-    /// JSON as the HTTP API has it, by protobuf's own mapping
+    /// JSON in the canonical protobuf mapping, as returned by the HTTP API
     Protojson,
-    /// Lists as comma-separated values, for spreadsheets
+    /// Comma-separated values (lists only)
     Csv,
-    /// Lists as an Excel workbook: send it to a file
+    /// Excel workbook (lists only); redirect the output to a file
     Xlsx,
 }
 
-/// Behind what a command takes itself.
+/// Places `--output` after a subcommand's own options in the help.
 const OUTPUT_ORDER: usize = 900;
 
 #[derive(Debug, clap::Args)]
-#[command(after_help = "Assets, markets, plants and plans are named by code or name, or by id. A number is a name \
-where something has it, and an id otherwise; id:7203 is always the id. Times are in UTC.")]
+#[command(
+    after_help = "Specify assets, markets, plants and plans by code, name or id. A number is looked up as a name \
+                        first and then as an id; write id:7203 to force an id. Times are in UTC."
+)]
 pub struct Args {
     #[command(flatten)]
     connection: Connection,
-    /// How answers are printed
+    /// Output format
     #[arg(long, ignore_case = true, value_enum, global = true, display_order = OUTPUT_ORDER, default_value_t)]
     output: Output,
     #[command(subcommand)]
     noun: Option<Noun>,
 }
 
-/// What every read takes.
+/// The consistency option shared by all reads.
 #[derive(Debug, Clone, Copy, clap::Args)]
 struct Fresh {
-    /// How fresh the read must be: linearizable, stale, or the sequence that it must have seen
+    /// Read consistency: linearizable, stale, or a sequence number that the node must have applied
     #[arg(long, value_parser = level, default_value = "linearizable")]
     consistency: api::consistency::Level,
 }
@@ -93,61 +95,61 @@ impl Fresh {
     }
 }
 
-/// What every command takes.
+/// The idempotency key option shared by all commands.
 #[derive(Debug, Clone, Copy, clap::Args)]
 struct Key {
-    /// The command's idempotency key, in hexadecimal or as a UUID: sent again, it gives the first answer.
-    /// Random when left out. Of a transfer it is the transfer id, of an order the client order id
+    /// Idempotency key, in hexadecimal or as a UUID; a retry with the same key returns the original result. It is also
+    /// the id of a transfer and the client order id of an order [default: random]
     #[arg(long, value_name = "HEX", value_parser = command_id)]
     id: Option<CommandId>,
 }
 
 #[derive(Debug, Subcommand)]
 enum Noun {
-    /// What is counted
+    /// Manage assets
     #[command(subcommand)]
     Asset(asset::Verb),
-    /// Who holds it
+    /// Manage accounts
     #[command(subcommand)]
     Account(account::Verb),
-    /// Pairs of assets that are traded
+    /// Manage markets, and show their candles and statistics
     #[command(subcommand)]
     Market(market::Verb),
-    /// Amounts moved between accounts
+    /// Transfer amounts between accounts
     #[command(subcommand)]
     Transfer(transfer::Verb),
-    /// Orders
+    /// Place, replace, cancel and list orders
     #[command(subcommand)]
     Order(order::Verb),
-    /// Trades
+    /// List and stream trades
     #[command(subcommand)]
     Trade(trade::Verb),
-    /// What an account has, now or in the past
+    /// Show an account's current or historical balances
     #[command(subcommand)]
     Balance(balance::Verb),
-    /// Every change of an account's balances
+    /// List the postings that changed an account's balances
     #[command(subcommand)]
     Posting(posting::Verb),
-    /// A market's book, by price or by order
+    /// Show a market's order book, by price level or by order
     Book(book::Args),
-    /// Every event, from any sequence on, then live
+    /// Stream events, live or starting from a past sequence number
     Watch(watch::Args),
-    /// Stock of materials and products: what there is, and what comes, goes and moves
+    /// Manage the stock of materials and products: levels, movements and lots
     #[command(subcommand)]
     Inventory(inventory::Verb),
-    /// What is made, of what, and how far it is
+    /// Manage plants, items, bills of materials, work orders, plans and purchases
     #[command(subcommand)]
     Production(production::Noun),
-    /// Commands by their idempotency key
+    /// Look up a command's result by its idempotency key
     #[command(subcommand)]
     Command(command::Verb),
-    /// Who may do what
+    /// Manage access control: roles, tokens and the audit trail
     #[command(subcommand)]
     Access(access::Verb),
-    /// The nodes
+    /// Show the cluster status, and manage membership and leadership
     #[command(subcommand)]
     Cluster(cluster::Verb),
-    /// Backups
+    /// Run, list and verify backups
     #[command(subcommand)]
     Backup(backup::Verb),
 }
@@ -160,42 +162,42 @@ fn level(text: &str) -> Result<api::consistency::Level, String> {
         _ => text
             .parse()
             .map(Level::AtLeastSequence)
-            .map_err(|_| "neither linearizable, nor stale, nor a sequence".to_owned()),
+            .map_err(|_| "expected linearizable, stale or a sequence number".to_owned()),
     }
 }
 
 fn command_id(text: &str) -> Result<CommandId, String> {
-    id_from_hex(text).ok_or_else(|| "an id is 1 to 32 hexadecimal digits, not all 0, or a UUID".to_owned())
+    id_from_hex(text).ok_or_else(|| "expected 1 to 32 hexadecimal digits, not all 0, or a UUID".to_owned())
 }
 
-/// What every subcommand needs.
+/// The state shared by all subcommands.
 struct Context {
     client: Client,
     names: Names,
     output: Output,
-    /// The table of the list that is being printed.
+    /// The table that is being printed incrementally, if any.
     sheet: Option<Sheet>,
-    /// The rows so far, where a workbook is asked for. It is written when they are all there.
+    /// The rows collected for `--output xlsx`. The workbook is written when the subcommand finishes.
     workbook: Option<workbook::Table>,
 }
 
 impl Context {
-    /// Whether programs read what is printed.
+    /// Returns whether the output format is JSON or protobuf JSON.
     fn prints_json(&self) -> bool {
         matches!(self.output, Output::Json | Output::Protojson)
     }
 
-    /// Whether a spreadsheet does. It takes one table, and nothing beside it.
+    /// Returns whether the output format is CSV or XLSX. These formats hold exactly one table.
     fn is_for_spreadsheet(&self) -> bool {
         matches!(self.output, Output::Csv | Output::Xlsx)
     }
 
-    /// As [`Self::printed_json`], of an answer that is otherwise one table.
+    /// Like [`Self::printed_json`], for a response that is a single table and so also supports CSV and XLSX.
     fn printed_list_json<M: Message>(&self, message: &M) -> Result<bool, CliError> {
         if self.is_for_spreadsheet() { Ok(false) } else { self.printed_json(message) }
     }
 
-    /// A message in the JSON that is asked for.
+    /// Converts a message to the selected JSON format.
     fn to_json<M: Message>(&self, message: &M) -> Value {
         match self.output {
             Output::Protojson => crate::http::json::to_json(message),
@@ -203,7 +205,7 @@ impl Context {
         }
     }
 
-    /// The name that a field has there.
+    /// Returns a field's key in the selected JSON format.
     fn json_name(&self, field: &str) -> String {
         if self.output != Output::Protojson {
             return field.to_owned();
@@ -213,7 +215,7 @@ impl Context {
         words.fold(first, |name, word| name + &word[..1].to_uppercase() + &word[1..])
     }
 
-    /// The id of a market that may be left out; 0 is all.
+    /// Resolves an optional market to its id. Returns 0, meaning all markets, for `None`.
     async fn market_id(&mut self, market: Option<&str>) -> Result<u32, CliError> {
         match market {
             Some(market) => Ok(self.names.market(market).await?.market.market_id),
@@ -221,16 +223,16 @@ impl Context {
         }
     }
 
-    /// For what is no list.
+    /// Returns a usage error if the output format is CSV or XLSX. Called for output that is not a list.
     fn refuse_spreadsheet(&self) -> Result<(), CliError> {
         if self.is_for_spreadsheet() {
-            let reason = "csv and xlsx are for lists alone: take json here".to_owned();
+            let reason = "csv and xlsx are supported only for lists; use json instead".to_owned();
             return Err(CliError::Usage { option: "--output", reason });
         }
         Ok(())
     }
 
-    /// Prints a message as JSON where that is asked for; otherwise the caller prints a table.
+    /// Prints a message as JSON if that format is selected. Returns false if the caller must print a table instead.
     fn printed_json<M: Message>(&self, message: &M) -> Result<bool, CliError> {
         self.refuse_spreadsheet()?;
         if self.prints_json() {
@@ -250,13 +252,13 @@ fn print(text: &str) -> Result<(), CliError> {
 pub fn run(args: Args) -> Result<(), CliError> {
     let Some(noun) = args.noun else {
         eprintln!("{}", super::help_of("ctl"));
-        let reason = format!("name a command. It would connect to {}", args.connection.describe()?);
+        let reason = format!("specify a subcommand. It would connect to {}", args.connection.describe()?);
         return Err(CliError::Usage { option: "ctl", reason });
     };
     if args.output == Output::Xlsx && std::io::stdout().is_terminal() {
         return Err(CliError::Usage {
             option: "--output",
-            reason: "a workbook is no text: add > FILE.xlsx".to_owned(),
+            reason: "cannot write a workbook to a terminal: redirect the output with > FILE.xlsx".to_owned(),
         });
     }
     block_on(async {

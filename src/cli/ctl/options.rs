@@ -1,11 +1,11 @@
-//! Refusals of requests in the words of who typed them: a node names the field of the API, people know the option.
+//! Rewrites request errors so that they name the command-line option instead of the API field.
 
 use clap::CommandFactory as _;
 
 use crate::cli::{Cli, CliError};
 use crate::client::{ClientError, Refusal};
 
-/// Options that are not called as their fields are.
+/// Pairs of API field and option whose names differ.
 const RENAMED: &[(&str, &str)] = &[
     ("limit_price", "limit"),
     ("worst_price", "worst"),
@@ -42,10 +42,10 @@ const RENAMED: &[(&str, &str)] = &[
     ("stock_unit", "unit"),
     ("work_centre", "name"),
 ];
-/// What ends a field's name and not its option's.
+/// Suffixes of field names that the corresponding options omit.
 const ENDINGS: [&str; 6] = ["_account_id", "_location_id", "_asset_id", "_ids", "_id", "s"];
 
-/// The same error, about options instead of fields.
+/// Replaces the API field names in an error with the corresponding options.
 pub fn named(error: CliError) -> CliError {
     match error {
         CliError::Client(ClientError::Refused(refusal)) if !refusal.field.is_empty() => {
@@ -56,7 +56,7 @@ pub fn named(error: CliError) -> CliError {
     }
 }
 
-/// Whether an option was named, also one that has a default.
+/// Returns whether an option appears on the command line, as opposed to having its default value.
 pub fn is_typed(option: &str) -> bool {
     is_among(&std::env::args().collect::<Vec<_>>(), option)
 }
@@ -65,7 +65,7 @@ fn is_among(typed: &[String], option: &str) -> bool {
     typed.iter().any(|typed| typed.split('=').next() == Some(option))
 }
 
-/// What was typed, and the subcommand that it calls.
+/// The command-line arguments and the subcommand that they invoke.
 struct Invoked {
     typed: Vec<String>,
     command: clap::Command,
@@ -86,7 +86,7 @@ impl Invoked {
     fn message(&self, refusal: &Refusal) -> String {
         let field = self.option_of(&refusal.field).unwrap_or_else(|| refusal.field.clone());
         let rest = refusal.message.strip_prefix(&refusal.field).unwrap_or(&refusal.message).trim_start();
-        // On the wire a zero or an empty text is nothing.
+        // Protobuf does not distinguish 0 or an empty string from a missing field.
         let rest = if rest == "is required" && self.is_typed(&field) { "must not be 0 or empty" } else { rest };
         let other_fields = rest.split(' ').map(|word| {
             let name = word.trim_matches(|letter: char| !letter.is_ascii_alphanumeric());
@@ -96,7 +96,8 @@ impl Invoked {
         format!("{field} {}", other_fields.collect::<Vec<_>>().join(" "))
     }
 
-    /// The option or argument that sets a field; of a part of one that is typed as a whole, the whole.
+    /// Returns the option or argument that sets a field. For a nested field without its own option, returns the option
+    /// of the enclosing field.
     fn option_of(&self, field: &str) -> Option<String> {
         field.rsplit('.').find_map(|part| {
             let part = part.split('[').next().unwrap_or_default();
@@ -104,13 +105,13 @@ impl Invoked {
             let shortened = ENDINGS.iter().filter_map(|ending| part.strip_suffix(ending));
             let names = [part].into_iter().chain(renamed).chain(shortened);
             let options: Vec<String> = names.filter_map(|name| self.argument(&name.replace('_', "-"))).collect();
-            // Where two set the same field, the one that was typed is meant.
+            // If two options set the same field, prefer the one on the command line.
             let typed = options.iter().find(|option| self.is_typed(option));
             typed.or(options.first()).cloned()
         })
     }
 
-    /// Whether the option was named; an argument without a name always is there.
+    /// Returns whether the option is on the command line. A positional argument always counts as present.
     fn is_typed(&self, option: &str) -> bool {
         is_among(&self.typed, option) || option.bytes().all(|letter| letter.is_ascii_uppercase() || letter == b'_')
     }

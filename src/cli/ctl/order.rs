@@ -1,4 +1,4 @@
-//! `ctl order`.
+//! `ctl order`: places, replaces, cancels and shows orders.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -14,17 +14,17 @@ use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Enter an order; `--id` is the client order id
+    /// Place an order; `--id` is its client order id
     Place(Box<Place>),
     /// Change an open order's price, its quantity, or both
     #[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
     Replace {
         #[command(flatten)]
         order: Reference,
-        /// The new total quantity, what is filled already included [default: as it is]
+        /// New total quantity, including the quantity already filled [default: unchanged]
         #[arg(long, group = "change")]
         quantity: Option<String>,
-        /// The new limit price [default: as it is]
+        /// New limit price [default: unchanged]
         #[arg(long, group = "change")]
         limit: Option<String>,
         #[command(flatten)]
@@ -37,53 +37,54 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Cancel every open order of an account
+    /// Cancel all open orders of an account
     CancelAll {
-        /// Whose
+        /// Id of the account whose orders are cancelled
         #[arg(long)]
         account: u64,
-        /// Of this market alone: symbol or id
+        /// Cancel only orders in this market (symbol or id)
         #[arg(long)]
         market: Option<String>,
-        /// Of this side alone
+        /// Cancel only orders on this side
         #[arg(long, ignore_case = true, value_enum)]
         side: Option<Side>,
         #[command(flatten)]
         key: Key,
     },
-    /// Cancel every open order of an account after a time, unless this comes again before: a dead man's switch
+    /// Set a dead man's switch: cancel all open orders of an account after a timeout, unless this command is repeated
+    /// first
     CancelAllAfter {
-        /// Whose
+        /// Id of the account whose orders are cancelled
         #[arg(long)]
         account: u64,
-        /// From now; 0 switches it off
+        /// Timeout in seconds from now; 0 disables the switch
         #[arg(value_parser = clap::value_parser!(u32).range(0..=86_400))]
         seconds: u32,
         #[command(flatten)]
         key: Key,
     },
-    /// Show one, with its fills
+    /// Show an order and its fills
     Get {
-        /// The ledger's order id, or the client order id after `c:`
+        /// Order id, or `c:` followed by the client order id
         order: String,
-        /// Whose; needed with a client order id
+        /// Account id; required with a client order id
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         account: u64,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List orders of an account or a market
+    /// List the orders of an account or a market
     List {
-        /// Whose [default: everyone's, with --market]
+        /// Account id [default: all accounts; requires --market]
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         account: u64,
-        /// Of this market alone: symbol or id
+        /// Show only orders in this market (symbol or id)
         #[arg(long)]
         market: Option<String>,
-        /// Of this side alone
+        /// Show only orders on this side
         #[arg(long, ignore_case = true, value_enum)]
         side: Option<Side>,
-        /// Ended ones too; needs --account
+        /// Include orders that are no longer open; requires --account
         #[arg(long)]
         all: bool,
         #[command(flatten)]
@@ -95,97 +96,99 @@ pub enum Verb {
 
 #[derive(Debug, clap::Args)]
 pub struct Place {
-    /// Who trades
+    /// Account id
     #[arg(long)]
     account: u64,
-    /// Where: symbol or id
+    /// Market symbol or id
     #[arg(long)]
     market: String,
-    /// Which way
+    /// Order side
     #[arg(long, ignore_case = true, value_enum)]
     side: Side,
-    /// How much; with --budget the most it buys
+    /// Order quantity; with --budget, the maximum quantity to buy
     #[arg(long)]
     quantity: String,
-    /// A limit order: trades at this price or better, and rests at it
+    /// Limit order: trade at this price or better, and rest the remainder in the book
     #[arg(long, group = "pricing")]
     limit: Option<String>,
-    /// A market order: trades at this price or better, the rest is cancelled
+    /// Market order: trade at this price or better, and cancel the remainder
     #[arg(long, group = "pricing")]
     worst: Option<String>,
-    /// A market order that buys for at most this much, fees included
+    /// Market buy order: spend at most this amount, including fees
     #[arg(long, group = "pricing")]
     budget: Option<String>,
-    /// A stop order: it waits for a trade at this price or beyond it, above the market to buy and below it to sell
+    /// Stop order: trigger on a trade at or above this price (buy), or at or below it (sell)
     #[arg(long, group = "trigger")]
     stop: Option<String>,
-    /// A trailing stop: it waits for a trade so far below the highest price since it came (to sell), or above the lowest
+    /// Trailing stop: trigger on a trade this far below the highest price since placement (sell), or above the lowest
+    /// (buy)
     #[arg(long, group = "trigger", value_name = "DISTANCE")]
     trail: Option<String>,
-    /// One cancels the other: it rests at --limit until --stop or --trail is reached, and then enters anew with this limit
+    /// One-cancels-the-other: rest at --limit until --stop or --trail triggers, then re-enter with this limit price
     #[arg(long, group = "leg", requires = "trigger", value_name = "PRICE")]
     then_limit: Option<String>,
-    /// The same, but it enters as a market order up to this price
+    /// Like --then-limit, but re-enter as a market order with this worst price
     #[arg(long, group = "leg", requires = "trigger", value_name = "PRICE")]
     then_worst: Option<String>,
-    /// An iceberg order: the book shows so much of it at a time
+    /// Iceberg order: display only this quantity in the book at a time
     #[arg(long, value_name = "QUANTITY")]
     display: Option<String>,
-    /// How long it stays in force [default: gtc, gtd with a time at which it ends, ioc of a market order]
+    /// Time in force [default: gtc; gtd if an expiry is given; ioc for a market order]
     #[arg(long, ignore_case = true, value_enum)]
     tif: Option<TimeInForce>,
     #[command(flatten)]
     expiry: Expiry,
-    /// Refuse it when it would trade on entry
+    /// Reject the order if it would trade immediately
     #[arg(long)]
     post_only: bool,
-    /// What happens before it would trade with its own account
+    /// Self-trade prevention: the action taken when the order would match an order of the same account
     #[arg(long, ignore_case = true, value_enum)]
     stp: Option<SelfTradePrevention>,
-    /// The planned purchase that it buys, on a market of its item: its trades are receipts of that
+    /// Id of the planned purchase that this order fulfils; the order's trades count as receipts. The market must trade
+    /// the purchased item
     #[arg(long)]
     purchase: Option<u64>,
     #[command(flatten)]
     key: Key,
 }
 
-/// When something ends.
+/// Options that set an expiry time.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Expiry {
-    /// When it ends: 2027-01-31T17:00:00Z, in UTC where no zone is named, or seconds since 1970
+    /// Expiry time, such as 2027-01-31T17:00:00Z (UTC unless a zone is given), or Unix time in seconds
     #[arg(long, value_name = "TIME")]
     expires_at: Option<String>,
-    /// When it ends, in seconds from now; with `--id`, the same command cannot be sent twice so
+    /// Expiry in seconds from now. A retry computes a different time, so use --expires-at when retrying with `--id`
     #[arg(long, value_name = "SECONDS", conflicts_with = "expires_at")]
     expires_in: Option<u64>,
 }
 
 const EXPIRES_AT: &str = "--expires-at";
-/// Decimal places of a time that is kept in nanoseconds.
+/// The scale that converts seconds to nanoseconds.
 const NANOSECOND_SCALE: u32 = 9;
 
-/// What tells a date from a number of seconds.
+/// Characters that distinguish a date from a number of seconds.
 const DATE_SIGNS: [char; 2] = ['-', ':'];
 
 impl Expiry {
-    /// Whether an end was named.
+    /// Returns whether an expiry was specified.
     pub const fn is_given(&self) -> bool {
         self.expires_at.is_some() || self.expires_in.is_some()
     }
 
-    /// In nanoseconds since the Unix epoch; 0 for never.
+    /// Returns the expiry in nanoseconds since the Unix epoch, or 0 for none.
     pub fn nanoseconds(&self) -> Result<u64, CliError> {
         match (&self.expires_at, self.expires_in) {
             (Some(text), _) if text.contains(DATE_SIGNS) => dates::parse_time(text)
                 .map_err(|error| CliError::Usage { option: EXPIRES_AT, reason: error.to_string() }),
             (Some(text), _) => parse(EXPIRES_AT, text, NANOSECOND_SCALE).map_err(|error| match error {
                 CliError::Decimal { source: DecimalError::Overflow, .. } => {
-                    let reason = format!("{text} seconds since 1970 are too many: are they milliseconds?");
+                    let reason = format!("{text} is too large for Unix time in seconds: is it in milliseconds?");
                     CliError::Usage { option: EXPIRES_AT, reason }
                 }
                 CliError::Decimal { source: DecimalError::NotADigit(_), .. } => {
                     let reason =
-                        format!("{text:?} is neither a time such as 2027-01-31T17:00:00Z nor seconds since 1970");
+                        format!("{text:?} is neither a time such as 2027-01-31T17:00:00Z nor Unix time in seconds");
                     CliError::Usage { option: EXPIRES_AT, reason }
                 }
                 error => error,
@@ -200,24 +203,24 @@ impl Expiry {
     }
 }
 
-/// An account's order.
+/// Arguments that identify an account's order.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Reference {
-    /// The ledger's order id, or the client order id after `c:`
+    /// Order id, or `c:` followed by the client order id
     order: String,
-    /// Whose
+    /// Id of the account that owns the order
     #[arg(long)]
     account: u64,
 }
 
-/// Reads `123` or `c:1f`.
+/// Parses an order id such as `123`, or a client order id such as `c:1f`.
 fn reference(text: &str) -> Result<api::OrderReference, CliError> {
     use api::order_reference::Reference;
     let reference = match text.strip_prefix("c:") {
         Some(hex) => id_from_hex(hex).map(|id| Reference::ClientOrderId(id_to_bytes(id))),
         None => text.parse().ok().map(Reference::OrderId),
     };
-    let reason = || format!("{text:?} is neither an order id nor c: and a client order id in hexadecimal");
+    let reason = || format!("{text:?} is neither an order id nor c: followed by a hexadecimal client order id");
     match reference {
         Some(reference) => Ok(api::OrderReference { reference: Some(reference) }),
         None => Err(CliError::Usage { option: "ORDER", reason: reason() }),
@@ -273,11 +276,11 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
         (None, None, None) => {
             return Err(CliError::Usage {
                 option: "--limit",
-                reason: "an order needs a price: --limit, --worst or --budget".to_owned(),
+                reason: "an order requires one of --limit, --worst or --budget".to_owned(),
             });
         }
     };
-    // An end makes a limit order good till date. A market order ends at once.
+    // An expiry makes a limit or stop order good till date. A plain market order never rests.
     let ends = place.expiry.is_given() && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
     let time_in_force = place.tif.or(ends.then_some(TimeInForce::Gtd));
     let price = |option, text: Option<String>| text.map_or(Ok(0), |text| positive(option, &text, market.quote.scale));
@@ -332,8 +335,8 @@ async fn replace(
     context.execute(key, Body::ReplaceOrder(replace)).await
 }
 
-/// The quantity that an order was replaced with by the command that has this key, if there is one: sent again it has to
-/// say the same, whatever became of the order since.
+/// Returns the quantity set by an earlier replace command with this key, if there was one. A retry must send the same
+/// quantity, even if the order has changed since.
 async fn quantity_before(context: &Context, key: Key, order: &api::Order) -> Result<Option<u64>, CliError> {
     let answered = context.answer_to(key, api::CommandScope::Trading, order.account_id).await?;
     let Some(position) = answered.filter(|result| result.rejection == 0).and_then(|result| result.position) else {
@@ -360,7 +363,7 @@ async fn get(context: &mut Context, account_id: u64, order: api::OrderReference,
     }
     let shown: u64 = answer.fills.iter().map(|fill| fill.quantity).sum();
     if answer.order.is_some_and(|order| order.filled > shown) {
-        return print("… and more: ctl trade list has them all");
+        return print("… and more: `ctl trade list` shows all fills");
     }
     Ok(())
 }

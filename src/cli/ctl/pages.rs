@@ -1,4 +1,4 @@
-//! Lists: as many pages as are asked for, printed as they come.
+//! Fetches paginated lists and prints each page as it arrives.
 
 use std::io::Write as _;
 
@@ -10,29 +10,29 @@ use crate::cli::CliError;
 use crate::cli::table::{Column, Sheet, table};
 use crate::client::{ClientError, Subscription, api};
 
-/// Entries of one page, the most that the API gives.
+/// The number of entries per page: the maximum that the API allows.
 const PAGE_SIZE: u32 = 1_000;
 
 #[derive(Debug, Clone, clap::Args)]
 pub struct PageArgs {
-    /// How many entries; 0 is all
+    /// Maximum number of entries; 0 lists all
     #[arg(long, default_value_t = 100, value_name = "COUNT")]
     limit: u32,
-    /// Newest first
+    /// List the newest entries first
     #[arg(long)]
     newest_first: bool,
-    /// Go on where an earlier list ended: its next_page_token
+    /// Continue an earlier listing from its next_page_token
     #[arg(long, value_name = "TOKEN", default_value = "", hide_default_value = true)]
     page_token: String,
 }
 
-/// An answer that is one page of a list.
+/// A response that contains one page of a list.
 pub trait Paged: Message {
-    /// The field that has its entries.
+    /// The name of the field that holds the entries.
     const ENTRIES: &'static str;
-    /// How many entries it has.
+    /// Returns the number of entries in this page.
     fn count(&self) -> usize;
-    /// Where the next page begins; empty for none.
+    /// Returns the token of the next page, or an empty string for the last page.
     fn next(&self) -> &str;
 }
 
@@ -76,14 +76,15 @@ paged!(
 );
 
 impl PageArgs {
-    /// Of a list with options of its own.
+    /// Creates page arguments for a subcommand that defines its own paging options.
     pub const fn new(limit: u32, newest_first: bool, page_token: String) -> Self {
         Self { limit, newest_first, page_token }
     }
 }
 
 impl Context {
-    /// Prints a list page by page, until there are enough entries or no more. `show` prints a page for people.
+    /// Prints a list page by page until the limit or the end is reached. `show` prints one page in the non-JSON
+    /// formats.
     pub async fn print_pages<R: Paged>(
         &mut self,
         args: &PageArgs,
@@ -113,13 +114,15 @@ impl Context {
         }
         self.sheet = None;
         if !token.is_empty() {
-            // Who takes a part for the whole decides wrongly.
-            eprintln!("counterfoil: there is more; --limit 0 lists all, --page-token {token} what follows");
+            // Warn, so that a partial list is not mistaken for the complete one.
+            eprintln!(
+                "counterfoil: the list is truncated; use --limit 0 to list all, or --page-token {token} to continue"
+            );
         }
         Ok(())
     }
 
-    /// Prints a stream of market data until it is interrupted: as one table that goes on, or one line of JSON a message.
+    /// Prints a market data stream until interrupted, as one continuous table or as one line of JSON per message.
     pub async fn print_feed<S: Subscription<Message: Message>>(
         &mut self,
         request: S,
@@ -137,7 +140,7 @@ impl Context {
         }
     }
 
-    /// Prints a table, or the next rows of the one that a list is printed as.
+    /// Prints a table, or appends rows to the list that is being printed.
     pub fn print_table(
         &mut self,
         columns: &[Column],
@@ -153,7 +156,7 @@ impl Context {
             Some(sheet) => sheet.part(columns, rows),
             None => table(columns, rows),
         };
-        // A page can be empty, and have a next one.
+        // A page can be empty even if more pages follow.
         if text.is_empty() { Ok(()) } else { print(&text) }
     }
 
@@ -164,7 +167,7 @@ impl Context {
 }
 
 fn no_workbook(error: rust_xlsxwriter::XlsxError) -> CliError {
-    CliError::Usage { option: "--output", reason: format!("this makes no workbook ({error}): take csv") }
+    CliError::Usage { option: "--output", reason: format!("failed to create the workbook ({error}); use csv instead") }
 }
 
 fn print_raw(text: &[u8]) -> Result<(), CliError> {
@@ -174,8 +177,8 @@ fn print_raw(text: &[u8]) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Prints a page of a list that is one JSON object in all: the entries as they come, and behind them what the last page
-/// says besides.
+/// Prints one page so that all pages together form one JSON object: the entries as they arrive, followed by the other
+/// fields of the last page.
 fn print_json(mut json: Value, name: &str, is_first: bool, is_empty: bool, is_last: bool) -> Result<(), CliError> {
     let mut out = std::io::stdout().lock();
     if is_first && is_last {

@@ -1,4 +1,4 @@
-//! `ctl inventory keep`, `policies` and `replenish`: how much plants and locations keep, and what that takes now.
+//! `ctl inventory keep`, `policies` and `replenish`: stock policies and the replenishment that they require.
 
 use super::pages::PageArgs;
 use super::{Context, Fresh, Key};
@@ -8,40 +8,40 @@ use crate::client::api;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Say how much a plant or one of its locations keeps of an item, and where it gets more
+    /// Set an item's stock policy for a plant or a location: its stock levels and replenishment source
     Keep(Keep),
-    /// List what a plant and its locations keep
+    /// List the stock policies of a plant and its locations
     Policies(List),
-    /// List what has to be moved or ordered now, so that they have it
+    /// List the items that must be moved or ordered now to satisfy the stock policies
     Replenish(List),
 }
 
 #[derive(Debug, clap::Args)]
 pub struct Keep {
-    /// Name or id
+    /// Plant name or id
     plant: String,
-    /// Code or id
+    /// Item code or id
     #[arg(long)]
     item: String,
-    /// For this location [default: the plant as a whole]
+    /// Account id of the location that the policy applies to [default: the whole plant]
     #[arg(long)]
     location: Option<u64>,
-    /// Stock that plans leave untouched
+    /// Safety stock, which planning does not use to cover demand
     #[arg(long, default_value = "0")]
     safety_stock: String,
-    /// At or below this it is to be replenished; 0 is never
+    /// Replenish when stock is at or below this level; 0 disables replenishment
     #[arg(long, visible_alias = "minimum", default_value = "0")]
     reorder_point: String,
-    /// What is replenished is filled up to this; 0 is no more than is needed
+    /// Replenish up to this level; 0 replenishes only the quantity needed
     #[arg(long, default_value = "0")]
     maximum: String,
-    /// More is transferred from this location: for a plant one of another plant, for a location one of its own
+    /// Location to replenish from: in another plant for a plant's policy, in the same plant for a location's policy
     #[arg(long, value_name = "LOCATION")]
     from: Option<u64>,
-    /// Working days of a transfer between plants
+    /// Lead time of a transfer between plants, in working days
     #[arg(long, default_value_t = 0, requires = "from", conflicts_with = "location")]
     lead_days: u32,
-    /// Take the policy away
+    /// Remove the policy
     #[arg(long, conflicts_with_all = ["safety_stock", "reorder_point", "maximum", "from"])]
     remove: bool,
     #[command(flatten)]
@@ -50,7 +50,7 @@ pub struct Keep {
 
 #[derive(Debug, clap::Args)]
 pub struct List {
-    /// Name or id
+    /// Plant name or id
     plant: String,
     #[command(flatten)]
     page: PageArgs,

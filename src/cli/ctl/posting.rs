@@ -1,4 +1,4 @@
-//! `ctl posting`.
+//! `ctl posting`: lists postings and prints account statements.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -12,13 +12,14 @@ use crate::client::{api, dates, id_to_hex};
 pub enum Verb {
     /// List an account's postings
     List {
-        /// Whose
+        /// Account id
         #[arg(long)]
         account: u64,
-        /// In this asset alone: code or id
+        /// Show only postings in this asset (code or id)
         #[arg(long)]
         asset: Option<String>,
-        /// As a statement: all postings of the period, between its opening and its closing balances (tables and CSV)
+        /// Print a statement: the opening balances, all postings in the period, and the closing balances (table and CSV
+        /// output)
         #[arg(long, conflicts_with_all = ["limit", "newest_first", "page_token"])]
         statement: bool,
         #[command(flatten)]
@@ -30,25 +31,25 @@ pub enum Verb {
     },
 }
 
-/// A part of the past.
+/// Options that select a time range.
 #[derive(Debug, clap::Args)]
 pub struct Period {
-    /// From this time on: 2026-12-01, 2026-12-01T17:00:00Z, in UTC where no zone is named
+    /// Start of the period (inclusive), such as 2026-12-01 or 2026-12-01T17:00:00Z; UTC unless a zone is given
     #[arg(long, value_name = "TIME", value_parser = moment)]
     from: Option<u64>,
-    /// Until before this time
+    /// End of the period (exclusive)
     #[arg(long, value_name = "TIME", value_parser = moment)]
     to: Option<u64>,
 }
 
 impl Period {
-    /// Where it begins and ends as the API has it: 0 for no bound.
+    /// Returns the start and end in the API's form, where 0 means unbounded.
     pub fn bounds(&self) -> (u64, u64) {
         (self.from.unwrap_or(0), self.to.unwrap_or(0))
     }
 }
 
-/// Reads a time, or a date, which is when it begins.
+/// Parses a time. A date without a time means midnight UTC at the start of that day.
 pub fn moment(text: &str) -> Result<u64, dates::DateError> {
     match dates::parse(text) {
         Ok(_) => dates::parse_time(&format!("{}T00:00:00Z", text.trim())),
@@ -80,7 +81,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         rows.extend(posting_rows(context, &answer.postings).await?);
         if statement && answer.next_page_token.is_empty() {
-            // A period that is not over closes where its postings were read.
+            // If the period has not ended, read the closing balances at the same sequence number as the postings.
             let closing = match period.to.filter(|to| UNIX_EPOCH + Duration::from_nanos(*to) < SystemTime::now()) {
                 Some(at_time) => api::ListBalancesRequest { at_time, ..balances },
                 None => {
@@ -95,7 +96,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     context.print_pages(&page, fetch, show).await
 }
 
-/// Accounts that people are shown of one posting: a sweep has thousands.
+/// The maximum number of counterparties listed per posting. An order that sweeps the book can have thousands.
 const COUNTERPARTIES_SHOWN: usize = 4;
 
 fn with(accounts: &[u64]) -> String {
@@ -106,7 +107,7 @@ fn with(accounts: &[u64]) -> String {
     shown.join(", ")
 }
 
-/// Balances of one asset, or of all for zero, in the columns of postings.
+/// Formats balances as rows of the postings table. An `asset_id` of 0 selects all assets.
 async fn balance_rows(
     context: &mut Context,
     name: &str,

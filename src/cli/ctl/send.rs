@@ -1,4 +1,4 @@
-//! Sending a command, and printing what became of it.
+//! Sends a command and prints its result.
 
 use super::{Context, Key, print, words};
 use crate::cli::CliError;
@@ -7,10 +7,10 @@ use crate::client::names::Market;
 use crate::client::{ClientError, api, id_to_bytes, id_to_hex, random_id};
 use crate::core::types::CommandId;
 
-/// Materials that an error names: a work order can lack hundreds.
+/// The maximum number of missing materials named in an error. A work order can be short of hundreds.
 const LACKING_TOLD: usize = 5;
 
-/// The item that a command of production is about, for who reads why it was refused.
+/// Returns the item that a production command refers to, so that a rejection can name it.
 fn item_of(body: &api::command::Body) -> Option<u32> {
     use api::command::Body;
     Some(match body {
@@ -43,21 +43,20 @@ fn item_of(body: &api::command::Body) -> Option<u32> {
 /// the user to retry with the same id: a new id could apply it twice.
 pub fn send_error(error: ClientError, id: CommandId) -> CliError {
     match error {
-        ClientError::Deadline { .. } => CliError::Check(format!(
-            "{error}; to be sure, send the same again with --id {}",
-            id_to_hex(&id_to_bytes(id))
-        )),
+        ClientError::Deadline { .. } => {
+            CliError::Check(format!("{error}; retry the same command with --id {}", id_to_hex(&id_to_bytes(id))))
+        }
         error => error.into(),
     }
 }
 
 impl Context {
-    /// Carries out a command and prints its result; a rejection is a failure, with its own exit code.
+    /// Executes a command and prints its result. A rejection is returned as an error that has its own exit code.
     pub async fn execute(&mut self, key: Key, body: api::command::Body) -> Result<(), CliError> {
         self.execute_for_result(key, body).await.map(drop)
     }
 
-    /// As [`Self::execute`], for who wants to know the result.
+    /// Like [`Self::execute`], but also returns the result.
     pub async fn execute_for_result(
         &mut self,
         key: Key,
@@ -78,7 +77,9 @@ impl Context {
         match (printed, item) {
             (Err(CliError::Client(error)), _) => {
                 let sequence = result.position.map_or(0, |position| position.sequence);
-                Err(CliError::Check(format!("it was answered, at sequence {sequence}, and cannot be shown: {error}")))
+                Err(CliError::Check(format!(
+                    "the command has a result at sequence {sequence}, but it cannot be displayed: {error}"
+                )))
             }
             (Err(CliError::Rejected(reason)), Some(item)) => {
                 let item = self.names.asset_by_id(item).await.map_or_else(|_| item.to_string(), |asset| asset.code);
@@ -88,7 +89,7 @@ impl Context {
         }
     }
 
-    /// Prints the result of a command that was sent; a rejection is a failure, with its own exit code.
+    /// Prints a command's result. A rejection is returned as an error that has its own exit code.
     pub async fn print_outcome(&mut self, result: &api::CommandResult) -> Result<(), CliError> {
         self.print_result(result).await?;
         match (result.rejection, &result.order) {
@@ -105,13 +106,13 @@ impl Context {
         }
     }
 
-    /// The answer that a command of production with this id got before, whatever it was; none where the caller
-    /// chose no id. Whoever prints it as the answer to a command has to know that it was that one.
+    /// Returns the stored result of the production command with this key, or `None` if there is no key or no such
+    /// command. The result may belong to a different command that used the same id, so check that before printing it.
     pub async fn answered_before(&self, key: Key) -> Result<Option<api::CommandResult>, CliError> {
         self.answer_to(key, api::CommandScope::Production, 0).await
     }
 
-    /// As [`Self::answered_before`], of any scope; of an account's in the trading scope.
+    /// Like [`Self::answered_before`], for any scope. `account_id` applies to the trading scope.
     pub async fn answer_to(
         &self,
         key: Key,
@@ -122,7 +123,7 @@ impl Context {
         Ok(self.client.find_command_result(scope, account_id, id).await?)
     }
 
-    /// Prints a result, in the output that was asked for.
+    /// Prints a result in the selected output format.
     pub async fn print_result(&mut self, result: &api::CommandResult) -> Result<(), CliError> {
         if self.printed_json(result)? {
             return Ok(());
@@ -130,9 +131,9 @@ impl Context {
         let mut rows = vec![("command", id_to_hex(&result.id))];
         let outcome = match result.rejection {
             0 => "done".to_owned(),
-            reason => format!("refused: {}", words::rejection(reason)),
+            reason => format!("rejected: {}", words::rejection(reason)),
         };
-        rows.push(("result", if result.duplicate { format!("{outcome} (answered before)") } else { outcome }));
+        rows.push(("result", if result.duplicate { format!("{outcome} (duplicate request)") } else { outcome }));
         if let Some(api::Position { term, index, sequence }) = result.position {
             rows.push(("sequence", sequence.to_string()));
             rows.push(("log", format!("term {term}, index {index}")));
@@ -141,7 +142,10 @@ impl Context {
             rows.push(("time", time(result.time)));
         }
         if result.conflicting_sequence != 0 {
-            rows.push(("conflict", format!("the command at sequence {} has the id", result.conflicting_sequence)));
+            rows.push((
+                "conflict",
+                format!("the command at sequence {} already used this id", result.conflicting_sequence),
+            ));
         }
         if result.cancelled_count > 0 {
             rows.push(("cancelled", format!("{} order(s)", result.cancelled_count)));
@@ -150,7 +154,7 @@ impl Context {
             let (whole, market) = self.order_of(order.order_id).await?;
             rows.push(("order", order.order_id.to_string()));
             rows.push(("status", words::ended(order.status, order.end_reason)));
-            // The answer says what this command filled. Of an order that it changed, there may be more.
+            // The result counts only this command's fills. A replaced or cancelled order may also have earlier fills.
             if result.position.is_some_and(|position| position.sequence == order.order_id) {
                 rows.push(("filled", market.quantity(order.filled)));
             } else {
@@ -158,7 +162,7 @@ impl Context {
                 rows.extend((order.filled > 0).then(|| ("filled now", market.quantity(order.filled))));
             }
             if order.filled > 0 {
-                rows.push(("for", format!("{} {}", market.money(order.filled_notional), market.quote.code)));
+                rows.push(("notional", format!("{} {}", market.money(order.filled_notional), market.quote.code)));
                 rows.push(("fees", market.money(order.fees)));
             }
             rows.push(("open", market.quantity(order.open)));
@@ -178,7 +182,7 @@ impl Context {
         if result.balances.is_empty() { Ok(()) } else { self.print_left(&result.balances).await }
     }
 
-    /// What work orders lack since a command.
+    /// Prints the material shortages reported in a command's result.
     async fn print_lacking(&mut self, lacking: &[api::MaterialShortage]) -> Result<(), CliError> {
         let mut rows = Vec::new();
         for shortage in lacking {
@@ -186,10 +190,10 @@ impl Context {
             let short = amount(shortage.short, component.scale);
             rows.push(vec![shortage.work_order_id.to_string(), component.code, short]);
         }
-        print(&table(&[Column::Number("work order"), Column::Text("lacks"), Column::Number("quantity")], rows))
+        print(&table(&[Column::Number("work order"), Column::Text("missing"), Column::Number("quantity")], rows))
     }
 
-    /// What a work order lacks, in a few words: 3 BOLT, 0.5 GLUE.
+    /// Formats material shortages on one line, such as `3 BOLT, 0.5 GLUE`.
     async fn told_lacking(&mut self, lacking: &[api::MaterialShortage]) -> Result<String, CliError> {
         let mut told = Vec::new();
         for shortage in lacking.iter().take(LACKING_TOLD) {
@@ -202,7 +206,7 @@ impl Context {
         Ok(told.join(", "))
     }
 
-    /// The balances that a command left.
+    /// Prints the balances after a command.
     async fn print_left(&mut self, balances: &[api::BalanceLeft]) -> Result<(), CliError> {
         let mut rows = Vec::new();
         for balance in balances {
@@ -226,7 +230,7 @@ impl Context {
         print(&table(&columns, rows))
     }
 
-    /// An order as it is now, and its market.
+    /// Fetches an order's current state and its market.
     async fn order_of(&mut self, order_id: u64) -> Result<(api::Order, Market), CliError> {
         let reference = api::order_reference::Reference::OrderId(order_id);
         let order = Some(api::OrderReference { reference: Some(reference) });

@@ -1,4 +1,4 @@
-//! `ctl inventory value`: what a plant's stock is worth, and why that changed.
+//! `ctl inventory value`: the value of a plant's stock and the causes of its changes.
 
 use std::collections::BTreeMap;
 
@@ -11,14 +11,14 @@ use api::StockCause;
 
 #[derive(Debug, clap::Args)]
 pub struct Ask {
-    /// Name or id
+    /// Plant name or id
     plant: String,
     #[command(flatten)]
     period: Period,
-    /// At moving average cost, by the prices of purchase orders and trades, instead of at standard cost
+    /// Value stock at moving average cost, based on purchase order and trade prices, instead of at standard cost
     #[arg(long)]
     moving_average: bool,
-    /// What there was at the end of each day on which it changed, instead of why
+    /// Show the closing stock of each day with a change, instead of the causes of the changes
     #[arg(long)]
     by_day: bool,
     #[command(flatten)]
@@ -54,7 +54,7 @@ pub async fn show(context: &mut Context, ask: Ask) -> Result<(), CliError> {
         let of_currency = sums.entry(it.currency_asset_id).or_default();
         let (mut shown, mut before) = (Vec::new(), 0);
         for (line, quantity, value) in lines(it, ask.by_day) {
-            // An item that did not change on a day is worth something all the same: of days, changes are added up.
+            // An item keeps its value on days without a change, so daily totals are accumulated from the changes.
             *of_currency.entry(line).or_default() += i128::from(value) - before;
             before = if ask.by_day { value.into() } else { 0 };
             shown.push((line, amount(quantity, item.scale), value.into()));
@@ -75,7 +75,7 @@ pub async fn show(context: &mut Context, ask: Ask) -> Result<(), CliError> {
     context.print_table(&columns[..if context.is_for_spreadsheet() { 5 } else { 4 }], rows)
 }
 
-/// The lines of one item. A spreadsheet gets its name in each, and values that it can add up.
+/// Formats the rows of one item. For CSV and XLSX, every row repeats the item name and the value is a plain number.
 async fn rows_of(
     context: &mut Context,
     mut name: String,
@@ -94,7 +94,7 @@ async fn rows_of(
     Ok(lines.into_iter().map(row).collect())
 }
 
-/// A line of the explanation, in their order.
+/// A row of the report. The variants are in display order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Line {
     Before,

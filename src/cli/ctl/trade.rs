@@ -1,4 +1,4 @@
-//! `ctl trade`.
+//! `ctl trade`: lists and streams trades.
 
 use super::pages::PageArgs;
 use super::{Context, Fresh, words};
@@ -8,12 +8,12 @@ use crate::client::api;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// List trades of an account, of a market, or of an account in a market
+    /// List trades by account, by market, or both
     List {
-        /// Whose
+        /// Account id
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         account: u64,
-        /// Where: symbol or id
+        /// Market symbol or id
         #[arg(long)]
         market: Option<String>,
         #[command(flatten)]
@@ -21,12 +21,12 @@ pub enum Verb {
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// Print a market's trades as they happen, until interrupted
+    /// Stream a market's trades until interrupted
     Watch {
-        /// Where: symbol or id
+        /// Market symbol or id
         #[arg(long)]
         market: String,
-        /// The first event wanted [default: the next one to happen]
+        /// Sequence number to start from [default: the next event]
         #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
         from: u64,
     },
@@ -41,7 +41,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 
 async fn watch(context: &mut Context, market: &str, from: u64) -> Result<(), CliError> {
     let answer = context.names.get_market(market, None).await?;
-    // Were the node to choose, what happens while the stream breaks would be lost until its first message.
+    // Choose the start here. If the node chose it, a disconnect before the first message would lose trades.
     let next = answer.position.map_or(0, |position| position.sequence) + 1;
     let market_id = answer.market.unwrap_or_default().market_id;
     let request = api::StreamTradesRequest { market_id, from_sequence: if from == 0 { next } else { from } };

@@ -1,4 +1,4 @@
-//! `ctl transfer`.
+//! `ctl transfer`: creates, settles, reverses and shows transfers.
 
 use super::account::user_number;
 use super::order::Expiry;
@@ -13,50 +13,50 @@ use crate::core::types::CommandId;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Move an amount between two accounts; `--id` is the transfer's id
+    /// Transfer an amount between two accounts; `--id` is the transfer id
     Create(Create),
-    /// Settle a pending transfer, whole or in part
+    /// Post (settle) a pending transfer, in full or in part
     Post {
-        /// The pending transfer's id
+        /// Id of the pending transfer
         #[arg(value_parser = super::command_id)]
         transfer: CommandId,
-        /// How much of it [default: all]
+        /// Amount to post [default: the full amount]
         #[arg(long)]
         amount: Option<String>,
         #[command(flatten)]
         key: Key,
     },
-    /// Give a pending transfer's reservation back
+    /// Void a pending transfer and release its reservation
     Void {
-        /// The pending transfer's id
+        /// Id of the pending transfer
         #[arg(value_parser = super::command_id)]
         transfer: CommandId,
         #[command(flatten)]
         key: Key,
     },
-    /// Give back what a transfer has moved, whole or in part, by a new transfer that names it
+    /// Reverse a transfer, in full or in part, with a new transfer that refers to it
     Reverse {
-        /// Its id
+        /// Id of the transfer to reverse
         #[arg(value_parser = super::command_id)]
         transfer: CommandId,
-        /// How much of it [default: all that it moved]
+        /// Amount to reverse [default: the full posted amount]
         #[arg(long)]
         amount: Option<String>,
         #[command(flatten)]
         key: Key,
     },
-    /// List an account's, given and received
+    /// List an account's outgoing and incoming transfers
     List {
-        /// Whose
+        /// Account id
         #[arg(long)]
         account: u64,
-        /// Of this asset alone: code or id
+        /// Show only transfers of this asset (code or id)
         #[arg(long)]
         asset: Option<String>,
-        /// With this code alone
+        /// Show only transfers with this reason code
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         code: u32,
-        /// With this number of your own alone, in hexadecimal
+        /// Show only transfers with this user data, in hexadecimal
         #[arg(long, value_name = "HEX")]
         user_data: Option<String>,
         #[command(flatten)]
@@ -66,9 +66,9 @@ pub enum Verb {
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// Show one
+    /// Show a transfer
     Get {
-        /// Its id
+        /// Transfer id
         #[arg(value_parser = super::command_id)]
         transfer: CommandId,
         #[command(flatten)]
@@ -78,27 +78,27 @@ pub enum Verb {
 
 #[derive(Debug, clap::Args)]
 pub struct Create {
-    /// The account that gives
+    /// Id of the account to debit (the sender)
     #[arg(long)]
     debit: u64,
-    /// The account that receives
+    /// Id of the account to credit (the recipient)
     #[arg(long)]
     credit: u64,
-    /// Code or id
+    /// Asset code or id
     #[arg(long)]
     asset: String,
-    /// How much
+    /// Amount to transfer
     #[arg(long)]
     amount: String,
-    /// Reserve it until it is posted, voided or expires
+    /// Create a pending transfer, which reserves the amount until it is posted, is voided or expires
     #[arg(long)]
     pending: bool,
     #[command(flatten)]
     expiry: Expiry,
-    /// A number of your own, in hexadecimal
+    /// Application-defined value: up to 32 hexadecimal digits
     #[arg(long, value_name = "HEX")]
     user_data: Option<String>,
-    /// A reason of your own
+    /// Application-defined reason code
     #[arg(long, default_value_t = 0)]
     code: u32,
     #[command(flatten)]
@@ -170,14 +170,14 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 async fn reverse(context: &mut Context, id: CommandId, part: Option<&str>, key: Key) -> Result<(), CliError> {
     let found = get(context, id, None).await?;
     let Some(original) = found.transfer.filter(|_| found.posted_amount > 0) else {
-        let reason = format!("it has moved nothing: it is {}", words::transfer_state(found.state));
+        let reason = format!("nothing to reverse: the transfer is {}", words::transfer_state(found.state));
         return Err(CliError::Usage { option: "TRANSFER", reason });
     };
     let scale = context.names.asset_by_id(original.asset_id).await?.scale;
     let back = api::Transfer {
         debit_account_id: original.credit_account_id,
         credit_account_id: original.debit_account_id,
-        // Not what is left of it: sent again, the command has to be the same.
+        // Default to the posted amount, not the unreversed remainder, so that a retry sends an identical command.
         amount: part.map_or(Ok(found.posted_amount), |text| positive("--amount", text, scale))?,
         pending: false,
         expires_at: 0,
@@ -234,7 +234,7 @@ async fn print_transfer(context: &mut Context, answer: &api::GetTransferResponse
         ("time", time(answer.time)),
     ];
     if answer.rejection != 0 {
-        rows.push(("refused", words::rejection(answer.rejection)));
+        rows.push(("rejection", words::rejection(answer.rejection)));
     }
     if let Some(transfer) = &answer.transfer {
         let asset = context.names.asset_by_id(transfer.asset_id).await?;

@@ -1,4 +1,4 @@
-//! `ctl watch`: every event as it happens.
+//! `ctl watch`: streams events.
 
 use std::fmt::Write as _;
 
@@ -11,19 +11,19 @@ use crate::client::{api, id_to_hex};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The first event wanted [default: the next one to happen]
+    /// Sequence number to start from [default: the next event]
     #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
     from: u64,
-    /// End after this event, instead of going on
+    /// Exit after the event with this sequence number [default: run until interrupted]
     #[arg(long, value_name = "SEQUENCE")]
     to: Option<u64>,
-    /// Of these accounts alone
+    /// Show only events of these accounts (comma-separated ids)
     #[arg(long, value_delimiter = ',')]
     account: Vec<u64>,
-    /// Of these markets alone: symbols or ids
+    /// Show only events of these markets (comma-separated symbols or ids)
     #[arg(long, value_delimiter = ',')]
     market: Vec<String>,
-    /// Of these assets alone: codes or ids
+    /// Show only events of these assets (comma-separated codes or ids)
     #[arg(long, value_delimiter = ',')]
     asset: Vec<String>,
 }
@@ -46,7 +46,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
                 return Ok(());
             }
             if context.prints_json() {
-                // One line a record, so that programs can read it as it comes.
+                // Print one line per record, so that programs can parse the output as a stream.
                 print(&context.to_json(record).to_string())?;
             } else {
                 print_record(context, &mut things, record).await?;

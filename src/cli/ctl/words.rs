@@ -1,4 +1,4 @@
-//! The API's enumerations in the words of the command line.
+//! Maps the API's enums to command-line values and display names.
 
 use clap::ValueEnum;
 
@@ -25,129 +25,129 @@ macro_rules! words {
 }
 
 words! {
-    /// What an asset is.
+    /// The kind of an asset.
     AssetKind {
         /// Money
         Currency => Currency,
-        /// A share, a bond
+        /// A financial instrument, such as a share or a bond
         Security => Security,
-        /// What production consumes
+        /// An input to production
         Material => Material,
-        /// What production yields
+        /// An output of production
         Product => Product,
     }
 
     /// The side of an order.
     Side {
-        /// Buys base for quote
+        /// Buy the base asset with the quote asset
         Buy => Buy,
-        /// Sells base for quote
+        /// Sell the base asset for the quote asset
         Sell => Sell,
     }
 
-    /// How long an order stays in force.
+    /// An order's time in force.
     TimeInForce {
-        /// Good till cancel
+        /// Good till cancelled
         Gtc => GoodTillCancel,
-        /// Good till date, with --expires-at or --expires-in
+        /// Good till date; requires --expires-at or --expires-in
         Gtd => GoodTillDate,
         /// Immediate or cancel
         Ioc => ImmediateOrCancel,
         /// Fill or kill
         Fok => FillOrKill,
-        /// Until the market's hours end
+        /// Good until the market closes
         Day => Day,
-        /// For the auction that is under way
+        /// Good for the current auction
         Gfa => GoodForAuction,
     }
 
-    /// What happens before an order would trade with its own account.
+    /// The action taken when an order would match an order of the same account.
     SelfTradePrevention {
-        /// The incoming order's rest is cancelled
+        /// Cancel the remainder of the incoming order
         CancelNewest => CancelNewest,
-        /// The resting order is cancelled
+        /// Cancel the resting order
         CancelOldest => CancelOldest,
-        /// Both are cancelled
+        /// Cancel both orders
         CancelBoth => CancelBoth,
-        /// Both lose the smaller one's quantity
+        /// Reduce both orders by the quantity of the smaller one
         Decrement => Decrement,
     }
 
     /// A market's trading phase.
     Phase {
-        /// Orders match as they come
+        /// Orders are matched as they arrive
         Continuous => Continuous,
-        /// No order enters
+        /// Trading is suspended; new orders are rejected
         Halted => Halted,
-        /// As halted, for the day
+        /// Trading has ended for the day; new orders are rejected
         Closed => Closed,
-        /// Orders are collected, and trade at one price afterwards
+        /// Orders are collected, then matched at a single price
         Auction => Auction,
     }
 
-    /// Which commands share a space of ids.
+    /// A scope within which command ids are unique.
     CommandScope {
-        /// Assets, accounts, markets
+        /// Commands for assets, accounts and markets
         Admin => Admin,
-        /// Transfers, posts, voids
+        /// Transfers, including posting and voiding
         Transfer => Transfer,
-        /// Orders of one account
+        /// Order commands of one account
         Trading => Trading,
-        /// Plants, items, bills of materials, stock, work orders
+        /// Commands for plants, items, bills of materials, stock and work orders
         Production => Production,
     }
 
-    /// What somebody may do.
+    /// An access control role.
     Role {
-        /// Read; every other role may, too
+        /// Read data; included in every other role
         Reader => Reader,
-        /// Move money and goods, and trade
+        /// Transfer money and goods, and trade
         Trader => Trader,
-        /// Keep stock, plan and make
+        /// Manage stock, planning and production
         Planner => Planner,
-        /// Keep assets, accounts, markets and plants, and run the cluster
+        /// Manage assets, accounts, markets and plants, and operate the cluster
         Operator => Operator,
-        /// Say who may do what
+        /// Manage access control
         Administrator => Administrator,
     }
 
-    /// Where an item comes from.
+    /// How an item is procured.
     Source {
-        /// Work orders make it
+        /// Made by work orders
         Make => Make,
-        /// It is bought
+        /// Purchased
         Buy => Buy,
     }
 
-    /// Where a work order stands.
+    /// The state of a work order.
     WorkOrderState {
-        /// Holds nothing
+        /// Not released yet; no materials are reserved
         Planned => Planned,
-        /// Its materials are reserved
+        /// Materials are reserved
         Released => Released,
-        /// Work on it has begun
+        /// Work has started
         InProgress => InProgress,
-        /// Nothing is left to make
+        /// Nothing remains to be made
         Completed => Completed,
-        /// Ended after work on it
+        /// Closed after work was done
         Closed => Closed,
-        /// Ended before it was completed
+        /// Cancelled before completion
         Cancelled => Cancelled,
     }
 }
 
-/// The words of a number that came over the wire.
+/// Returns the display name of a side. Like the functions below, it falls back to the number for an unknown value.
 pub fn side(number: i32) -> String {
     api::Side::try_from(number).map_or_else(|_| number.to_string(), |side| word(side.as_str_name(), "SIDE"))
 }
 
-/// See [`side`].
+/// Returns the display name of an order status.
 pub fn status(number: i32) -> String {
     api::OrderStatus::try_from(number)
         .map_or_else(|_| number.to_string(), |status| word(status.as_str_name(), "ORDER_STATUS"))
 }
 
-/// An order's status, and why it ended where that is not by its last fill: `cancelled, self-trade`.
+/// Formats an order's status with its cancel reason, if any: `cancelled, self-trade`.
 pub fn ended(status: i32, reason: i32) -> String {
     let status = self::status(status);
     match api::CancelReason::try_from(reason) {
@@ -157,7 +157,7 @@ pub fn ended(status: i32, reason: i32) -> String {
     }
 }
 
-/// See [`side`].
+/// Returns the abbreviation of a time in force.
 pub fn time_in_force(number: i32) -> String {
     use api::TimeInForce;
     match TimeInForce::try_from(number) {
@@ -171,63 +171,63 @@ pub fn time_in_force(number: i32) -> String {
     }
 }
 
-/// See [`side`].
+/// Returns the display name of an asset kind.
 pub fn asset_kind(number: i32) -> String {
     api::AssetKind::try_from(number).map_or_else(|_| number.to_string(), |kind| word(kind.as_str_name(), "ASSET_KIND"))
 }
 
-/// See [`side`].
+/// Returns the display name of an account state.
 pub fn account_state(number: i32) -> String {
     api::AccountState::try_from(number)
         .map_or_else(|_| number.to_string(), |state| word(state.as_str_name(), "ACCOUNT_STATE"))
 }
 
-/// See [`side`].
+/// Returns the display name of a trading phase.
 pub fn phase(number: i32) -> String {
     api::Phase::try_from(number).map_or_else(|_| number.to_string(), |phase| word(phase.as_str_name(), "PHASE"))
 }
 
-/// See [`side`].
+/// Returns the display name of a transfer state.
 pub fn transfer_state(number: i32) -> String {
     api::TransferState::try_from(number)
         .map_or_else(|_| number.to_string(), |state| word(state.as_str_name(), "TRANSFER_STATE"))
 }
 
-/// See [`side`].
+/// Returns the display name of a node's Raft role.
 pub fn node_role(number: i32) -> String {
     api::NodeRole::try_from(number).map_or_else(|_| number.to_string(), |role| word(role.as_str_name(), "NODE_ROLE"))
 }
 
-/// See [`side`].
+/// Returns the display name of an item's source.
 pub fn source(number: i32) -> String {
     api::Source::try_from(number).map_or_else(|_| number.to_string(), |source| word(source.as_str_name(), "SOURCE"))
 }
 
-/// See [`side`].
+/// Returns the display name of a kind of stock movement.
 pub fn stock_move(number: i32) -> String {
     api::StockMoveKind::try_from(number)
         .map_or_else(|_| number.to_string(), |kind| word(kind.as_str_name(), "STOCK_MOVE_KIND"))
 }
 
-/// See [`side`]; with a word for one that is held.
+/// Formats a work order's state, noting whether it is on hold.
 pub fn work_order_state(order: &api::WorkOrder) -> String {
     let state = word(order.state().as_str_name(), "WORK_ORDER_STATE");
     if order.held { format!("{state}, on hold") } else { state }
 }
 
-/// See [`side`]; with a word for one of which only a part is firmed yet.
+/// Formats a plan's state, noting whether it is only partly firmed.
 pub fn plan_state(plan: &api::ProductionPlan) -> String {
     let state = word(plan.state().as_str_name(), "PLAN_STATE");
     if plan.firming_computed_at != 0 { format!("{state}, in part") } else { state }
 }
 
-/// A rejection in the words of the API, without prefix.
+/// Returns a rejection's API name without its prefix.
 pub fn rejection(number: i32) -> String {
     api::Rejection::try_from(number)
         .map_or_else(|_| number.to_string(), |reason| reason.as_str_name().trim_start_matches("REJECTION_").to_owned())
 }
 
-/// Yes or nothing, for a column that is seldom true.
+/// Returns "yes" or an empty string, for a column that is rarely true.
 pub fn yes(flag: bool) -> String {
     if flag { "yes".to_owned() } else { String::new() }
 }

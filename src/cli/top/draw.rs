@@ -1,4 +1,4 @@
-//! Draws a picture of a cluster: what needs attention first, then the nodes, then the markets.
+//! Renders the dashboard: health findings first, then nodes, then markets.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -11,13 +11,13 @@ use crate::cli::table::time;
 use crate::client::format::{bytes, duration, grouped};
 use crate::client::health::{Finding, Severity};
 
-/// From this width on there are more columns.
+/// The minimum terminal width at which the optional columns are shown.
 const WIDE: u16 = 116;
 
-/// The widest that a column grows.
+/// The maximum width of a column.
 const CELL_MAX: u16 = 40;
 
-/// Lines for what needs attention; the last one says how much more there is.
+/// The maximum number of lines for health findings. If there are more findings, the last line counts the rest.
 const CONCERNS_MAX: usize = 6;
 
 const DIM: Style = Style::new().add_modifier(Modifier::DIM);
@@ -26,9 +26,9 @@ const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
 struct Column {
     heading: &'static str,
     width: u16,
-    /// Numbers stand to the right.
+    /// Whether the column holds numbers, which are right-aligned.
     is_number: bool,
-    /// Shown where there is room.
+    /// Whether the column is shown only on wide terminals.
     is_extra: bool,
 }
 
@@ -48,16 +48,16 @@ const NODES: [Column; 13] = [
     number("node", 4),
     text("role", 9),
     extra(number("term", 6)),
-    number("behind", 7),
-    number("silent", 7),
+    number("lag", 7),
+    number("contact", 7),
     number("calls/s", 8),
     number("sessions", 8),
     extra(number("streams", 7)),
     number("conns", 7),
-    number("sync", 7),
+    number("fsync", 7),
     number("disk free", 9),
     extra(text("version", 8)),
-    extra(text("at", 22)),
+    extra(text("endpoint", 22)),
 ];
 
 const MARKETS: [Column; 9] = [
@@ -84,7 +84,8 @@ fn thousands(number: f64) -> String {
     grouped(&(number.round() as u64).to_string())
 }
 
-/// What a cell shows in this width. A part of a number would pass for another number.
+/// Fits a cell into `width`. A number that does not fit becomes an ellipsis, because a truncated number would be
+/// misread.
 fn cut(cell: &str, width: u16, is_number: bool) -> String {
     let width = usize::from(width);
     match cell.chars().count() {
@@ -94,7 +95,7 @@ fn cut(cell: &str, width: u16, is_number: bool) -> String {
     }
 }
 
-/// The columns of these markets: each as wide as its longest cell, the symbol's as far as the others leave room.
+/// Sizes each market column to its longest cell. The symbol column grows only into the space that the others leave.
 fn market_columns(rows: &[[String; MARKETS.len()]], width: u16) -> [Column; MARKETS.len()] {
     let longest = |place: usize| {
         let longest = rows.iter().map(|row| row[place].chars().count()).max().unwrap_or(0);
@@ -110,14 +111,14 @@ fn market_columns(rows: &[[String; MARKETS.len()]], width: u16) -> [Column; MARK
     columns
 }
 
-/// Lines from the top down.
+/// Writes lines into an area from top to bottom.
 struct Sheet<'a> {
     left: Rect,
     buffer: &'a mut Buffer,
 }
 
 impl Sheet<'_> {
-    /// The next line, unless the area is full.
+    /// Returns the area of the next line, or `None` if no line is left.
     fn take(&mut self) -> Option<Rect> {
         let line = Rect { height: 1, ..self.left };
         let left = self.left.height.checked_sub(1)?;
@@ -169,7 +170,7 @@ fn node(node: &Node) -> [String; NODES.len()] {
 }
 
 fn market(market: &Market) -> [String; MARKETS.len()] {
-    // Where there is no trading, that says more than how the price has changed.
+    // Outside continuous trading, the phase is more informative than the price change.
     let change = if market.phase.is_empty() { &market.change } else { &market.phase };
     let Market { symbol, bid, ask, last, low, high, volume, trades, .. } = market;
     [symbol, bid, ask, last, change, low, high, volume, trades].map(String::clone)
@@ -177,7 +178,7 @@ fn market(market: &Market) -> [String; MARKETS.len()] {
 
 fn head(picture: &Picture, sheet: &mut Sheet) {
     let leads = match picture.leader {
-        Some((node, term)) => format!("node {node} leads, term {term}"),
+        Some((node, term)) => format!("leader: node {node}, term {term}"),
         None => "no leader".to_owned(),
     };
     let clock = Line::styled(time(picture.time).get(11..19).unwrap_or_default().to_owned() + " UTC", DIM);
@@ -187,10 +188,10 @@ fn head(picture: &Picture, sheet: &mut Sheet) {
     let Some(flow) = &picture.flow else { return sheet.line(Line::styled("…", DIM)) };
     let mut words = vec![Span::styled(thousands(flow.commands), BOLD), Span::raw(" commands/s")];
     if flow.commands > 0.0 {
-        words.push(Span::raw(format!(", {:.1}% refused", flow.refused * 100.0)));
+        words.push(Span::raw(format!(", {:.1}% rejected", flow.refused * 100.0)));
     }
     if let (Some(half), Some(most)) = (flow.half, flow.most) {
-        words.push(Span::raw(format!("   half within {}, 99% within {}", duration(half), duration(most))));
+        words.push(Span::raw(format!("   p50 {}, p99 {}", duration(half), duration(most))));
     }
     if flow.queue >= 0.01 {
         words.push(Span::raw(format!("   queue {:.0}%", flow.queue * 100.0)));
@@ -200,7 +201,7 @@ fn head(picture: &Picture, sheet: &mut Sheet) {
 
 fn concerns(picture: &Picture, sheet: &mut Sheet) {
     if picture.concerns.is_empty() {
-        return sheet.line(Line::styled("● all is well", Style::new().fg(Color::Green)));
+        return sheet.line(Line::styled("● healthy", Style::new().fg(Color::Green)));
     }
     let all = picture.concerns.len();
     let shown = if all > CONCERNS_MAX { CONCERNS_MAX - 1 } else { all };
@@ -213,12 +214,12 @@ fn concerns(picture: &Picture, sheet: &mut Sheet) {
     }
 }
 
-/// Lines that a whole picture takes.
+/// Returns the number of lines needed to draw the whole dashboard.
 pub fn height(picture: &Picture) -> usize {
     8 + picture.concerns.len().clamp(1, CONCERNS_MAX) + picture.nodes.len() + picture.markets.len()
 }
 
-/// Draws the picture, with the markets from the given one on. Returns how many markets there was room for.
+/// Draws the dashboard, with the market list scrolled to index `first`. Returns the number of market rows that fit.
 pub fn draw(picture: &Picture, first: usize, keys: &str, area: Rect, buffer: &mut Buffer) -> usize {
     let mut sheet = Sheet { left: area, buffer };
     head(picture, &mut sheet);
@@ -235,7 +236,7 @@ pub fn draw(picture: &Picture, first: usize, keys: &str, area: Rect, buffer: &mu
         };
         sheet.row(&NODES, style, &node(it));
     }
-    // The last line is for the keys.
+    // The last line is reserved for the key bindings.
     let room = usize::from(sheet.left.height).saturating_sub(3);
     let all = picture.markets.len();
     let first = first.min(all.saturating_sub(room));

@@ -1,4 +1,4 @@
-//! Asks the nodes, each by itself: what a node says of itself nobody else knows.
+//! Polls the cluster. Each node is queried directly, because only the node itself knows its status.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -13,21 +13,21 @@ use crate::client::names::{self, Names};
 use crate::client::{Client, ClientOptions, api};
 use crate::machine;
 
-/// How long a node may take to answer: one that is slower does not answer.
+/// The request timeout. A slower node is shown as not responding.
 const TIMEOUT: Duration = Duration::from_millis(900);
 
-/// Markets that are asked for.
+/// The maximum number of markets whose statistics are fetched.
 const MARKETS_MAX: usize = 100;
 
-/// What is read here may be as old as a node is behind: it has to be there without a leader, too.
+/// Reads are stale, so that they also succeed while the cluster has no leader.
 const STALE: Option<api::Consistency> = Some(api::Consistency { level: Some(api::consistency::Level::Stale(true)) });
 
-/// The same endpoint in one spelling.
+/// Normalizes an endpoint for comparison.
 fn plain(endpoint: &str) -> String {
     endpoint.trim().trim_start_matches("http://").trim_end_matches('/').to_owned()
 }
 
-/// Asks a cluster again and again.
+/// Polls a cluster and keeps the previous responses for computing rates.
 pub struct Gatherer {
     nodes: Nodes,
     books: Books,
@@ -43,7 +43,7 @@ impl Gatherer {
         Ok(Self { nodes, books, before: Answers::new() })
     }
 
-    /// Refuses a symbol that no market has.
+    /// Returns an error if a requested market does not exist.
     pub async fn check_symbols(&mut self) -> Result<(), CliError> {
         for symbol in &self.books.symbols {
             self.books.names.market(symbol).await?;
@@ -51,7 +51,7 @@ impl Gatherer {
         Ok(())
     }
 
-    /// Looks once. Whoever does not answer is shown as that.
+    /// Polls the cluster once. A node that does not respond is marked in the result and is not an error.
     pub async fn look(&mut self) -> Result<Picture, CliError> {
         let (now, alarm) = tokio::join!(self.nodes.ask_all(), self.books.look());
         let now = now?;
@@ -64,18 +64,18 @@ impl Gatherer {
     }
 }
 
-/// Each node by itself.
+/// Polls each node's status through a separate client.
 struct Nodes {
     connection: Connection,
-    /// Whom the user named, or the nodes of `dev`.
+    /// The endpoints that the user specified, or the defaults for `dev`.
     given: Vec<String>,
-    /// Where the members say that they are, of those who do not answer at a given endpoint.
+    /// The advertised endpoints of members that did not respond at a given endpoint.
     learned: BTreeSet<String>,
     clients: BTreeMap<String, Client>,
     began: Instant,
 }
 
-/// Where each member says that clients reach it.
+/// Returns each member's advertised client endpoint.
 fn members(answers: &Answers) -> BTreeMap<u64, String> {
     let members = answers.values().flat_map(|answer| &answer.status.members);
     members.map(|member| (member.node_id, plain(&member.client_endpoint))).collect()
@@ -115,15 +115,15 @@ impl Nodes {
     }
 }
 
-/// What any node can answer.
+/// Polls the data that any node can serve: markets and the backup status.
 struct Books {
     client: Client,
-    /// The nodes that it knows.
+    /// The endpoints that the client was created with.
     endpoints: BTreeSet<String>,
     names: Names,
-    /// The symbols that are asked for; all when there is none.
+    /// The markets to show. Empty means all.
     symbols: Vec<String>,
-    /// The last ones, which stay while no node answers; and how many more there are.
+    /// The latest market rows, kept while no node responds, and the number of markets omitted.
     markets: (Vec<Market>, usize),
 }
 
@@ -135,11 +135,11 @@ impl Books {
         Ok(Self { client, endpoints, names, symbols, markets: Default::default() })
     }
 
-    /// Asks the other members from now on, too: the one that the user named may die.
+    /// Adds newly discovered members to the client, in case the node that the user specified fails.
     fn ask_also(&mut self, nodes: &Nodes, now: &Answers) -> Result<(), CliError> {
         let all: BTreeSet<String> = nodes.given.iter().cloned().chain(members(now).into_values()).collect();
         if !all.is_subset(&self.endpoints) {
-            // Those who answer come first.
+            // Try the given endpoints first.
             let all: Vec<String> = nodes.given.iter().cloned().chain(all).collect();
             let (symbols, markets) = (std::mem::take(&mut self.symbols), std::mem::take(&mut self.markets));
             *self = Self { markets, ..Self::new(&nodes.connection, &all, symbols)? };
@@ -147,7 +147,8 @@ impl Books {
         Ok(())
     }
 
-    /// Looks at the markets, and says what a backup needs somebody for, where there is a target and the caller may know.
+    /// Refreshes the markets and returns the backup alarm. Returns `None` if the backup status cannot be read, for
+    /// example without permission.
     async fn look(&mut self) -> Option<String> {
         let client = self.client.clone();
         let (markets, status) =

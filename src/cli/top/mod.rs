@@ -1,4 +1,4 @@
-//! `counterfoil top`: a cluster at a glance, in a terminal. It asks by the client API alone.
+//! `counterfoil top`: a terminal dashboard for a cluster. It uses only the client API.
 
 mod draw;
 mod gather;
@@ -20,31 +20,33 @@ use super::args::Connection;
 use super::process::Ending;
 use super::{CliError, block_on};
 
-/// Keys and pictures that wait to be seen to.
+/// The capacity of the queue of key presses.
 const WAITING_MAX: usize = 16;
 
-/// How wide a picture is that goes to no terminal.
+/// The width of the output when stdout is not a terminal.
 const PRINTED_WIDTH: u16 = 140;
 
 const KEYS: &str = "q quit   ↑ ↓ markets";
 
-/// Show a cluster in the terminal: what needs attention, the nodes, the markets
+/// Show a live dashboard of the cluster's health, nodes and markets
 #[derive(Debug, clap::Args)]
-#[command(after_help = "q, Esc or Ctrl-C ends it. Where the output is no terminal, it prints one picture and ends.")]
+#[command(
+    after_help = "Press q, Esc or Ctrl-C to quit. If stdout is not a terminal, top prints one snapshot and exits."
+)]
 pub struct Args {
     #[command(flatten)]
     connection: Connection,
-    /// Seconds between two looks
+    /// Refresh interval in seconds
     #[arg(long, default_value_t = 1.0, value_name = "SECONDS", value_parser = seconds)]
     every: f64,
-    /// Show this market alone; can be given more than once
+    /// Show only this market (repeatable)
     #[arg(long, value_name = "SYMBOL")]
     market: Vec<String>,
 }
 
 fn seconds(text: &str) -> Result<f64, String> {
     let seconds = text.parse().ok().filter(|seconds| (0.2..=3_600.0).contains(seconds));
-    seconds.ok_or_else(|| "not between 0.2 and 3600 seconds".to_owned())
+    seconds.ok_or_else(|| "must be between 0.2 and 3600 seconds".to_owned())
 }
 
 pub fn run(args: Args) -> Result<(), CliError> {
@@ -56,7 +58,7 @@ pub fn run(args: Args) -> Result<(), CliError> {
     })
 }
 
-/// Prints one picture. Rates take two looks.
+/// Prints the dashboard once. Polls twice, because rates require two samples.
 async fn print(mut gatherer: Gatherer, every: Duration) -> Result<(), CliError> {
     gatherer.look().await?;
     sleep(every).await;
@@ -78,7 +80,7 @@ async fn print(mut gatherer: Gatherer, every: Duration) -> Result<(), CliError> 
     Ok(())
 }
 
-/// The terminal, which is as it was once this is dropped, also after a panic.
+/// A guard that restores the terminal when dropped, including after a panic.
 struct Screen(DefaultTerminal);
 
 impl Screen {
@@ -93,13 +95,13 @@ impl Drop for Screen {
     }
 }
 
-/// What a key asks for.
+/// The action for a terminal event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Act {
     Quit,
-    /// Down the list of markets, or up.
+    /// Scrolls the market list by this many rows. Negative is up.
     Move(isize),
-    /// A whole screen of them.
+    /// Scrolls the market list by this many screens.
     Page(isize),
     Redraw,
 }
@@ -121,7 +123,8 @@ fn act(event: &Event) -> Option<Act> {
     }
 }
 
-/// Keys, as long as somebody wants them. The thread that reads them ends with the process.
+/// Starts a thread that reads key presses and returns their receiver. The thread is not joined; it ends with the
+/// process.
 fn keys() -> mpsc::Receiver<Act> {
     let (sender, keys) = mpsc::channel(WAITING_MAX);
     std::thread::spawn(move || {
@@ -143,7 +146,7 @@ async fn watch(mut gatherer: Gatherer, every: Duration) -> Result<(), CliError> 
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tick.tick().await;
-            // Nodes that do not answer hold up the next picture, and never a key.
+            // An unresponsive node delays the next refresh, but never the handling of keys.
             if sender.send(gatherer.look().await).await.is_err() {
                 return;
             }

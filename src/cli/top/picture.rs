@@ -1,4 +1,4 @@
-//! What is shown of a cluster, made of the answers of its nodes: no I/O, no clock.
+//! Computes the dashboard's contents from the nodes' status responses, without I/O or a clock.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -6,63 +6,63 @@ use std::time::Duration;
 use crate::client::api;
 use crate::client::health::{self, Finding, Observation, Severity};
 
-/// What a node answered, and when.
+/// A node's status response and the time at which it was received.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Answer {
-    /// Since any moment that all answers share.
+    /// The time since an origin shared by all responses.
     pub at: Duration,
     pub status: api::GetStatusResponse,
 }
 
-/// The answers of one look, by node.
+/// The responses from one poll, by node id.
 pub type Answers = BTreeMap<u64, Answer>;
 
-/// One node.
+/// A row of the node table.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Node {
     pub id: u64,
     /// The severity that colors the node's row; `None` for a healthy leader or follower.
     pub severity: Option<Severity>,
-    /// What it is, or that it does not answer.
+    /// The node's role, or a note that it is unreachable.
     pub role: &'static str,
     pub endpoint: String,
-    /// What it told; nothing when it does not answer.
+    /// The node's metrics, or `None` if it did not respond.
     pub told: Option<Told>,
-    /// How long it was not heard, as the leader says, or else whoever heard it last.
+    /// The time since the last contact with the node, as reported by the leader or else by the most up-to-date node.
     pub silence: Option<Duration>,
 }
 
-/// What a node tells of itself.
+/// The metrics that a node reports about itself.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Told {
     pub term: u64,
     pub version: String,
-    /// Entries that it has not applied, of the longest log.
+    /// The number of entries in the cluster's longest log that this node has not applied.
     pub behind: u64,
-    /// Calls a second, once two answers are known.
+    /// Calls per second. `None` until there are two responses.
     pub calls: Option<f64>,
     pub sessions: u64,
     pub streams: u64,
     pub connections: u64,
     pub disk_free: Option<u64>,
-    /// What one sync of the log took, on average.
+    /// The mean fsync latency of the write-ahead log.
     pub sync: Option<Duration>,
 }
 
-/// What the cluster does.
+/// The cluster's throughput and latency.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Flow {
-    /// Commands a second, and which part of them the ledger refused.
+    /// Commands per second. The next field is the fraction that the ledger rejected.
     pub commands: f64,
     pub refused: f64,
-    /// Half of the commands, and 99 of 100, have their outcome within so long.
+    /// The p50 command latency. The next field is the p99.
     pub half: Option<Duration>,
     pub most: Option<Duration>,
-    /// Which part of the leader's queue is taken.
+    /// The fraction of the leader's command queue that is in use.
     pub queue: f64,
 }
 
-/// A market's line, in words.
+/// A formatted row of the market table.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Market {
     pub symbol: String,
@@ -70,7 +70,7 @@ pub struct Market {
     pub bid: String,
     pub ask: String,
     pub last: String,
-    /// Against the last trade of the day before, in percent.
+    /// The change from the previous close, in percent.
     pub change: String,
     pub volume: String,
     pub trades: String,
@@ -78,31 +78,31 @@ pub struct Market {
     pub low: String,
 }
 
-/// Everything that is shown.
+/// The contents of the dashboard at one moment.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Picture {
-    /// Who leads, and in which term.
+    /// The leader's node id and term.
     pub leader: Option<(u64, u64)>,
-    /// When it was made, in nanoseconds since the Unix epoch.
+    /// The time of the poll, in nanoseconds since the Unix epoch.
     pub time: u64,
-    /// What needs attention, the worst first.
+    /// Health findings, most severe first.
     pub concerns: Vec<Finding>,
-    /// Known once there are two looks.
+    /// `None` until there have been two polls.
     pub flow: Option<Flow>,
     pub nodes: Vec<Node>,
     pub markets: Vec<Market>,
-    /// Markets for which nobody asked.
+    /// The number of markets omitted because of the limit on markets.
     pub markets_more: usize,
 }
 
-/// What grew between two answers of a node, a second. A node that was started again counts anew.
+/// Returns a counter's increase per second between two responses. A counter that was reset by a restart gives 0.
 fn rate(now: &Answer, before: &Answer, count: impl Fn(&api::Load) -> u64) -> Option<f64> {
     let seconds = now.at.checked_sub(before.at)?.as_secs_f64();
     let (new, old) = (count(now.status.load.as_ref()?), count(before.status.load.as_ref()?));
     (seconds > 0.0).then(|| new.saturating_sub(old) as f64 / seconds)
 }
 
-/// Within how long the given part of what took so long was done; inside of a bucket all is taken to be spread evenly.
+/// Returns the quantile `part` of a latency histogram, interpolating linearly within a bucket.
 fn within(times: &[api::TimesWithin], part: f64) -> Option<Duration> {
     let all: u64 = times.iter().map(|within| within.count).sum();
     let wanted = all as f64 * part;
@@ -110,7 +110,7 @@ fn within(times: &[api::TimesWithin], part: f64) -> Option<Duration> {
     for bucket in times {
         let count = bucket.count as f64;
         if bucket.count > 0 && before + count >= wanted {
-            // Longer than all that is told apart.
+            // The overflow bucket has no upper bound, so use its lower bound.
             let upper = if bucket.up_to_us == 0 { lower } else { bucket.up_to_us };
             let into = (wanted - before) / count;
             return Some(Duration::from_secs_f64((lower as f64 + (upper - lower) as f64 * into) / 1e6));
@@ -122,13 +122,13 @@ fn within(times: &[api::TimesWithin], part: f64) -> Option<Duration> {
 
 fn flow(now: &Answers, before: &Answers) -> Option<Flow> {
     let pairs = || now.iter().filter_map(|(id, answer)| Some((answer, before.get(id)?)));
-    // After a change of the leader two nodes may have carried commands out.
+    // Sum over all nodes: after a leader change, two nodes may have executed commands in the interval.
     let all = |count: fn(&api::Load) -> u64| pairs().filter_map(|(now, before)| rate(now, before, count)).sum::<f64>();
     let mut times: BTreeMap<u64, u64> = BTreeMap::new();
     let of = |answer: &Answer| answer.status.load.as_ref().map(|load| load.command_times.clone()).unwrap_or_default();
     for (new, old) in pairs() {
         for (new, old) in of(new).iter().zip(of(old)) {
-            // What is longer than all others stands last.
+            // Sort the overflow bucket last.
             let bound = if new.up_to_us == 0 { u64::MAX } else { new.up_to_us };
             *times.entry(bound).or_default() += new.count.saturating_sub(old.count);
         }
@@ -162,7 +162,7 @@ fn role(status: &api::GetStatusResponse) -> &'static str {
     }
 }
 
-/// Who knows best who belongs to the cluster: the leader, or else who is furthest.
+/// Returns the status with the most reliable membership: the leader's, or else that of the most up-to-date node.
 fn best(now: &Answers) -> Option<&api::GetStatusResponse> {
     let rank =
         |status: &&api::GetStatusResponse| (status.role() == api::NodeRole::Leader, status.term, status.applied_index);
@@ -170,7 +170,7 @@ fn best(now: &Answers) -> Option<&api::GetStatusResponse> {
 }
 
 impl Picture {
-    /// The nodes, by their answers now and those of the look before.
+    /// Builds the node rows, rates and findings from the current and previous responses.
     pub fn of(now: &Answers, before: &Answers, backup_alarm: &str) -> Self {
         let Some(best) = best(now) else {
             let finding = Finding { severity: Severity::Critical, message: "no node is responding".to_owned() };
@@ -205,7 +205,7 @@ impl Picture {
                     Some(status) if !matches!(role(status), "leader" | "follower") => Some(Severity::Warning),
                     Some(_) => None,
                 },
-                role: status.map_or("no answer", role),
+                role: status.map_or("no reply", role),
                 endpoint: member.client_endpoint.clone(),
                 told,
                 silence: member.silence_ms.map(Duration::from_millis),

@@ -1,4 +1,4 @@
-//! Pictures as a terminal shows them.
+//! Tests of the dashboard as rendered in a terminal.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use super::super::picture::{Answer, Answers};
 use super::*;
 use crate::client::api;
 
-/// A cluster of three that node 1 leads, after so many seconds with a thousand commands each.
+/// Returns the responses of a three-node cluster led by node 1, after `seconds` at 1,000 commands per second.
 fn answers(seconds: u64) -> Answers {
     let member = |node_id| api::Member {
         node_id,
@@ -64,7 +64,7 @@ fn with_markets(picture: Picture, count: usize) -> Picture {
     Picture { markets: (1..=count).map(market).collect(), ..picture }
 }
 
-/// What stands on a screen of this size.
+/// Renders the dashboard on a screen of the given size and returns its lines.
 fn screen(picture: &Picture, first: usize, (width, height): (u16, u16)) -> Vec<String> {
     let mut terminal = Terminal::new(TestBackend::new(width, height)).expect("a terminal");
     let drawn = terminal.draw(|frame| {
@@ -82,11 +82,11 @@ fn a_cluster_that_is_well_fits_a_small_terminal() {
     let picture = with_markets(picture, 20);
     let lines = screen(&picture, 0, (80, 24));
     let expected = [
-        "Counterfoil  node 1 leads, term 4                                   02:30:00 UTC",
-        "1,000 commands/s, 2.0% refused   half within 1.5 ms, 99% within 2.0 ms",
-        "● all is well",
+        "Counterfoil  leader: node 1, term 4                                 02:30:00 UTC",
+        "1,000 commands/s, 2.0% rejected   p50 1.5 ms, p99 2.0 ms",
+        "● healthy",
         "",
-        "node role       behind  silent  calls/s sessions   conns    sync disk free",
+        "node role          lag contact  calls/s sessions   conns   fsync disk free",
         "   1 leader          0            1,500        3       0            80 GiB",
         "   2 follower        1   40 ms    1,500        3       0            80 GiB",
         "   3 follower        2   40 ms    1,500        3       0            80 GiB",
@@ -107,9 +107,9 @@ fn what_needs_attention_stands_first_and_the_worst_before_the_rest() {
     for answer in now.values_mut() {
         answer.status.leader_id = 0;
         answer.status.members[2].silence_ms = Some(12_300);
-        answer.status.load.as_mut().expect("told").disk_free_bytes = Some(3 << 30);
+        answer.status.load.as_mut().expect("load is set").disk_free_bytes = Some(3 << 30);
         answer.status.absent =
-            vec![api::AbsentNode { node_id: 4, raft_endpoint: "d:1".to_owned(), reason: "it is lost".to_owned() }];
+            vec![api::AbsentNode { node_id: 4, raft_endpoint: "d:1".to_owned(), reason: "timed out".to_owned() }];
     }
     let lines = screen(&Picture::of(&now, &answers(10), ""), 0, (80, 24));
     let expected = [
@@ -117,16 +117,16 @@ fn what_needs_attention_stands_first_and_the_worst_before_the_rest() {
         "✖ node 3 is not responding, last contact 12 s ago",
         "✖ node 1 has only 3.0 GiB of free disk space",
         "✖ node 2 has only 3.0 GiB of free disk space",
-        "▲ node 4 at d:1 is missing: it is lost",
+        "▲ node 4 at d:1 is missing: timed out",
     ];
     assert_eq!(lines[2..7], expected, "{lines:#?}");
-    assert_eq!(lines[11], "   3 no answer            12 s", "{lines:#?}");
+    assert_eq!(lines[11], "   3 no reply             12 s", "{lines:#?}");
 }
 
 #[test]
 fn nodes_of_different_states_at_one_place_are_told() {
     let mut now = answers(12);
-    now.get_mut(&3).expect("there").status.applied_index = 99;
+    now.get_mut(&3).expect("node 3 responded").status.applied_index = 99;
     let picture = Picture::of(&now, &Answers::new(), "");
     let message = "the states of nodes 2 and 3 have diverged at log index 99".to_owned();
     assert_eq!(picture.concerns, [Finding { severity: Severity::Critical, message }]);

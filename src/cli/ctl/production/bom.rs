@@ -1,4 +1,4 @@
-//! `ctl production bom`.
+//! `ctl production bom`: defines, shows and explodes bills of materials.
 
 use super::super::pages::PageArgs;
 use super::super::values::{above_zero, in_units, parse, positive};
@@ -10,54 +10,54 @@ use crate::cli::table::{Column, amount, table};
 use crate::client::{api, dates};
 use crate::core::types::Attrition;
 
-/// The most decimal places that an asset has.
+/// The maximum scale of an asset.
 const SCALE_MAX: u32 = 12;
-/// Decimal places of a loss in percent, of which the API takes millionths.
+/// The scale that converts a loss in percent to the API's millionths.
 const PERCENT_SCALE: u32 = 4;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Add a version of a product's bill of materials
+    /// Define a version of a product's bill of materials
     Define(Define),
-    /// Show a version, by its number or by a day on which it is in effect
+    /// Show a bill of materials, selected by version or by effective date
     #[command(group = clap::ArgGroup::new("which").required(true))]
     Get {
-        /// What it makes: code or id
+        /// Product code or id
         product: String,
-        /// The version
+        /// Version number
         #[arg(long, group = "which")]
         bom_version: Option<u32>,
-        /// The one in effect on this day
+        /// Show the version in effect on this date
         #[arg(long, group = "which", value_parser = day, value_name = "DATE")]
         on: Option<i32>,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List the versions of a product
+    /// List all versions of a product's bill of materials
     List {
-        /// What they make: code or id
+        /// Product code or id
         product: String,
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List all that goes into a quantity of a product, level by level, and what it costs
+    /// List the components required for a quantity of a product, at all levels, with their cost
     Explode {
-        /// Code or id
+        /// Product code or id
         product: String,
-        /// How much of it
+        /// Quantity of the product
         #[arg(long, default_value = "1")]
         quantity: String,
-        /// By the bills in effect on this day
+        /// Use the bills of materials in effect on this date
         #[arg(long, value_parser = day, value_name = "DATE")]
         on: i32,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List what an item goes into
+    /// List the bills of materials that use an item
     WhereUsed {
-        /// Code or id
+        /// Component code or id
         component: String,
         #[command(flatten)]
         page: PageArgs,
@@ -68,27 +68,27 @@ pub enum Verb {
 
 #[derive(Debug, clap::Args)]
 pub struct Define {
-    /// What it makes: code or id
+    /// Product code or id
     #[arg(long)]
     product: String,
-    /// A number of your choice
+    /// Version number to define
     #[arg(long, default_value_t = 1)]
     bom_version: u32,
-    /// The first day on which it is in effect
+    /// First day on which this version is in effect
     #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
-    /// What one run makes
+    /// Quantity of the product that one run makes
     #[arg(long, default_value = "1")]
     makes: String,
-    /// What one run needs, again for each: WHEEL=4, or GLUE=0.5,loss=10,setup=1,multiple=0.5,optional, with
-    /// the loss in percent
+    /// A component and its quantity per run, such as WHEEL=4 or GLUE=0.5,loss=10,setup=1,multiple=0.5,optional; loss is
+    /// in percent (repeatable)
     #[arg(long = "line", value_name = "ITEM=QUANTITY[,…]", required = true)]
     lines: Vec<String>,
-    /// What one run yields besides, again for each
+    /// A by-product and its quantity per run (repeatable)
     #[arg(long = "by-product", value_name = "ITEM=QUANTITY")]
     by_products: Vec<String>,
-    /// What is done, in order, again for each: SAW, or PAINT,setup=600,run=30,days=1,cost=45.00, with seconds,
-    /// working days and the cost of an hour
+    /// An operation, such as SAW or PAINT,setup=600,run=30,days=1,cost=45.00; setup and run are in seconds, days in
+    /// working days, and cost is per hour (repeatable, in routing order)
     #[arg(long = "operation", value_name = "WORK-CENTRE[,…]")]
     operations: Vec<String>,
     #[command(flatten)]
@@ -232,10 +232,10 @@ async fn print_boms(context: &mut Context, boms: &[api::Bom]) -> Result<(), CliE
             rows.push(line_row(context, line).await?);
         }
         let columns = [
-            Column::Text("needs"),
+            Column::Text("component"),
             Column::Number("quantity"),
             Column::Number("loss"),
-            Column::Number("set-up"),
+            Column::Number("setup"),
             Column::Number("multiple"),
             Column::Text("optional"),
         ];
@@ -246,7 +246,7 @@ async fn print_boms(context: &mut Context, boms: &[api::Bom]) -> Result<(), CliE
                 let asset = context.names.asset_by_id(by_product.asset_id).await?;
                 rows.push(vec![asset.code, amount(by_product.quantity, asset.scale)]);
             }
-            print(&table(&[Column::Text("yields besides"), Column::Number("quantity")], rows))?;
+            print(&table(&[Column::Text("by-product"), Column::Number("quantity")], rows))?;
         }
         if !bom.operations.is_empty() {
             print_operations(context, bom).await?;
@@ -283,10 +283,10 @@ async fn print_operations(context: &mut Context, bom: &api::Bom) -> Result<(), C
     let columns = [
         Column::Number("operation"),
         Column::Text("work centre"),
-        Column::Number("set-up s"),
-        Column::Number("run s"),
+        Column::Number("setup (s)"),
+        Column::Number("run (s)"),
         Column::Number("lead days"),
-        Column::Number("cost of an hour"),
+        Column::Number("hourly cost"),
     ];
     print(&table(&columns, rows))
 }
@@ -299,16 +299,16 @@ async fn print_needs(context: &mut Context, answer: &api::ExplodeBomResponse) ->
         let cost = if need.leaf { amount(need.cost, currency.scale) } else { String::new() };
         if need.leaf {
             leaves += 1;
-            // Of parts of every scale.
+            // Convert to a common scale, so that quantities of different parts can be added.
             units += i128::from(need.quantity) * 10_i128.pow(SCALE_MAX.saturating_sub(asset.scale));
         }
         rows.push(vec![asset.code, amount(need.quantity, asset.scale), cost]);
     }
-    print(&table(&[Column::Text("needs"), Column::Number("quantity"), Column::Number("cost")], rows))?;
+    print(&table(&[Column::Text("component"), Column::Number("quantity"), Column::Number("cost")], rows))?;
     let units = amount(units, SCALE_MAX);
     let units = units.trim_end_matches('0').trim_end_matches('.');
     let cost = amount(answer.cost, currency.scale);
-    print(&format!("{leaves} parts that are bought, {units} units, {cost} {}", currency.code))
+    print(&format!("{leaves} purchased parts, {units} units, {cost} {}", currency.code))
 }
 
 async fn print_uses(context: &mut Context, component: &api::Asset, uses: &[api::WhereUsed]) -> Result<(), CliError> {
@@ -334,8 +334,8 @@ async fn print_uses(context: &mut Context, component: &api::Asset, uses: &[api::
     context.print_table(&columns, rows)
 }
 
-/// The most that can be lost, in the unit of [`PERCENT_SCALE`]: all that is needed once more.
-const _: () = assert!(Attrition::UNIT == 100 * 10_u32.pow(PERCENT_SCALE), "100 % are all of it");
+/// Checks that 100% at [`PERCENT_SCALE`] equals the maximum loss, which doubles the required quantity.
+const _: () = assert!(Attrition::UNIT == 100 * 10_u32.pow(PERCENT_SCALE), "100% must equal Attrition::UNIT");
 
 #[cfg(test)]
 mod tests {

@@ -1,4 +1,5 @@
-//! `ctl production plant work-centre`, `plan load` and `plan schedule`: the hours of work centres, and what plans ask of them.
+//! `ctl production plant work-centre`, `plan load` and `plan schedule`: work centre capacity and the load that plans
+//! put on it.
 
 use super::super::values::parse;
 use super::super::{Context, Key};
@@ -8,23 +9,23 @@ use crate::cli::table::{Column, amount};
 use crate::client::{api, dates};
 use api::RequirementsPart as Part;
 
-/// Hours are typed and shown in hundredths, each of which has so many seconds.
+/// Hours are entered and displayed with two decimal places. A hundredth of an hour is `SECONDS` seconds.
 const HOUR_PLACES: u32 = 2;
 const SECONDS: u64 = 36;
 
 #[derive(Debug, clap::Args)]
 pub struct WorkCentre {
-    /// Name or id of the plant
+    /// Plant name or id
     plant: String,
-    /// The work centre, as operations name it
+    /// Work centre name, as used in operations
     name: String,
-    /// On each day that the plant works; two machines have twice the hours
+    /// Capacity in hours per working day; two machines count as twice the hours
     #[arg(long, required_unless_present = "remove")]
     hours: Option<String>,
-    /// A day that differs, again for each, also one on which the plant does not work: 2027-01-09=4
+    /// Capacity on a specific date, which may be a non-working day, such as 2027-01-09=4 (repeatable)
     #[arg(long = "on", value_name = "DATE=HOURS")]
     days: Vec<String>,
-    /// It works as long as its plant again
+    /// Remove the capacity setting, so that the plant's working hours apply
     #[arg(long, conflicts_with_all = ["hours", "days"])]
     remove: bool,
     #[command(flatten)]
@@ -35,7 +36,7 @@ pub struct WorkCentre {
 pub struct Scheduled {
     #[command(flatten)]
     ask: Ask,
-    /// Let orders begin up to so many working days before their planned days, where there are hours and materials
+    /// Allow orders to start up to this many working days early if capacity and materials are available
     #[arg(long, default_value_t = 0, value_name = "DAYS")]
     ahead: u32,
 }
@@ -45,7 +46,7 @@ fn seconds(option: &'static str, text: &str) -> Result<u32, CliError> {
     seconds.ok_or_else(|| CliError::Usage { option, reason: "is out of range".to_owned() })
 }
 
-/// Rounded up, so that a little work is not shown as none.
+/// Formats seconds as hours, rounding up so that a small load is not shown as zero.
 fn hours(seconds: impl Into<u64>) -> String {
     amount(seconds.into().div_ceil(SECONDS), HOUR_PLACES)
 }
@@ -55,7 +56,7 @@ pub async fn set(context: &mut Context, centre: WorkCentre) -> Result<(), CliErr
     let day = |text: &String| {
         let usage = |reason| CliError::Usage { option: "--on", reason };
         let (day, hours) =
-            text.split_once('=').ok_or_else(|| usage(format!("{text:?} is not written as DATE=HOURS")))?;
+            text.split_once('=').ok_or_else(|| usage(format!("{text:?} is not in the form DATE=HOURS")))?;
         Ok(api::DayCapacity {
             on_day: dates::parse(day).map_err(|error| usage(error.to_string()))?,
             working_seconds: seconds("--on", hours)?,
@@ -69,7 +70,7 @@ pub async fn set(context: &mut Context, centre: WorkCentre) -> Result<(), CliErr
     context.execute(centre.key, api::command::Body::SetWorkCentre(set)).await
 }
 
-/// A work centre in words.
+/// Formats a work centre's name and capacity.
 pub fn described(centre: &api::WorkCentre) -> String {
     let capacity = centre.capacity.clone().unwrap_or_default();
     let days =
@@ -111,7 +112,7 @@ pub async fn show_schedule(context: &mut Context, asked: Scheduled) -> Result<()
             [it.work_centre.clone(), hours(it.working_seconds), dates::format(it.first_day), dates::format(it.last_day)]
         };
         for step in order.operations.iter().map(step).chain(order.operations.is_empty().then(Default::default)) {
-            // A spreadsheet is sorted and filtered: there each row has all of it.
+            // Repeat the order's columns in every CSV or XLSX row, so that rows can be sorted and filtered.
             let head = if context.is_for_spreadsheet() { head.clone() } else { std::mem::take(&mut head) };
             rows.push(head.into_iter().chain(step).collect());
         }

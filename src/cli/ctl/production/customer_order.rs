@@ -9,37 +9,38 @@ use crate::cli::table::{Column, amount, table};
 use crate::client::{api, dates};
 use api::command::Body;
 
-/// What a customer orders. It is a plan from then on: `plan show`, `plan add` and `plan close` take it by its number.
+/// A customer order. It is stored as a plan: `plan show`, `plan add` and `plan close` accept its number as the plan
+/// name.
 #[derive(Debug, clap::Args)]
 pub struct CustomerOrder {
-    /// The plant that delivers: name or id
+    /// Delivering plant (name or id)
     #[arg(long)]
     plant: String,
-    /// The account that gets the goods
+    /// Account id of the customer
     #[arg(long)]
     customer: u64,
-    /// The number of the order
+    /// Customer order number
     #[arg(long)]
     number: String,
-    /// What and for when, again for each: LAMP=10,due=2027-02-01
+    /// An order line, such as LAMP=10,due=2027-02-01 (repeatable)
     #[arg(long = "line", value_name = "ITEM=QUANTITY,due=DATE[,line=NUMBER]", required = true)]
     lines: Vec<String>,
     #[command(flatten)]
     key: Key,
 }
 
-/// What can be promised of an item.
+/// An available-to-promise query.
 #[derive(Debug, clap::Args)]
 pub struct Promise {
-    /// The plant that delivers: name or id
+    /// Delivering plant (name or id)
     plant: String,
-    /// Code or id
+    /// Item code or id
     #[arg(long)]
     item: String,
-    /// The first day that anything can be promised for
+    /// Planning date: the earliest date that can be promised
     #[arg(long, value_parser = day, value_name = "DATE")]
     on: i32,
-    /// Say from when on so much can be promised
+    /// Also show the earliest date on which this quantity can be promised
     #[arg(long)]
     quantity: Option<String>,
     #[command(flatten)]
@@ -74,9 +75,9 @@ pub async fn promise(context: &mut Context, ask: Promise) -> Result<(), CliError
     let what = format!("{} {}", amount(wanted, item.scale), item.code);
     match answer.promised.iter().find(|it| it.quantity >= wanted) {
         Some(it) => print(&format!("{what} can be promised for {}", dates::format(it.from_day))),
-        None => print(&format!("{what} have to be made or bought first: see plan requirements --what-if")),
+        None => print(&format!("{what} must be made or bought first: see `plan requirements --what-if`")),
     }
 }
 
-/// A heading.
+/// The heading of the quantity column.
 const PROMISED: &str = "can be promised";

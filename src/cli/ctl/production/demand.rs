@@ -1,11 +1,11 @@
-//! Lines of demand as options name them: `ITEM=QUANTITY,due=DATE`.
+//! Parses demand lines in the form `ITEM=QUANTITY,due=DATE`.
 
 use super::super::Context;
 use super::settings::{number, split, unknown};
 use crate::cli::CliError;
 use crate::client::{api, dates};
 
-/// Lines of demand of the command line; one that does not say its number has 0.
+/// Parses demand lines. A line without `line=` gets the line id 0.
 pub async fn demand_lines(
     context: &mut Context,
     option: &'static str,
@@ -20,13 +20,13 @@ pub async fn demand_lines(
             match name {
                 "due" => due_day = Some(dates::parse(value).map_err(|error| usage(error.to_string()))?),
                 "line" => match number(option, value)? {
-                    0 => return Err(usage("lines are numbered from 1 on".to_owned())),
+                    0 => return Err(usage("line numbers start at 1".to_owned())),
                     number => line_id = number,
                 },
                 _ => return Err(unknown(option, name)),
             }
         }
-        let missing = || CliError::Usage { option, reason: format!("{text:?} does not say when: due=DATE") };
+        let missing = || CliError::Usage { option, reason: format!("{text:?} has no due date: add due=DATE") };
         let due_day = due_day.ok_or_else(missing)?;
         let product = context.names.asset(product).await?;
         let quantity = context.quantity(option, quantity, &product).await?;

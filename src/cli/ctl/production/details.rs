@@ -1,4 +1,4 @@
-//! `ctl production item describe`, and what `item get` shows of it: names, units, substitutes, suppliers.
+//! `ctl production item describe`, and the details that `item get` shows: name, units, substitutes and suppliers.
 
 use super::super::values::{above_zero, in_units, positive};
 use super::super::{Context, Key, print};
@@ -11,29 +11,28 @@ use crate::proto::convert::master_data;
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("said").required(true).multiple(true))]
 pub struct Describe {
-    /// Code or id
+    /// Item code or id
     asset: String,
-    /// What people call it
+    /// Display name
     #[arg(long, group = "said")]
     name: Option<String>,
-    /// What else there is to say
+    /// Free-text description
     #[arg(long, group = "said")]
     description: Option<String>,
-    /// What one of it is: kg, m, l. Others that measure the same, such as g and mm, are known then
+    /// Stock unit, such as kg, m or l. Related units, such as g and mm, are then converted automatically
     #[arg(long, group = "said")]
     unit: Option<String>,
-    /// A further unit, again for each: box=12, sack=25kg
+    /// An additional unit, such as box=12 or sack=25kg (repeatable)
     #[arg(long = "conversion", group = "said", value_name = "UNIT=QUANTITY")]
     conversions: Vec<String>,
-    /// What can be used in its place, again for each, the best first: WHEEL-B, or GLUE-B=3,per=2 where three take the place
-    /// of two
+    /// A substitute item, such as WHEEL-B, or GLUE-B=3,per=2 if 3 units replace 2 (repeatable, in order of preference)
     #[arg(long = "substitute", group = "said", value_name = "ITEM[=QUANTITY[,per=QUANTITY]]")]
     substitutes: Vec<String>,
-    /// Who sells it, again for each; plans count on the first: 30,code=W-17,lead-days=5,minimum=100,multiple=1box,
-    /// price=2.50,price=2.10@1000
+    /// A supplier, such as 30,code=W-17,lead-days=5,minimum=100,multiple=1box,price=2.50,price=2.10@1000 (repeatable;
+    /// planning uses the first)
     #[arg(long = "supplier", group = "said", value_name = "ACCOUNT[,…]")]
     suppliers: Vec<String>,
-    /// It has none of these any more
+    /// Clear these lists (comma-separated)
     #[arg(long, group = "said", value_enum, value_delimiter = ',')]
     without: Vec<List>,
     #[command(flatten)]
@@ -42,8 +41,11 @@ pub struct Describe {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 enum List {
+    /// Additional units
     Conversions,
+    /// Substitute items
     Substitutes,
+    /// Suppliers and their prices
     Suppliers,
 }
 
@@ -62,7 +64,7 @@ pub async fn describe(context: &mut Context, said: Describe) -> Result<(), CliEr
     check("--unit", &units)?;
     for text in &said.conversions {
         const OPTION: &str = "--conversion";
-        let wrong = || CliError::Usage { option: OPTION, reason: format!("{text:?} is not written as UNIT=QUANTITY") };
+        let wrong = || CliError::Usage { option: OPTION, reason: format!("{text:?} is not in the form UNIT=QUANTITY") };
         let (unit, quantity) =
             text.split_once('=').filter(|(unit, _)| unit.starts_with(char::is_alphabetic)).ok_or_else(wrong)?;
         let quantity = above_zero(OPTION, in_units(OPTION, quantity, &asset, &units)?)?;
@@ -87,7 +89,7 @@ pub async fn describe(context: &mut Context, said: Describe) -> Result<(), CliEr
     context.execute(said.key, api::command::Body::DescribeItem(Box::new(describe))).await
 }
 
-/// Refuses units that a node would: the other options are read by them.
+/// Validates units as a node would. This is done locally because the other options are parsed with these units.
 fn check(option: &'static str, units: &api::Units) -> Result<(), CliError> {
     master_data::units(units).map(drop).map_err(|invalid| CliError::Usage { option, reason: invalid.to_string() })
 }
@@ -113,7 +115,7 @@ async fn substitute(
 fn supplier(text: &str, of: &api::Asset, units: &api::Units, currency: &api::Asset) -> Result<api::Supplier, CliError> {
     const OPTION: &str = "--supplier";
     let (account, rest) = text.split_once(',').map_or((text, None), |(head, rest)| (head, Some(rest)));
-    let wrong = |_| CliError::Usage { option: OPTION, reason: format!("{account:?} is not the number of an account") };
+    let wrong = |_| CliError::Usage { option: OPTION, reason: format!("{account:?} is not an account id") };
     let mut supplier = api::Supplier { account_id: account.trim().parse().map_err(wrong)?, ..api::Supplier::default() };
     let quantity = |text| in_units(OPTION, text, of, units);
     for (name, value) in settings(rest) {
@@ -136,7 +138,7 @@ fn supplier(text: &str, of: &api::Asset, units: &api::Units, currency: &api::Ass
     Ok(supplier)
 }
 
-/// Prints what was said of an item.
+/// Prints an item's description, units, substitutes and suppliers.
 pub async fn print_details(context: &mut Context, item: &api::Item) -> Result<(), CliError> {
     let Some(details) = &item.details else { return Ok(()) };
     let asset = context.names.asset_by_id(item.asset_id).await?;
@@ -173,5 +175,8 @@ pub async fn print_details(context: &mut Context, item: &api::Item) -> Result<()
         vec![it.account_id.to_string(), it.code.clone(), lead_days, some(it.minimum), some(it.multiple), prices]
     });
     let [account, lead_days, minimum, multiple] = ["supplier", "lead days", "minimum", "multiple"].map(Column::Number);
-    print(&table(&[account, Column::Text("their code"), lead_days, minimum, multiple, Column::Text("one costs")], rows))
+    print(&table(
+        &[account, Column::Text("supplier code"), lead_days, minimum, multiple, Column::Text("unit price")],
+        rows,
+    ))
 }

@@ -10,24 +10,25 @@ use crate::client::random_id;
 
 #[derive(Debug, clap::Args)]
 pub struct Firm {
-    /// Name or id
+    /// Plan name or id
     plan: String,
-    /// The first day on which anything can be done
+    /// Planning date: the first day on which work can start or orders can be placed
     #[arg(long, value_parser = day, value_name = "DATE")]
     on: i32,
-    /// Order only what has to begin on this day or before
+    /// Firm only orders that must start on or before this date
     #[arg(long, value_parser = day, value_name = "DATE")]
     until: Option<i32>,
-    /// Work orders take their materials from this location, and purchases come in there
+    /// Account id of the location that supplies the work orders' materials and receives the purchases
     #[arg(long)]
     location: u64,
-    /// Products are put into this one [default: the same]
+    /// Account id of the location that receives the products [default: same as --location]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     output_location: u64,
-    /// Completing products consumes the materials they took
+    /// Consume materials automatically when products are completed
     #[arg(long)]
     backflush: bool,
-    /// More can be issued than a work order requires, and more units made than it is for; the events say so
+    /// Allow issuing more material than a work order requires and completing more units than ordered; events record the
+    /// excess
     #[arg(long)]
     allow_over_issue: bool,
     #[command(flatten)]

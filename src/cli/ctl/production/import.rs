@@ -21,57 +21,56 @@ const MAPPINGS_FILE: &str = "columns.toml";
 
 #[derive(Debug, clap::Args)]
 pub struct Import {
-    /// The plant: its name, or the id of one that there is. One that there is not is added, with accounts of
-    /// its own
+    /// Plant name, or the id of an existing plant. A plant that does not exist is created with its own accounts
     #[arg(long)]
     plant: String,
-    /// Where stock is counted [default: the plant's first location]
+    /// Account id of the location whose stock is counted [default: the plant's first location]
     #[arg(long)]
     location: Option<u64>,
-    /// What costs are counted in; added, with two decimal places, where there is no such asset
+    /// Currency of the costs; created with two decimal places if it does not exist
     #[arg(long, default_value = "USD")]
     currency: String,
-    /// A file of bills of materials, again for each: CSV, TSV or XLSX, known by its columns
-    /// (docs/reference/production.md)
+    /// Bill of materials file in CSV, TSV or XLSX format; the layout is detected from its columns, see
+    /// docs/reference/production.md (repeatable)
     #[arg(long = "bom", value_name = "FILE")]
     boms: Vec<PathBuf>,
-    /// A file of stock on hand, again for each
+    /// Stock-on-hand file (repeatable)
     #[arg(long = "stock", value_name = "FILE")]
     stocks: Vec<PathBuf>,
-    /// What the parts of a list make together. Only a priced list can do without
+    /// Name of the product that a flat parts list makes; optional only for a list with prices
     #[arg(long, default_value = DEFAULT_PRODUCT, value_name = "NAME")]
     product: String,
-    /// Show what would be created, changed and left alone, and change nothing
+    /// Show what would be created, changed or left unchanged, without changing anything
     #[arg(long)]
     dry_run: bool,
-    /// Which columns say what, as in part=Article,quantity=Pieces, or the name that they are remembered by
+    /// Column mapping, such as part=Article,quantity=Pieces, or the name of a saved mapping
     #[arg(long, value_name = "COLUMNS")]
     columns: Option<String>,
-    /// Remember --columns under this name
+    /// Save the --columns mapping under this name
     #[arg(long, value_name = "NAME", requires = "columns")]
     remember_columns: Option<String>,
-    /// The worksheet to take, where several have parts
+    /// Worksheet to import, if several contain parts
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
-    /// What decimal places begin with, where the file leaves it open
+    /// Decimal separator, if the file is ambiguous
     #[arg(long, value_enum, value_name = "MARK")]
     decimal: Option<Mark>,
-    /// How a text was saved that is not UTF-8, such as windows-1251
+    /// Character encoding of a text file that is not UTF-8, such as windows-1251
     #[arg(long, value_parser = encoding_by_name, value_name = "NAME")]
     encoding: Option<&'static Encoding>,
-    /// What to do with stock that no bill of materials and no item knows
+    /// How to handle stock of parts that are neither in a bill of materials nor existing items
     #[arg(long, value_enum, value_name = "CHOICE")]
     unknown_parts: Option<Unknown>,
-    /// Working days from order to receipt of what is bought and was not known
+    /// Lead time of new purchased items, in working days
     #[arg(long, default_value_t = 0)]
     lead_days: u32,
-    /// Follow the units of items that were not known by lot number
+    /// Enable lot tracking for new items
     #[arg(long)]
     lot_tracked: bool,
-    /// The first day on which new bills of materials are in effect
+    /// First day on which new bills of materials are in effect
     #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
-    /// Part of the keys of counts: the same file under another label counts once more
+    /// Label included in the idempotency keys of stock counts; use a new label to count the same file again
     #[arg(long, default_value = "", hide_default_value = true)]
     label: String,
 }

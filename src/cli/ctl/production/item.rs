@@ -1,4 +1,4 @@
-//! `ctl production item`.
+//! `ctl production item`: defines and shows items and their costs.
 
 use super::super::pages::PageArgs;
 use super::super::values::{parse, positive};
@@ -12,28 +12,29 @@ use api::lot_rule::Rule;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Say how an asset is planned, or say it anew
+    /// Define or redefine the planning parameters of an asset
     Define(Define),
-    /// Give it a name, units, substitutes and suppliers; what is left out stays, a list takes the place of the one before
+    /// Set an item's name, units, substitutes and suppliers. Omitted options are unchanged; a given list replaces the
+    /// previous one
     Describe(details::Describe),
-    /// Show one
+    /// Show an item
     Get {
-        /// Code or id
+        /// Item code or id
         asset: String,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// Show what one costs, and all that goes into it: what is bought, and what is done
+    /// Show the rolled-up unit cost of an item and its components, split into materials and operations
     Cost {
-        /// Code or id
+        /// Item code or id
         asset: String,
-        /// By the bills of materials in effect on this day
+        /// Use the bills of materials in effect on this date
         #[arg(long, value_parser = day, value_name = "DATE")]
         on: i32,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List them
+    /// List items
     List {
         #[command(flatten)]
         page: PageArgs,
@@ -44,41 +45,41 @@ pub enum Verb {
 
 #[derive(Debug, clap::Args)]
 pub struct Define {
-    /// Code or id
+    /// Asset code or id
     #[arg(long)]
     asset: String,
-    /// Where it comes from
+    /// Whether the item is made or bought
     #[arg(long, ignore_case = true, value_enum)]
     source: Source,
-    /// Working days from order to receipt of what is bought; what is made takes the days of its operations, and no
-    /// fewer than these
+    /// Lead time in working days. For a manufactured item, this is the minimum; the total of its operations applies if
+    /// longer
     #[arg(long, default_value_t = 0)]
     lead_days: u32,
-    /// What one whole unit costs, with up to six decimal places more than the currency has
+    /// Standard cost per whole unit, with up to six more decimal places than the currency
     #[arg(long, default_value = "0")]
     cost: String,
-    /// The currency of the cost: code or id; stays as it was first defined
+    /// Currency of the cost (code or id); cannot be changed later
     #[arg(long)]
     currency: String,
-    /// Order so many times this quantity, instead of what is needed
+    /// Order in fixed lots of this quantity instead of the exact requirement
     #[arg(long, conflicts_with_all = ["lot_minimum", "lot_multiple"])]
     lot_fixed: Option<String>,
-    /// Order at least this
+    /// Minimum order quantity
     #[arg(long)]
     lot_minimum: Option<String>,
-    /// Order in multiples of this
+    /// Round order quantities up to a multiple of this quantity
     #[arg(long)]
     lot_multiple: Option<String>,
-    /// Stock that plans leave untouched
+    /// Safety stock, which planning does not use to cover demand
     #[arg(long, default_value = "0")]
     safety_stock: String,
-    /// At or below this it is to be reordered; 0 is never
+    /// Reorder when stock is at or below this level; 0 disables reordering
     #[arg(long, default_value = "0")]
     reorder_point: String,
-    /// Follow its units by lot number; stays as it was first defined
+    /// Track the item by lot number; cannot be changed later
     #[arg(long)]
     lot_tracked: bool,
-    /// Never stocked as such: where it is a component, what it is made of goes in instead
+    /// Make it a phantom item: it is never stocked, and its components replace it in bills of materials
     #[arg(long)]
     phantom: bool,
     #[command(flatten)]
@@ -153,7 +154,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// A cost in the currency's smallest unit, and in millionths of that where it is finer.
+/// Parses a cost into the currency's smallest unit. If the cost is more precise than that, also returns it in
+/// millionths of that unit.
 fn cost(text: &str, scale: u32) -> Result<(u64, Option<u64>), CliError> {
     parse("--cost", text, scale).map(|cost| (cost, None)).or_else(|_| {
         let fine = parse("--cost", text, scale + FINE_PLACES)?;
@@ -161,7 +163,7 @@ fn cost(text: &str, scale: u32) -> Result<(u64, Option<u64>), CliError> {
     })
 }
 
-/// Defines an item, and says its cost once that is accepted.
+/// Defines an item and, if that succeeds, sets its high-precision cost with a second command.
 async fn define_finely(
     context: &mut Context,
     key: Key,
@@ -171,7 +173,7 @@ async fn define_finely(
     let describe = api::command::Body::DescribeItem(Box::new(describe));
     let since = crate::core::command::Body::DescribeItem(Box::default()).since();
     if context.client.get_status(api::GetStatusRequest::default()).await?.feature_level < since {
-        let reason = format!("is finer than its currency, which takes feature level {since}");
+        let reason = format!("a cost with more decimal places than its currency requires feature level {since}");
         return Err(CliError::Usage { option: "--cost", reason });
     }
     let id = key.id.unwrap_or_else(crate::client::random_id);
@@ -192,7 +194,8 @@ async fn print_costs(context: &mut Context, answer: &api::RollUpCostResponse) ->
         let mut lot = amount(cost.lot, asset.scale);
         let [mut materials, operations, mut total] =
             [cost.materials, cost.operations, cost.total].map(|it| amount(it, currency.scale));
-        // The answer has a price that is finer than its currency as that of a million, and rounded.
+        // For a cost more precise than its currency, the response uses a lot of one million units and rounds the unit
+        // cost.
         let whole = 10_u64.pow(asset.scale);
         if cost.lot == whole * 10_u64.pow(FINE_PLACES) {
             let item = context.names.item(cost.asset_id).await?;
@@ -213,10 +216,10 @@ async fn print_costs(context: &mut Context, answer: &api::RollUpCostResponse) ->
     let columns = [
         Column::Text("item"),
         Column::Number("level"),
-        Column::Number("in lots of"),
+        Column::Number("lot size"),
         Column::Number("materials"),
         Column::Number("operations"),
-        Column::Number("one costs"),
+        Column::Number("unit cost"),
     ];
     print(&table(&columns, rows))
 }

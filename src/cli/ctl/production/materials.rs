@@ -1,4 +1,4 @@
-//! `ctl production work-order require`, `substitute` and `cost`: materials that differ from the bill's, and what that costs.
+//! `ctl production work-order require`, `substitute` and `cost`: deviations from the bill of materials, and their cost.
 
 use super::super::{Context, Fresh, Key};
 use super::settings::{split, unknown};
@@ -9,32 +9,33 @@ use api::change_materials::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Let a released one require a part that nobody planned, or more or less of one; `release` or `issue` then takes it
+    /// Add a component to a released work order or change its required quantity; then use `release` or `issue` to
+    /// supply it
     Require {
-        /// Its id
+        /// Work order id
         work_order: u64,
-        /// So much in all, what was issued included: SHIM=2, or WHEEL=0
+        /// Component and its total required quantity, including what was already issued, such as SHIM=2 or WHEEL=0
         #[arg(long, value_name = "ITEM=QUANTITY")]
         material: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Let a released one require a substitute for some of a component; `release` or `issue` then takes it
+    /// Replace some of a released work order's component with a substitute; then use `release` or `issue` to supply it
     Substitute {
-        /// Its id
+        /// Work order id
         work_order: u64,
-        /// What it does without: WHEEL=4
+        /// Component and the quantity to replace, such as WHEEL=4
         #[arg(long, value_name = "ITEM=QUANTITY")]
         material: String,
-        /// One of that item's substitutes: code or id
+        /// Substitute to use (code or id); must be one of the component's substitutes
         #[arg(long)]
         by: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Show what its materials cost, against what those of its good units should
+    /// Compare a work order's actual material cost with the standard cost of its good units
     Cost {
-        /// Its id
+        /// Work order id
         work_order: u64,
         #[command(flatten)]
         fresh: Fresh,
@@ -64,11 +65,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     context.execute(key, api::command::Body::ChangeMaterials(change)).await
 }
 
-/// A component with its quantity and lot: `GLUE=0.5,lot=G-1`.
+/// Parses a component with its quantity and optional lot, such as `GLUE=0.5,lot=G-1`.
 pub async fn material(context: &mut Context, option: &'static str, text: &str) -> Result<api::Material, CliError> {
     let wrong = || CliError::Usage {
         option,
-        reason: format!("{text:?} is not written as ITEM=QUANTITY or ITEM=QUANTITY,lot=LOT"),
+        reason: format!("{text:?} is not in the form ITEM=QUANTITY or ITEM=QUANTITY,lot=LOT"),
     };
     let (name, rest) = text.split_once('=').ok_or_else(wrong)?;
     let (quantity, lot) = rest.split_once(',').map_or((rest, None), |(quantity, lot)| (quantity, Some(lot)));

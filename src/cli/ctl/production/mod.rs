@@ -1,4 +1,4 @@
-//! `ctl production`: plants, items, bills of materials, work orders, plans, purchases, and the state of it all.
+//! `ctl production`: plants, items, bills of materials, work orders, plans, purchases and a plant overview.
 
 mod bom;
 mod capacity;
@@ -26,33 +26,34 @@ use crate::client::dates;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Noun {
-    /// Where things are made
+    /// Manage plants, their calendars and their work centres
     #[command(subcommand)]
     Plant(plant::Verb),
-    /// How materials and products are planned
+    /// Manage items: the planning parameters of materials and products
     #[command(subcommand)]
     Item(Box<item::Verb>),
-    /// What products are made of
+    /// Manage bills of materials
     #[command(subcommand)]
     Bom(Box<bom::Verb>),
-    /// Runs of a bill of materials
+    /// Manage work orders
     #[command(subcommand)]
     WorkOrder(Box<work_order::Verb>),
-    /// What is to be there and when, what it requires, and the orders for it
+    /// Manage production plans, calculate their requirements (MRP) and firm them into orders
     #[command(subcommand)]
     Plan(Box<plan::Verb>),
-    /// Enter what a customer orders: a plan that his deliveries use up
+    /// Enter a customer order: a plan whose demand is consumed by deliveries to the customer
     CustomerOrder(Box<customer_order::CustomerOrder>),
-    /// Say what can be promised of an item, and from when on
+    /// Show an item's available-to-promise quantities by date
     Promise(Box<customer_order::Promise>),
-    /// What is to be bought, until it came; and purchase orders
+    /// Manage planned purchases and purchase orders
     #[command(subcommand)]
     Purchase(Box<purchase::Verb>),
-    /// Define parts and bills of materials from files, and count stock from them
+    /// Import parts, bills of materials and stock counts from files
     Import(Box<import::Import>),
-    /// Show a plant's plans, orders, planned purchases, shortages, work in progress and stock, at one sequence
+    /// Show a consistent overview of a plant's plans, work orders, planned purchases, shortages, work in progress and
+    /// stock
     State {
-        /// Name or id
+        /// Plant name or id
         plant: String,
         #[command(flatten)]
         fresh: Fresh,
@@ -74,7 +75,7 @@ pub async fn run(context: &mut Context, noun: Noun) -> Result<(), CliError> {
     }
 }
 
-/// A day of the command line.
+/// Parses a date argument.
 fn day(text: &str) -> Result<i32, dates::DateError> {
     dates::parse(text)
 }

@@ -1,4 +1,4 @@
-//! `ctl production plan`.
+//! `ctl production plan`: edits, calculates and firms production plans.
 
 use super::super::pages::PageArgs;
 use super::super::words;
@@ -13,48 +13,48 @@ use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Add one: a draft without demand, which concerns nobody yet
+    /// Create an empty draft plan; a draft does not affect other plans
     Create {
-        /// Where it is made: name or id
+        /// Plant name or id
         #[arg(long)]
         plant: String,
-        /// A short name, by which the plan can be named afterwards
+        /// Short name by which other commands can refer to the plan
         #[arg(long)]
         name: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Add lines of demand, or say them anew
+    /// Add or replace demand lines
     Add {
-        /// Name or id
+        /// Plan name or id
         plan: String,
-        /// What is to be there and when, again for each: LAMP=10,due=2027-02-01. With line=7 it has this number,
-        /// and takes the place of the line that has it; without, the next one behind the last
+        /// A demand line, such as LAMP=10,due=2027-02-01. With line=7 it creates or replaces line 7; otherwise it is
+        /// appended (repeatable)
         #[arg(long, value_name = "ITEM=QUANTITY,due=DATE[,line=NUMBER]", required = true)]
         demand: Vec<String>,
         #[command(flatten)]
         key: Key,
     },
-    /// Remove lines of demand
+    /// Remove demand lines
     Remove {
-        /// Name or id
+        /// Plan name or id
         plan: String,
-        /// The line's number, again for each
+        /// Number of the line to remove (repeatable)
         #[arg(long = "line", value_name = "NUMBER", required = true)]
         lines: Vec<u32>,
         #[command(flatten)]
         key: Key,
     },
-    /// Show one with its lines
+    /// Show a plan and its demand lines
     Show {
-        /// Name or id
+        /// Plan name or id
         plan: String,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List those that are not closed
+    /// List plans that are not closed
     List {
-        /// Of this plant alone: name or id
+        /// Show only the plans of this plant (name or id)
         #[arg(long)]
         plant: Option<String>,
         #[command(flatten)]
@@ -62,21 +62,22 @@ pub enum Verb {
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// Calculate what has to be made and bought, when and for which line; nothing is changed
+    /// Calculate what must be made and bought, when, and for which demand line, without changing anything
     Requirements(Ask),
-    /// Calculate which lines cannot be met on their day, what they wait for, and when they can be
+    /// Calculate which demand lines cannot be met on time, which items delay them, and their earliest feasible dates
     Shortages(Ask),
-    /// Calculate, and list the orders alone, with suppliers and prices: for spreadsheets, too
+    /// Calculate requirements and list only the proposed orders, with suppliers and prices; supports CSV and XLSX
+    /// output
     Orders(Ask),
-    /// Calculate how many hours each work centre is asked for, against those that it has
+    /// Calculate the load on each work centre and compare it with the capacity
     Load(super::capacity::Scheduled),
-    /// Calculate when each order is done if no work centre works longer than it can
+    /// Calculate a finite-capacity schedule with each order's completion date
     Schedule(super::capacity::Scheduled),
-    /// Calculate, and make planned work orders and planned purchases of it
+    /// Calculate requirements and create the planned work orders and planned purchases
     Firm(Firm),
-    /// End it; what was ordered for it stays
+    /// Close a plan; its existing orders are kept
     Close {
-        /// Name or id
+        /// Plan name or id
         plan: String,
         #[command(flatten)]
         key: Key,
@@ -88,7 +89,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Create { plant, name, key } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
             let result = context.execute_for_result(key, Body::CreatePlan(api::CreatePlan { plant_id, name })).await?;
-            // The sequence of its event is the plan's id.
+            // A plan's id is the sequence number of the event that created it.
             let plan_id = result.position.map_or(0, |position| position.sequence);
             if context.prints_json() { Ok(()) } else { print(&format!("plan {plan_id}")) }
         }
@@ -132,7 +133,7 @@ async fn add(context: &mut Context, plan: &str, demand: &[String], key: Key) -> 
     let plan_id = context.names.plan(plan).await?.plan_id;
     if set.iter().any(|line| line.line_id == 0) {
         if key.id.is_some() {
-            let reason = "needs line= with --id: sent again it has to say the same".to_owned();
+            let reason = "every line requires line=NUMBER when --id is given, so that a retry is identical".to_owned();
             return Err(CliError::Usage { option: "--demand", reason });
         }
         let lines = context.client.get_plan(api::GetPlanRequest { plan_id, consistency: None }).await?.lines;

@@ -1,4 +1,4 @@
-//! `ctl production plant`.
+//! `ctl production plant`: defines and shows plants and their calendars.
 
 use super::super::pages::PageArgs;
 use super::super::{Context, Fresh, Key, print};
@@ -8,60 +8,60 @@ use crate::cli::table::{Column, list};
 use crate::client::{api, dates};
 use api::command::Body;
 
-/// The days of the week as they are written; the first is bit 0.
+/// The names of the weekdays, indexed by their bit in a calendar's mask.
 const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Add a plant, or define it anew
+    /// Define or redefine a plant
     Define {
-        /// A number of your choice, above 0
+        /// Plant id: any number above 0
         #[arg(long)]
         plant_id: u32,
-        /// 1 to 24 characters, no spaces
+        /// Plant name: 1 to 24 characters, no spaces
         #[arg(long)]
         name: String,
-        /// The issuer that what is consumed goes to, and what is yielded comes from
+        /// Id of the issuer account that receives consumed materials and issues finished products
         #[arg(long)]
         production: u64,
-        /// The issuer that what is thrown away goes to
+        /// Id of the issuer account that receives scrap
         #[arg(long)]
         scrap: u64,
-        /// The issuer that differences are booked against
+        /// Id of the issuer account against which stock differences are posted
         #[arg(long)]
         adjustment: u64,
-        /// The accounts that hold its stock, separated by commas
+        /// Ids of the accounts that hold the plant's stock, comma-separated
         #[arg(long = "locations", value_delimiter = ',', required = true)]
         location_ids: Vec<u64>,
         #[command(flatten)]
         key: Key,
     },
-    /// Set the days on which it works
+    /// Set a plant's working calendar
     Calendar {
-        /// Name or id
+        /// Plant name or id
         plant: String,
-        /// The days of the week, separated by commas
+        /// Working days of the week, comma-separated
         #[arg(long, value_delimiter = ',', value_parser = weekday, required = true, value_name = "mon,tue,…")]
         weekdays: Vec<u32>,
-        /// Dates on which it does not work although it is such a day, separated by commas
+        /// Dates on which the plant is closed, comma-separated
         #[arg(long, value_delimiter = ',', value_parser = day)]
         holidays: Vec<i32>,
-        /// The working time of a day
+        /// Working time per day, in seconds
         #[arg(long, default_value_t = 28_800)]
         seconds_per_day: u32,
         #[command(flatten)]
         key: Key,
     },
-    /// Set the hours of one of its work centres; without that a work centre works as long as the plant
+    /// Set a work centre's capacity; by default, a work centre has the plant's working hours
     WorkCentre(capacity::WorkCentre),
-    /// Show one
+    /// Show a plant
     Get {
-        /// Name or id
+        /// Plant name or id
         plant: String,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List them
+    /// List plants
     List {
         #[command(flatten)]
         page: PageArgs,
@@ -72,7 +72,7 @@ pub enum Verb {
 
 fn weekday(text: &str) -> Result<u32, String> {
     let place = WEEKDAYS.iter().position(|day| day.eq_ignore_ascii_case(text.trim()));
-    place.map(|place| place as u32).ok_or_else(|| format!("one of {}", WEEKDAYS.join(", ")))
+    place.map(|place| place as u32).ok_or_else(|| format!("expected one of {}", WEEKDAYS.join(", ")))
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
@@ -118,13 +118,13 @@ fn locations(plant: &api::Plant) -> String {
     plant.location_ids.iter().map(u64::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// The days of the week whose bits are set.
+/// Formats the weekdays whose bits are set.
 pub fn weekdays(bits: u32) -> String {
     let days = WEEKDAYS.iter().enumerate().filter(|(place, _)| bits >> place & 1 == 1);
     days.map(|(_, day)| *day).collect::<Vec<_>>().join(" ")
 }
 
-/// A plant as names with values.
+/// Formats a plant as key/value pairs.
 pub fn described(plant: &api::Plant) -> Vec<(&'static str, String)> {
     let holidays: Vec<String> = plant.holidays.iter().map(|day| dates::format(*day)).collect();
     let mut rows = vec![
@@ -133,9 +133,9 @@ pub fn described(plant: &api::Plant) -> Vec<(&'static str, String)> {
         ("production", plant.production_account_id.to_string()),
         ("scrap", plant.scrap_account_id.to_string()),
         ("adjustment", plant.adjustment_account_id.to_string()),
-        ("works on", weekdays(plant.weekdays)),
+        ("working days", weekdays(plant.weekdays)),
         ("holidays", holidays.join(" ")),
-        ("a day", format!("{} s", plant.seconds_per_day)),
+        ("time per day", format!("{} s", plant.seconds_per_day)),
     ];
     rows.extend(plant.work_centres.iter().map(|centre| ("work centre", capacity::described(centre))));
     rows

@@ -1,4 +1,4 @@
-//! `ctl production purchase`.
+//! `ctl production purchase`: shows, receives and closes purchases.
 
 use super::super::pages::PageArgs;
 use super::super::{Context, Fresh, Key};
@@ -13,21 +13,21 @@ use api::command::Body;
 pub enum Verb {
     #[command(flatten)]
     Order(purchase_order::Verb),
-    /// Show one of which something is still to come
+    /// Show an open purchase
     Get {
-        /// Its id
+        /// Purchase id
         purchase: u64,
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// List those of which something is still to come
+    /// List a plant's open purchases
     List {
-        /// Name or id of the plant
+        /// Plant name or id
         plant: String,
-        /// Of this plan alone: name or id
+        /// Show only purchases for this plan (name or id)
         #[arg(long)]
         plan: Option<String>,
-        /// Of this item alone: code or id
+        /// Show only purchases of this item (code or id)
         #[arg(long)]
         item: Option<String>,
         #[command(flatten)]
@@ -35,37 +35,37 @@ pub enum Verb {
         #[command(flatten)]
         fresh: Fresh,
     },
-    /// Say that goods of it came. When all have, it ends
+    /// Record a receipt against a purchase. The purchase closes when it is fully received
     Receive {
-        /// Its id
+        /// Purchase id
         purchase: u64,
-        /// How much came
+        /// Quantity received
         #[arg(long)]
         quantity: String,
-        /// Take the goods in from this account, such as a supplier's. Without it they are in the books already:
-        /// received by themselves, or bought on a market by an order that was not linked
+        /// Also move the goods into stock from this account, such as a supplier's. Omit it if they are already in
+        /// stock, from a separate receipt or an unlinked market order
         #[arg(long)]
         from: Option<u64>,
-        /// Their lot number; a tracked item gets one without
+        /// Lot number [default: generated for a lot-tracked item]
         #[arg(long, requires = "from", default_value = "", hide_default_value = true)]
         lot: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Say which open buy order of its location and item buys it: from then on the order's trades are receipts.
-    /// `order place --purchase` enters one that does
+    /// Link a purchase to an open buy order for the same location and item, so that the order's later trades count as
+    /// receipts. `order place --purchase` places an order that is already linked
     Link {
-        /// Its id
+        /// Purchase id
         purchase: u64,
-        /// The client order id [default: none any more]
+        /// Client order id of the buy order [default: remove the link]
         #[arg(long, value_parser = super::super::command_id)]
         order: Option<CommandId>,
         #[command(flatten)]
         key: Key,
     },
-    /// End one of which no more will come
+    /// Close a purchase for which no more receipts are expected
     Close {
-        /// Its id
+        /// Purchase id
         purchase: u64,
         #[command(flatten)]
         key: Key,
@@ -108,7 +108,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::GetPurchaseRequest { purchase_id, consistency: None };
             let item_id = match context.client.get_purchase(request).await {
                 Ok(answer) => answer.purchase.unwrap_or_default().item_id,
-                // It has ended. Maybe by this very command, of which the answer got lost: sent again it is answered.
+                // The purchase may have been closed by an earlier attempt of this command. A retry must still get its
+                // result.
                 Err(error) => planned_item(context, key, purchase_id).await?.ok_or(error)?,
             };
             let item = context.names.asset_by_id(item_id).await?;
@@ -127,8 +128,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// The item of a purchase that has ended, by the event that planned it, where a command with the key was answered
-/// since.
+/// Returns the item of a closed purchase from the event that planned it, provided that a command with this key has a
+/// result after that event.
 async fn planned_item(context: &Context, key: Key, purchase_id: u64) -> Result<Option<u32>, CliError> {
     let answered = context.answered_before(key).await?.and_then(|result| result.position);
     if answered.is_none_or(|position| position.sequence <= purchase_id) || purchase_id == 0 {
@@ -173,6 +174,6 @@ pub async fn print_purchases(context: &mut Context, purchases: &[api::Purchase])
         Column::Number("supplier"),
         Column::Text("state"),
     ];
-    // The last three are of purchase orders.
+    // The last three columns apply only to purchase orders.
     context.print_table(if are_ordered { &columns[..] } else { &columns[..8] }, rows)
 }

@@ -1,4 +1,4 @@
-//! `ctl production purchase order`, `confirm` and `return`: what a supplier is asked for, confirms, and gets back.
+//! `ctl production purchase order`, `confirm` and `return`: purchase orders, supplier confirmations and returns.
 
 use super::super::values::parse;
 use super::super::{Context, Key};
@@ -10,54 +10,54 @@ use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Order goods of a supplier, planned or not. Each line is a purchase from then on
+    /// Place a purchase order with a supplier, for planned or unplanned goods. Each line becomes a purchase
     Order {
-        /// For which plant: name or id
+        /// Plant name or id
         #[arg(long)]
         plant: String,
-        /// Where the goods are to come in
+        /// Account id of the receiving location
         #[arg(long)]
         location: u64,
-        /// The supplier's account
+        /// Account id of the supplier
         #[arg(long)]
         supplier: u64,
-        /// The number of the purchase order
+        /// Purchase order number
         #[arg(long)]
         number: String,
-        /// What and when, again for each: SHADE=30,due=2027-01-20. With price=6.50 for one of it, or else at the supplier's price; with planned=93 it
-        /// orders this planned purchase
+        /// An order line, such as SHADE=30,due=2027-01-20. Add price=6.50 to override the supplier's unit price, or
+        /// planned=93 to order planned purchase 93 (repeatable)
         #[arg(long = "line", value_name = "ITEM=QUANTITY,due=DATE[,price=PRICE][,planned=ID]", required = true)]
         lines: Vec<String>,
         #[command(flatten)]
         key: Key,
     },
-    /// Say what the supplier has confirmed; plans count on it from then on
+    /// Record the quantity and date that the supplier confirmed; planning then uses them
     Confirm {
-        /// Its id
+        /// Purchase id
         purchase: u64,
-        /// How much will come in all [default: as before]
+        /// Confirmed total quantity [default: unchanged]
         #[arg(long)]
         quantity: Option<String>,
-        /// When the rest comes [default: as before]
+        /// Confirmed delivery date of the outstanding quantity [default: unchanged]
         #[arg(long, value_parser = day, value_name = "DATE")]
         due: Option<i32>,
         #[command(flatten)]
         key: Key,
     },
-    /// Give goods of it back to the supplier
+    /// Return received goods to the supplier
     Return {
-        /// Its id
+        /// Purchase id
         purchase: u64,
-        /// How much
+        /// Quantity to return
         #[arg(long)]
         quantity: String,
-        /// Of this lot, which may be blocked
+        /// Lot to return; it may be expired or quarantined
         #[arg(long, default_value = "", hide_default_value = true)]
         lot: String,
-        /// Why: 1 to 24 characters, no spaces
+        /// Reason code: 1 to 24 characters, no spaces
         #[arg(long)]
         reason: String,
-        /// Others are to come for them
+        /// Expect a replacement delivery for the returned goods
         #[arg(long)]
         replace: bool,
         #[command(flatten)]
@@ -96,7 +96,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// A line of a purchase order: `SHADE=30,due=2027-01-20,price=6.50`.
+/// Parses a purchase order line, such as `SHADE=30,due=2027-01-20,price=6.50`.
 async fn line(context: &mut Context, text: &str) -> Result<api::PurchaseOrderLine, CliError> {
     const OPTION: &str = "--line";
     let usage = |reason| CliError::Usage { option: OPTION, reason };
@@ -109,20 +109,20 @@ async fn line(context: &mut Context, text: &str) -> Result<api::PurchaseOrderLin
             "due" => due_day = Some(dates::parse(value).map_err(|error| usage(error.to_string()))?),
             "price" => price = parse(OPTION, value, context.names.currency_of(item.asset_id).await?.scale)?,
             "planned" => {
-                let wrong = |_| usage(format!("{value:?} is not the id of a purchase"));
+                let wrong = |_| usage(format!("{value:?} is not a purchase id"));
                 purchase_id = value.trim().parse().map_err(wrong)?;
             }
             _ => return Err(unknown(OPTION, name)),
         }
     }
-    let due_day = due_day.ok_or_else(|| usage(format!("{text:?} does not say when: due=DATE")))?;
+    let due_day = due_day.ok_or_else(|| usage(format!("{text:?} has no due date: add due=DATE")))?;
     Ok(api::PurchaseOrderLine { purchase_id, item_id: item.asset_id, quantity, due_day, price })
 }
 
-/// A purchase, and its item.
+/// Fetches a purchase and its item.
 async fn purchase_of(context: &mut Context, purchase_id: u64) -> Result<(api::Purchase, api::Asset), CliError> {
     let request = api::GetPurchaseRequest { purchase_id, consistency: None };
-    let missing = || ClientError::Protocol("an answer without the purchase".to_owned());
+    let missing = || ClientError::Protocol("the response contains no purchase".to_owned());
     let purchase = context.client.get_purchase(request).await?.purchase.ok_or_else(missing)?;
     let item = context.names.asset_by_id(purchase.item_id).await?;
     Ok((purchase, item))

@@ -1,4 +1,4 @@
-//! `ctl production plan requirements` and `shortages`: what was calculated, as a planner reads it.
+//! `ctl production plan requirements`, `shortages` and `orders`: runs the MRP calculation and prints its results.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -12,56 +12,56 @@ use crate::cli::table::{Column, amount, table};
 use crate::client::{api, dates};
 use api::RequirementsPart as Part;
 
-/// What is to be calculated.
+/// The options of a requirements calculation.
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("whose").required(true))]
 pub struct Ask {
-    /// For this plan, a draft or not, beside all that are firmed: name or id
+    /// Plan to calculate together with all firmed plans; it may be a draft (name or id)
     #[arg(group = "whose")]
     plan: Option<String>,
-    /// For the firmed plans of this plant alone: name or id
+    /// Calculate only the firmed plans of this plant (name or id)
     #[arg(long, group = "whose")]
     plant: Option<String>,
-    /// The first day on which anything can be done
+    /// Planning date: the first day on which work can start or orders can be placed
     #[arg(long, value_parser = day, value_name = "DATE")]
     on: i32,
     #[command(flatten)]
     trial: Trial,
-    /// Demand that is in no plan, again for each: LAMP=10,due=2027-02-01
+    /// Additional demand that is not in any plan, such as LAMP=10,due=2027-02-01 (repeatable)
     #[arg(long, value_name = "ITEM=QUANTITY,due=DATE")]
     what_if: Vec<String>,
-    /// Show what is needed and ordered of this item alone, again for each: code or id
+    /// Show only the requirements and orders of this item, by code or id (repeatable)
     #[arg(long = "item")]
     items: Vec<String>,
-    /// Days of a bucket
+    /// Length of a time bucket, in days
     #[arg(long, default_value_t = 7)]
     bucket_days: u32,
-    /// Buckets; the last one has what is due later, too
+    /// Number of time buckets; the last one also includes everything due later
     #[arg(long, default_value_t = 26)]
     buckets: u32,
-    /// How many causes of one thing are told apart
+    /// Maximum number of demand sources (pegs) listed per order or bucket
     #[arg(long, default_value_t = 10)]
     pegs: u32,
     #[command(flatten)]
     fresh: Fresh,
 }
 
-/// What is tried.
+/// The what-if assumptions of a calculation.
 #[derive(Debug, clap::Args)]
 pub struct Trial {
-    /// Make an item by this version of its bill of materials, again for each
+    /// Use this version of an item's bill of materials (repeatable)
     #[arg(long = "by-version", value_name = "ITEM=VERSION")]
     versions: Vec<String>,
-    /// Take orders under way that come too late to come when they are needed, instead of ordering more
+    /// Assume that late open orders are expedited to the date they are needed, instead of ordering more
     #[arg(long)]
     pub expedited: bool,
-    /// Take the substitutes that are proposed to be used, instead of buying
+    /// Assume that the proposed substitutes are used, instead of buying
     #[arg(long)]
     pub substituted: bool,
 }
 
 impl Trial {
-    /// The versions that were chosen.
+    /// Parses the bill of materials versions given with `--by-version`.
     pub async fn read(&self, context: &mut Context) -> Result<Vec<api::ChosenVersion>, CliError> {
         const OPTION: &str = "--by-version";
         let mut versions = Vec::new();
@@ -104,13 +104,13 @@ pub async fn show_shortages(context: &mut Context, ask: Ask) -> Result<(), CliEr
     let plans = Plans::of(context, answer.plant_id).await?;
     print_heading(context, &answer).await?;
     if answer.shortages.is_empty() {
-        return print("everything can be there when it is due");
+        return print("no shortages: all demand can be met on time");
     }
     print_shortages(context, &plans, &answer.shortages).await?;
     more(answer.shortages_truncated)
 }
 
-/// One table of all that is to be made, bought and transferred.
+/// Prints all proposed work orders, purchases and transfers as one table.
 pub async fn show_orders(context: &mut Context, ask: Ask) -> Result<(), CliError> {
     let answer = calculate(context, ask, &[Part::Orders], 0).await?;
     if context.printed_list_json(&answer)? {
@@ -148,14 +148,14 @@ fn action(order: &api::PlannedOrder) -> &'static str {
     }
 }
 
-/// Says it beside a table that may go into a file.
+/// Warns about a truncated result on stderr, because stdout may be redirected to a file.
 pub fn warn_if_cut(truncated: bool) {
     if truncated {
-        eprintln!("counterfoil: there is more than one answer holds");
+        eprintln!("counterfoil: the result is truncated because it does not fit in one response");
     }
 }
 
-/// These parts of a calculation; without any, the usual ones.
+/// Runs the calculation and returns the given parts of the result, or the default parts if `parts` is empty.
 pub async fn calculate(
     context: &mut Context,
     ask: Ask,
@@ -198,7 +198,7 @@ pub async fn calculate(
     Ok(context.client.get_requirements(request).await?)
 }
 
-/// The names of a plant's plans, where no two have the same.
+/// The names of a plant's plans by id. Ambiguous names are omitted.
 struct Plans(BTreeMap<u64, String>);
 
 impl Plans {
@@ -210,7 +210,7 @@ impl Plans {
         Ok(Self(unique.map(|plan| (plan.plan_id, plan.name.clone())).collect()))
     }
 
-    /// `SPRING line 2`, or `plan 84 line 2`.
+    /// Formats a plan line as `SPRING line 2`, or as `plan 84 line 2` if the plan has no unique name.
     fn line(&self, line: api::PlanLine) -> String {
         match self.0.get(&line.plan_id) {
             Some(name) => format!("{name} line {}", line.line_id),
@@ -218,7 +218,7 @@ impl Plans {
         }
     }
 
-    /// What something is for, in words.
+    /// Formats the source of demand that a peg refers to.
     async fn cause(&self, context: &mut Context, peg: &api::RequirementPeg) -> Result<String, CliError> {
         use api::requirement_peg::Cause;
         Ok(match peg.cause {
@@ -234,7 +234,7 @@ impl Plans {
         })
     }
 
-    /// `SPRING line 2: 20, work order 62: 4`, in units of an asset.
+    /// Formats pegs with their quantities, such as `SPRING line 2: 20, work order 62: 4`.
     async fn causes(
         &self,
         context: &mut Context,
@@ -257,10 +257,10 @@ fn more(truncated: bool) -> Result<(), CliError> {
 
 async fn print_heading(context: &mut Context, answer: &api::GetRequirementsResponse) -> Result<(), CliError> {
     let plant = context.names.plant_by_id(answer.plant_id).await?.name;
-    print(&format!("{plant} from {} on, at sequence {}", dates::format(answer.planning_day), answer.computed_at))
+    print(&format!("{plant}, planning date {}, at sequence {}", dates::format(answer.planning_day), answer.computed_at))
 }
 
-/// What is to be made, then what is to be bought, then what comes from other plants.
+/// Prints the proposed work orders, purchases and transfers from other plants, as one table each.
 async fn print_orders(
     context: &mut Context,
     plans: &Plans,
@@ -284,7 +284,7 @@ async fn print_orders(
         }
         let mut columns = vec![Column::Text(what), Column::Number("quantity")];
         columns.extend(made.then_some(Column::Number("version")));
-        columns.push(Column::Text(if made { "begin" } else { "order on" }));
+        columns.push(Column::Text(if made { "start" } else { "order on" }));
         columns.extend([Column::Text("due"), Column::Text("not before"), Column::Text("for")]);
         print(&table(&columns, rows))?;
     }
@@ -318,18 +318,18 @@ async fn print_shortages(
         return Ok(());
     }
     let columns = [
-        Column::Text("short"),
+        Column::Text("late demand"),
         Column::Text("item"),
         Column::Number("quantity"),
         Column::Text("due"),
-        Column::Number("missing then"),
+        Column::Number("short"),
         Column::Text("feasible"),
         Column::Text("waits for"),
     ];
     print(&table(&columns, rows))
 }
 
-/// What should become of orders that are under way.
+/// Prints rescheduling advice for open orders.
 async fn print_advice(context: &mut Context, advice: &[api::OrderAdvice]) -> Result<(), CliError> {
     use api::order_advice::{Advice, Order};
     let mut rows = Vec::new();
@@ -353,16 +353,16 @@ async fn print_advice(context: &mut Context, advice: &[api::OrderAdvice]) -> Res
         return Ok(());
     }
     let columns = [
-        Column::Text("under way"),
+        Column::Text("open order"),
         Column::Text("item"),
-        Column::Number("to come"),
+        Column::Number("outstanding"),
         Column::Text("due"),
-        Column::Text("better"),
+        Column::Text("advice"),
     ];
     print(&table(&columns, rows))
 }
 
-/// Stock that could be used instead of buying.
+/// Prints the substitutes in stock that could be used instead of buying.
 async fn print_substitutes(context: &mut Context, proposed: &[api::ProposedSubstitute]) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for it in proposed {
@@ -372,17 +372,17 @@ async fn print_substitutes(context: &mut Context, proposed: &[api::ProposedSubst
     }
     let columns = [
         Column::Text("substitute"),
-        Column::Number("to spare"),
+        Column::Number("available"),
         Column::Text("instead of"),
         Column::Number("quantity"),
     ];
     if rows.is_empty() { Ok(()) } else { print(&table(&columns, rows)) }
 }
 
-/// The time-phased record of each item: a row for what is there, and one for each bucket in which anything is.
+/// Prints each item's time-phased record: one row for the available stock and one for each non-empty bucket.
 async fn print_items(context: &mut Context, plans: &Plans, items: &[api::ItemRequirements]) -> Result<(), CliError> {
     let mut rows = Vec::new();
-    // What something goes into stands above it.
+    // List products before their components.
     let mut items: Vec<&api::ItemRequirements> = items.iter().collect();
     items.sort_by_key(|item| (item.level, item.item_id));
     for item in items {
@@ -399,7 +399,7 @@ async fn print_items(context: &mut Context, plans: &Plans, items: &[api::ItemReq
             row.push(amount(bucket.projected, asset.scale));
             let mut causes = plans.causes(context, &bucket.pegs, bucket.unpegged, asset.scale).await?;
             if bucket.safety_stock > 0 {
-                let keep = format!("keep {}", amount(bucket.safety_stock, asset.scale));
+                let keep = format!("safety stock {}", amount(bucket.safety_stock, asset.scale));
                 causes = if causes.is_empty() { keep } else { format!("{causes}; {keep}") };
             }
             row.push(causes);
@@ -416,9 +416,9 @@ async fn print_items(context: &mut Context, plans: &Plans, items: &[api::ItemReq
         Column::Number("gross"),
         Column::Number("scheduled"),
         Column::Number("net"),
-        Column::Number("to come"),
-        Column::Number("to begin"),
-        Column::Number("left"),
+        Column::Number("receipts"),
+        Column::Number("releases"),
+        Column::Number("projected"),
         Column::Text("for"),
     ];
     print(&table(&columns, rows))

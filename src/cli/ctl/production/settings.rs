@@ -1,35 +1,35 @@
-//! Options that say several things at once: `ITEM=QUANTITY,name=value,flag`.
+//! Parses compound option values in the form `ITEM=QUANTITY,name=value,flag`.
 
 use crate::cli::CliError;
 
-/// Names with values behind an item's quantity; a flag has an empty one.
+/// The name/value pairs after an item's quantity. A flag has an empty value.
 pub type Settings<'a> = Vec<(&'a str, &'a str)>;
 
-/// The parts of `name=quantity,key=value,flag`.
+/// Splits `name=quantity,key=value,flag` into the name, the quantity and the settings.
 pub fn split<'a>(option: &'static str, text: &'a str) -> Result<(&'a str, &'a str, Settings<'a>), CliError> {
     let (head, rest) = text.split_once(',').map_or((text, None), |(head, rest)| (head, Some(rest)));
-    // A code can have the sign in it, a quantity cannot.
+    // Split at the last `=`: an item code may contain one, but a quantity cannot.
     let (name, quantity) = head
         .rsplit_once('=')
-        .ok_or_else(|| CliError::Usage { option, reason: format!("{text:?} is not written as ITEM=QUANTITY") })?;
+        .ok_or_else(|| CliError::Usage { option, reason: format!("{text:?} is not in the form ITEM=QUANTITY") })?;
     Ok((name, quantity, settings(rest)))
 }
 
-/// The settings of `key=value,flag`.
+/// Splits `key=value,flag` into settings.
 pub fn settings(rest: Option<&str>) -> Settings<'_> {
     let parts = rest.into_iter().flat_map(|rest| rest.split(','));
     parts.map(|part| part.split_once('=').unwrap_or((part, ""))).map(|(name, value)| (name.trim(), value)).collect()
 }
 
-/// The refusal of a setting that there is not.
+/// Returns the usage error for an unknown setting.
 pub fn unknown(option: &'static str, name: &str) -> CliError {
-    // What looks like one setting may be the rest of a number.
+    // A name that starts with a digit is probably the rest of a number with a comma in it.
     let hint =
         if name.starts_with(|letter: char| letter.is_ascii_digit()) { "; write numbers without commas" } else { "" };
-    CliError::Usage { option, reason: format!("{name:?} is not among what can be set{hint}") }
+    CliError::Usage { option, reason: format!("unknown setting {name:?}{hint}") }
 }
 
-/// A whole number.
+/// Parses an unsigned integer.
 pub fn number(option: &'static str, text: &str) -> Result<u32, CliError> {
     text.trim().parse().map_err(|_| CliError::Usage { option, reason: format!("{text:?} is not a number") })
 }

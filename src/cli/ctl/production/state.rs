@@ -1,4 +1,4 @@
-//! `ctl production state`.
+//! `ctl production state`: an overview of one plant.
 
 use super::super::inventory::print_stock;
 use super::super::{Context, Fresh, print, words};
@@ -86,7 +86,7 @@ async fn print_plans(context: &mut Context, plans: &[api::OpenPlan]) -> Result<(
     more(truncated)
 }
 
-/// How far the operations of orders at work are.
+/// Prints the progress of the work orders' operations.
 async fn print_operations(context: &mut Context, orders: &[api::WorkOrderDetail]) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for detail in orders {
@@ -122,7 +122,7 @@ async fn print_shortages(context: &mut Context, shortages: &[api::MaterialShorta
     if rows.is_empty() {
         return Ok(());
     }
-    print(&table(&[Column::Number("work order"), Column::Text("lacks"), Column::Number("quantity")], rows))
+    print(&table(&[Column::Number("work order"), Column::Text("missing"), Column::Number("quantity")], rows))
 }
 
 async fn print_making(context: &mut Context, making: &[api::WorkInProgress]) -> Result<(), CliError> {
@@ -141,10 +141,10 @@ async fn print_making(context: &mut Context, making: &[api::WorkInProgress]) -> 
         return Ok(());
     }
     let columns = [
-        Column::Text("being made"),
+        Column::Text("in progress"),
         Column::Number("quantity"),
         Column::Number("work orders"),
-        Column::Number("materials so far"),
+        Column::Number("material cost"),
     ];
     print(&table(&columns, rows))
 }

@@ -1,4 +1,4 @@
-//! `ctl production work-order`.
+//! `ctl production work-order`: the life cycle of work orders.
 
 use super::super::pages::PageArgs;
 use super::super::values::{parse, positive};
@@ -14,35 +14,36 @@ use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Add one; it holds nothing until it is released
+    /// Create a work order; no materials are reserved until it is released
     Create(Create),
-    /// Reserve its materials, or what it still lacks of them
+    /// Release a work order and reserve its materials, or reserve those that are still missing
     Release {
-        /// Its id
+        /// Work order id
         work_order: u64,
-        /// Reserve what there is, instead of all or nothing
+        /// Reserve whatever is available instead of all or nothing
         #[arg(long)]
         partial: bool,
         #[command(flatten)]
         key: Key,
     },
-    /// Begin work on it
+    /// Start a work order
     Start(Change),
-    /// Issue materials to it: all that is still required, or what is named
+    /// Issue materials to a work order: all outstanding materials, or those given with --material
     Issue {
-        /// Its id
+        /// Work order id
         work_order: u64,
-        /// A component, again for each: WHEEL=4, or GLUE=0.5,lot=G-1
+        /// A component to issue, such as WHEEL=4 or GLUE=0.5,lot=G-1 (repeatable)
         #[arg(long = "material", value_name = "ITEM=QUANTITY[,lot=LOT]")]
         materials: Vec<String>,
         #[command(flatten)]
         key: Key,
     },
-    /// Bring issued material back into stock
+    /// Return issued material to stock
     Return {
-        /// Its id
+        /// Work order id
         work_order: u64,
-        /// What: WHEEL=4, or GLUE=0.5,lot=G-1, a lot that it was issued [default of the lot: those issued last]
+        /// Component to return, such as WHEEL=4 or GLUE=0.5,lot=G-1. The lot must have been issued to the work order;
+        /// by default, the most recently issued lots are returned
         #[arg(long, value_name = "ITEM=QUANTITY[,lot=LOT]")]
         material: String,
         #[command(flatten)]
@@ -50,11 +51,11 @@ pub enum Verb {
     },
     #[command(flatten)]
     Materials(materials::Verb),
-    /// Report work on an operation
+    /// Report progress on an operation
     Report {
-        /// Its id
+        /// Work order id
         work_order: u64,
-        /// The operation's place in the bill of materials, from 0
+        /// Index of the operation in the bill of materials, starting at 0
         #[arg(long)]
         operation: u32,
         #[command(flatten)]
@@ -62,78 +63,78 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Complete products: from production into stock
+    /// Report completed units and move the good ones into stock
     Complete {
-        /// Its id
+        /// Work order id
         work_order: u64,
         #[command(flatten)]
         units: Units,
-        /// Units that never came to be
+        /// Quantity lost in the process (neither good nor scrap)
         #[arg(long, default_value = "0")]
         loss: String,
-        /// The good units' lot number; a tracked product gets one without
+        /// Lot number of the good units [default: generated for a lot-tracked product]
         #[arg(long, default_value = "", hide_default_value = true)]
         lot: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Change how much it is for, and its days, also after its release
+    /// Change a work order's quantity or dates, even after its release
     Replan {
-        /// Its id
+        /// Work order id
         work_order: u64,
-        /// How much, what is done included [default: as before]
+        /// New total quantity, including the units already finished [default: unchanged]
         #[arg(long)]
         quantity: Option<String>,
-        /// The first day of work [default: as before]
+        /// New start date [default: unchanged]
         #[arg(long, value_parser = day, value_name = "DATE")]
         start: Option<i32>,
-        /// The day on which it is to be ready [default: as before]
+        /// New due date [default: unchanged]
         #[arg(long, value_parser = day, value_name = "DATE")]
         due: Option<i32>,
         #[command(flatten)]
         key: Key,
     },
-    /// Take back what was reported as completed by mistake
+    /// Reverse a completion that was reported by mistake
     Undo {
-        /// Its id
+        /// Work order id
         work_order: u64,
         #[command(flatten)]
         units: Units,
-        /// Units that never came to be
+        /// Quantity reported as lost in the process
         #[arg(long, default_value = "0")]
         loss: String,
-        /// The good units' lot
+        /// Lot number of the good units
         #[arg(long, default_value = "", hide_default_value = true)]
         lot: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Stop work on it; it keeps what it holds
+    /// Put a work order on hold; it keeps its reserved materials
     Hold(Change),
-    /// Go on with it
+    /// Resume a work order that is on hold
     Resume(Change),
-    /// End it with what was made of it
+    /// Close a work order with the quantity completed so far
     Close(Change),
-    /// End it before it is completed
+    /// Cancel a work order before it is completed
     Cancel(Change),
-    /// Show one, open or ended
+    /// Show a work order, open or ended
     Get {
-        /// Its id
+        /// Work order id
         work_order: u64,
         #[command(flatten)]
         fresh: Fresh,
     },
     /// List a plant's work orders
     List {
-        /// Name or id of the plant
+        /// Plant name or id
         plant: String,
-        /// In this state alone [default: all that have not ended]
+        /// Show only work orders in this state [default: all open work orders]
         #[arg(long, ignore_case = true, value_enum)]
         state: Option<WorkOrderState>,
-        /// Ended ones too
+        /// Include work orders that have ended
         #[arg(long)]
         all: bool,
-        /// For this product alone: code or id
+        /// Show only work orders for this product (code or id)
         #[arg(long)]
         product: Option<String>,
         #[command(flatten)]
@@ -145,47 +146,47 @@ pub enum Verb {
 
 #[derive(Debug, clap::Args)]
 pub struct Create {
-    /// Where it is made: name or id
+    /// Plant name or id
     #[arg(long)]
     plant: String,
-    /// What is made: code or id
+    /// Product code or id
     #[arg(long)]
     product: String,
-    /// How much
+    /// Quantity to make
     #[arg(long)]
     quantity: String,
-    /// By this version of the bill of materials [default: the one in effect on the due day]
+    /// Version of the bill of materials [default: the version in effect on the due date]
     #[arg(long)]
     bom_version: Option<u32>,
-    /// Materials are taken from this location
+    /// Account id of the location that supplies the materials
     #[arg(long)]
     location: u64,
-    /// Products are put into this one [default: the same]
+    /// Account id of the location that receives the products [default: same as --location]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     output_location: u64,
-    /// The first day of work
+    /// Start date
     #[arg(long, value_parser = day, value_name = "DATE")]
     start: i32,
-    /// The day on which it is to be ready
+    /// Due date
     #[arg(long, value_parser = day, value_name = "DATE")]
     due: i32,
-    /// Completing products consumes the materials they took
+    /// Consume materials automatically when products are completed
     #[arg(long)]
     backflush: bool,
-    /// The optional lines are needed
+    /// Include the optional lines of the bill of materials
     #[arg(long)]
     optional: bool,
-    /// More can be issued than it requires, and more units made than it is for; the events say so
+    /// Allow issuing more material than required and completing more units than ordered; events record the excess
     #[arg(long)]
     allow_over_issue: bool,
     #[command(flatten)]
     key: Key,
 }
 
-/// Which, and nothing more.
+/// The arguments of a state change, which needs only the work order.
 #[derive(Debug, clap::Args)]
 pub struct Change {
-    /// Its id
+    /// Work order id
     work_order: u64,
     #[command(flatten)]
     key: Key,
@@ -193,10 +194,10 @@ pub struct Change {
 
 #[derive(Debug, clap::Args)]
 pub struct Units {
-    /// Good units
+    /// Quantity of good units
     #[arg(long, default_value = "0")]
     good: String,
-    /// Spoilt units
+    /// Quantity of scrapped units
     #[arg(long, default_value = "0")]
     scrap: String,
 }
@@ -319,7 +320,7 @@ async fn set(context: &mut Context, change: Change, to: api::WorkOrderChange) ->
     context.execute(change.key, Body::SetWorkOrder(set)).await
 }
 
-/// What a work order makes.
+/// Fetches a work order's product.
 async fn product_of(context: &mut Context, work_order_id: u64) -> Result<api::Asset, CliError> {
     let order = order_of(context, work_order_id).await?;
     Ok(context.names.asset_by_id(order.product_id).await?)
@@ -329,7 +330,7 @@ async fn order_of(context: &Context, work_order_id: u64) -> Result<api::WorkOrde
     let request = api::GetWorkOrderRequest { work_order_id, consistency: None, with_standard: false };
     let detail = context.client.get_work_order(request).await?.work_order;
     let order = detail.and_then(|detail| detail.work_order);
-    Ok(order.ok_or_else(|| ClientError::Protocol("an answer without the work order".to_owned()))?)
+    Ok(order.ok_or_else(|| ClientError::Protocol("the response contains no work order".to_owned()))?)
 }
 
 async fn print_detail(context: &mut Context, detail: &api::WorkOrderDetail) -> Result<(), CliError> {
@@ -341,8 +342,8 @@ async fn print_detail(context: &mut Context, detail: &api::WorkOrderDetail) -> R
         ("work order", order.work_order_id.to_string()),
         ("product", format!("{} {}, version {}", quantity(order.quantity), product.code, order.version)),
         ("state", words::work_order_state(&order)),
-        ("days", format!("{} to {}", dates::format(order.start_day), dates::format(order.due_day))),
-        ("from, into", format!("{}, {}", order.location_id, order.output_id)),
+        ("dates", format!("{} to {}", dates::format(order.start_day), dates::format(order.due_day))),
+        ("locations", format!("materials from {}, output to {}", order.location_id, order.output_id)),
         ("completed", quantity(order.completed)),
         ("scrapped", quantity(order.scrapped)),
         ("lost", quantity(order.lost)),
@@ -355,7 +356,7 @@ async fn print_detail(context: &mut Context, detail: &api::WorkOrderDetail) -> R
     for line in &detail.lines {
         let asset = context.names.asset_by_id(line.component_id).await?;
         let mut row = vec![asset.code.clone()];
-        // An order with nothing left to make lacks nothing, whatever was issued to it.
+        // An order that has ended has no shortages, regardless of what was issued to it.
         let short = if ended { 0 } else { line.required.saturating_sub(line.issued).saturating_sub(line.reserved) };
         row.extend([line.required, line.reserved, line.issued, short].map(|number| amount(number, asset.scale)));
         row.push(amount(line.cost, currency.scale));
@@ -379,7 +380,7 @@ async fn print_detail(context: &mut Context, detail: &api::WorkOrderDetail) -> R
         rows.push(vec![asset.code, besides, quantity(order_yield.per)]);
     }
     if !rows.is_empty() {
-        print(&table(&[Column::Text("yields besides"), Column::Number("quantity"), Column::Number("for")], rows))?;
+        print(&table(&[Column::Text("by-product"), Column::Number("quantity"), Column::Number("per")], rows))?;
     }
     if detail.operations.is_empty() {
         return Ok(());
