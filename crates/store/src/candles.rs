@@ -1,8 +1,8 @@
-//! What the trades of a minute came to, and the minutes that were applied last.
+//! One-minute candles, and an in-memory cache of the most recent ones.
 //!
-//! A trade costs a few instructions while it is applied, and thousands when it is read from the journal again: who
-//! follows busy markets from there takes a tenth of a node's time. So the newest candles are made on the way and kept
-//! in memory. They are no part of the state, and nothing of them is written.
+//! Adding a trade to a candle costs a few instructions at apply time, but thousands if the trade is read back from the
+//! journal. Following busy markets from the journal uses 10% of a node's time. The newest candles are therefore built
+//! at apply time and cached. They are not part of the state and are never persisted.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,14 +13,14 @@ use counterfoil_core::types::{MarketId, Price, Sequence, Timestamp};
 /// A minute, in nanoseconds.
 const MINUTE: u64 = 60_000_000_000;
 
-/// Candles that are kept, of all markets together: two hours of a thousand that trade in every minute.
-/// Each takes 76 bytes, and up to four times that with the room for more.
+/// Maximum number of cached candles across all markets: two hours for 1,000 markets that trade every minute. A candle
+/// uses 76 bytes, or up to four times that including spare capacity.
 const RECENT_MAX: usize = 120_000;
 
-/// What the trades of an interval came to.
+/// A summary of the trades in one interval.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Candle {
-    /// When the interval begins.
+    /// The start of the interval.
     pub time: Timestamp,
     /// The price of the first trade.
     pub open: Price,
@@ -30,18 +30,18 @@ pub struct Candle {
     pub low: Price,
     /// The price of the last trade.
     pub close: Price,
-    /// Of the base asset.
+    /// The volume in the base asset.
     pub quantity: u64,
-    /// Of the quote asset.
+    /// The volume in the quote asset.
     pub notional: u64,
-    /// How many trades.
+    /// The number of trades.
     pub trades: u64,
-    /// The last trade that is in it.
+    /// The sequence of the last trade included.
     pub last: Sequence,
 }
 
 impl Candle {
-    /// The minute of one trade, which is the event `sequence`.
+    /// Creates the one-minute candle of a single trade, the event at `sequence`.
     #[must_use]
     pub fn of(time: Timestamp, sequence: Sequence, trade: &Trade) -> Self {
         let Trade { price, quantity, notional, .. } = *trade;
@@ -50,7 +50,7 @@ impl Candle {
         Self { time, open, high, low, close, quantity: quantity.0, notional, trades: 1, last: sequence }
     }
 
-    /// Takes in what came behind it, if that is of the same interval. Answers whether it was.
+    /// Merges `later` into this candle if both cover the same interval. Returns whether it was merged.
     pub fn absorb(&mut self, later: &Self) -> bool {
         if later.time != self.time {
             return false;
@@ -66,31 +66,31 @@ impl Candle {
     }
 }
 
-/// A market's trades behind some event.
+/// The result of looking up a market's trades after a given event.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Behind {
-    /// All that were applied, by the minute. The last candle can still grow; the others are complete.
+    /// All applied trades, as one-minute candles. The last candle may still grow; the others are complete.
     Newest(Vec<Candle>),
-    /// All that came before the end that was named, by the minute; there are later ones.
+    /// All trades before the requested end time, as one-minute candles. Later trades exist.
     Ended(Vec<Candle>),
-    /// Those up to this event are in the journal alone.
+    /// Trades up to this event are not cached and must be read from the journal.
     InJournal(Sequence),
 }
 
 /// The candles of one market.
 #[derive(Debug)]
 struct Minutes {
-    /// They have every trade behind this event, and no other.
+    /// The candles cover exactly the trades after this event.
     since: Sequence,
     candles: VecDeque<Candle>,
 }
 
 #[derive(Debug)]
 struct Kept {
-    /// No trade up to this event was seen.
+    /// No trade up to and including this event was added to the cache.
     since: Sequence,
     markets: BTreeMap<MarketId, Minutes>,
-    /// Whose each candle is, in the order in which they were begun.
+    /// The market of each cached candle, in creation order.
     begun: VecDeque<MarketId>,
     candles_max: usize,
 }
@@ -109,7 +109,7 @@ impl Kept {
             && let Some(gone) = minutes.candles.pop_front()
         {
             minutes.since = gone.last;
-            // A market that was busy once does not keep the room for ever.
+            // Release the spare capacity of a market that is no longer busy.
             if minutes.candles.len() < minutes.candles.capacity() / 4 {
                 minutes.candles.shrink_to(2 * minutes.candles.len());
             }
@@ -122,30 +122,31 @@ impl Kept {
 pub struct RecentCandles(Arc<Mutex<Kept>>);
 
 impl RecentCandles {
-    /// For the trades that are going to be applied behind the event `since`.
+    /// Creates a cache for the trades that will be applied after the event `since`.
     pub(crate) fn new(since: Sequence) -> Self {
         let kept = Kept { since, markets: BTreeMap::new(), begun: VecDeque::new(), candles_max: RECENT_MAX };
         Self(Arc::new(Mutex::new(kept)))
     }
 
-    /// Keeps fewer, so that a test meets the limit.
+    /// Lowers the cache limit so that a test can reach it.
     #[cfg(any(test, feature = "testing"))]
     pub fn keep(&self, candles_max: usize) {
         self.kept().candles_max = candles_max;
     }
 
     fn kept(&self) -> MutexGuard<'_, Kept> {
-        // Nothing panics with the lock in hand.
+        // No code panics while holding the lock.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The events up to `since` came another way than by [`Self::note`]: what is kept would have a gap behind it.
+    /// Clears the cache because the events up to `since` bypassed [`Self::note`], which would leave a gap after the
+    /// cached candles.
     pub(crate) fn begin_anew(&self, since: Sequence) {
         let mut kept = self.kept();
         *kept = Kept { since, markets: BTreeMap::new(), begun: VecDeque::new(), ..*kept };
     }
 
-    /// Takes in the trades of what was applied next, whose records are in the journal.
+    /// Adds the trades of the next applied effects, whose records must already be in the journal.
     pub(crate) fn note(&self, effects: &Effects) {
         let mut kept = None;
         for record in effects.records() {
@@ -158,8 +159,8 @@ impl RecentCandles {
         }
     }
 
-    /// A market's trades behind the event `through`, and before the minute `end`. `through` must not lie between two
-    /// trades of a candle that is kept.
+    /// Returns a market's trades after the event `through` and before the minute `end`. `through` must not fall between
+    /// two trades of a cached candle.
     #[must_use]
     pub fn behind(&self, market: MarketId, through: Sequence, end: Timestamp) -> Behind {
         let kept = self.kept();

@@ -1,4 +1,4 @@
-//! What the state is the state of: stored with the pages, in a snapshot's header, and told to Raft.
+//! Checkpoints identify a state. They are stored with the pages and in snapshot headers, and reported to Raft.
 
 use bytes::Bytes;
 
@@ -7,26 +7,26 @@ use counterfoil_core::StateDigest;
 use counterfoil_core::codec::{Decode, DecodeError, Encode, Input, Output};
 use counterfoil_core::types::{LogIndex, Sequence, Term};
 
-/// How far a state has come, and what its content must add up to.
+/// The log position that a state has reached, with the digest and record count that its content must match.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Checkpoint {
     /// The last log entry applied; `None` before the first.
     pub position: Option<Position>,
-    /// The last membership applied, with the entry that set it. Its bytes mean nothing to the store.
+    /// The last membership applied, with the entry that set it. The bytes are opaque to the store.
     pub membership: Option<(Position, Bytes)>,
-    /// The last event.
+    /// The sequence of the last event.
     pub sequence: Sequence,
     /// The digest of all records.
     pub digest: StateDigest,
-    /// How many records there are.
+    /// The number of records.
     pub records: u64,
 }
 
 impl Checkpoint {
-    /// Whether records of this digest and so many are those that it is of.
+    /// Checks a digest and a record count against this checkpoint.
     ///
     /// # Errors
-    /// How they differ.
+    /// Returns a description of the mismatch.
     pub fn check(&self, (digest, records): (StateDigest, u64)) -> Result<(), String> {
         if records != self.records {
             return Err(format!("{records} records, expected {}", self.records));
@@ -105,7 +105,7 @@ mod tests {
             let bytes = checkpoint.to_bytes();
             assert_eq!(Checkpoint::from_bytes(&bytes), Ok(checkpoint));
             for cut in 0..bytes.len() {
-                assert!(Checkpoint::from_bytes(&bytes[..cut]).is_err(), "cut at {cut}");
+                assert!(Checkpoint::from_bytes(&bytes[..cut]).is_err(), "truncated at {cut}");
             }
         }
     }

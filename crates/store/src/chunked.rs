@@ -1,4 +1,4 @@
-//! Chunked files: the form of snapshots and of the parts of backups.
+//! Chunked files: the container format of snapshots and backup parts.
 //!
 //! ```text
 //! magic (8), header length u32, header; CRC32C u32
@@ -6,8 +6,8 @@
 //! end: 2 u8, blake3 digest of everything before it (32), magic (8)
 //! ```
 //!
-//! What the header and the raw bytes of the chunks mean is the caller's. A flipped bit, a cut and a
-//! missing or doubled chunk are found wherever they are.
+//! The caller defines the meaning of the header and of the chunks' raw bytes. A flipped bit, truncation, and a missing
+//! or duplicated chunk are detected anywhere in the file.
 
 use std::path::{Path, PathBuf};
 
@@ -21,10 +21,10 @@ use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader};
 /// The first and the last bytes of a file.
 pub type Magic = [u8; 8];
 
-/// Raw bytes at which a chunk should be closed.
+/// The uncompressed size in bytes at which the caller should end a chunk.
 pub const CHUNK_BYTES: usize = 1 << 20;
 
-/// No header is longer than this.
+/// The maximum header length in bytes.
 const HEADER_BYTES_MAX: usize = 1 << 20;
 
 const COMPRESSION_LEVEL: i32 = 1;
@@ -34,14 +34,14 @@ const CHUNK_HEAD_BYTES: usize = 13;
 const DIGEST_BYTES: usize = 32;
 const END_BYTES: usize = 1 + DIGEST_BYTES + size_of::<Magic>();
 
-/// Where a chunked file is written.
+/// The destination of a chunked file.
 pub trait Sink {
-    /// What it is called in errors.
+    /// Returns the name used in error messages.
     fn path(&self) -> &Path;
-    /// Takes the next bytes, which begin at `at`.
+    /// Writes the next bytes, which start at offset `at`.
     ///
     /// # Errors
-    /// A fault of the disk.
+    /// Returns an error if the write fails.
     fn put(&mut self, bytes: &[u8], at: u64) -> Result<(), StoreError>;
 }
 
@@ -55,16 +55,16 @@ impl Sink for File {
     }
 }
 
-/// Where a chunked file is read from.
+/// The source of a chunked file.
 pub trait Source {
-    /// What it is called in errors.
+    /// Returns the name used in error messages.
     fn path(&self) -> &Path;
-    /// Its length in bytes.
+    /// Returns the length in bytes.
     fn len(&self) -> u64;
-    /// Fills `buf` from `at`, which is within the length.
+    /// Fills `buf` from offset `at`. The range must be within the source's length.
     ///
     /// # Errors
-    /// A fault of the disk.
+    /// Returns an error if the read fails.
     fn take(&self, buf: &mut [u8], at: u64) -> Result<(), StoreError>;
 }
 
@@ -82,7 +82,7 @@ impl<S: Source> Source for &S {
     }
 }
 
-/// A file on the disk, with the length that it had when it was opened.
+/// A file on disk, with its length at the time it was opened.
 #[derive(Debug)]
 pub struct OnDisk {
     file: File,
@@ -90,10 +90,10 @@ pub struct OnDisk {
 }
 
 impl OnDisk {
-    /// The whole of a file.
+    /// Creates a source that covers the whole file.
     ///
     /// # Errors
-    /// A fault of the disk.
+    /// Returns an I/O error if the length cannot be read.
     pub fn new(file: File) -> Result<Self, StoreError> {
         let len = file.len()?;
         Ok(Self { file, len })
@@ -117,9 +117,9 @@ impl Source for OnDisk {
 /// A chunked file in memory, with its name.
 #[derive(Debug, Clone, Default)]
 pub struct InMemory {
-    /// What it is called in errors.
+    /// The name used in error messages.
     pub name: PathBuf,
-    /// Its bytes.
+    /// The file's content.
     pub bytes: Bytes,
 }
 
@@ -139,10 +139,10 @@ impl Source for InMemory {
     }
 }
 
-/// What is written to memory.
+/// An in-memory sink.
 #[derive(Debug, Default)]
 pub struct Buffer {
-    /// The bytes so far.
+    /// The bytes written so far.
     pub bytes: Vec<u8>,
 }
 
@@ -157,7 +157,7 @@ impl Sink for Buffer {
     }
 }
 
-/// Writes in order, and digests what it writes.
+/// Writes a chunked file sequentially and hashes the bytes written.
 #[derive(Debug)]
 pub struct Writer<S> {
     sink: S,
@@ -167,10 +167,10 @@ pub struct Writer<S> {
 }
 
 impl<S: Sink> Writer<S> {
-    /// Begins a file with this header.
+    /// Starts a file with the given header.
     ///
     /// # Errors
-    /// A fault of the disk.
+    /// Returns an error if the write fails.
     pub fn begin(sink: S, magic: Magic, header: &[u8]) -> Result<Self, StoreError> {
         let mut writer = Self { sink, magic, hasher: blake3::Hasher::new(), at: 0 };
         let mut bytes = magic.to_vec();
@@ -188,16 +188,16 @@ impl<S: Sink> Writer<S> {
         Ok(())
     }
 
-    /// The bytes written so far.
+    /// Returns the number of bytes written so far.
     #[must_use]
     pub fn len(&self) -> u64 {
         self.at
     }
 
-    /// Adds a chunk.
+    /// Compresses and appends a chunk.
     ///
     /// # Errors
-    /// A fault of the disk.
+    /// Returns an error if compression or the write fails.
     pub fn chunk(&mut self, raw: &[u8]) -> Result<(), StoreError> {
         let stored = zstd::bulk::compress(raw, COMPRESSION_LEVEL)
             .map_err(|error| StoreError::io("compress", self.sink.path(), error))?;
@@ -209,10 +209,10 @@ impl<S: Sink> Writer<S> {
         self.put(&stored)
     }
 
-    /// Ends the file. Returns where it was written, not synced, and its length in bytes.
+    /// Writes the trailer. Returns the sink, which has not been fsynced, and the file's length in bytes.
     ///
     /// # Errors
-    /// A fault of the disk.
+    /// Returns an error if the write fails.
     pub fn finish(mut self) -> Result<(S, u64), StoreError> {
         self.put(&[END])?;
         let digest = self.hasher.finalize();
@@ -222,7 +222,7 @@ impl<S: Sink> Writer<S> {
     }
 }
 
-/// Reads in order, and digests what it reads.
+/// Reads a chunked file sequentially and hashes the bytes read.
 #[derive(Debug)]
 pub struct Chunks<S> {
     source: S,
@@ -233,11 +233,11 @@ pub struct Chunks<S> {
 }
 
 impl<S: Source> Chunks<S> {
-    /// Opens a file that begins with `magic`, in which no chunk is longer than `chunk_bytes_max`, raw.
-    /// Returns its header too. `what` it is, is said when it is not.
+    /// Opens a file that starts with `magic` and has no chunk larger than `chunk_bytes_max` uncompressed. Also returns
+    /// the header. `what` names the expected file type in the error for a wrong magic number.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`]; a fault of the disk.
+    /// Returns [`StoreError::Corrupt`] if the header is invalid, or an I/O error.
     pub fn open(source: S, magic: Magic, chunk_bytes_max: usize, what: &str) -> Result<(Vec<u8>, Self), StoreError> {
         let mut chunks = Self { source, magic, chunk_bytes_max, hasher: blake3::Hasher::new(), at: 0 };
         let header = chunks.read_header(what)?;
@@ -248,23 +248,23 @@ impl<S: Source> Chunks<S> {
         let mut bytes = self.take_digested(self.magic.len() + 4)?;
         let (magic, len) = bytes.split_at(self.magic.len());
         if magic != self.magic {
-            return Err(StoreError::corrupt(self.source.path(), 0, format!("this is no {what}")));
+            return Err(StoreError::corrupt(self.source.path(), 0, format!("not a valid {what}: wrong magic number")));
         }
         let len = u32::from_bytes(len).map_err(|error| self.undecodable(&error))? as usize;
         if len > HEADER_BYTES_MAX {
-            return Err(self.damaged("impossible length of the header"));
+            return Err(self.damaged("invalid header length"));
         }
         let body = self.take_digested(len)?;
         bytes.extend_from_slice(&body);
         if self.take_digested(4)? != crc32c::crc32c(&bytes).to_le_bytes() {
-            return Err(self.damaged("the header's checksum differs"));
+            return Err(self.damaged("header checksum mismatch"));
         }
         Ok(body)
     }
 
     fn take(&mut self, count: usize) -> Result<Vec<u8>, StoreError> {
         if self.source.len() - self.at < count as u64 {
-            return Err(self.damaged("the file is cut"));
+            return Err(self.damaged("the file is truncated"));
         }
         let mut bytes = vec![0; count];
         self.source.take(&mut bytes, self.at)?;
@@ -278,54 +278,54 @@ impl<S: Source> Chunks<S> {
         Ok(bytes)
     }
 
-    /// What it is called in errors.
+    /// Returns the name used in error messages.
     #[must_use]
     pub fn path(&self) -> &Path {
         self.source.path()
     }
 
-    /// The length of the whole file, in bytes.
+    /// Returns the length of the whole file in bytes.
     #[must_use]
     pub fn len(&self) -> u64 {
         self.source.len()
     }
 
-    /// The error for what was read last.
+    /// Creates a corruption error at the current read offset.
     #[must_use]
     pub fn damaged(&self, reason: &str) -> StoreError {
         StoreError::corrupt(self.source.path(), self.at, reason)
     }
 
-    /// The error for what was read last and cannot be decoded.
+    /// Converts a decoding error into a corruption error at the current read offset.
     #[must_use]
     pub fn undecodable(&self, error: &DecodeError) -> StoreError {
         self.damaged(&error.to_string())
     }
 
-    /// The raw bytes of the next chunk; `None` at the end, when all that was read is what was written.
+    /// Returns the next chunk, decompressed. Returns `None` at the end, after verifying the whole file's digest.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`]; a fault of the disk.
+    /// Returns [`StoreError::Corrupt`] if a check fails, or an I/O error.
     pub fn next(&mut self) -> Result<Option<Vec<u8>>, StoreError> {
         let Some((raw_len, stored)) = self.next_stored()? else { return Ok(None) };
         unpack(&stored, raw_len).map(Some).map_err(|error| self.damaged(&error.to_string()))
     }
 
-    /// Reads to the end, and only sees whether all bytes are those that were written.
+    /// Verifies the remaining checksums and the file's digest without decompressing.
     ///
     /// # Errors
-    /// As [`Self::next`].
+    /// Same as [`Self::next`].
     pub fn check_rest(&mut self) -> Result<(), StoreError> {
         while self.next_stored()?.is_some() {}
         Ok(())
     }
 
-    /// The next chunk as it is stored, behind its raw length.
+    /// Returns the next chunk's uncompressed length and its compressed bytes.
     fn next_stored(&mut self) -> Result<Option<(usize, Vec<u8>)>, StoreError> {
         match self.take_digested(1)?[..] {
             [CHUNK] => self.read_chunk().map(Some),
             [END] => self.read_end().map(|()| None),
-            _ => Err(self.damaged("neither a chunk nor the end")),
+            _ => Err(self.damaged("expected a chunk or the end marker")),
         }
     }
 
@@ -336,11 +336,11 @@ impl<S: Source> Chunks<S> {
         let numbers = field().and_then(|raw| Ok((raw as usize, field()? as usize, field()?)));
         let (raw_len, stored_len, checksum) = numbers.map_err(|error| self.undecodable(&error))?;
         if raw_len > self.chunk_bytes_max || stored_len > 2 * self.chunk_bytes_max {
-            return Err(self.damaged("impossible length of a chunk"));
+            return Err(self.damaged("invalid chunk length"));
         }
         let stored = self.take_digested(stored_len)?;
         if crc32c::crc32c(&stored) != checksum {
-            return Err(self.damaged("a chunk's checksum differs"));
+            return Err(self.damaged("chunk checksum mismatch"));
         }
         Ok((raw_len, stored))
     }
@@ -349,7 +349,7 @@ impl<S: Source> Chunks<S> {
         let digest = self.take(END_BYTES - 1)?;
         let (digest, magic) = digest.split_at(DIGEST_BYTES);
         if digest != self.hasher.finalize().as_bytes() || magic != self.magic || self.at != self.source.len() {
-            return Err(self.damaged("the file's digest differs"));
+            return Err(self.damaged("file digest mismatch"));
         }
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! The state's digests that nodes compare with each other.
+//! State digests, which nodes compare to detect divergence.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -6,23 +6,23 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use counterfoil_core::StateDigest;
 use counterfoil_core::types::{LogIndex, Timestamp};
 
-/// The state's last digests, at indexes that [`Schedule`] tells.
+/// The most recent state digests, taken at the log indexes that [`Schedule`] selects.
 #[derive(Debug, Clone, Default)]
 pub struct Digests {
     ring: Arc<Mutex<VecDeque<(LogIndex, StateDigest)>>>,
 }
 
 impl Digests {
-    /// How many are remembered.
+    /// The number of digests retained.
     pub const COUNT: usize = 64;
 
-    /// The digests, oldest first.
+    /// Returns the digests, oldest first.
     #[must_use]
     pub fn recent(&self) -> Vec<(LogIndex, StateDigest)> {
         self.lock().iter().copied().collect()
     }
 
-    /// Remembers the digest at this index.
+    /// Records the digest at this log index.
     pub fn note(&self, index: LogIndex, digest: StateDigest) {
         let mut ring = self.lock();
         if ring.len() == Self::COUNT {
@@ -36,31 +36,33 @@ impl Digests {
     }
 }
 
-/// Tells when changed records are looked at: all of them for a digest, which is taken behind the first proposal of each
-/// span of time. So a busy node looks at what changes all the time once in a span, and a quiet one is not late.
+/// Decides when changed records are hashed. A digest requires hashing all of them, and is taken after the first
+/// proposal of each time interval. A busy node therefore hashes a frequently changed record about once per interval,
+/// and an idle node still produces its digest on time.
 ///
-/// It is the time that stands in the log, whatever the ledger makes of it: a node whose state went wrong has its digests
-/// where the others have theirs. The first proposal after a start has none.
+/// The schedule uses the timestamp in the log entry, not the ledger's time, so a node whose state has diverged takes
+/// its digests at the same indexes as the other nodes. The first proposal after startup never gets a digest.
 #[derive(Debug, Default)]
 pub struct Schedule {
     last: Option<Timestamp>,
 }
 
-/// What is to be looked at behind a proposal.
+/// The changed records to hash after a proposal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Looks {
-    /// All that changed, for a digest.
+    /// All changed records, to take a digest.
     Digest,
-    /// So many of the changed records.
+    /// This many of the changed records.
     Some(usize),
 }
 
 impl Schedule {
-    /// The time from one digest to the next, in nanoseconds.
+    /// The interval between digests, in nanoseconds.
     pub const SPAN: u64 = 10_000_000_000;
 
-    /// What is to be looked at behind a proposal of this time, when so many records are `changed`. Shortly before a
-    /// digest that is a share of them: all together would make one pause.
+    /// Returns the records to hash after a proposal with timestamp `time`, given the number of `changed` records.
+    /// Shortly before a digest is due, each proposal hashes a share of them, because hashing all at once would cause a
+    /// pause.
     pub fn behind(&mut self, time: Timestamp, changed: usize) -> Looks {
         let Some(last) = self.last.replace(time) else { return Looks::Some(0) };
         if last.0 / Self::SPAN != time.0 / Self::SPAN {
@@ -89,7 +91,7 @@ mod tests {
         }
         let steps: Vec<u64> = due.iter().map(|(step, _)| *step).collect();
         assert_eq!(steps, [1_000, 2_000, 3_000]);
-        assert!(due.iter().all(|(_, left)| *left < 1_000), "of 100,000: {due:?}");
+        assert!(due.iter().all(|(_, left)| *left < 1_000), "records left unhashed, out of 100,000: {due:?}");
     }
 
     #[test]

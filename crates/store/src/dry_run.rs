@@ -1,7 +1,7 @@
-//! A disk on which nothing changes: what is written, renamed or removed is dropped.
+//! A read-only view of a disk: writes, renames and removals are discarded.
 //!
-//! An offline check opens the log and the journal through it, with the code that a start uses, and
-//! leaves the folder as it was.
+//! Offline verification uses it to open the log and the journal with the normal startup code without modifying the data
+//! directory.
 
 use std::io;
 use std::path::Path;
@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::Disk;
 use crate::file::{Access, FileSystem, RawFile};
 
-/// A view of `disk` that never changes it.
+/// Returns a view of `disk` that never modifies it.
 #[must_use]
 pub fn dry_run(disk: &Disk) -> Disk {
     Disk::new(Arc::new(DryRun { below: Arc::clone(&disk.system) }))
@@ -21,7 +21,7 @@ struct DryRun {
     below: Arc<dyn FileSystem>,
 }
 
-/// A file that drops what is written. One that would be created is empty.
+/// A file that discards writes. A newly created file reads as empty.
 #[derive(Debug)]
 struct DryFile {
     below: Option<Box<dyn RawFile>>,

@@ -1,9 +1,9 @@
-//! The state machine on disk: applies committed log entries to the ledger, and keeps what follows.
+//! The persistent state machine: applies committed log entries to the ledger and persists the results.
 //!
-//! An [`Engine`] lives on the apply thread. It owns the ledger in memory and writes nothing itself:
-//! changed pages, full index tables and the journal's blocks go to the [`Persister`], on threads of
-//! their own, written behind the log. What was not written when the process ends is applied again
-//! from the log. Any error is final: the node has to stop, and recovers at the next start.
+//! An [`Engine`] runs on the apply thread and owns the in-memory ledger. It passes changed pages, full index memtables
+//! and journal blocks to the [`Persister`], whose threads write them asynchronously, after the entries are in the log.
+//! Anything still unwritten when the process exits is replayed from the log. Every error is fatal: the node must stop,
+//! and recovers at the next startup.
 
 use std::collections::VecDeque;
 use std::path::Path;
@@ -37,59 +37,59 @@ use counterfoil_core::types::{LogIndex, Sequence, Stamp, Timestamp};
 use counterfoil_core::{Ledger, StateDigest};
 use counterfoil_machine::Instant;
 
-/// What one committed log entry holds.
+/// The content of a committed log entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Payload<'a> {
-    /// Nothing: a new leader's first entry.
+    /// The empty entry that a new leader appends first.
     Blank,
     /// An encoded [`Proposal`].
     Commands(&'a [u8]),
-    /// A membership, whose bytes mean nothing to the store.
+    /// A membership configuration. The bytes are opaque to the store.
     Membership(&'a [u8]),
 }
 
-/// How far the state has come.
+/// The progress of the state machine.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Applied {
     /// The last entry applied; `None` before the first.
     pub position: Option<Position>,
     /// The last membership applied, with the entry that set it.
     pub membership: Option<(Position, Bytes)>,
-    /// The last event.
+    /// The sequence of the last event.
     pub sequence: Sequence,
 }
 
-/// What history is read from, on any thread. Cheap handles.
+/// Handles for reading history from any thread. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Readers {
-    /// Every record.
+    /// The journal, which holds every record.
     pub journal: JournalReader,
-    /// Where in the journal to look.
+    /// The index, which locates records in the journal.
     pub index: IndexReader,
-    /// What the last trades came to.
+    /// The candles of recent trades.
     pub candles: RecentCandles,
 }
 
-/// Results handed out that are kept to be used again.
+/// The number of returned `Effects` buffers retained for reuse.
 const EFFECTS_KEPT: usize = 64;
 
-/// Journal blocks not written yet at which the persister is woken.
+/// The size of unwritten journal blocks, in bytes, at which the persister is woken.
 const WRITE_OUT_BYTES: usize = 4 << 20;
 
-/// Changed records that are looked at at once when the state is to be written: a millisecond or two. When there are
-/// more, some are looked at with each entry first.
+/// The maximum number of changed records hashed at once (1-2 ms) before a state write. If more have changed, each
+/// applied entry first hashes a batch of them.
 const LOOKS_MAX: usize = 1 << 13;
 
-/// Parts of a state that wait to be written, at which no more are made.
+/// The maximum number of state parts queued for writing. No more are produced at this limit.
 const PARTS_MAX: usize = 4;
 
-/// How long a thread with nothing to apply may rest before it calls [`Engine::idle`].
+/// How long an idle apply thread may wait before it calls [`Engine::idle`].
 const REST: Duration = Duration::from_millis(500);
 
-/// The same while a state is on its way.
+/// The same limit while a state write is in progress.
 const REST_WRITING: Duration = Duration::from_millis(1);
 
-/// The ledger with its store. Lives on the apply thread.
+/// The ledger and its storage. Owned by the apply thread.
 #[derive(Debug)]
 pub struct Engine {
     ledger: Ledger,
@@ -102,29 +102,28 @@ pub struct Engine {
     snapshots: Snapshots,
     digests: Digests,
     schedule: Schedule,
-    /// To who writes journal and index.
+    /// The queue of the thread that writes the journal and the index.
     persister: Arc<Link<Job>>,
-    /// To who writes the state.
+    /// The queue of the thread that writes the state.
     writer: Arc<Link<state_writer::Job>>,
     last_write: Arc<LastWrite>,
     options: EngineOptions,
     folders: Folders,
-    /// When the last state began on its way to the disk, and what it is the state of.
+    /// The start time and the log position of the most recent state write.
     handed_over: (Instant, Option<Position>),
     outgoing: Option<Outgoing>,
-    /// Snapshots that are to be made of a state not older than this.
+    /// Requested snapshots, each with the minimum log position that it must include.
     wanted: VecDeque<(Option<Position>, Arc<OnceLock<Unverified>>)>,
     effects: VecDeque<Arc<Effects>>,
     failed: Option<StoreError>,
 }
 
 impl Engine {
-    /// Opens the data folder `dir` and brings the state, journal and index to one point, from which the
-    /// log is to be applied again. [`Persister::run`] must be running before the first
-    /// [`Engine::apply`].
+    /// Opens the data directory `dir` and recovers the state, journal and index to one common position, from which the
+    /// log must be replayed. [`Persister::run`] must be running before the first [`Engine::apply`].
     ///
     /// # Errors
-    /// When the disk fails, or what is damaged cannot be rebuilt from the folder.
+    /// Returns an error if I/O fails, or if corrupt data cannot be rebuilt from the rest of the directory.
     pub fn open(dir: &Path, options: EngineOptions) -> Result<(Self, Persister), StoreError> {
         let folders = Folders::of(dir);
         let Recovered { ledger, tracker, checkpoint, store, journal, index, files, snapshots, lock } =
@@ -180,23 +179,23 @@ impl Engine {
         Ok((engine, persister))
     }
 
-    /// The last entry applied; `None` before the first.
+    /// Returns the last entry applied, or `None` before the first.
     #[must_use]
     pub fn position(&self) -> Option<Position> {
         self.position
     }
 
-    /// How far the state has come.
+    /// Returns the progress of the state machine.
     #[must_use]
     pub fn applied(&self) -> Applied {
         Applied { position: self.position, membership: self.membership.clone(), sequence: self.ledger.sequence() }
     }
 
-    /// Applies the next committed entry. Waits while the persister is too far behind.
+    /// Applies the next committed entry. Blocks while the persister lags too far behind.
     ///
     /// # Errors
-    /// A fault of the disk, of the persister, or an entry that cannot be one. The node must stop;
-    /// every later call fails too.
+    /// Returns an error if I/O or the persister fails, or if the entry is invalid. The node must stop; every later call
+    /// also fails.
     pub fn apply(&mut self, position: Position, payload: Payload<'_>) -> Result<Arc<Effects>, StoreError> {
         self.check()?;
         let result = self.try_apply(position, payload);
@@ -207,7 +206,7 @@ impl Engine {
         if let Some(last) = self.position
             && (position.index.0 != last.index.0 + 1 || position.term < last.term)
         {
-            return Err(StoreError::BadEntry { position, reason: format!("the last one was {last}") });
+            return Err(StoreError::BadEntry { position, reason: format!("the last applied entry is {last}") });
         }
         let mut effects = self.take_effects();
         let target = Arc::make_mut(&mut effects);
@@ -228,7 +227,7 @@ impl Engine {
         Ok(effects)
     }
 
-    /// An empty one: the last one that nobody uses any more, whose memory is the nearest.
+    /// Returns an empty buffer. Reuses the most recent unreferenced one, which is the most likely to be in CPU cache.
     fn take_effects(&mut self) -> Arc<Effects> {
         let unused = self.effects.iter_mut().rposition(|effects| Arc::get_mut(effects).is_some());
         let mut taken = unused.and_then(|place| self.effects.remove(place)).unwrap_or_default();
@@ -236,7 +235,7 @@ impl Engine {
         taken
     }
 
-    /// Applies a proposal; answers its time.
+    /// Applies a proposal and returns its timestamp.
     fn apply_proposal(
         &mut self,
         position: Position,
@@ -249,7 +248,7 @@ impl Engine {
         let time = if injected_bugs::is_active(Bug::OwnClock) { own_time() } else { proposal.time };
         let stamp = Stamp { term: position.term, index: position.index, time };
         let Some(stamp) = self.ledger.begin(stamp, &proposal, effects) else { return Ok(proposal.time) };
-        // Nobody waits for an answer about what ends by itself, and it may be more than fits the memory.
+        // Flush expirations in batches: no client waits for their results, and they may not all fit in memory.
         while self.ledger.end_due(stamp, effects) {
             self.journal.append_all(effects.records());
             let full = self.index.past().note(effects);
@@ -262,7 +261,7 @@ impl Engine {
         self.ledger.apply_commands(stamp, &proposal, &fingerprints, &mut history, effects);
         let mut past = history.index;
         past.check()?;
-        // Before the index is let go of: who finds a command there can read its record.
+        // Append before releasing the index lock, so that a reader who finds a command there can read its record.
         self.journal.append_all(effects.records());
         if let Some(full) = past.note(effects) {
             self.persister.push(Job::Table(full));
@@ -281,13 +280,13 @@ impl Engine {
         }
     }
 
-    /// Hands over what is due.
+    /// Passes any due work to the writer threads and applies backpressure.
     fn keep_up(&mut self) -> Result<(), StoreError> {
         self.bring_out_state();
         self.bound_backlog()
     }
 
-    /// Waits while too much of the journal or the index is unwritten.
+    /// Blocks while too much of the journal or the index is unwritten.
     fn bound_backlog(&self) -> Result<(), StoreError> {
         let backlog = self.journal.backlog_bytes();
         if backlog >= WRITE_OUT_BYTES {
@@ -300,7 +299,7 @@ impl Engine {
         if bounded() { Ok(()) } else { self.persister.wait_until(bounded) }
     }
 
-    /// Hands over the next part of the state that is on its way, or begins with the next state when it is due.
+    /// Queues the next part of the state write in progress, or starts a new state write if one is due.
     fn bring_out_state(&mut self) {
         if self.outgoing.is_some() {
             self.hand_over_part();
@@ -322,9 +321,9 @@ impl Engine {
                     && elapsed >= self.options.pause_after(self.last_write.took()))
     }
 
-    /// Takes the state as it is now, to be written: what changed, or all of it. None may be on its way.
+    /// Starts writing the current state: the changed pages, or all pages. No other state write may be in progress.
     pub(crate) fn begin_write(&mut self, whole: bool) {
-        assert!(self.outgoing.is_none(), "the state that is on its way comes first");
+        assert!(self.outgoing.is_none(), "the previous state write must finish first");
         self.tracker.follow(&mut self.ledger);
         let too_many = self.tracker.changed_count() * PAGE_BYTES_MAX > self.options.dirty_bytes_max;
         let whole = whole || too_many || self.last_write.is_bloated();
@@ -346,14 +345,14 @@ impl Engine {
         }
     }
 
-    /// Orders the snapshots for which the state that was handed over last is new enough.
+    /// Queues the requested snapshots for which the most recently queued state is new enough.
     fn hand_over_wanted(&mut self) {
         while let Some((_, copy)) = self.wanted.pop_front_if(|(position, _)| *position <= self.handed_over.1) {
             self.writer.push(state_writer::Job::Copy(copy));
         }
     }
 
-    /// Hands over all of the state that is on its way.
+    /// Queues all remaining parts of the state write in progress.
     fn finish_write(&mut self) -> Result<(), StoreError> {
         while self.outgoing.is_some() {
             self.writer.wait_until(|| self.writer.waiting() < PARTS_MAX)?;
@@ -362,9 +361,9 @@ impl Engine {
         Ok(())
     }
 
-    /// Of the ledger as it is, which was followed to here.
+    /// Returns the checkpoint of the current ledger. The tracker must have processed all changes.
     fn checkpoint(&self) -> Checkpoint {
-        debug_assert_eq!(self.ledger.change_count(), 0, "the digest is that of the pages");
+        debug_assert_eq!(self.ledger.change_count(), 0, "the digest must cover all changes");
         let (digest, records) = self.tracker.sums();
         Checkpoint {
             position: self.position,
@@ -382,7 +381,8 @@ impl Engine {
         }
     }
 
-    /// After a fault the memory may be ahead of what was told: nothing may go on from it.
+    /// Latches an error. After a failure the in-memory state may be ahead of the reported results, so it must not be
+    /// used again.
     fn keep_fault<T>(&mut self, result: Result<T, StoreError>) -> Result<T, StoreError> {
         if let Err(error) = &result {
             self.failed = Some(error.clone());
@@ -390,7 +390,7 @@ impl Engine {
         result
     }
 
-    /// How long a thread that applies nothing may wait before it calls [`Self::idle`].
+    /// Returns how long an idle apply thread may wait before it calls [`Self::idle`].
     #[must_use]
     pub fn rest(&self) -> Duration {
         let is_writing = self.outgoing.is_some() || !self.wanted.is_empty();
@@ -398,10 +398,10 @@ impl Engine {
         if is_writing || is_behind { REST_WRITING } else { REST }
     }
 
-    /// To be called while nothing is applied: writes what is due, and finds threads that failed.
+    /// Starts due writes and checks for failed writer threads. Call this while there is nothing to apply.
     ///
     /// # Errors
-    /// As [`Engine::apply`].
+    /// Same as [`Engine::apply`].
     pub fn idle(&mut self) -> Result<(), StoreError> {
         self.check()?;
         self.tracker.follow_some(&mut self.ledger, LOOKS_MAX);
@@ -409,11 +409,11 @@ impl Engine {
         self.keep_fault(result)
     }
 
-    /// Writes everything and ends the threads that write. Not needed for safety; the next start is faster. Who waits
-    /// for a snapshot that is not written yet hears that the engine is closed.
+    /// Writes everything and stops the writer threads. This is not required for safety, but makes the next startup
+    /// faster. Callers waiting for a snapshot that is not yet written get [`StoreError::Closed`].
     ///
     /// # Errors
-    /// As [`Engine::apply`].
+    /// Same as [`Engine::apply`].
     pub fn close(mut self) -> Result<(), StoreError> {
         self.check()?;
         self.writer.begin_closing();
@@ -428,7 +428,7 @@ impl Engine {
         self.persister.wait_until(|| self.persister.has_ended())
     }
 
-    /// The live state.
+    /// Returns the live state.
     #[must_use]
     pub fn ledger(&self) -> &Ledger {
         &self.ledger
@@ -439,39 +439,39 @@ impl Engine {
         self.ledger.take_changed_principals()
     }
 
-    /// The digest of the live state. Takes as long as what changed since it was last asked for.
+    /// Returns the digest of the live state. The cost is proportional to the changes since the last call.
     #[must_use]
     pub fn digest(&mut self) -> StateDigest {
         self.sums().0
     }
 
-    /// The same, and how many records the live state has.
+    /// Returns the digest and the record count of the live state.
     #[must_use]
     pub fn sums(&mut self) -> (StateDigest, u64) {
         self.tracker.follow(&mut self.ledger);
         self.tracker.sums()
     }
 
-    /// The recent digests, to be compared with other nodes'.
+    /// Returns the recent digests, for comparison with other nodes.
     #[must_use]
     pub fn digests(&self) -> Digests {
         self.digests.clone()
     }
 
-    /// What history is read from.
+    /// Returns handles for reading history.
     #[must_use]
     pub fn readers(&self) -> Readers {
         Readers { journal: self.journal.reader(), index: self.index.reader(), candles: self.candles.clone() }
     }
 
-    /// The snapshot files.
+    /// Returns a handle to the snapshot files.
     #[must_use]
     pub fn snapshots(&self) -> Snapshots {
         self.snapshots.clone()
     }
 
-    /// Orders a snapshot of the state as it is now, or a little newer, for which [`SnapshotJob::run`] waits on another
-    /// thread while this one goes on. Only of use once an entry was applied.
+    /// Requests a snapshot of the current state or a slightly newer one. Wait for it with [`SnapshotJob::run`] on
+    /// another thread while this thread continues. Only meaningful after at least one entry has been applied.
     #[must_use]
     pub fn begin_snapshot(&mut self) -> SnapshotJob {
         let job = SnapshotJob::new(&self.snapshots, &self.writer);
@@ -483,10 +483,10 @@ impl Engine {
         job
     }
 
-    /// Writes a snapshot of the state as it is now, and waits for it.
+    /// Writes a snapshot of the current state and waits for it to complete.
     ///
     /// # Errors
-    /// As [`SnapshotJob::run`].
+    /// Same as [`SnapshotJob::run`].
     pub fn write_snapshot(&mut self) -> Result<SnapshotMeta, StoreError> {
         self.finish_write()?;
         self.tracker.follow(&mut self.ledger);
@@ -495,12 +495,12 @@ impl Engine {
         job.run()
     }
 
-    /// Replaces the state by a received snapshot, and appends the journal records that came with it.
-    /// A crash at any moment leaves either the old state or the new one.
+    /// Replaces the state with a received snapshot and appends the journal records that came with it. A crash at any
+    /// point leaves either the old state or the new one.
     ///
     /// # Errors
-    /// As [`Engine::apply`]; also when the snapshot is not newer than the state or does not fit
-    /// the journal.
+    /// Same as [`Engine::apply`]. Also fails if the snapshot is not newer than the state or does not line up with the
+    /// journal.
     pub fn install(&mut self, received: ReceivedSnapshot) -> Result<(), StoreError> {
         self.check()?;
         if received.checkpoint().position <= self.position {
@@ -511,18 +511,18 @@ impl Engine {
     }
 
     fn try_install(&mut self, received: ReceivedSnapshot) -> Result<(), StoreError> {
-        // It is the old state that is on its way.
+        // Any write in progress belongs to the old state, so finish it first.
         self.finish_write()?;
         let checkpoint = received.checkpoint();
-        // First the journal: records behind the old state's sequence are cut at a start, so a crash
-        // before the snapshot has its name leaves the old state.
+        // Write the journal first. Startup truncates records after the old state's sequence, so a crash before the
+        // snapshot is renamed into place leaves the old state.
         received.for_each_record(|record| self.append_received(&record))?;
         let (have, need) = (self.journal.last_sequence(), checkpoint.sequence);
         if have != need {
             return Err(StoreError::JournalShort { path: self.folders.journal.clone(), have, need });
         }
         self.journal.flusher().sync(need)?;
-        // With its name the snapshot is newer than the stored state: from now on a start takes it.
+        // Commit point: once renamed, the snapshot is newer than the stored state, so startup will use it.
         let (checkpoint, ledger, tracker) = received.adopt(&self.snapshots)?;
         self.candles.begin_anew(need);
         self.ledger = ledger;

@@ -1,5 +1,5 @@
-//! What can go wrong with the disk. Every one of these is a fault of the machine (or of the setup)
-//! and ends the node: nothing here is ever a client's mistake.
+//! Storage errors. Each one is a fault of the machine or of its configuration and stops the node. None is caused by a
+//! client.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -8,175 +8,175 @@ use std::sync::Arc;
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{LogIndex, Sequence};
 
-/// A fault of the store. Cheap to clone: a failed log gives the same error to every later caller.
+/// A storage error. Cheap to clone, because a failed log returns the same error to every later caller.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum StoreError {
-    /// An operation on a file failed. Never tried again: after a failed sync nobody knows what is on disk.
+    /// A file operation failed. It is never retried: after a failed fsync, the on-disk content is unknown.
     #[error("cannot {what} {}{}: {source}", path.display(), from_byte(*at))]
     Io {
-        /// What was tried, as a verb.
+        /// The operation, as a verb.
         what: &'static str,
-        /// On which file or folder.
+        /// The file or directory.
         path: PathBuf,
-        /// From which byte on, where it was a part of a file.
+        /// The byte offset, if the operation covered part of a file.
         at: Option<u64>,
-        /// What the system said.
+        /// The operating system's error.
         source: Arc<io::Error>,
     },
-    /// The disk is full, or the quota used up.
+    /// The disk is full or the quota is exhausted.
     #[error("no space left: cannot {what} {}{}", path.display(), from_byte(*at))]
     Full {
-        /// What was tried, as a verb.
+        /// The operation, as a verb.
         what: &'static str,
-        /// On which file or folder.
+        /// The file or directory.
         path: PathBuf,
-        /// From which byte on, where it was a part of a file.
+        /// The byte offset, if the operation covered part of a file.
         at: Option<u64>,
     },
-    /// Bytes that were once written and synced are not what they were.
-    #[error("{} is damaged at byte {offset}: {reason}", path.display())]
+    /// Data that was written and fsynced does not read back intact.
+    #[error("{} is corrupt at byte {offset}: {reason}", path.display())]
     Corrupt {
-        /// The damaged file.
+        /// The corrupt file.
         path: PathBuf,
-        /// Where in it, in bytes.
+        /// The byte offset of the corruption.
         offset: u64,
-        /// What is wrong there.
+        /// The check that failed.
         reason: String,
     },
-    /// Another process (or another part of this one) has the folder open.
+    /// Another process, or another part of this process, has locked the directory.
     #[error("{} is in use by another process", path.display())]
     Locked {
         /// The lock file.
         path: PathBuf,
     },
-    /// The folder belongs to another cluster or node.
+    /// The data directory belongs to another cluster or node.
     #[error("{} belongs to {what} {found}, not {expected}", path.display())]
     WrongIdentity {
         /// The identity file.
         path: PathBuf,
         /// `cluster` or `node`.
         what: &'static str,
-        /// Who we are.
+        /// The id of this cluster or node.
         expected: String,
-        /// Whose folder it is.
+        /// The id stored in the directory.
         found: String,
     },
-    /// The folder was written by a newer version of the program.
-    #[error("{} has format {found}, this version knows up to {known}", path.display())]
+    /// The file was written by a newer version of the program.
+    #[error("{} has format {found}, but this version supports formats up to {known}", path.display())]
     NewerFormat {
         /// The file.
         path: PathBuf,
-        /// Its format.
+        /// The file's format version.
         found: u32,
-        /// The newest format known here.
+        /// The newest supported format version.
         known: u32,
     },
-    /// The folder was written by an older version of the program, whose format is no longer read.
-    #[error("{} has format {found}, this version reads {known}: it was written by an older version", path.display())]
+    /// The file was written by an older version of the program, in a format that is no longer supported.
+    #[error("{} has format {found} from an older version; this version requires format {known}", path.display())]
     OlderFormat {
         /// The file.
         path: PathBuf,
-        /// Its format.
+        /// The file's format version.
         found: u32,
-        /// The format that is read here.
+        /// The supported format version.
         known: u32,
     },
-    /// The cluster goes by rules that this version does not know.
+    /// The cluster runs at a feature level that this version does not support.
     #[error(
-        "the cluster is at feature level {found}, this version knows up to {known}: run the version that raised the \
-         level, or a later one"
+        "the cluster is at feature level {found}, but this version supports levels up to {known}: run the version that \
+         raised the level, or a later one"
     )]
     NewerRules {
         /// The cluster's level.
         found: u32,
-        /// The newest level known here.
+        /// The highest supported level.
         known: u32,
     },
-    /// A file or folder that must be there is not.
+    /// A required file or directory does not exist.
     #[error("{} is missing: {reason}", path.display())]
     Missing {
-        /// What is missing.
+        /// The missing path.
         path: PathBuf,
-        /// Why it must be there.
+        /// The reason why it must exist.
         reason: &'static str,
     },
-    /// A folder that must be new is not.
+    /// A directory that must be empty is not.
     #[error("{} is not empty", path.display())]
     NotEmpty {
-        /// The folder.
+        /// The directory.
         path: PathBuf,
     },
-    /// A restore into the folder was begun and not finished.
-    #[error("{} says that a restore was begun here and not finished: finish it, or remove the folder", path.display())]
+    /// A restore into the directory was started but not finished.
+    #[error("{} marks an unfinished restore: finish the restore, or remove the directory", path.display())]
     Unfinished {
-        /// What says so.
+        /// The marker file.
         path: PathBuf,
     },
     /// The journal ends before the sequence that the state has reached.
-    #[error("the journal {} ends at {have}, the state is at {need}", path.display())]
+    #[error("the journal {} ends at sequence {have}, but the state is at {need}", path.display())]
     JournalShort {
-        /// The journal's folder.
+        /// The journal directory.
         path: PathBuf,
-        /// The last sequence it holds.
+        /// The last sequence in the journal.
         have: Sequence,
-        /// The sequence it must hold.
+        /// The sequence that the journal must reach.
         need: Sequence,
     },
-    /// Log entries were given that do not follow the last one.
-    #[error("log entry {found} does not follow: expected {expected}")]
+    /// Appended log entries are not contiguous with the last entry.
+    #[error("log entry {found} is out of order: expected {expected}")]
     EntryOutOfOrder {
-        /// The index that would follow.
+        /// The next index.
         expected: LogIndex,
         /// The index that was given.
         found: LogIndex,
     },
-    /// Journal records were given that do not follow the last one.
-    #[error("journal record {found} does not follow: expected {expected}")]
+    /// Appended journal records are not contiguous with the last record.
+    #[error("journal record {found} is out of order: expected {expected}")]
     RecordOutOfOrder {
-        /// The sequence that would follow.
+        /// The next sequence.
         expected: Sequence,
         /// The sequence that was given.
         found: Sequence,
     },
-    /// Journal records from a peer that cannot be read.
-    #[error("journal records from a peer are malformed: {reason}")]
+    /// Journal records or snapshot data from a peer are invalid.
+    #[error("journal or snapshot data from a peer is malformed: {reason}")]
     Malformed {
-        /// What is wrong with them.
+        /// The check that failed.
         reason: String,
     },
-    /// One entry or record is larger than the files allow.
-    #[error("{bytes} bytes in one piece, at most {max} are possible")]
+    /// An entry or record exceeds the size limit of its file format.
+    #[error("an entry or record of {bytes} bytes exceeds the limit of {max} bytes")]
     TooLarge {
-        /// Its size.
+        /// The size in bytes.
         bytes: u64,
         /// The limit.
         max: u64,
     },
-    /// The thread that writes does not come back from the disk.
-    #[error("writing to {} has not moved for {seconds} s", path.display())]
+    /// A writer thread is stuck in disk I/O.
+    #[error("writing to {} has made no progress for {seconds} s", path.display())]
     Hung {
-        /// What is being written.
+        /// The path being written.
         path: PathBuf,
-        /// How long it was waited for.
+        /// The time without progress, in seconds.
         seconds: u64,
     },
-    /// A committed log entry that the ledger cannot take: the log is not the one it made.
+    /// A committed log entry cannot be applied, so the log is not the one that produced this state.
     #[error("log entry {position} cannot be applied: {reason}")]
     BadEntry {
-        /// Where it stands.
+        /// The entry's position.
         position: crate::Position,
-        /// What is wrong with it.
+        /// The check that failed.
         reason: String,
     },
-    /// No state in the folder is whole and can be brought up to date from the log.
+    /// The directory has no intact state that the log can bring up to date.
     #[error(
-        "{} cannot be rebuilt: {reason}; the log no longer holds the beginning. Remove the node from its cluster \
-         and add it again with an empty data folder under a new node id, or restore a backup", path.display()
+        "{} cannot be rebuilt: {reason}; the start of the log has been purged. Remove the node from its cluster \
+         and add it again with an empty data directory under a new node id, or restore a backup", path.display()
     )]
     Unrecoverable {
-        /// The state's folder.
+        /// The state directory.
         path: PathBuf,
-        /// Why.
+        /// The cause.
         reason: String,
     },
     /// The store has been closed.
@@ -185,17 +185,17 @@ pub enum StoreError {
 }
 
 fn from_byte(at: Option<u64>) -> String {
-    at.map_or_else(String::new, |at| format!(" from byte {at} on"))
+    at.map_or_else(String::new, |at| format!(" at byte {at}"))
 }
 
 impl StoreError {
-    /// The error for a failed operation on a file.
+    /// Creates the error for a failed file operation.
     #[must_use]
     pub fn io(what: &'static str, path: &Path, source: io::Error) -> Self {
         Self::failed(what, path, None, source)
     }
 
-    /// The error for a failed operation on the part of a file that begins at this byte.
+    /// Creates the error for a failed file operation at byte offset `at`.
     #[must_use]
     pub fn io_at(what: &'static str, path: &Path, at: u64, source: io::Error) -> Self {
         Self::failed(what, path, Some(at), source)
@@ -209,13 +209,13 @@ impl StoreError {
         }
     }
 
-    /// The error for bytes that are not what they were.
+    /// Creates the error for corrupt data.
     #[must_use]
     pub fn corrupt(path: &Path, offset: u64, reason: impl Into<String>) -> Self {
         Self::Corrupt { path: path.to_owned(), offset, reason: reason.into() }
     }
 
-    /// Refuses rules that this version does not know.
+    /// Returns an error if this version does not support the feature level.
     pub(crate) fn check_level(found: Option<u32>) -> Result<(), Self> {
         match found {
             Some(found) if found > LEVEL_NEWEST => Err(Self::NewerRules { found, known: LEVEL_NEWEST }),
@@ -223,7 +223,7 @@ impl StoreError {
         }
     }
 
-    /// Whether it speaks of what is stored, and not of how the process or the disk is doing.
+    /// Returns whether the error indicates corrupt or missing data, as opposed to a failure of the process or device.
     #[must_use]
     pub fn is_damage(&self) -> bool {
         match self {

@@ -1,9 +1,11 @@
-//! The disk. Every operation of the store on a file or folder goes through [`Disk`], which names the
-//! file in its errors and stands on a [`FileSystem`] that a test can replace by one that tears, drops
-//! and reorders what was not synced, or fails.
+//! File system abstraction. [`Disk`] adds the path to every error and delegates to a [`FileSystem`], which tests can
+//! replace with one that fails, or that tears, drops and reorders unsynced writes.
 //!
-//! A new or renamed file is durable only when its folder is synced too; the functions here that
-//! promise durability do both.
+//! The log, journal, index, snapshots and metadata files use [`Disk`]. It is not the only path to the disk: sled (the
+//! state database) and the backup target do their own I/O, so a replacement file system does not see those operations.
+//!
+//! A new or renamed file is durable only after its directory is also fsynced. The functions here that promise
+//! durability fsync the directory.
 
 use std::fmt;
 use std::fs;
@@ -21,58 +23,59 @@ use crate::sled_sync::begin_write_out;
 /// How to open a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Access {
-    /// It exists, and is only read.
+    /// Open an existing file read-only.
     Read,
-    /// It exists, and is read and written.
+    /// Open an existing file for reading and writing.
     Write,
-    /// It is created, or emptied if it exists; read and written.
+    /// Create the file, or truncate it if it exists, for reading and writing.
     Create,
 }
 
-/// The operations of the system on an open file.
+/// Operating system calls on an open file.
 #[allow(clippy::len_without_is_empty)]
 pub trait RawFile: Send + Sync + fmt::Debug {
-    /// Reads up to `buf.len()` bytes; 0 at the end.
+    /// Reads up to `buf.len()` bytes. Returns 0 at end of file.
     fn read_at(&self, buf: &mut [u8], offset: u64) -> io::Result<usize>;
     /// Writes all of `bytes`.
     fn write_all_at(&self, bytes: &[u8], offset: u64) -> io::Result<()>;
-    /// Begins to bring a part of the content to the disk, and does not wait for it. A hint: errors show at the next sync.
+    /// Starts writeback of a byte range without waiting. This is a hint; errors surface at the next fsync.
     fn begin_write_out(&self, _offset: u64, _len: u64) {}
-    /// Drops what is on disk of the content from the page cache. A hint.
+    /// Drops the file's clean pages from the page cache. This is a hint.
     fn evict(&self) {}
     /// Makes the content durable (fdatasync).
     fn sync_data(&self) -> io::Result<()>;
-    /// The length in bytes.
+    /// Returns the length in bytes.
     fn len(&self) -> io::Result<u64>;
-    /// Cuts or extends the file.
+    /// Truncates or extends the file.
     fn set_len(&self, len: u64) -> io::Result<()>;
 }
 
-/// The operations of the system on names.
+/// Operating system calls on paths.
 pub trait FileSystem: Send + Sync + fmt::Debug {
     /// Opens a file.
     fn open(&self, path: &Path, access: Access) -> io::Result<Box<dyn RawFile>>;
-    /// Names of the files and folders in a folder.
+    /// Returns the names of a directory's entries.
     fn list(&self, folder: &Path) -> io::Result<Vec<String>>;
-    /// Whether there is such a file or folder.
+    /// Returns whether the file or directory exists.
     fn exists(&self, path: &Path) -> io::Result<bool>;
-    /// Creates one folder whose parent exists.
+    /// Creates one directory. Its parent must exist.
     fn create_folder(&self, path: &Path) -> io::Result<()>;
-    /// Gives a file or folder another name, replacing a file that has it.
+    /// Renames a file or directory, replacing any file at `to`.
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
     /// Removes a file.
     fn remove_file(&self, path: &Path) -> io::Result<()>;
-    /// Removes a folder and all in it.
+    /// Removes a directory recursively.
     fn remove_folder(&self, path: &Path) -> io::Result<()>;
-    /// Makes the names in a folder durable.
+    /// Fsyncs a directory, making its entries durable.
     fn sync_folder(&self, path: &Path) -> io::Result<()>;
-    /// Takes the exclusive lock on a file, creating it; `None` when another has it. Dropping frees it.
+    /// Locks a file exclusively, creating it if needed. Returns `None` if it is already locked. Dropping the guard
+    /// releases the lock.
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Send + Sync>>>;
-    /// Free bytes of the disk that holds the folder.
+    /// Returns the free space, in bytes, of the file system that contains the directory.
     fn free_bytes(&self, folder: &Path) -> io::Result<u64>;
 }
 
-/// The disk, as the store uses it. A cheap handle.
+/// The store's handle to a file system. Cheap to clone.
 #[derive(Clone)]
 pub struct Disk {
     pub(crate) system: Arc<dyn FileSystem>,
@@ -90,14 +93,14 @@ impl Default for Disk {
     }
 }
 
-/// An open file that names itself in its errors.
+/// An open file that includes its path in errors.
 #[derive(Debug)]
 pub struct File {
     path: PathBuf,
     raw: Box<dyn RawFile>,
 }
 
-/// The exclusive right to a folder, until dropped.
+/// An exclusive lock on a directory, released on drop.
 pub struct FolderLock {
     path: PathBuf,
     _held: Box<dyn Send + Sync>,
@@ -109,47 +112,47 @@ impl fmt::Debug for FolderLock {
     }
 }
 
-/// So often a disk may refuse to read before what stands there is taken for lost: one that is far away may have hiccups.
+/// The number of `EIO` errors in one read at which the data is treated as lost. Network storage can fail transiently.
 const REFUSALS_MAX: u32 = 3;
 
-/// The name of the lock file in a locked folder.
+/// The name of the lock file in a locked directory.
 pub(crate) const LOCK_FILE: &str = "LOCK";
-/// What a file is called while it is being written, until it is renamed.
+/// The extension of a temporary file that has not yet been renamed into place.
 pub(crate) const UNFINISHED_SUFFIX: &str = "unfinished";
 
 impl Disk {
-    /// The machine's own file systems.
+    /// Returns a disk backed by the operating system's file systems.
     #[must_use]
     pub fn real() -> Self {
         Self::new(Arc::new(RealFileSystem))
     }
 
-    /// A disk that stands on another file system.
+    /// Returns a disk backed by the given file system.
     #[must_use]
     pub fn new(system: Arc<dyn FileSystem>) -> Self {
         Self { system }
     }
 
-    /// Opens a file. One created here is durable after its own sync and [`Disk::sync_folder`].
+    /// Opens a file. A newly created file is durable only after both [`File::sync`] and [`Disk::sync_folder`].
     pub fn open(&self, path: &Path, access: Access) -> Result<File, StoreError> {
         let what = if access == Access::Create { "create" } else { "open" };
         let raw = self.system.open(path, access).map_err(|error| StoreError::io(what, path, error))?;
         Ok(File { path: path.to_owned(), raw })
     }
 
-    /// The names in a folder, sorted.
+    /// Returns the names of a directory's entries, sorted.
     pub fn list(&self, folder: &Path) -> Result<Vec<String>, StoreError> {
         let mut names = self.system.list(folder).map_err(|error| StoreError::io("list", folder, error))?;
         names.sort_unstable();
         Ok(names)
     }
 
-    /// Whether there is such a file or folder.
+    /// Returns whether the file or directory exists.
     pub fn exists(&self, path: &Path) -> Result<bool, StoreError> {
-        self.system.exists(path).map_err(|error| StoreError::io("look for", path, error))
+        self.system.exists(path).map_err(|error| StoreError::io("stat", path, error))
     }
 
-    /// Creates a folder and its missing parents, durably. Fine if it exists.
+    /// Durably creates a directory and its missing parents. Does nothing if the directory exists.
     pub fn create_folder(&self, path: &Path) -> Result<(), StoreError> {
         if self.exists(path)? {
             return Ok(());
@@ -165,32 +168,33 @@ impl Disk {
         self.sync_folder(&parent)
     }
 
-    /// Gives a file or folder another name in the same folder, durably.
+    /// Renames a file or directory and fsyncs the parent of `to`. If `from` has a different parent, the caller must
+    /// fsync that one.
     pub fn rename(&self, from: &Path, to: &Path) -> Result<(), StoreError> {
         self.system.rename(from, to).map_err(|error| StoreError::io("rename", from, error))?;
         self.sync_folder(&parent_of(to))
     }
 
-    /// Removes a file. Durable after [`Disk::sync_folder`].
+    /// Removes a file. The removal is durable after [`Disk::sync_folder`].
     pub fn remove_file(&self, path: &Path) -> Result<(), StoreError> {
         self.system.remove_file(path).map_err(|error| StoreError::io("remove", path, error))
     }
 
-    /// Removes a folder and all in it. Durable after [`Disk::sync_folder`] of its parent.
+    /// Removes a directory recursively. The removal is durable after [`Disk::sync_folder`] on its parent.
     pub fn remove_folder(&self, path: &Path) -> Result<(), StoreError> {
         self.system.remove_folder(path).map_err(|error| StoreError::io("remove", path, error))
     }
 
-    /// Makes the names in a folder durable.
+    /// Fsyncs a directory, making its entries durable.
     pub fn sync_folder(&self, path: &Path) -> Result<(), StoreError> {
         self.system.sync_folder(path).map_err(|error| StoreError::io("sync", path, error))
     }
 
-    /// Takes the exclusive lock on a folder. The names in it are durable then, also those that a process gave which ended
-    /// before it could sync them: who has the folder now goes on from them.
+    /// Locks a directory exclusively and fsyncs it. The fsync covers entries that a previous process created but did
+    /// not live to sync, which the new lock holder will rely on.
     ///
     /// # Errors
-    /// [`StoreError::Locked`] when it is taken.
+    /// Returns [`StoreError::Locked`] if the directory is already locked.
     pub fn lock_folder(&self, folder: &Path) -> Result<FolderLock, StoreError> {
         let path = folder.join(LOCK_FILE);
         match self.system.lock(&path) {
@@ -203,12 +207,12 @@ impl Disk {
         }
     }
 
-    /// Free bytes of the disk that holds the folder.
+    /// Returns the free space, in bytes, of the file system that contains the directory.
     pub fn free_bytes(&self, folder: &Path) -> Result<u64, StoreError> {
         self.system.free_bytes(folder).map_err(|error| StoreError::io("measure the free space of", folder, error))
     }
 
-    /// Writes a whole small file so that after a crash it has either its old or its new content.
+    /// Atomically and durably replaces a small file. After a crash it has either the old or the new content.
     pub fn replace_file(&self, path: &Path, bytes: &[u8]) -> Result<(), StoreError> {
         let unfinished = path.with_extension(UNFINISHED_SUFFIX);
         let file = self.open(&unfinished, Access::Create)?;
@@ -218,7 +222,7 @@ impl Disk {
         self.rename(&unfinished, path)
     }
 
-    /// The content of a whole file, or `None` if there is no such file.
+    /// Reads a whole file. Returns `None` if it does not exist.
     pub fn read_file(&self, path: &Path) -> Result<Option<Vec<u8>>, StoreError> {
         if !self.exists(path)? {
             return Ok(None);
@@ -228,17 +232,17 @@ impl Disk {
 }
 
 impl File {
-    /// Its path when it was opened.
+    /// Returns the path at which the file was opened.
     #[must_use]
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Fills `buf` from `offset`; returns how many bytes there were before the end.
+    /// Reads into `buf` from `offset`. Returns the number of bytes read, which is short only at end of file.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`] where the disk does not give back what was written: it is as lost as if it were other bytes,
-    /// and is made good in the same way.
+    /// Returns [`StoreError::Corrupt`] if the read repeatedly fails with `EIO`. Unreadable data is as lost as corrupt
+    /// data, and is repaired in the same way.
     pub fn read_at(&self, buf: &mut [u8], offset: u64) -> Result<usize, StoreError> {
         let (mut done, mut refusals) = (0, 0);
         while done < buf.len() {
@@ -261,17 +265,17 @@ impl File {
     /// Fills `buf` from `offset`.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`] when the file ends before.
+    /// Returns [`StoreError::Corrupt`] if the file ends before `buf` is full.
     pub fn read_exact_at(&self, buf: &mut [u8], offset: u64) -> Result<(), StoreError> {
         let count = self.read_at(buf, offset)?;
         if count < buf.len() {
-            let reason = format!("the file ends inside {} bytes", buf.len());
+            let reason = format!("unexpected end of file while reading {} bytes", buf.len());
             return Err(StoreError::corrupt(&self.path, offset + count as u64, reason));
         }
         Ok(())
     }
 
-    /// The whole content.
+    /// Reads the whole file.
     pub fn read_all(&self) -> Result<Vec<u8>, StoreError> {
         let mut bytes = vec![0; self.len()? as usize];
         let count = self.read_at(&mut bytes, 0)?;
@@ -284,35 +288,35 @@ impl File {
         self.raw.write_all_at(bytes, offset).map_err(|error| StoreError::io_at("write", &self.path, offset, error))
     }
 
-    /// Begins to bring a part of what was written to the disk, so that a later sync has less to do at once.
+    /// Starts writeback of a byte range, so that a later fsync has less to write at once.
     pub fn begin_write_out(&self, offset: u64, len: u64) {
         self.raw.begin_write_out(offset, len);
     }
 
-    /// Drops what was synced from the page cache: for what is seldom read again. Writers take the freed pages, which cost
-    /// less than new ones, most of all where a host lends the memory.
+    /// Drops the synced pages from the page cache. Use this for data that is rarely read again. Writers then reuse the
+    /// freed pages, which is cheaper than faulting in new ones, especially in a virtual machine.
     pub fn evict(&self) {
         self.raw.evict();
     }
 
-    /// Makes the content durable. An error is final.
+    /// Makes the content durable (fdatasync). An error is fatal and must not be retried.
     pub fn sync(&self) -> Result<(), StoreError> {
         self.raw.sync_data().map_err(|error| StoreError::io("sync", &self.path, error))
     }
 
-    /// The length in bytes.
+    /// Returns the length in bytes.
     #[allow(clippy::len_without_is_empty)]
     pub fn len(&self) -> Result<u64, StoreError> {
-        self.raw.len().map_err(|error| StoreError::io("measure", &self.path, error))
+        self.raw.len().map_err(|error| StoreError::io("get the size of", &self.path, error))
     }
 
-    /// Cuts or extends the file.
+    /// Truncates or extends the file.
     pub fn set_len(&self, len: u64) -> Result<(), StoreError> {
-        self.raw.set_len(len).map_err(|error| StoreError::io_at("cut", &self.path, len, error))
+        self.raw.set_len(len).map_err(|error| StoreError::io_at("truncate", &self.path, len, error))
     }
 }
 
-/// Whether a disk says that it cannot give back what stands there.
+/// Returns whether the error is `EIO`, meaning that the device cannot read the data.
 pub(crate) fn is_unreadable(error: &io::Error) -> bool {
     error.raw_os_error() == Some(nix::libc::EIO)
 }
@@ -324,7 +328,7 @@ fn parent_of(path: &Path) -> PathBuf {
     }
 }
 
-/// The machine's own file systems.
+/// The operating system's file systems.
 #[derive(Debug)]
 struct RealFileSystem;
 
@@ -424,7 +428,7 @@ impl LockedFile {
 
 impl Drop for LockedFile {
     fn drop(&mut self) {
-        // To close it is not enough: a process that is just being started from this one has it, too, for a moment.
+        // Closing is not enough: a child process that is being spawned briefly shares the descriptor.
         let _ = self.0.unlock();
     }
 }
@@ -435,7 +439,7 @@ mod tests {
 
     #[test]
     fn a_lock_ends_though_a_new_process_still_has_the_file() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let path = dir.path().join(LOCK_FILE);
         let locked = LockedFile::open(&path).expect("opened").expect("free");
         let inherited = locked.0.try_clone().expect("cloned");
@@ -447,11 +451,11 @@ mod tests {
 
     #[test]
     fn a_replaced_file_reads_back_and_leaves_nothing_else() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let disk = Disk::real();
         let folder = dir.path().join("a/b");
         disk.create_folder(&folder).expect("created");
-        disk.create_folder(&folder).expect("is there");
+        disk.create_folder(&folder).expect("exists");
         let path = folder.join("NAME");
         assert!(disk.read_file(&path).expect("read").is_none());
         disk.replace_file(&path, b"one").expect("written");
@@ -463,7 +467,7 @@ mod tests {
 
     #[test]
     fn a_folder_is_locked_once_also_within_a_process() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let disk = Disk::real();
         let lock = disk.lock_folder(dir.path()).expect("locked");
         assert!(matches!(disk.lock_folder(dir.path()), Err(StoreError::Locked { .. })));
@@ -478,6 +482,6 @@ mod tests {
         let full = StoreError::io("write", Path::new("y"), io::Error::from(io::ErrorKind::StorageFull));
         assert!(matches!(full, StoreError::Full { .. }));
         let bad = StoreError::io_at("read", Path::new("y"), 512, io::Error::from_raw_os_error(5));
-        assert!(bad.to_string().starts_with("cannot read y from byte 512 on: "), "{bad}");
+        assert!(bad.to_string().starts_with("cannot read y at byte 512: "), "{bad}");
     }
 }

@@ -1,4 +1,4 @@
-//! The history that the ledger asks while it applies a proposal: the index, and the journal behind it.
+//! The history that the ledger queries while it applies a proposal: the index, backed by the journal.
 
 use crate::index::{HistoryKey, Past};
 use crate::journal::Journal;
@@ -7,7 +7,7 @@ use counterfoil_core::event::Reversible;
 use counterfoil_core::types::{AccountId, CommandId};
 use counterfoil_core::{History, Used};
 
-/// Both end with the same record, which is the last before the proposal's commands.
+/// The index and the journal. Both end at the same record, the last one before the proposal's commands.
 pub struct StoredHistory<'a, 'j> {
     pub index: Past<'a>,
     pub journal: &'j Journal,

@@ -1,10 +1,10 @@
-//! Whose folder it is: cluster, node, disk, format.
+//! The identity of a data directory: cluster id, node id, disk id and format version.
 //!
-//! A node that came up on another node's folder, or on one of another cluster, would vote with a
-//! memory that is not its own. So the folder says whose it is, and a start that does not fit is refused.
+//! A node that started on the directory of another node or cluster would vote based on state that is not its own. The
+//! directory therefore records its owner, and startup fails on a mismatch.
 //!
-//! On a first start the identity is written last, when the log exists: from then on a missing log
-//! is a loss, not a beginning (a node whose log is lost must not come back under its old id).
+//! On first startup the identity is written last, after the log has been created. From then on a missing log means data
+//! loss, not a fresh node: a node that has lost its log must not rejoin under its old id.
 
 use std::path::Path;
 
@@ -14,41 +14,41 @@ use counterfoil_core::codec::{Decode, Encode, newtype, record};
 use counterfoil_machine as machine;
 
 newtype! {
-    /// A cluster: chosen at random when it is formed.
+    /// A cluster id, chosen at random when the cluster is formed.
     pub struct ClusterId(u128);
 }
 newtype! {
-    /// A node within its cluster, never used twice.
+    /// A node id, unique within its cluster and never reused.
     pub struct NodeId(u64);
 }
 newtype! {
-    /// One data folder: chosen at random when it is created.
+    /// The id of a data directory, chosen at random when the directory is created.
     pub struct DiskId(u128);
 }
 
-/// The newest format of a data folder that this version reads, and the one it writes.
+/// The data directory format that this version writes, and the newest that it reads.
 pub const FORMAT_VERSION: u32 = 1;
 
 pub(crate) const FILE_NAME: &str = "IDENTITY";
 const MAGIC: [u8; 8] = *b"CFOILID\0";
 
 record! {
-    /// Whose folder it is.
+    /// The owner of a data directory.
     #[derive(Copy)]
     pub struct Identity {
         /// The cluster.
         pub cluster: ClusterId,
         /// The node.
         pub node: NodeId,
-        /// This very folder.
+        /// The id of this directory.
         pub disk: DiskId,
     }
 }
 
-/// A data folder that is ours, locked against every other process until dropped.
+/// A data directory, locked against other processes until dropped.
 #[derive(Debug)]
 pub struct DataFolder {
-    /// Whose it is; `None` in a folder that was never used: see [`DataFolder::claim`].
+    /// The owner, or `None` if the directory has never been used. See [`DataFolder::claim`].
     pub identity: Option<Identity>,
     path: std::path::PathBuf,
     disk: Disk,
@@ -56,10 +56,10 @@ pub struct DataFolder {
 }
 
 impl DataFolder {
-    /// Opens a data folder, creating an empty one if there is none, and takes its lock.
+    /// Opens and locks a data directory, creating it if it does not exist.
     ///
     /// # Errors
-    /// [`StoreError::Locked`], [`StoreError::NewerFormat`], [`StoreError::Corrupt`], or I/O.
+    /// Returns [`StoreError::Locked`], [`StoreError::NewerFormat`], [`StoreError::Corrupt`] or an I/O error.
     pub fn open(disk: &Disk, path: &Path) -> Result<Self, StoreError> {
         disk.create_folder(path)?;
         let lock = disk.lock_folder(path)?;
@@ -67,10 +67,10 @@ impl DataFolder {
         Ok(Self { identity, path: path.to_owned(), disk: disk.clone(), _lock: lock })
     }
 
-    /// Refuses a folder that belongs to another cluster or node. A folder never used fits everyone.
+    /// Checks that the directory belongs to this cluster and node. An unused directory always passes.
     ///
     /// # Errors
-    /// [`StoreError::WrongIdentity`].
+    /// Returns [`StoreError::WrongIdentity`] on a mismatch.
     pub fn check(&self, cluster: ClusterId, node: NodeId) -> Result<(), StoreError> {
         let Some(identity) = self.identity else { return Ok(()) };
         let wrong = |what, expected: String, found: String| {
@@ -85,11 +85,11 @@ impl DataFolder {
         Ok(())
     }
 
-    /// Writes the identity into a folder never used, with a fresh disk id; to be called once the log
-    /// has been created. In a folder that has one, it only checks.
+    /// Writes the identity, with the new disk id `disk`, to an unused directory. Call this only after the log has been
+    /// created. If the directory already has an identity, only checks it.
     ///
     /// # Errors
-    /// As [`DataFolder::check`], or I/O.
+    /// Same as [`DataFolder::check`], or an I/O error.
     pub fn claim(&mut self, cluster: ClusterId, node: NodeId, disk: DiskId) -> Result<Identity, StoreError> {
         self.check(cluster, node)?;
         if let Some(identity) = self.identity {
@@ -101,19 +101,18 @@ impl DataFolder {
         Ok(identity)
     }
 
-    /// Gives the folder to another node. Only for one that has neither voted nor acknowledged anything.
+    /// Changes the node id. Safe only if the node has never voted or acknowledged an entry.
     ///
     /// # Errors
-    /// [`StoreError::Missing`] in a folder never used, or I/O.
+    /// Returns [`StoreError::Missing`] if the directory has never been used, or an I/O error.
     pub fn renumber(&mut self, node: NodeId) -> Result<(), StoreError> {
         self.change_identity(|identity| identity.node = node)
     }
 
-    /// Gives the folder to another cluster: see the forced recovery. Its node and its
-    /// disk stay what they are.
+    /// Changes the cluster id, for forced recovery. The node id and the disk id are unchanged.
     ///
     /// # Errors
-    /// [`StoreError::Missing`] in a folder never used, or I/O.
+    /// Returns [`StoreError::Missing`] if the directory has never been used, or an I/O error.
     pub fn rename_cluster(&mut self, cluster: ClusterId) -> Result<(), StoreError> {
         self.change_identity(|identity| identity.cluster = cluster)
     }
@@ -121,17 +120,17 @@ impl DataFolder {
     fn change_identity(&mut self, change: impl FnOnce(&mut Identity)) -> Result<(), StoreError> {
         let path = self.path.join(FILE_NAME);
         let Some(identity) = self.identity.as_mut() else {
-            return Err(StoreError::Missing { path, reason: "a folder never used belongs to no cluster" });
+            return Err(StoreError::Missing { path, reason: "the data directory has never been used" });
         };
         change(identity);
         self.disk.replace_file(&path, &encode(identity))
     }
 }
 
-/// The identity in a folder, or `None` if it has none. Takes no lock.
+/// Reads a directory's identity without locking it. Returns `None` if there is none.
 ///
 /// # Errors
-/// [`StoreError::NewerFormat`], [`StoreError::Corrupt`], or I/O.
+/// Returns [`StoreError::NewerFormat`], [`StoreError::Corrupt`] or an I/O error.
 pub fn read(disk: &Disk, folder: &Path) -> Result<Option<Identity>, StoreError> {
     let path = folder.join(FILE_NAME);
     match disk.read_file(&path)? {
@@ -141,7 +140,7 @@ pub fn read(disk: &Disk, folder: &Path) -> Result<Option<Identity>, StoreError> 
 }
 
 impl DiskId {
-    /// A fresh one, from the system's randomness.
+    /// Generates a random id from the system's entropy source.
     #[must_use]
     pub fn random() -> Self {
         Self(random_u128())
@@ -149,7 +148,7 @@ impl DiskId {
 }
 
 impl ClusterId {
-    /// A fresh one, from the system's randomness.
+    /// Generates a random id from the system's entropy source.
     #[must_use]
     pub fn random() -> Self {
         Self(random_u128())
@@ -174,10 +173,10 @@ fn decode(path: &Path, bytes: &[u8]) -> Result<Identity, StoreError> {
     let body_len = bytes.len().saturating_sub(size_of::<u32>());
     let (body, checksum) = bytes.split_at(body_len);
     if checksum != crc32c::crc32c(body).to_le_bytes() {
-        return Err(corrupt("the checksum does not match"));
+        return Err(corrupt("checksum mismatch"));
     }
-    let body = body.strip_prefix(&MAGIC).ok_or_else(|| corrupt("this is no identity file"))?;
-    let (version, body) = body.split_at_checked(size_of::<u32>()).ok_or_else(|| corrupt("it is cut short"))?;
+    let body = body.strip_prefix(&MAGIC).ok_or_else(|| corrupt("not an identity file"))?;
+    let (version, body) = body.split_at_checked(size_of::<u32>()).ok_or_else(|| corrupt("the file is truncated"))?;
     let version = u32::from_bytes(version).map_err(|error| corrupt(&error.to_string()))?;
     if version > FORMAT_VERSION {
         return Err(StoreError::NewerFormat { path: path.to_owned(), found: version, known: FORMAT_VERSION });
@@ -199,18 +198,18 @@ mod tests {
 
     #[test]
     fn a_folder_keeps_its_identity() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let fresh = DataFolder::open(&Disk::real(), dir.path()).expect("opens");
         assert_eq!(fresh.identity, None);
         drop(fresh);
         let identity = claimed(dir.path());
-        assert_eq!(claimed(dir.path()), identity, "the disk id stays");
+        assert_eq!(claimed(dir.path()), identity, "the disk id must not change");
         assert_ne!(DiskId::random(), DiskId::random());
     }
 
     #[test]
     fn a_strangers_folder_is_refused() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         claimed(dir.path());
         let mut data = DataFolder::open(&Disk::real(), dir.path()).expect("opens");
         for (cluster, node, what) in [(ClusterId(8), NODE, "cluster"), (CLUSTER, NodeId(3), "node")] {
@@ -223,7 +222,7 @@ mod tests {
 
     #[test]
     fn a_folder_is_opened_by_one_only() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let data = DataFolder::open(&Disk::real(), dir.path()).expect("opens");
         assert!(matches!(DataFolder::open(&Disk::real(), dir.path()), Err(StoreError::Locked { .. })));
         drop(data);
@@ -239,7 +238,7 @@ mod tests {
             assert!(matches!(decode(path, &flipped), Err(StoreError::Corrupt { .. })), "bit {bit}");
         }
         for cut in 0..bytes.len() {
-            assert!(matches!(decode(path, &bytes[..cut]), Err(StoreError::Corrupt { .. })), "cut at {cut}");
+            assert!(matches!(decode(path, &bytes[..cut]), Err(StoreError::Corrupt { .. })), "truncated at {cut}");
         }
     }
 

@@ -1,42 +1,41 @@
-//! The state as pages: what is stored, what a snapshot streams and a start reads back.
+//! The state as pages: the form in which it is stored, streamed in snapshots and loaded at startup.
 //!
-//! A page holds the records of some slots of one table that follow each other. The ledger's own records are the only
-//! copy of the state in memory: its pages are made when they are written (see [`tracker`](crate::tracker)).
+//! A page holds the records of a range of consecutive slots in one table. The ledger's records are the only in-memory
+//! copy of the state; pages are built only when they are written (see [`tracker`](crate::tracker)).
 
 use crate::tracker::Tracker;
 use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader};
 use counterfoil_core::digest::RecordDigest;
 use counterfoil_core::{Ledger, RecordKey, StateDigest, Table};
 
-/// The largest encoded page in bytes. A larger value would become a blob file in sled, which sled
-/// never syncs.
+/// The maximum size of an encoded page in bytes. sled would store a larger value as a blob file, which it never fsyncs.
 pub const PAGE_BYTES_MAX: usize = 4096;
 
 /// The version of the page format.
 const PAGE_FORMAT: u8 = 2;
 
-/// Bytes before the slots: format u8, table u8, occupied slots u16, page u32, CRC32C u32.
+/// The size of the page header: format u8, table u8, occupied slots u16, page u32, CRC32C u32.
 const PAGE_HEADER_BYTES: usize = 12;
 
-/// Where the checksum stands; it covers the header before it and all slots.
+/// The offset of the checksum, which covers the preceding header bytes and all slots.
 const CHECKSUM_AT: usize = 8;
 
-/// The place of one page.
+/// The key of a page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PageKey {
     /// The table.
     pub table: Table,
-    /// The place in the table.
+    /// The page number within the table.
     pub page: u32,
 }
 
-/// Records of one table in a page.
+/// Returns the number of slots in a page of this table.
 #[must_use]
 pub const fn slots_per_page(table: Table) -> usize {
     (PAGE_BYTES_MAX - PAGE_HEADER_BYTES) / table.record_len()
 }
 
-/// Bytes of an encoded page of this table.
+/// Returns the size in bytes of an encoded page of this table.
 #[must_use]
 pub const fn page_len(table: Table) -> usize {
     PAGE_HEADER_BYTES + slots_per_page(table) * table.record_len()
@@ -45,53 +44,53 @@ pub const fn page_len(table: Table) -> usize {
 /// A page in memory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Page {
-    /// Its place.
+    /// The page's key.
     pub key: PageKey,
     occupied: u16,
-    /// Every record of its slots, one behind the other.
+    /// The records of all slots, concatenated.
     slots: Vec<u8>,
 }
 
-/// Why bytes are not a page.
+/// An error from decoding or loading a page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum PageError {
     /// The header does not decode.
     #[error("page header: {0}")]
     Header(DecodeError),
-    /// Its length is not that of its table's pages.
+    /// The length differs from the table's page size.
     #[error("page of {found} bytes, expected {expected}")]
     Length {
-        /// Bytes there.
+        /// The actual length in bytes.
         found: usize,
-        /// Bytes of a page of this table.
+        /// The table's page size in bytes.
         expected: usize,
     },
-    /// Written by a version that this one does not know.
+    /// The format version is not supported.
     #[error("page format {0} is unknown")]
     Format(u8),
-    /// The bytes are not those that were written.
+    /// The checksum does not match.
     #[error("page checksum is {found:08x}, expected {expected:08x}")]
     Checksum {
-        /// Of the bytes there.
+        /// The computed checksum.
         found: u32,
-        /// Stored with them.
+        /// The stored checksum.
         expected: u32,
     },
-    /// It is not the page that follows those before it.
-    #[error("page {0:?} does not follow the pages before it")]
+    /// The page is not the next page of its table.
+    #[error("page {0:?} is out of order")]
     OutOfOrder(PageKey),
-    /// The header counts other records than there are.
-    #[error("page holds {found} records, its header says {expected}")]
+    /// The record count in the header is wrong.
+    #[error("page contains {found} records, but its header specifies {expected}")]
     Count {
-        /// Records there.
+        /// The actual record count.
         found: u16,
-        /// Records counted by the header.
+        /// The record count in the header.
         expected: u16,
     },
 }
 
 impl Page {
-    /// The page in this place, of the records that `encode` appends: all zeroes for an empty slot.
+    /// Builds the page at `key`. `encode` appends the record of each slot, or all zeroes for an empty slot.
     pub fn made(key: PageKey, mut encode: impl FnMut(RecordKey, &mut Vec<u8>)) -> Self {
         let (table, per_page) = (key.table, slots_per_page(key.table));
         let mut slots = Vec::with_capacity(per_page * table.record_len());
@@ -101,17 +100,17 @@ impl Page {
             encode(RecordKey { table, slot: slot as u32 }, &mut slots);
             occupied += u16::from(slots[start] != 0);
         }
-        assert_eq!(slots.len(), per_page * table.record_len(), "a record of {table:?} has a fixed length");
+        assert_eq!(slots.len(), per_page * table.record_len(), "records of {table:?} must have a fixed length");
         Self { key, occupied, slots }
     }
 
-    /// The page in this place, of what the ledger has now.
+    /// Builds the page at `key` from the ledger's current records.
     #[must_use]
     pub fn of(ledger: &Ledger, key: PageKey) -> Self {
         Self::made(key, |key, out| ledger.encode_record(key, out))
     }
 
-    /// Appends the page's bytes as they stand on disk.
+    /// Appends the page's on-disk encoding to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
         let start = out.len();
         PAGE_FORMAT.encode(out);
@@ -123,10 +122,10 @@ impl Page {
         out.extend_from_slice(&self.slots);
     }
 
-    /// Reads a page back.
+    /// Decodes a page.
     ///
     /// # Errors
-    /// When the bytes are not exactly one undamaged page.
+    /// Returns an error unless `bytes` is exactly one intact page.
     pub fn decode(bytes: &[u8]) -> Result<Self, PageError> {
         let mut input = Reader::new(bytes);
         let format = u8::decode(&mut input).map_err(PageError::Header)?;
@@ -152,7 +151,7 @@ impl Page {
         Ok(Self { key: PageKey { table, page }, occupied, slots: slots.to_vec() })
     }
 
-    /// The records of the page that are not empty, with their slots.
+    /// Returns the page's non-empty records with their keys.
     pub fn records(&self) -> impl Iterator<Item = (RecordKey, &[u8])> {
         let PageKey { table, page } = self.key;
         let first = page as usize * slots_per_page(table);
@@ -167,14 +166,15 @@ fn checksum(header: &[u8], slots: &[u8]) -> u32 {
     crc32c::crc32c_append(crc32c::crc32c(header), slots)
 }
 
-/// One of something for each table.
+/// An array with one element per table.
 pub(crate) type PerTable<T> = [T; Table::ALL.len()];
 
 pub(crate) fn place_of(table: Table) -> usize {
     usize::from(table.number()) - 1
 }
 
-/// What pages add up to that are read one by one, as [`Image::load`] takes them, and not kept.
+/// The running digest and counts of a stream of pages. Accepts pages in the same order as [`Image::load`], but does not
+/// retain them.
 #[derive(Debug, Clone, Default)]
 pub struct PageSums {
     pages: PerTable<u32>,
@@ -186,7 +186,7 @@ impl PageSums {
     /// Adds the next page.
     ///
     /// # Errors
-    /// When it is not the next page of its table.
+    /// Returns [`PageError::OutOfOrder`] if it is not the next page of its table.
     pub fn add(&mut self, page: &Page) -> Result<(), PageError> {
         let count = &mut self.pages[place_of(page.key.table)];
         if page.key.page != *count {
@@ -200,20 +200,20 @@ impl PageSums {
         Ok(())
     }
 
-    /// How many pages there were.
+    /// Returns the number of pages added.
     #[must_use]
     pub fn page_count(&self) -> usize {
         self.pages.iter().map(|count| *count as usize).sum()
     }
 
-    /// The digest and the count of their records.
+    /// Returns the digest and the count of their records.
     #[must_use]
     pub fn sums(&self) -> (StateDigest, u64) {
         (self.digest, self.records)
     }
 }
 
-/// A whole state as it was read.
+/// A complete state, loaded into memory as pages.
 #[derive(Debug, Default)]
 pub struct Image {
     pages: PerTable<Vec<Page>>,
@@ -221,47 +221,47 @@ pub struct Image {
 }
 
 impl Image {
-    /// Adds the next page. The pages of a table come in order, without a gap: a page number alone is no reason to
-    /// make room for all before it.
+    /// Adds the next page. A table's pages must arrive in order and without gaps, so that a bad page number cannot
+    /// trigger an allocation for all preceding pages.
     ///
     /// # Errors
-    /// When it is not the next page of its table.
+    /// Returns [`PageError::OutOfOrder`] if it is not the next page of its table.
     pub fn load(&mut self, page: Page) -> Result<(), PageError> {
         self.tracker.load(&page)?;
         self.pages[place_of(page.key.table)].push(page);
         Ok(())
     }
 
-    /// The digest and the count of all records.
+    /// Returns the digest and the count of all records.
     #[must_use]
     pub fn sums(&self) -> (StateDigest, u64) {
         self.tracker.sums()
     }
 
-    /// Every page, table by table.
+    /// Returns all pages, ordered by table.
     pub fn pages(&self) -> impl Iterator<Item = &Page> {
         self.pages.iter().flatten()
     }
 
-    /// Every record that is not empty, table by table.
+    /// Returns all non-empty records, ordered by table.
     pub fn records(&self) -> impl Iterator<Item = (RecordKey, &[u8])> {
         self.pages().flat_map(Page::records)
     }
 
-    /// The pages alone, table by table.
+    /// Converts the image into its pages, ordered by table.
     #[must_use]
     pub fn into_pages(self) -> Vec<Page> {
         self.pages.into_iter().flatten().collect()
     }
 
-    /// What follows the ledger that was restored from it.
+    /// Converts the image into the change tracker for the ledger that was restored from it.
     #[must_use]
     pub fn into_tracker(self) -> Tracker {
         self.tracker
     }
 }
 
-/// A page of made-up records, each of which says by its bytes where it stands, but for every third slot.
+/// Builds a page of synthetic records, each containing its slot number. Every third slot is empty.
 #[cfg(test)]
 pub(crate) fn made_up(table: Table, page: u32, seed: u8) -> Page {
     Page::made(PageKey { table, page }, |key, out| {
@@ -303,11 +303,11 @@ mod tests {
             }
             assert!(Page::decode(&bytes[..bytes.len() - 1]).is_err());
             image.load(page.clone()).expect("the next page");
-            assert!(image.load(page).is_err(), "it came already");
+            assert!(image.load(page).is_err(), "a duplicate page must be rejected");
         }
         let mut sums = PageSums::default();
         image.pages().for_each(|page| sums.add(page).expect("the next page"));
-        assert!(sums.add(&made_up(Table::Account, 2, 7)).is_err(), "one is missing before it");
+        assert!(sums.add(&made_up(Table::Account, 2, 7)).is_err(), "a gap must be rejected");
         assert_eq!((sums.page_count(), sums.sums()), (3, image.sums()));
         assert_eq!(sums.sums().1, image.records().count() as u64);
         assert!(image.records().map(|(key, _)| key).is_sorted_by(|one, next| one < next));

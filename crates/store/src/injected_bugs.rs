@@ -1,19 +1,19 @@
-//! What planted mistakes of the store do (see [`counterfoil_core::injected_bugs`]).
+//! Helpers for the store's injected bugs (see [`counterfoil_core::injected_bugs`]).
 
 use std::time::UNIX_EPOCH;
 
 use counterfoil_core::types::Timestamp;
 use counterfoil_machine as machine;
 
-/// Of so many changes one is lost.
+/// On average, one in this many changes is dropped.
 const LOST_ONE_IN: u64 = 100;
 
-/// Whether this change is lost.
+/// Decides at random whether to drop a change.
 pub(crate) fn is_lost() -> bool {
     machine::random().is_multiple_of(LOST_ONE_IN)
 }
 
-/// The node's own clock.
+/// Returns the time of the node's local clock.
 pub(crate) fn own_time() -> Timestamp {
     let since = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
     Timestamp(u64::try_from(since.as_nanos()).unwrap_or(u64::MAX))

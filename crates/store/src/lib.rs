@@ -1,9 +1,14 @@
-//! All that is kept on disk, and the only layer that touches files.
+//! The storage layer: the data directory and backups.
 //!
-//! [`log`] is the replicated log and the vote, the truth until it is purged. [`journal`] is every
-//! record of the core for ever. [`identity`] says whose folder it is. Every operation on a file
-//! goes through [`mod@file`], so that a test can be the disk. Threads here are plain OS threads: this
-//! layer blocks, and knows nothing of tokio. It may call the core; replication and the service call it.
+//! [`log`] is the write-ahead log. It stores the Raft entries and the vote, and is the source of truth until it is
+//! purged. [`journal`] permanently stores every record that the core produces. [`identity`] records which node owns the
+//! data directory.
+//!
+//! The store's own files are accessed through [`mod@file`], so that tests can substitute a simulated disk. sled (the
+//! state database) and the backup target bypass it and do their own I/O.
+//!
+//! The API is blocking and runs on plain OS threads. Only the backup target uses tokio, with a private runtime. This
+//! crate depends on the core; replication and the server depend on this crate.
 
 pub mod backup;
 pub mod candles;
@@ -51,13 +56,14 @@ use std::path::Path;
 
 use counterfoil_core::types::{LogIndex, Term};
 
-/// The folder in a data folder in which backups are restored on trial.
+/// The subdirectory of the data directory that is used for test restores of backups.
 pub const TRIAL: &str = "trial";
 
-/// Removes what earlier starts, snapshots and trials left unfinished in a data folder, such as when the disk was full.
+/// Removes the files that interrupted startups, snapshots and test restores left in a data directory, for example when
+/// the disk was full.
 ///
 /// # Errors
-/// A fault of the disk.
+/// Returns an error if I/O fails.
 pub fn remove_unfinished(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let recovery::Folders { state, snapshots, .. } = recovery::Folders::of(dir);
     let trial = dir.join(TRIAL);
@@ -68,12 +74,12 @@ pub fn remove_unfinished(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     state::remove_unfinished(disk, &state)
 }
 
-/// A place in the replicated log. Ordered by term, then index, as Raft compares logs.
+/// A position in the replicated log. Ordered by term, then index, as Raft compares logs.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Position {
     /// The term of the leader that wrote the entry.
     pub term: Term,
-    /// Its index.
+    /// The entry's index.
     pub index: LogIndex,
 }
 

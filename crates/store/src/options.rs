@@ -1,4 +1,4 @@
-//! How the state machine on disk runs.
+//! Configuration of the persistent state machine.
 
 use std::time::Duration;
 
@@ -6,32 +6,33 @@ use crate::identity::ClusterId;
 use crate::index::MEMTABLE_ENTRIES;
 use crate::{Disk, Position};
 
-/// The longest pause between two writes of the state: a start applies again all that came since the last one.
+/// The upper limit for the adaptive pause between state writes. Startup replays everything since the last write.
 const SYNC_PAUSE_MAX: Duration = Duration::from_secs(60);
 
-/// How an engine runs. Sizes are in bytes.
+/// Engine configuration. Sizes are in bytes.
 pub struct EngineOptions {
-    /// The disk. sled alone goes past it.
+    /// The disk. sled bypasses it for its own I/O.
     pub disk: Disk,
-    /// The cluster, written into snapshots and checked in received ones.
+    /// The cluster id, which is written to snapshots and checked in received snapshots.
     pub cluster: ClusterId,
-    /// What the log no longer holds: a state older than this cannot be brought up from the log.
+    /// The last purged log entry. A state older than this cannot catch up from the log.
     pub log_purged: Option<Position>,
-    /// How often the state is written.
+    /// The interval between state writes.
     pub sync_interval: Duration,
-    /// Between two writes of the state pass at least so many times as long as the first one took, up to a minute: what
-    /// changes everywhere is written as a whole then, and not page by page for every command.
+    /// The minimum time between the starts of two state writes, as a multiple of the first write's duration. The
+    /// resulting pause is at most one minute. Widespread changes are then written in bulk, not page by page for every
+    /// command.
     pub sync_pause: u32,
-    /// More changed pages than these are too many for one batch: then all pages go into a fresh database, part by
-    /// part.
+    /// The maximum size of changed pages in one atomic batch. Above it, all pages are written in parts to a new
+    /// database.
     pub dirty_bytes_max: usize,
-    /// Journal blocks not written yet at which the apply thread waits.
+    /// The size of unwritten journal blocks at which the apply thread blocks.
     pub journal_backlog_bytes_max: usize,
-    /// How long a thread that writes may work on one piece before it is taken for hung.
+    /// How long a writer thread may spend on one step before it is considered hung.
     pub persister_silence_max: Duration,
-    /// Entries at which the newest part of the index leaves memory for a file.
+    /// The number of entries at which the index memtable is flushed to a file.
     pub index_table_entries: usize,
-    /// Memory for journal blocks that were read.
+    /// The size of the journal's read cache.
     pub journal_cache_bytes: usize,
 }
 
@@ -59,7 +60,7 @@ impl std::fmt::Debug for EngineOptions {
 }
 
 impl EngineOptions {
-    /// The least time from the beginning of one write of the state, which took so long, to that of the next.
+    /// Returns the minimum time from the start of a state write that lasted `took` to the start of the next.
     pub(crate) fn pause_after(&self, took: Duration) -> Duration {
         (took * self.sync_pause).min(took + SYNC_PAUSE_MAX)
     }

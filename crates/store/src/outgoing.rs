@@ -1,21 +1,21 @@
-//! A state on its way to the disk, as the ledger was at one moment.
+//! A state write in progress, capturing the ledger at one point in time.
 //!
-//! The ledger does not wait until all of its pages are made, nor are there ever many of them in memory: it goes on
-//! with its commands between two parts, and keeps what these change until it was read.
+//! Pages are built in parts, so the ledger never pauses for all of them and few are in memory at once. The ledger keeps
+//! applying commands between parts, and preserves the old value of each record that they change until it has been read.
 
 use crate::image::{Page, PageKey, slots_per_page};
 use crate::state_writer::{Part, State};
 use counterfoil_core::Ledger;
 
-/// Pages made at once: so many that a proposal behind them waits no longer than for another proposal. A large state
-/// has larger parts: the longer it is on its way, the more of its records are changed and kept twice meanwhile.
+/// The number of pages per part, chosen so that a part delays a proposal no longer than another proposal would. A large
+/// state uses larger parts, because the longer the write takes, the more records change and are held twice.
 const PART_PAGES_MIN: usize = 32;
 const PART_PAGES_MAX: usize = 256;
 
-/// Parts of a state of medium size.
+/// The number of parts for a medium-sized state.
 const PARTS: usize = 128;
 
-/// What is left to be handed over.
+/// The pages that have not yet been passed to the state writer.
 #[derive(Debug)]
 pub struct Outgoing {
     whole: bool,
@@ -27,7 +27,8 @@ pub struct Outgoing {
 }
 
 impl Outgoing {
-    /// These pages as the ledger has them now, which make `state`. The ledger must not have another one on its way.
+    /// Captures the current content of `pages`, which together produce `state`. The ledger must have no other state
+    /// write in progress.
     pub fn begin(ledger: &mut Ledger, whole: bool, pages: Vec<PageKey>, state: State) -> Self {
         let part_pages = (pages.len() / PARTS).clamp(PART_PAGES_MIN, PART_PAGES_MAX);
         let (frozen, others): (Vec<_>, Vec<_>) = pages.into_iter().partition(|page| Ledger::can_freeze(page.table));
@@ -39,7 +40,7 @@ impl Outgoing {
         Self { whole, made: made.into_iter(), frozen: frozen.into_iter(), state: Some(state), part_pages }
     }
 
-    /// The next part. Behind the one that says what all of them make there is none.
+    /// Returns the next part. The part whose `state` is set is the last.
     pub fn next(&mut self, ledger: &mut Ledger) -> Part {
         let read = |key| Page::made(key, |key, out| ledger.read_frozen(key, out));
         let pages = self.made.by_ref().chain(self.frozen.by_ref().map(read)).take(self.part_pages).collect();

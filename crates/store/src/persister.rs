@@ -1,7 +1,7 @@
-//! What is written behind the log: journal and index by one thread, the state by another.
+//! Background persistence of applied entries: one thread writes the journal and the index, another the state.
 //!
-//! The engine hands over jobs through a [`Link`] to each; there are never more than a few, since the engine
-//! waits when too much is unwritten. A large state may take its time: who follows the log does not wait for it.
+//! The engine sends jobs to each thread through a [`Link`]. The queues stay short, because the engine blocks when too
+//! much is unwritten. Writing a large state can be slow, but applying the log does not wait for it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,26 +13,26 @@ use crate::state_writer::StateWriter;
 use crate::worker_queue::{Ending, Link, Next};
 use counterfoil_machine::{self as machine, Instant};
 
-/// Entries merged at once: a few milliseconds.
+/// The number of index entries merged per step, which takes a few milliseconds.
 const MERGE_ENTRIES: usize = 20_000;
 
-/// For so many times as long as that took, the processor is left to others before merging goes on: a merge is in no
-/// hurry, and would make proposals wait, on all nodes at the same time.
+/// After each step, merging pauses for this multiple of the step's duration to free the CPU. A merge is not urgent, and
+/// would otherwise delay proposals on all nodes at the same time.
 const MERGE_REST: u32 = 2;
 
-/// The longest rest: a disk that was slow once does not hold a merge up.
+/// The maximum pause, so that one slow disk operation does not stall a merge.
 const MERGE_REST_MAX: Duration = Duration::from_millis(100);
 
-/// What of journal and index is to be written.
+/// A write job for the journal or the index.
 #[derive(Debug)]
 pub(crate) enum Job {
-    /// A closed table of the index.
+    /// Write a frozen index memtable.
     Table(Arc<Memtable>),
-    /// The journal's waiting blocks.
+    /// Write the journal's pending blocks.
     Blocks,
 }
 
-/// The body of the persister thread, which begins the one for the state.
+/// The state and main loop of the persister thread, which also spawns the state writer thread.
 #[derive(Debug)]
 pub struct Persister {
     pub(crate) link: Arc<Link<Job>>,
@@ -42,12 +42,12 @@ pub struct Persister {
 }
 
 impl Persister {
-    /// Writes what the engine hands over, until the engine is closed or dropped.
+    /// Runs the engine's write jobs until the engine is closed or dropped.
     ///
     /// # Errors
-    /// The first fault, which the engine's next call returns too. The node must stop.
+    /// Returns the first failure, which the engine's next call also returns. The node must stop.
     pub fn run(self) -> Result<(), StoreError> {
-        // Dropped after the files: whoever hears of the end may open the folder.
+        // Dropped after the files, so that the directory can be reopened as soon as the exit is signalled.
         let _ending = Ending(Arc::clone(&self.link));
         let Self { link, mut index, journal, state } = self;
         let (state_link, folder) = (Arc::clone(&state.link), state.folder.clone());
@@ -57,15 +57,15 @@ impl Persister {
             state.run();
         };
         machine::spawn("state", write_state)
-            .map_err(|error| StoreError::io("begin the thread that writes to", &folder, error))
+            .map_err(|error| StoreError::io("start the writer thread for", &folder, error))
             .inspect_err(|error| link.note_fault(error))?;
         let result = work(&link, &mut index, &journal, true).inspect_err(|error| link.note_fault(error));
-        // Whoever waits for this thread may open the folder again. Whoever gives it more hears of the state's fault, which
-        // names a file, and not only that this thread has ended.
+        // Join the state writer, so that a caller waiting for this thread can reopen the directory. Record its error,
+        // so that the engine sees the failure with its file name instead of only learning that this thread has exited.
         result.and(state_link.join()).inspect_err(|error| link.note_fault(error))
     }
 
-    /// Writes what was handed over by now, on this thread: for tests that want everything in one order.
+    /// Runs the queued jobs on the calling thread, for tests that need a deterministic order.
     #[cfg(test)]
     pub(crate) fn catch_up(&mut self) -> Result<(), StoreError> {
         let files = work(&self.link, &mut self.index, &self.journal, false);
@@ -74,7 +74,8 @@ impl Persister {
     }
 }
 
-/// Held by the state's thread: when that ends, by a fault or because all is done, so does this one, and the node knows.
+/// A guard held by the state writer thread. When that thread exits, normally or on failure, the guard also stops the
+/// persister thread, which the node monitors.
 struct Closing(Arc<Link<Job>>);
 
 impl Drop for Closing {
@@ -83,7 +84,7 @@ impl Drop for Closing {
     }
 }
 
-/// Works until the end; only as long as there is something to do, unless it is to wait for more.
+/// Runs jobs and merges until the queue is closed or, if `wait` is false, until there is nothing left to do.
 fn work(link: &Link<Job>, index: &mut IndexFiles, journal: &JournalFlusher, wait: bool) -> Result<(), StoreError> {
     let (mut merging, mut merge_at) = (true, Instant::now());
     loop {

@@ -1,9 +1,10 @@
-//! From what lies in a data folder to a state that can be served.
+//! Startup recovery: builds a consistent state from the contents of the data directory.
 //!
-//! The state database, checked, is where a start begins. If it fails any check, or is older than
-//! the newest snapshot (sled can roll back silently), it is set aside and the snapshot takes its place;
-//! without one, nothing does, when the log still begins at its beginning. Then the journal is cut to the
-//! state's sequence and the index brought to it. The log brings all three up to date.
+//! Recovery starts from the state database, after verifying it. If the database fails a check or is older than the
+//! newest snapshot (sled can roll back silently), it is quarantined and the snapshot is used instead. Without a
+//! snapshot, recovery starts from an empty state, provided that the log has never been purged. The journal is then
+//! truncated to the state's sequence, and the index is brought up to that sequence. Replaying the log brings all three
+//! up to date.
 
 use std::path::{Path, PathBuf};
 
@@ -20,13 +21,13 @@ use crate::{Position, StoreError};
 use counterfoil_core::Ledger;
 use counterfoil_core::types::Sequence;
 
-/// Records of the journal read at once while the index is rebuilt.
+/// The maximum number of journal records per read while rebuilding the index.
 const REBUILD_RECORDS: usize = 4_096;
 
-/// Bytes of the journal read at once while the index is rebuilt.
+/// The maximum number of journal bytes per read while rebuilding the index.
 const REBUILD_BYTES: usize = 4 << 20;
 
-/// The parts of a data folder that belong to the engine.
+/// The engine's subdirectories of the data directory.
 #[derive(Debug, Clone)]
 pub struct Folders {
     /// The state databases.
@@ -40,7 +41,7 @@ pub struct Folders {
 }
 
 impl Folders {
-    /// Those of the data folder `dir`.
+    /// Returns the subdirectories of the data directory `dir`.
     #[must_use]
     pub fn of(dir: &Path) -> Self {
         Self {
@@ -52,13 +53,13 @@ impl Folders {
     }
 }
 
-/// Everything at one position.
+/// The recovered components, all at the same log position.
 #[derive(Debug)]
 pub(crate) struct Recovered {
     pub ledger: Ledger,
     pub tracker: Tracker,
     pub checkpoint: Checkpoint,
-    /// `None` when the database has to be written anew.
+    /// `None` if the database must be rewritten.
     pub store: Option<StateStore>,
     pub journal: Journal,
     pub index: IndexWriter,
@@ -68,46 +69,50 @@ pub(crate) struct Recovered {
     pub lock: FolderLock,
 }
 
-/// A state to start from.
+/// A candidate state to recover from.
 struct Base {
-    /// Built when the base is chosen, unless it was needed to check it.
+    /// Built only after this base is chosen, unless verifying the base already required it.
     ledger: Option<Ledger>,
     image: Image,
     checkpoint: Checkpoint,
-    /// The database and the index runs it names, when it came from there.
+    /// The database and the index runs that it references, if the state came from the database.
     stored: Option<(StateStore, Vec<RunName>)>,
 }
 
-/// Brings everything in the folder to one position.
+/// Recovers the state, journal and index to one common position.
 pub(crate) fn recover(folders: &Folders, options: &EngineOptions) -> Result<Recovered, StoreError> {
     let disk = &options.disk;
     disk.create_folder(&folders.state)?;
     disk.create_folder(&folders.index)?;
-    // Before anything is judged: a database in use by another process is not a damaged one.
+    // Lock before any verification, so that a database in use by another process is not mistaken for a corrupt one.
     let lock = disk.lock_folder(&folders.state)?;
     let snapshots = Snapshots::open(disk, &folders.snapshots, options.cluster)?;
     let (base, journal) = choose(folders, options, &snapshots)?;
     let Base { ledger, image, checkpoint, stored } = base;
     let ledger = ledger.map_or_else(|| restore(&image, &folders.snapshots), Ok)?;
     if ledger.sequence() != checkpoint.sequence {
-        let reason = format!("the ledger is at {}, its checkpoint at {}", ledger.sequence(), checkpoint.sequence);
+        let reason = format!(
+            "the ledger is at sequence {}, but its checkpoint is at {}",
+            ledger.sequence(),
+            checkpoint.sequence
+        );
         return Err(StoreError::corrupt(&folders.state, 0, reason));
     }
     let (store, names) = stored.map_or((None, None), |(store, names)| (Some(store), Some(names)));
-    // The pages are let go before the index is brought up, which may take long and memory of its own.
+    // Free the pages before rebuilding the index, which can be slow and needs memory too.
     let tracker = image.into_tracker();
     let (index, files) = bring_index(folders, options, names.as_deref(), &journal, checkpoint.sequence)?;
     Ok(Recovered { ledger, tracker, checkpoint, store, journal, index, files, snapshots, lock })
 }
 
-/// The newest state that is whole and that the journal reaches, with the journal cut to it.
+/// Returns the newest intact state that the journal reaches, and the journal truncated to that state.
 fn choose(folders: &Folders, options: &EngineOptions, snapshots: &Snapshots) -> Result<(Base, Journal), StoreError> {
     let state = from_state(folders, options)?;
     let snapshot = match &state {
         None => from_snapshot(snapshots, |_| true)?,
         Some(state) => {
             let is_newer = |snapshot: &Checkpoint| snapshot.position > state.checkpoint.position;
-            // An older one is read only when it is needed.
+            // Load the snapshot only if it is newer. An older one is loaded later if needed.
             if snapshots.find_latest()?.as_ref().is_some_and(is_newer) {
                 from_snapshot(snapshots, is_newer)?
             } else {
@@ -138,7 +143,7 @@ fn choose(folders: &Folders, options: &EngineOptions, snapshots: &Snapshots) -> 
     start_older(folders, options, snapshots, shortage)
 }
 
-/// From a snapshot that the journal still reaches, or from the beginning of the log.
+/// Falls back to an older snapshot that the journal still reaches, or to the start of the log.
 fn start_older(
     folders: &Folders,
     options: &EngineOptions,
@@ -159,14 +164,15 @@ fn start_older(
         }
     }
     if options.log_purged.is_some() {
-        let reason = shortage.map_or_else(|| "no state and no snapshot is whole".to_owned(), |error| error.to_string());
+        let reason =
+            shortage.map_or_else(|| "there is no intact state or snapshot".to_owned(), |error| error.to_string());
         return Err(StoreError::Unrecoverable { path: folders.state.clone(), reason });
     }
     let base = Base { ledger: None, image: Image::default(), checkpoint: Checkpoint::default(), stored: None };
     Ok((base, open_journal(folders, options, Sequence(0))?))
 }
 
-/// Whether the log still has every entry behind the position.
+/// Returns whether the log still has every entry after `position`.
 fn within_log(position: Option<Position>, purged: Option<Position>) -> bool {
     position.map(|position| position.index) >= purged.map(|purged| purged.index)
 }
@@ -184,7 +190,7 @@ fn from_state(folders: &Folders, options: &EngineOptions) -> Result<Option<Base>
         Err(error) => {
             let aside = state::set_aside(&options.disk, &folders.state)?;
             let aside = aside.map_or_else(String::new, |path| path.display().to_string());
-            tracing::error!(%error, aside, "the state is damaged; it is set aside and rebuilt");
+            tracing::error!(%error, aside, "quarantined a corrupt state database; rebuilding it");
             Ok(None)
         }
     }
@@ -195,10 +201,10 @@ fn from_snapshot(snapshots: &Snapshots, fits: impl Fn(&Checkpoint) -> bool) -> R
     Ok(found.map(|(checkpoint, image)| Base { ledger: None, image, checkpoint, stored: None }))
 }
 
-/// Sets a database aside that is whole but not the one to go on from.
+/// Quarantines a database that is intact but was not chosen for recovery.
 fn abandon_state(folders: &Folders, options: &EngineOptions) -> Result<(), StoreError> {
     if let Some(aside) = state::set_aside(&options.disk, &folders.state)? {
-        tracing::error!(aside = %aside.display(), "the state is not the newest one; it is set aside and rebuilt");
+        tracing::error!(aside = %aside.display(), "quarantined a stale or unusable state database; rebuilding it");
     }
     Ok(())
 }
@@ -208,7 +214,7 @@ fn open_journal(folders: &Folders, options: &EngineOptions, keep: Sequence) -> R
     Journal::open(&folders.journal, journal, keep)
 }
 
-/// The index up to `sequence`: the runs on disk, and in memory what the journal has behind them.
+/// Opens the index and brings it up to `sequence` by indexing the journal records after the last run on disk.
 fn bring_index(
     folders: &Folders,
     options: &EngineOptions,
@@ -221,7 +227,7 @@ fn bring_index(
     let stored = match names.filter(fits).map(|names| open_runs(disk, &folders.index, names)) {
         Some(Err(error)) if !error.is_damage() => return Err(error),
         Some(Err(error)) => {
-            tracing::error!(%error, "the index is damaged; it is rebuilt from the journal");
+            tracing::error!(%error, "the index is corrupt; rebuilding it from the journal");
             None
         }
         stored => stored.transpose()?,
@@ -239,7 +245,8 @@ fn bring_index(
         for record in &records {
             if let Some(full) = index.note_record(record.view()) {
                 files.write_table(&full)?;
-                // The runs of a whole history would be too many files. Those that a stored state names stay as they are.
+                // Merge during a full rebuild, which would otherwise create too many files. Runs that a stored state
+                // references must stay unchanged.
                 while is_rebuilt && files.merge_step(usize::MAX)? {}
             }
         }

@@ -1,17 +1,17 @@
-//! What a node notes while the others bring it up again: that its log is not what it acknowledged, where
-//! the damaged files were put, and how it ended.
+//! The persistent record of a node's repair from its peers: the fact that its log has lost acknowledged entries,
+//! the location of the corrupt files, and the outcome.
 //!
-//! A node whose log, journal or state is damaged beyond what its own folder can make good, and that still
-//! knows its vote, sets the damaged files aside and begins again with an empty log and that vote. From
-//! then on until its log has all that it had acknowledged it must neither vote nor lead, so the mark
-//! outlives every restart. It is written before anything is moved, and each step can be done again:
+//! A node's log, journal or state may be too corrupt to rebuild from its own data directory. If the node still knows
+//! its vote, it quarantines the corrupt files and restarts with that vote and an empty log. It must then neither vote
+//! nor lead until its log again holds everything that it acknowledged, so the repair marker persists across restarts.
+//! The marker is written before any file is moved, and each step is idempotent:
 //!
-//! 1. *moving*: files go from their folder to the one they are set aside in, one by one;
-//! 2. *creating*: the log's folder is emptied, and a log made that holds the vote alone;
-//! 3. *following*: the node runs, and is brought up.
+//! 1. *moving*: files are moved one by one to the quarantine directory (`damaged-…/`);
+//! 2. *creating*: the log directory is emptied, and a log that contains only the vote is created;
+//! 3. *following*: the node runs and catches up from the leader.
 //!
-//! What was set aside stays for the operator until the next repair, which removes it: at most one such
-//! folder is there. What is damaged again during a repair is not kept, since it came from the others.
+//! Quarantined files are kept for the operator until the next repair removes them, so there is at most one quarantine
+//! directory. Files that become corrupt during a repair are not kept, because their content came from the peers.
 
 use std::path::{Path, PathBuf};
 
@@ -25,34 +25,34 @@ use crate::{Position, StoreError, state};
 use counterfoil_core::codec::{Decode, DecodeError, Encode, Input, Output, numbered, record};
 use counterfoil_core::types::{LogIndex, Term};
 
-/// The file in the data folder that holds the [`RepairHistory`].
+/// The file in the data directory that holds the [`RepairHistory`].
 pub const FILE_NAME: &str = "REPAIR";
 
 const MAGIC: [u8; 8] = *b"CFOILREP";
 const FORMAT_VERSION: u32 = 1;
 
-/// What the names of folders with files set aside begin with.
+/// The name prefix of quarantine directories.
 const ASIDE: &str = "damaged-";
 
-/// The longest text of a cause that is kept, in bytes.
+/// The maximum stored length of a cause, in bytes.
 const CAUSE_BYTES_MAX: usize = 1 << 10;
 
 numbered! {
-    /// How far a repair has come.
+    /// The stage of a repair.
     pub enum Stage {
-        /// Files are being set aside.
+        /// Files are being moved to the quarantine directory.
         Moving = 1,
-        /// The empty log is being made.
+        /// The empty log is being created.
         Creating = 2,
-        /// The node runs, and follows without a vote.
+        /// The node is running as a follower that does not vote.
         Following = 3,
     }
 }
 
 numbered! {
-    /// What is given up.
+    /// The data that a repair discards.
     pub enum Scope {
-        /// The log. State, journal and index are whole, and the log goes on behind them.
+        /// Only the log. The state, journal and index are intact, and the new log continues after them.
         Log = 1,
         /// Log, state, journal, index and snapshots.
         Everything = 2,
@@ -75,9 +75,9 @@ impl Decode for Position {
 }
 
 record! {
-    /// What a repair is about.
+    /// The start time, cause and quarantine directory of a repair.
     pub struct Case {
-        /// When it was begun, in milliseconds since the Unix epoch.
+        /// The start time, in milliseconds since the Unix epoch.
         pub begun_ms: u64,
         cause: Vec<u8>,
         aside: Vec<u8>,
@@ -85,53 +85,53 @@ record! {
 }
 
 record! {
-    /// A repair under way.
+    /// The marker of a repair in progress.
     pub struct Mark {
-        /// How far it has come.
+        /// The current stage.
         pub stage: Stage,
-        /// What is given up.
+        /// The data that is discarded.
         pub scope: Scope,
-        /// What it is about.
+        /// The start time, cause and quarantine directory.
         pub case: Case,
-        /// The vote to begin again with.
+        /// The vote to restart with.
         pub vote: Vec<u8>,
-        /// The last entry that was in the log, if that was whole: nothing behind it was acknowledged.
+        /// The last entry of the old log, if that log was intact. The node acknowledged nothing after it.
         pub last: Option<Position>,
-        /// Files that were damaged during a repair are removed, not set aside.
+        /// Whether corruption recurred during the repair. If so, files are deleted instead of quarantined.
         again: bool,
     }
 }
 
 record! {
-    /// A repair that is done.
+    /// A completed repair.
     pub struct Repaired {
-        /// What it was about.
+        /// The start time, cause and quarantine directory.
         pub case: Case,
-        /// When it ended, in milliseconds since the Unix epoch.
+        /// The end time, in milliseconds since the Unix epoch.
         pub ended_ms: u64,
-        /// The leader that brought the rest.
+        /// The leader that sent the last of the data.
         pub from: u64,
-        /// Log entries that came.
+        /// The number of log entries received.
         pub entries: u64,
-        /// Bytes that came, of entries, snapshots and journal.
+        /// The number of bytes received, counting entries, snapshots and journal records.
         pub bytes: u64,
     }
 }
 
 record! {
-    /// What a node knows of its repairs.
+    /// A node's repair history.
     pub struct RepairHistory {
-        /// Repairs that were done.
+        /// The number of completed repairs.
         pub count: u64,
-        /// The one under way.
+        /// The repair in progress.
         pub mark: Option<Mark>,
-        /// The last one that was done.
+        /// The last completed repair.
         pub last: Option<Repaired>,
     }
 }
 
 impl RepairHistory {
-    /// One without a repair.
+    /// Creates an empty history.
     #[must_use]
     pub fn new() -> Self {
         Self { count: 0, mark: None, last: None }
@@ -149,36 +149,37 @@ fn text(bytes: &[u8]) -> String {
 }
 
 impl Case {
-    /// What was damaged, and where.
+    /// Returns a description of the corruption and its location.
     #[must_use]
     pub fn cause(&self) -> String {
         text(&self.cause)
     }
 
-    /// The name of the folder that the damaged files are in.
+    /// Returns the name of the quarantine directory.
     #[must_use]
     pub fn aside(&self) -> String {
         text(&self.aside)
     }
 }
 
-/// What is damaged, as far as the rest of the node must know.
+/// The facts about a corruption that are needed to start a repair.
 #[derive(Debug, Clone)]
 pub struct Damage {
-    /// What is to be given up.
+    /// The data to discard.
     pub scope: Scope,
-    /// The file and the place in it.
+    /// The corrupt file and the location within it.
     pub cause: String,
-    /// The vote, which is known for sure.
+    /// The vote, which must be known with certainty.
     pub vote: Bytes,
-    /// The last entry in the log, if that is whole.
+    /// The last entry in the log, if the log is intact.
     pub last: Option<Position>,
 }
 
-/// Reads what is known of repairs; nothing in a folder that had none.
+/// Reads the repair history, which is empty if the directory has never been repaired.
 ///
 /// # Errors
-/// [`StoreError::Corrupt`] or [`StoreError::NewerFormat`]: whether the node may vote is not known then. I/O.
+/// Returns [`StoreError::Corrupt`], [`StoreError::NewerFormat`] or an I/O error. It is then unknown whether the node
+/// may vote.
 pub fn read(disk: &Disk, dir: &Path) -> Result<RepairHistory, StoreError> {
     let path = dir.join(FILE_NAME);
     match disk.read_file(&path)? {
@@ -199,10 +200,10 @@ fn decode(path: &Path, bytes: &[u8]) -> Result<RepairHistory, StoreError> {
     let corrupt = |reason: &str| StoreError::corrupt(path, 0, reason);
     let (body, sum) = bytes.split_at(bytes.len().saturating_sub(size_of::<u32>()));
     if sum != crc32c::crc32c(body).to_le_bytes() {
-        return Err(corrupt("the checksum does not match"));
+        return Err(corrupt("checksum mismatch"));
     }
-    let body = body.strip_prefix(&MAGIC).ok_or_else(|| corrupt("it says nothing of repairs"))?;
-    let (version, body) = body.split_at_checked(size_of::<u32>()).ok_or_else(|| corrupt("it is cut short"))?;
+    let body = body.strip_prefix(&MAGIC).ok_or_else(|| corrupt("not a repair history file"))?;
+    let (version, body) = body.split_at_checked(size_of::<u32>()).ok_or_else(|| corrupt("the file is truncated"))?;
     let version = u32::from_bytes(version).map_err(|error| corrupt(&error.to_string()))?;
     if version > FORMAT_VERSION {
         return Err(StoreError::NewerFormat { path: path.to_owned(), found: version, known: FORMAT_VERSION });
@@ -210,10 +211,11 @@ fn decode(path: &Path, bytes: &[u8]) -> Result<RepairHistory, StoreError> {
     RepairHistory::from_bytes(body).map_err(|error| corrupt(&error.to_string()))
 }
 
-/// Begins a repair, and carries it on until the node can run without what is damaged.
+/// Starts a repair and advances it until the node can run without the corrupt files.
 ///
 /// # Errors
-/// [`StoreError::Full`] when another copy of what is given up has no room; nothing was moved then. I/O.
+/// Returns [`StoreError::Full`], before moving anything, if the disk has no room for a second copy of the discarded
+/// data. Also returns I/O errors.
 pub fn begin(
     disk: &Disk,
     dir: &Path,
@@ -225,8 +227,8 @@ pub fn begin(
     let again = book.mark.is_some();
     let mut cause = damage.cause.clone();
     cause.truncate(cause.floor_char_boundary(CAUSE_BYTES_MAX));
-    // The first one is what the operator is to look at. Since then more may have been acknowledged than was in the
-    // log at first, and nobody knows how much.
+    // If a repair is already in progress, keep its case, which is the one the operator should examine. Clear `last`:
+    // the node may since have acknowledged an unknown number of entries beyond the original log.
     let (case, last) = match book.mark.take() {
         Some(mark) => (mark.case, None),
         None => {
@@ -246,10 +248,10 @@ pub fn begin(
     carry_on(disk, dir, book, segment_bytes)
 }
 
-/// Does what a repair that was begun still lacks before the node can run.
+/// Completes the remaining steps of a started repair, up to the point where the node can run.
 ///
 /// # Errors
-/// I/O.
+/// Returns an error if I/O fails.
 pub fn carry_on(
     disk: &Disk,
     dir: &Path,
@@ -271,10 +273,10 @@ pub fn carry_on(
     Ok(book)
 }
 
-/// Notes that the repair is done: the node votes again.
+/// Records that the repair is complete, which allows the node to vote again.
 ///
 /// # Errors
-/// I/O; the node must stop.
+/// Returns an error if I/O fails. The node must stop.
 pub fn finish(
     disk: &Disk,
     dir: &Path,
@@ -290,10 +292,10 @@ pub fn finish(
     Ok(book)
 }
 
-/// Forgets a repair under way: for a folder that becomes a cluster of its own.
+/// Deletes the repair history, including any repair in progress. Used when the directory becomes a new cluster.
 ///
 /// # Errors
-/// I/O.
+/// Returns an error if I/O fails.
 pub fn abandon(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let path = dir.join(FILE_NAME);
     if disk.exists(&path)? {
@@ -303,14 +305,14 @@ pub fn abandon(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// What a node was sent during a repair.
+/// The data that a node received during a repair.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Came {
-    /// The leader that sent the last of it.
+    /// The leader that sent the last of the data.
     pub from: u64,
-    /// Log entries.
+    /// The number of log entries.
     pub entries: u64,
-    /// Bytes of entries, snapshots and journal.
+    /// The number of bytes, counting entries, snapshots and journal records.
     pub bytes: u64,
 }
 
@@ -318,11 +320,11 @@ const LOG: &str = "log";
 
 fn aside_name(number: u64, now_ms: u64) -> String {
     let time = i64::try_from(now_ms).ok().and_then(DateTime::from_timestamp_millis).unwrap_or_default();
-    // The number keeps two apart of which the clock says the same.
+    // The number keeps names unique when two repairs have the same timestamp.
     format!("{ASIDE}{}-{number}", time.format("%Y%m%dT%H%M%SZ"))
 }
 
-/// The folders whose files are moved, with what can be made anew left out.
+/// Returns the directories whose files are quarantined. Data that can be rebuilt is excluded.
 fn folders(dir: &Path, scope: Scope) -> Vec<(&'static str, PathBuf)> {
     let Folders { journal, snapshots, .. } = Folders::of(dir);
     let mut folders = vec![(LOG, dir.join(LOG))];
@@ -332,12 +334,12 @@ fn folders(dir: &Path, scope: Scope) -> Vec<(&'static str, PathBuf)> {
     folders
 }
 
-/// A file that is worth keeping: not a lock, and not a segment that nothing was ever in.
+/// Returns whether a file is worth keeping, that is, not a lock file, a spare segment or an unfinished file.
 fn is_kept(name: &str) -> bool {
     name != LOCK_FILE && !name.ends_with(".spare") && !name.ends_with(".unfinished")
 }
 
-/// Refuses to set aside what the disk has no room for a second time.
+/// Checks that the disk has room for a second copy of the files to be quarantined.
 fn expect_room(disk: &Disk, dir: &Path, scope: Scope) -> Result<(), StoreError> {
     let mut bytes = 0;
     for (_, folder) in folders(dir, scope) {
@@ -348,7 +350,7 @@ fn expect_room(disk: &Disk, dir: &Path, scope: Scope) -> Result<(), StoreError> 
         }
     }
     if disk.free_bytes(dir)? < bytes {
-        return Err(StoreError::Full { what: "set damaged files aside in", path: dir.to_owned(), at: None });
+        return Err(StoreError::Full { what: "quarantine corrupt files in", path: dir.to_owned(), at: None });
     }
     Ok(())
 }
@@ -364,7 +366,7 @@ fn set_aside(disk: &Disk, dir: &Path, mark: &Mark) -> Result<(), StoreError> {
     }
     if mark.scope == Scope::Everything {
         let Folders { state, index, .. } = Folders::of(dir);
-        // It stays where it is, under a name that says so: sled's files are not the store's to move.
+        // The database is renamed within the state directory, because the store does not move sled's files one by one.
         if disk.exists(&state)? {
             state::set_aside(disk, &state)?;
         }
@@ -373,7 +375,7 @@ fn set_aside(disk: &Disk, dir: &Path, mark: &Mark) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Moves the files of a folder. What is there already was moved before a crash.
+/// Moves a directory's files to `to`. Files already in `to` were moved before a crash.
 fn move_files(disk: &Disk, from: &Path, to: &Path) -> Result<(), StoreError> {
     if !disk.exists(from)? {
         return Ok(());
@@ -419,10 +421,10 @@ mod tests {
     const NOW_MS: u64 = 1_767_323_045_000;
 
     fn damage(scope: Scope) -> Damage {
-        Damage { scope, cause: "it is damaged".to_owned(), vote: Bytes::from_static(b"vote"), last: None }
+        Damage { scope, cause: "it is corrupt".to_owned(), vote: Bytes::from_static(b"vote"), last: None }
     }
 
-    /// A folder with one file of each kind; without a state, which lies on a real disk.
+    /// Creates a data directory with one file of each kind, except the state, which needs a real disk.
     fn folder() -> SimDisk {
         let sim = SimDisk::default();
         for file in ["log/1.log", "log/1.spare", "journal/0.journal", "snapshots/1.snapshot", "index/1.run"] {
@@ -444,32 +446,32 @@ mod tests {
         let options =
             LogOptions { segment_bytes: SEGMENT_BYTES_MIN, create: false, disk: sim.disk(), ..LogOptions::default() };
         let (log, _writer) = Log::open(&Path::new(DIR).join(LOG), options).expect("a log");
-        assert_eq!(log.bounds(), Default::default(), "without entries");
+        assert_eq!(log.bounds(), Default::default(), "the log must be empty");
         log.vote()
     }
 
     #[test]
     fn what_is_damaged_is_set_aside_and_the_vote_kept() {
         let sim = folder();
-        let book = start(&sim, Scope::Log).expect("begun");
+        let book = start(&sim, Scope::Log).expect("started");
         let mark = book.mark.clone().expect("under repair");
         assert_eq!((mark.stage, mark.case.aside().as_str()), (Stage::Following, "damaged-20260102T030405Z-1"));
         let aside = Path::new(DIR).join(mark.case.aside());
         assert_eq!(sim.content(&aside.join("log/1.log")).as_deref(), Some(&b"log/1.log"[..]));
-        assert_eq!(sim.content(&aside.join("log/1.spare")), None, "it held nothing");
-        assert!(sim.content(Path::new("/data/journal/0.journal")).is_some(), "it is whole");
+        assert_eq!(sim.content(&aside.join("log/1.spare")), None, "spares are not quarantined");
+        assert!(sim.content(Path::new("/data/journal/0.journal")).is_some(), "the intact journal stays in place");
         assert_eq!(vote_in_log(&sim).as_deref(), Some(&b"vote"[..]));
 
         let came = Came { from: 3, entries: 7, bytes: 900 };
-        let done = finish(&sim.disk(), Path::new(DIR), book, came, NOW_MS + 500).expect("noted");
+        let done = finish(&sim.disk(), Path::new(DIR), book, came, NOW_MS + 500).expect("recorded");
         assert_eq!(read(&sim.disk(), Path::new(DIR)).expect("readable"), done);
         assert_eq!((done.count, done.mark.is_none()), (1, true));
-        let next = start(&sim, Scope::Everything).expect("begun");
+        let next = start(&sim, Scope::Everything).expect("started");
         assert_eq!(sim.content(&aside.join("log/1.log")), None, "only the newest is kept");
         let aside = Path::new(DIR).join(next.mark.expect("under repair").case.aside());
         assert!(sim.content(&aside.join("journal/0.journal")).is_some());
         assert!(sim.content(&aside.join("snapshots/1.snapshot")).is_some());
-        assert!(sim.files(&Path::new(DIR).join("index")).is_empty(), "made anew from the journal");
+        assert!(sim.files(&Path::new(DIR).join("index")).is_empty(), "the index is rebuilt from the journal");
     }
 
     #[test]
@@ -478,13 +480,13 @@ mod tests {
         let known = Some(Position { term: Term(3), index: LogIndex(40) });
         let before = Damage { last: known, ..damage(Scope::Log) };
         let book = begin(&sim.disk(), Path::new(DIR), RepairHistory::new(), &before, NOW_MS, SEGMENT_BYTES_MIN)
-            .expect("begun");
+            .expect("started");
         let first = book.mark.clone().expect("under repair");
         assert_eq!(first.last, known);
         let again = Damage { last: known, ..damage(Scope::Everything) };
-        let book = begin(&sim.disk(), Path::new(DIR), book, &again, NOW_MS + 9, SEGMENT_BYTES_MIN).expect("begun");
+        let book = begin(&sim.disk(), Path::new(DIR), book, &again, NOW_MS + 9, SEGMENT_BYTES_MIN).expect("started");
         let mark = book.mark.expect("under repair");
-        assert_eq!((&mark.case, mark.last), (&first.case, None), "more than that was acknowledged since");
+        assert_eq!((&mark.case, mark.last), (&first.case, None), "later entries may have been acknowledged");
         let aside = Path::new(DIR).join(mark.case.aside());
         assert_eq!(sim.content(&aside.join("log/1.log")).as_deref(), Some(&b"log/1.log"[..]));
         assert_eq!(sim.content(&aside.join("journal/0.journal")), None);
@@ -494,7 +496,7 @@ mod tests {
     #[test]
     fn a_repair_that_is_cut_off_anywhere_goes_on_and_loses_nothing() {
         let whole = folder();
-        start(&whole, Scope::Everything).expect("begun");
+        start(&whole, Scope::Everything).expect("started");
         let steps = whole.operations();
         let mut unfinished = 0;
         for step in 0..steps {
@@ -503,16 +505,16 @@ mod tests {
                 sim.fail_after(step, std::io::ErrorKind::Other);
                 unfinished += u64::from(start(&sim, Scope::Everything).is_err());
                 sim.power_cut(&mut Rng::new(step * 31 + seed));
-                let mark = start(&sim, Scope::Everything).expect("goes on").mark.expect("under repair");
+                let mark = start(&sim, Scope::Everything).expect("resumed").mark.expect("under repair");
                 let aside = Path::new(DIR).join(mark.case.aside());
                 for file in ["log/1.log", "journal/0.journal", "snapshots/1.snapshot"] {
                     let kept = sim.content(&aside.join(file));
-                    assert_eq!(kept.as_deref(), Some(file.as_bytes()), "cut off at operation {step}");
+                    assert_eq!(kept.as_deref(), Some(file.as_bytes()), "interrupted at operation {step}");
                 }
-                assert_eq!(vote_in_log(&sim).as_deref(), Some(&b"vote"[..]), "cut off at operation {step}");
+                assert_eq!(vote_in_log(&sim).as_deref(), Some(&b"vote"[..]), "interrupted at operation {step}");
             }
         }
-        assert!(unfinished > steps, "{unfinished} of {steps} × 4 were cut off");
+        assert!(unfinished > steps, "only {unfinished} of {steps} × 4 runs were interrupted");
     }
 
     #[test]
@@ -527,14 +529,14 @@ mod tests {
     #[test]
     fn a_damaged_mark_is_found() {
         let sim = folder();
-        start(&sim, Scope::Log).expect("begun");
+        start(&sim, Scope::Log).expect("started");
         let path = Path::new(DIR).join(FILE_NAME);
         let good = sim.content(&path).expect("written");
         for byte in 0..good.len() {
             let mut bad = good.clone();
             bad[byte] ^= 1 << (byte % 8);
             assert!(matches!(decode(&path, &bad), Err(StoreError::Corrupt { .. })), "byte {byte}");
-            assert!(matches!(decode(&path, &good[..byte]), Err(StoreError::Corrupt { .. })), "cut at {byte}");
+            assert!(matches!(decode(&path, &good[..byte]), Err(StoreError::Corrupt { .. })), "truncated at {byte}");
         }
     }
 }

@@ -1,20 +1,27 @@
-//! Segment files of the log and the records in them.
+//! The format of the log's segment files and records.
 //!
-//! A segment is a file of fixed size, filled with zeroes before its first use and used again when
-//! its entries are purged: overwriting blocks that exist is several times cheaper to sync than
-//! growing a file. It begins with a header (generation, size) and head records, if it was made with any; then come
-//! groups of records, the first of which repeats the vote, the purge and the commit mark, and a seal. Header and heads
-//! are durable before the file gets its name; a file gets its name before its predecessor is sealed;
-//! the seal is durable before anything follows the heads. So only the last segment that was written to can be torn,
-//! and a sealed one has a successor.
+//! A segment is a fixed-size file that is zero-filled before its first use and recycled after its entries are purged,
+//! because fsyncing overwritten blocks is several times cheaper than fsyncing a growing file. It contains a header
+//! (generation, size), any *head records* written at creation, groups of records, and a final *seal* record. The first
+//! group repeats the vote, the purge position and the commit mark.
 //!
-//! A record's checksum is seeded with the segment's generation and the record's offset: what an
-//! older use of the file left behind, or what stands in the wrong place, never reads as a record.
-//! Each record also says up to where the segment was durable before it was written
-//! ([`Record::synced_before`]). That tells damage from a torn tail: bytes that a later record knows
-//! to have been durable are damaged; bytes of an unsynced group may be anything, in any order. When the log
-//! rests, a mark behind the last record says so of the last group, and when it is closed or opened, the header too
-//! ([`note_durable`]).
+//! Rotation follows this order:
+//!
+//! 1. The new segment's header and head records are fsynced.
+//! 2. The file is durably renamed to its segment name.
+//! 3. The previous segment is sealed, and the seal is fsynced.
+//! 4. Only then are records appended to the new segment.
+//!
+//! So only the last segment written to can be torn, and a sealed segment always has a successor.
+//!
+//! A record's checksum is seeded with the segment's generation and the record's offset. Stale data from an earlier use
+//! of the file and misdirected writes therefore never decode as records.
+//!
+//! Each record also stores the offset up to which the segment was durable when the record was written
+//! ([`Record::synced_before`]). This distinguishes corruption from a torn tail. Invalid bytes that a later record
+//! reports as durable are corrupt, whereas an unsynced group may reach the disk partially and in any order. No later
+//! record covers the last group, so its durability is recorded in a `Mark` record when the log is idle, and also in the
+//! header when the log is closed or opened ([`note_durable`]).
 
 use std::path::Path;
 
@@ -22,7 +29,7 @@ use crate::file::File;
 use crate::{Position, StoreError};
 use counterfoil_core::types::{LogIndex, Term};
 
-/// The newest format of segments.
+/// The newest segment format version.
 const FORMAT_VERSION: u32 = 1;
 const MAGIC: [u8; 8] = *b"CFOILLOG";
 
@@ -30,32 +37,32 @@ const MAGIC: [u8; 8] = *b"CFOILLOG";
 pub(crate) const SEGMENT_HEADER_BYTES: usize = 64;
 /// Size of a record without its payload, in bytes.
 pub(crate) const RECORD_HEADER_BYTES: usize = 32;
-/// Where the header has [`Header::durable`].
+/// The offset of [`Header::durable`] in the header.
 const DURABLE_AT: usize = 40;
 /// Records begin at multiples of this.
 pub(crate) const ALIGNMENT: usize = 8;
-/// Offsets are kept in 32 bits.
+/// The maximum segment size. Offsets are stored in 32 bits.
 pub(crate) const SEGMENT_BYTES_MAX: u64 = 1 << 31;
 
-/// What a record says.
+/// The type of a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub(crate) enum Kind {
-    /// An entry of the log.
+    /// A log entry.
     Entry = 1,
     /// The vote.
     Vote = 2,
     /// The commit mark.
     Committed = 3,
-    /// All entries behind this position are gone.
+    /// Removes all entries after this position.
     Truncate = 4,
-    /// All entries are gone.
+    /// Removes all entries.
     TruncateAll = 5,
-    /// All entries up to this position are gone.
+    /// Removes all entries up to and including this position.
     Purge = 6,
-    /// The segment ends here; the next one goes on.
+    /// Ends the segment. The log continues in the next one.
     Seal = 7,
-    /// Nothing follows yet, and all before was durable. The next record overwrites it.
+    /// Marks the current end of the log and carries the durable offset. The next record overwrites it.
     Mark = 8,
 }
 
@@ -75,38 +82,38 @@ impl Kind {
     }
 }
 
-/// A record as it stands in a segment.
+/// A record in a segment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Record<'a> {
-    /// What it says.
+    /// The record type.
     pub kind: Kind,
-    /// Of which entry; zero where that means nothing.
+    /// The position of the entry that the record refers to, or zero if not applicable.
     pub position: Position,
-    /// The segment was durable up to this offset when the record was written; zero in a head.
+    /// The offset up to which the segment was durable when the record was written. Zero in a head record.
     pub synced_before: u64,
-    /// Its content.
+    /// The payload.
     pub payload: &'a [u8],
 }
 
 impl Record<'_> {
-    /// What it takes in the file, in bytes.
+    /// Returns the record's on-disk size in bytes.
     pub(crate) fn disk_bytes(&self) -> usize {
         record_bytes(self.payload.len())
     }
 }
 
-/// What a record with so much payload takes in the file, in bytes.
+/// Returns the on-disk size in bytes of a record with the given payload length.
 pub(crate) const fn record_bytes(payload_len: usize) -> usize {
     (RECORD_HEADER_BYTES + payload_len).next_multiple_of(ALIGNMENT)
 }
 
-/// The checksum of a whole record that stands at `offset`; the word it is kept in does not count.
+/// Computes the checksum of an encoded record at `offset`, excluding the checksum field itself.
 pub(crate) fn record_checksum(record: &[u8], generation: u64, offset: u64) -> u32 {
     let seed = crc32c::crc32c_append(crc32c::crc32c(&generation.to_le_bytes()), &offset.to_le_bytes());
     crc32c::crc32c_append(seed, &record[4..])
 }
 
-/// Where a record has its stamp, whose lowest byte is its kind.
+/// The offset of a record's stamp, whose lowest byte is the record type.
 const KIND_AT: usize = 8;
 
 fn word(bytes: &[u8], at: usize) -> u32 {
@@ -119,12 +126,12 @@ fn double(bytes: &[u8], at: usize) -> u64 {
     u64::from(word(bytes, at)) | u64::from(word(bytes, at + 4)) << 32
 }
 
-/// The word that holds a record's kind and the low bits of its segment's generation.
+/// Returns the stamp: a word that holds the record type and the low 24 bits of the segment's generation.
 fn stamp(kind: u8, generation: u64) -> u32 {
     u32::from(kind) | (generation as u32) << 8
 }
 
-/// Appends a record that will stand at `offset` of the segment.
+/// Appends the encoding of a record that will be written at `offset` in the segment.
 pub(crate) fn encode_record(out: &mut Vec<u8>, generation: u64, offset: u64, record: &Record<'_>) {
     let start = out.len();
     out.extend_from_slice(&[0; 4]);
@@ -139,26 +146,26 @@ pub(crate) fn encode_record(out: &mut Vec<u8>, generation: u64, offset: u64, rec
     out[start..start + 4].copy_from_slice(&checksum.to_le_bytes());
 }
 
-/// Reads the record that stands at `offset` of the segment; `bytes` begins there.
+/// Decodes the record at `offset` in the segment. `bytes` starts at that offset.
 ///
 /// # Errors
-/// What keeps the bytes from being a record.
+/// Returns the reason why the bytes are not a valid record.
 pub(crate) fn decode_record(bytes: &[u8], generation: u64, offset: u64) -> Result<Record<'_>, &'static str> {
     if bytes.len() < RECORD_HEADER_BYTES {
         return Err("no room for a record");
     }
     let stamped = word(bytes, KIND_AT);
-    let kind = Kind::from_number(stamped as u8).ok_or("no such kind of record")?;
+    let kind = Kind::from_number(stamped as u8).ok_or("unknown record type")?;
     if stamped != stamp(kind as u8, generation) {
-        return Err("a record of another generation");
+        return Err("the record belongs to another segment generation");
     }
     let payload_len = word(bytes, 4) as usize;
     let disk_bytes = record_bytes(payload_len);
     if disk_bytes > bytes.len() {
-        return Err("the record is longer than what is left");
+        return Err("the record length exceeds the remaining data");
     }
     if record_checksum(&bytes[..disk_bytes], generation, offset) != word(bytes, 0) {
-        return Err("the checksum does not match");
+        return Err("checksum mismatch");
     }
     Ok(Record {
         kind,
@@ -171,15 +178,15 @@ pub(crate) fn decode_record(bytes: &[u8], generation: u64, offset: u64) -> Resul
 /// An open segment file.
 #[derive(Debug)]
 pub(crate) struct Segment {
-    /// Which one it is: 1, 2, 3 … without gaps over the life of the log.
+    /// The segment's number: 1, 2, 3, … without gaps over the life of the log.
     pub generation: u64,
-    /// Its size, in bytes.
+    /// The file size in bytes.
     pub bytes: u64,
     /// The file.
     pub file: File,
 }
 
-/// Header and heads of a segment.
+/// Encodes a segment's header and head records.
 pub(crate) fn encode_header(generation: u64, bytes: u64, heads: &[Record<'_>]) -> Vec<u8> {
     let mut out = Vec::with_capacity(512);
     out.resize(SEGMENT_HEADER_BYTES, 0);
@@ -198,18 +205,20 @@ pub(crate) fn encode_header(generation: u64, bytes: u64, heads: &[Record<'_>]) -
     out
 }
 
-/// What the header of a segment says.
+/// The decoded fields of a segment header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Header {
-    /// Where its heads end.
+    /// The end offset of the head records.
     pub heads_end: u64,
-    /// Up to where it was durable when the log was last opened or closed; zero before.
+    /// The offset up to which the segment was durable when the log was last opened or closed. Initially zero.
     pub durable: u64,
 }
 
-/// Notes in the header of a segment that all before `durable` is so. The mark behind the last record says the same,
-/// but one bad page can hold both the mark and what it speaks for; this stands in another one. The header is
-/// smaller than a sector, and so old or new after a crash. To be synced.
+/// Records in the segment header that all data before `durable` is durable. The caller must fsync the file.
+///
+/// The `Mark` after the last record holds the same offset, but one bad page can destroy both the mark and the records
+/// that it covers; the header is in a different page. The header is smaller than a sector, so a crash leaves either the
+/// old or the new version.
 pub(crate) fn note_durable(file: &File, durable: u64) -> Result<(), StoreError> {
     let mut header = [0; SEGMENT_HEADER_BYTES];
     file.read_exact_at(&mut header, 0)?;
@@ -219,45 +228,45 @@ pub(crate) fn note_durable(file: &File, durable: u64) -> Result<(), StoreError> 
     file.write_at(&header, 0)
 }
 
-/// Checks the header of a whole segment file.
+/// Validates the header. `bytes` is the whole segment file.
 pub(crate) fn check_header(path: &Path, bytes: &[u8], generation: u64) -> Result<Header, StoreError> {
     let corrupt = |reason: &str| StoreError::corrupt(path, 0, reason);
-    let header = bytes.get(..SEGMENT_HEADER_BYTES).ok_or_else(|| corrupt("it is cut short"))?;
+    let header = bytes.get(..SEGMENT_HEADER_BYTES).ok_or_else(|| corrupt("the file is truncated"))?;
     if crc32c::crc32c(&header[..SEGMENT_HEADER_BYTES - 4]) != word(header, SEGMENT_HEADER_BYTES - 4) {
-        return Err(corrupt("the checksum of the segment header does not match"));
+        return Err(corrupt("segment header checksum mismatch"));
     }
     if header[..8] != MAGIC {
-        return Err(corrupt("this is no log segment"));
+        return Err(corrupt("not a log segment"));
     }
     let version = word(header, 8);
     if version > FORMAT_VERSION {
         return Err(StoreError::NewerFormat { path: path.to_owned(), found: version, known: FORMAT_VERSION });
     }
     if double(header, 16) != generation {
-        return Err(corrupt("the segment header names another segment"));
+        return Err(corrupt("the generation in the header does not match the file name"));
     }
     if double(header, 24) != bytes.len() as u64 {
-        let reason = format!("the file has {} bytes, not the {} it was made with", bytes.len(), double(header, 24));
+        let reason = format!("the file has {} bytes, but was created with {}", bytes.len(), double(header, 24));
         return Err(StoreError::corrupt(path, bytes.len() as u64, reason));
     }
     Ok(Header { heads_end: double(header, 32), durable: double(header, DURABLE_AT) })
 }
 
-/// What stands behind the end of the valid records of a segment.
+/// A summary of the intact records found after the first invalid record of a segment.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Leftovers {
-    /// Up to where a later record says that the segment was durable.
+    /// The highest durable offset that any of these records reports.
     pub synced: u64,
-    /// The end of the last record of this generation; zero if there is none.
+    /// The end offset of the last such record, or zero if there is none.
     pub end: u64,
 }
 
-/// Looks behind `from` for records of this generation.
+/// Scans from offset `from` to the end of the segment for records of this generation.
 pub(crate) fn find_leftovers(bytes: &[u8], generation: u64, from: u64) -> Leftovers {
     let mut found = Leftovers::default();
     let mut at = (from as usize).next_multiple_of(ALIGNMENT);
     while at + RECORD_HEADER_BYTES <= bytes.len() {
-        // Most of it was never written, and no kind of record has the number zero.
+        // Fast path: most of the space was never written, and no record type is zero.
         if bytes[at + KIND_AT] == 0 {
             at += ALIGNMENT;
             continue;
@@ -300,7 +309,7 @@ mod tests {
             assert!(decode_record(&bytes, 5 + (1 << 24), 128).is_err(), "another generation, same low bits");
             assert!(decode_record(&bytes, 5, 136).is_err(), "another offset");
         }
-        assert!(decode_record(&[0; 4096], 0, 0).is_err(), "zeroes are no record");
+        assert!(decode_record(&[0; 4096], 0, 0).is_err(), "zeroes must not decode as a record");
     }
 
     #[test]
@@ -313,7 +322,7 @@ mod tests {
             assert!(decode_record(&flipped, 5, 128).is_err(), "bit {bit}");
         }
         for cut in 0..bytes.len() {
-            assert!(decode_record(&bytes[..cut], 5, 128).is_err(), "cut at {cut}");
+            assert!(decode_record(&bytes[..cut], 5, 128).is_err(), "truncated at {cut}");
         }
         let header = encode_header(5, 64, &[]);
         let path = Path::new("s");

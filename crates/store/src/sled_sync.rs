@@ -1,15 +1,14 @@
 //! Makes sled's syncs durable.
 //!
-//! sled 0.34 syncs what it wrote with `sync_file_range`, which neither flushes the disk's cache nor
-//! writes the file's metadata: a power cut then loses or mixes data that `flush` had promised. So
-//! this binary defines a `sync_file_range` of its own, which the linker prefers to the C library's,
-//! and which does an fdatasync. [`calls`] counts its calls: the state store checks at start that
-//! sled really comes through here, and refuses to run otherwise.
+//! sled 0.34 syncs with `sync_file_range`, which neither flushes the disk's write cache nor writes file metadata. A
+//! power failure can then lose or mix up data that `flush` reported as durable. This binary therefore defines its own
+//! `sync_file_range`, which calls fdatasync and which the linker prefers to the C library's. [`calls`] counts the
+//! calls: at startup the state store checks that sled uses the override, and refuses to run otherwise.
 //!
-//! sled asks from several threads at once, for one file. An fdatasync that begins after a call serves it, whoever
-//! does it: so there is one at a time, and the log's own syncs wait for fewer.
+//! sled syncs the same file from several threads at once. Any fdatasync that starts after a call satisfies that call,
+//! so calls are coalesced and only one fdatasync per file runs at a time. The log's own fsyncs then queue after fewer of them.
 
-// The places where the product steps outside safe Rust; each says why it may.
+// This module needs unsafe code. Each use has a SAFETY comment.
 #![allow(unsafe_code)]
 
 use std::collections::BTreeMap;
@@ -21,27 +20,27 @@ use nix::errno::Errno;
 
 static CALLS: AtomicU64 = AtomicU64::new(0);
 
-/// How often [`sync_file_range`] was called in this process.
+/// Returns the number of calls to [`sync_file_range`] in this process.
 #[must_use]
 pub fn calls() -> u64 {
-    // Naming the function keeps the linker from dropping this copy of it.
+    // Referencing the function stops the linker from discarding this definition.
     std::hint::black_box(sync_file_range as *const ());
     CALLS.load(Ordering::Relaxed)
 }
 
-/// The syncs of one descriptor, numbered from 1 on.
+/// The syncs of one file descriptor, numbered from 1.
 #[derive(Debug, Clone, Copy, Default)]
 struct Syncs {
     begun: u64,
     ended: u64,
-    /// The last one that failed.
+    /// The number and error of the last failed sync.
     failed: Option<(u64, Errno)>,
 }
 
 static SYNCS: Mutex<BTreeMap<RawFd, Syncs>> = Mutex::new(BTreeMap::new());
 static ENDED: Condvar = Condvar::new();
 
-/// Returns when a `sync` of the file has ended that began after this call.
+/// Returns after a `sync` of the file that started after this call has finished.
 fn sync_together(file: RawFd, sync: impl FnOnce() -> Result<(), Errno>) -> Result<(), Errno> {
     let mut all = SYNCS.lock().unwrap_or_else(PoisonError::into_inner);
     let own = all.entry(file).or_default().begun + 1;
@@ -70,15 +69,15 @@ fn sync_together(file: RawFd, sync: impl FnOnce() -> Result<(), Errno>) -> Resul
     result
 }
 
-/// Syncs the whole file's data and size, whatever range is named.
+/// Syncs the whole file's data and size, ignoring the requested range.
 ///
-/// The signature is that of Linux's `sync_file_range(2)`: 0, or -1 with `errno` set.
-// SAFETY: the name is the C library's on purpose, the signature is the same, and the function does
-// more than the contract of the one it replaces.
+/// Has the signature of Linux's `sync_file_range(2)`: returns 0, or -1 with `errno` set.
+// SAFETY: the symbol deliberately overrides the C library's. The signature is the same, and the guarantees are
+// stronger.
 #[unsafe(no_mangle)]
 pub extern "C" fn sync_file_range(file: RawFd, _offset: i64, _bytes: i64, _flags: u32) -> i32 {
     CALLS.fetch_add(1, Ordering::Relaxed);
-    // SAFETY: the caller owns the descriptor for the length of the call, as for any system call.
+    // SAFETY: the caller keeps the descriptor open for the duration of the call, as for any system call.
     let descriptor = unsafe { BorrowedFd::borrow_raw(file) };
     match sync_together(file, || nix::unistd::fdatasync(descriptor)) {
         Ok(()) => 0,
@@ -89,13 +88,13 @@ pub extern "C" fn sync_file_range(file: RawFd, _offset: i64, _bytes: i64, _flags
     }
 }
 
-/// Begins to write what is changed in a part of a file, and does not wait for it. What goes wrong shows at the next sync.
+/// Starts writeback of the dirty pages in a byte range without waiting. Errors surface at the next fsync.
 ///
-/// This is what `sync_file_range(2)` is for, which the function above hides: so by the system call. `posix_fadvise` begins it,
-/// too, but makes every processor empty its lists of pages for each call.
+/// This needs the real `sync_file_range(2)`, which the override above hides, so it makes the system call directly.
+/// `posix_fadvise` also starts writeback, but makes every CPU drain its page lists on each call.
 pub fn begin_write_out(file: BorrowedFd<'_>, offset: u64, bytes: u64) {
     use nix::libc::{SYNC_FILE_RANGE_WRITE, SYS_sync_file_range, syscall};
-    // SAFETY: the descriptor is borrowed for the length of the call, which touches no memory of the process.
+    // SAFETY: the descriptor is borrowed for the duration of the call, which accesses no process memory.
     unsafe { syscall(SYS_sync_file_range, file.as_raw_fd(), offset as i64, bytes as i64, SYNC_FILE_RANGE_WRITE) };
 }
 
@@ -106,7 +105,7 @@ mod tests {
 
     use super::*;
 
-    /// No descriptor of this process.
+    /// A descriptor number that this process cannot have.
     const FILE: RawFd = -7;
 
     #[test]
@@ -118,7 +117,7 @@ mod tests {
             let ends = &ends;
             move || {
                 begin.send(()).expect("the test waits");
-                ends.lock().expect("one at a time").recv().expect("the test says how it ends")
+                ends.lock().expect("one sync at a time").recv().expect("the test sends the result")
             }
         };
         std::thread::scope(|threads| {
@@ -126,23 +125,23 @@ mod tests {
                 let sync = sync(begin.clone());
                 || sync_together(FILE, sync)
             });
-            begun.recv().expect("it began");
+            begun.recv().expect("the sync started");
             let others: Vec<_> = (0..5)
                 .map(|_| {
                     let sync = sync(begin.clone());
                     threads.spawn(|| sync_together(FILE, sync))
                 })
                 .collect();
-            assert!(begun.recv_timeout(Duration::from_millis(50)).is_err(), "there is one at a time");
+            assert!(begun.recv_timeout(Duration::from_millis(50)).is_err(), "only one sync may run at a time");
             end.send(Ok(())).expect("a sync waits");
             assert_eq!(first.join().expect("no panic"), Ok(()));
-            begun.recv().expect("the next one began");
+            begun.recv().expect("the next sync started");
             end.send(Err(Errno::EIO)).expect("a sync waits");
             for other in others {
                 assert_eq!(other.join().expect("no panic"), Err(Errno::EIO));
             }
-            assert!(begun.try_recv().is_err(), "they shared one");
+            assert!(begun.try_recv().is_err(), "the waiters must share one sync");
         });
-        assert_eq!(sync_together(FILE, || Ok(())), Ok(()), "an error is told to those whom it concerns");
+        assert_eq!(sync_together(FILE, || Ok(())), Ok(()), "a later caller must not see the earlier error");
     }
 }

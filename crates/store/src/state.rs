@@ -1,12 +1,12 @@
-//! The state's pages in sled, with the checkpoint they belong to.
+//! The state store: the state's pages and their checkpoint, in sled.
 //!
-//! One tree: `table u8 ‖ page u32 (big-endian)` holds a page, `0 ‖ part u16` a part of the meta record
-//! (the [`Checkpoint`] and the index's run names). Every write is one atomic batch, so what is read
-//! back is always the state at one position. Around sled stands what it lacks (see
-//! [`sled_sync`](crate::sled_sync)): durable syncs, a checksum in every page, a count and a digest over all of
-//! them, and a caller that can rebuild everything from a snapshot and the log.
+//! There is one tree. The key `table u8 ‖ page u32 (big-endian)` holds a page, and `0 ‖ part u16` holds a part of the
+//! meta record (the [`Checkpoint`] and the names of the index runs). Every commit is one atomic batch, so the database
+//! always contains the state at a single log position. This module adds what sled lacks: durable syncs (see
+//! [`sled_sync`](crate::sled_sync)), a checksum in every page, and a count and digest over all records. The caller can
+//! rebuild the database from a snapshot and the log.
 //!
-//! A database that was written anew takes the place of the one before (see [`folder`]).
+//! A rewritten database replaces the previous one (see [`folder`]).
 
 mod folder;
 
@@ -27,30 +27,30 @@ use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader, rec
 /// The version of the meta record.
 const META_FORMAT: u32 = 1;
 
-/// Bytes of one part of the meta record: well below the size at which sled makes blob files.
+/// The size of one part of the meta record, well below the size at which sled creates blob files.
 const META_PART_BYTES: usize = 3 * 1024;
 
-/// sled's cache in bytes. Pages are read from here one behind the other, for a snapshot and at a start: what they say is
-/// in memory besides.
+/// sled's cache size in bytes. It can be small: pages are read only sequentially, for snapshots and at startup, and the
+/// ledger holds the same data in memory.
 const CACHE_BYTES: u64 = 16 << 20;
 
-/// How often sled cleans its segments, in milliseconds.
+/// The interval of sled's segment cleanup, in milliseconds.
 const CLEAN_EVERY_MS: u64 = 1_000;
 
-/// Disk use, in multiples of the live size, at which the database is written anew.
+/// The ratio of disk usage to live data above which the database is rewritten.
 const REWRITE_FACTOR: u64 = 6;
 
-/// A database is not written anew below this size, in bytes.
+/// The size in bytes below which a database is never rewritten for bloat.
 const REWRITE_BYTES_MIN: u64 = 256 << 20;
 
-/// First byte of the keys of the meta record's parts.
+/// The first key byte of the meta record's parts.
 const META_PREFIX: u8 = 0;
 
-/// The key that is written at start to see how sled syncs; no table has this number.
+/// The key written at startup to probe how sled syncs. No table has this number.
 const PROBE_PREFIX: u8 = u8::MAX;
 
 record! {
-    /// What is stored with the pages.
+    /// The metadata stored with the pages.
     pub(crate) struct Meta {
         format: u32,
         checkpoint: Checkpoint,
@@ -64,32 +64,32 @@ impl Meta {
     }
 }
 
-/// The state as it was read.
+/// An opened database and the state loaded from it.
 #[derive(Debug)]
 pub struct Opened {
     /// The database.
     pub store: StateStore,
     /// Every page.
     pub image: Image,
-    /// What the image is the state of.
+    /// The checkpoint of the image.
     pub checkpoint: Checkpoint,
     /// The index's runs.
     pub runs: Vec<RunName>,
 }
 
-/// The one owner of the database.
+/// The sole owner of the database.
 #[derive(Debug)]
 pub struct StateStore {
     disk: Disk,
-    /// The state folder, and the database's number in it.
+    /// The state directory. `number` identifies the database within it.
     folder: PathBuf,
     number: u64,
     database: PathBuf,
     db: Database,
 }
 
-/// sled's database, which panics when a sync fails while it closes. Nothing that was promised depends on that one, and who
-/// closes it for an error tells of that.
+/// A wrapper that catches the panic that sled raises if a sync fails while closing. No durability guarantee depends on
+/// that sync, and a caller that closes the database because of an error reports that error itself.
 #[derive(Debug)]
 struct Database(Option<sled::Db>);
 
@@ -97,7 +97,7 @@ impl Deref for Database {
     type Target = sled::Db;
 
     fn deref(&self) -> &sled::Db {
-        self.0.as_ref().expect("it is there until it is dropped")
+        self.0.as_ref().expect("the database is present until drop")
     }
 }
 
@@ -105,21 +105,22 @@ impl Drop for Database {
     fn drop(&mut self) {
         let db = self.0.take();
         if catch_unwind(AssertUnwindSafe(|| drop(db))).is_err() {
-            tracing::error!("the state's database could not be synced while it was closed");
+            tracing::error!("failed to sync the state database while closing it");
         }
     }
 }
 
 impl StateStore {
-    /// Opens the current database in the state folder; `None` when there is none.
+    /// Opens the current database in the state directory. Returns `None` if there is none.
     ///
     /// # Errors
-    /// Whatever is wrong with it, a panic inside sled included: the caller sets it aside.
+    /// Returns an error for any problem with the database, including a panic in sled. The caller quarantines a corrupt
+    /// database.
     pub fn open(disk: &Disk, folder: &Path) -> Result<Option<Opened>, StoreError> {
         let Some(number) = current(disk, folder)? else { return Ok(None) };
         let database = database_path(folder, number);
         if !disk.exists(&database)? {
-            return Err(StoreError::Missing { path: database, reason: "CURRENT names it" });
+            return Err(StoreError::Missing { path: database, reason: "the CURRENT file refers to it" });
         }
         note_attempt(disk, folder, number)?;
         let opened = guarded(&database, || Self::open_database(disk, folder, number)?.load())?;
@@ -145,7 +146,7 @@ impl StateStore {
         Ok(Opened { store: self, image, checkpoint, runs })
     }
 
-    /// Every page, table by table.
+    /// Returns all pages, ordered by table.
     pub fn pages(&self) -> impl Iterator<Item = Result<Page, StoreError>> {
         self.db.range([META_PREFIX + 1]..[PROBE_PREFIX]).map(|item| {
             let (key, value) = item.map_err(|error| self.failed("read", &error))?;
@@ -156,15 +157,15 @@ impl StateStore {
     fn decode_page(&self, key: &[u8], value: &[u8]) -> Result<Page, StoreError> {
         let page = Page::decode(value).map_err(|error| self.broken(&format!("page {key:02x?}: {error}")))?;
         if page_key(page.key)[..] != *key {
-            return Err(self.broken(&format!("page {key:02x?} says it is {:?}", page.key)));
+            return Err(self.broken(&format!("key {key:02x?} contains the wrong page, {:?}", page.key)));
         }
         Ok(page)
     }
 
-    /// A fresh database, which counts once it was filled and made the [current](Self::make_current) one.
+    /// Creates an empty database. Startup ignores it until it has been filled and made [current](Self::make_current).
     ///
     /// # Errors
-    /// A fault of the disk or of sled.
+    /// Returns an error if I/O or sled fails.
     pub fn create(disk: &Disk, folder: &Path) -> Result<Self, StoreError> {
         disk.create_folder(folder)?;
         let number = next_number(disk, folder)?;
@@ -181,19 +182,20 @@ impl StateStore {
         Ok(Self { disk: disk.clone(), folder: folder.to_owned(), number, database, db })
     }
 
-    /// Writes some pages of a state into a fresh database, of which [`Self::commit`] writes the last ones: without
-    /// the meta record it is no state.
+    /// Writes some of a state's pages to a new database. [`Self::commit`] writes the last pages and the meta record,
+    /// without which the database is not a valid state.
     ///
     /// # Errors
-    /// A fault of sled or the disk.
+    /// Returns an error if I/O or sled fails.
     pub fn fill(&self, pages: &[Page]) -> Result<(), StoreError> {
         self.write_pages(pages, None)
     }
 
-    /// Reads back what a fresh database was given, of which `note` hears page by page, and makes it the one that counts.
+    /// Reads back and verifies a new database, then makes it the current one. Calls `note` after each page to report
+    /// progress.
     ///
     /// # Errors
-    /// A fault of the disk or of sled, or other content than was written.
+    /// Returns an error if I/O or sled fails, or if the content differs from what was written.
     pub fn make_current(&self, pages: usize, checkpoint: &Checkpoint, note: impl Fn()) -> Result<(), StoreError> {
         let mut read = PageSums::default();
         for page in self.pages() {
@@ -201,17 +203,17 @@ impl StateStore {
             note();
         }
         if read.page_count() != pages {
-            return Err(self.broken("other pages read back than were written"));
+            return Err(self.broken("the page count read back differs from the count written"));
         }
         checkpoint.check(read.sums()).map_err(|reason| self.broken(&reason))?;
         self.disk.replace_file(&self.folder.join(CURRENT), format!("{}\n", self.number).as_bytes())?;
         remove_others(&self.disk, &self.folder, self.number)
     }
 
-    /// Writes changed pages and the checkpoint that they belong to, as one; on return they are on disk.
+    /// Atomically writes changed pages and their checkpoint. They are durable on return.
     ///
     /// # Errors
-    /// A fault of sled or the disk; the node must stop.
+    /// Returns an error if I/O or sled fails. The node must stop.
     pub fn commit(&self, pages: Vec<Page>, checkpoint: &Checkpoint, runs: &[RunName]) -> Result<(), StoreError> {
         let meta = Meta::new(checkpoint.clone(), runs.to_vec());
         self.write_pages(&pages, Some(&meta))?;
@@ -226,11 +228,12 @@ impl StateStore {
         for page in pages {
             bytes.clear();
             page.encode(&mut bytes);
-            assert!(bytes.len() <= PAGE_BYTES_MAX, "a page fits a plain value");
+            assert!(bytes.len() <= PAGE_BYTES_MAX, "a page must fit in an inline sled value");
             batch.insert(&page_key(page.key), bytes.as_slice());
         }
         if let Some(meta) = meta {
-            // Parts of a longer record before are left behind: the record knows its length.
+            // Trailing parts of an earlier, longer record may remain. They are harmless because the record is
+            // length-prefixed.
             for (chunk, part) in encode_meta(meta).chunks(META_PART_BYTES).zip(0_u16..) {
                 let [high, low] = part.to_be_bytes();
                 batch.insert(&[META_PREFIX, high, low], chunk);
@@ -239,12 +242,13 @@ impl StateStore {
         self.db.apply_batch(batch).map_err(|error| self.failed("write", &error))
     }
 
-    /// What sled's own sync leaves open: its files' metadata and the folder's names.
+    /// Fsyncs the `db` file and the directory, to cover the file metadata and directory entries that sled does not
+    /// sync.
     fn sync_files(&self) -> Result<(), StoreError> {
         for name in self.disk.list(&self.database)? {
             if name == "blobs" {
                 if !self.disk.list(&self.database.join(name))?.is_empty() {
-                    return Err(self.broken("sled made blob files, which it does not sync"));
+                    return Err(self.broken("sled created blob files, which it does not fsync"));
                 }
             } else if name == "db" {
                 self.disk.open(&self.database.join(name), Access::Read)?.sync()?;
@@ -253,10 +257,10 @@ impl StateStore {
         self.disk.sync_folder(&self.database)
     }
 
-    /// Whether the database should be written anew, since sled's file has outgrown what it holds.
+    /// Returns whether sled's file has grown so far beyond the live data that the database should be rewritten.
     ///
     /// # Errors
-    /// When the file cannot be measured.
+    /// Returns an error if the file size cannot be read.
     pub fn is_bloated(&self, live_pages: usize) -> Result<bool, StoreError> {
         let used = self.disk.open(&self.database.join("db"), Access::Read)?.len()?;
         Ok(used > REWRITE_BYTES_MIN && used > REWRITE_FACTOR * (live_pages * PAGE_BYTES_MAX) as u64)
@@ -279,7 +283,7 @@ impl StateStore {
 
 fn open_sled(disk: &Disk, database: &Path) -> Result<sled::Db, StoreError> {
     if disk.exists(database)? {
-        // Left behind by an open on a full disk; sled takes it for corruption.
+        // An open on a full disk leaves these files behind, and sled treats them as corruption.
         for name in disk.list(database)?.iter().filter(|name| name.ends_with(".generating")) {
             disk.remove_file(&database.join(name))?;
         }
@@ -290,7 +294,7 @@ fn open_sled(disk: &Disk, database: &Path) -> Result<sled::Db, StoreError> {
         .flush_every_ms(Some(CLEAN_EVERY_MS))
         .mode(sled::Mode::HighThroughput);
     let db = config.open().map_err(|error| match error {
-        // sled says so in words alone.
+        // sled reports this condition only in the message text.
         sled::Error::Io(error) if error.to_string().contains("acquire lock") => {
             StoreError::Locked { path: database.to_owned() }
         }
@@ -304,7 +308,7 @@ fn open_sled(disk: &Disk, database: &Path) -> Result<sled::Db, StoreError> {
     Ok(db)
 }
 
-/// Turns a panic inside sled into an error, where panics unwind.
+/// Converts a panic in sled into an error, in builds where panics unwind.
 fn guarded<T>(database: &Path, work: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
     catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|panic| {
         let text = panic.downcast_ref::<String>().map(String::as_str);
@@ -313,12 +317,12 @@ fn guarded<T>(database: &Path, work: impl FnOnce() -> Result<T, StoreError>) -> 
     })
 }
 
-/// Flushes after which sled must have synced once. One that finds the log's tip at the end of a
-/// segment writes nothing.
+/// The number of flushes within which sled must sync at least once. A flush writes nothing if the tip of sled's log is
+/// at the end of a segment.
 const PROBES_MAX: u64 = 8;
 
-/// Refuses to go on when sled's syncs do not come through our own function. The probe gets another
-/// value each time: sled does not write one that is there already.
+/// Returns an error if sled does not sync through this crate's `sync_file_range`. Each probe writes a new value,
+/// because sled skips a write that changes nothing.
 fn check_override(store: &StateStore) -> Result<(), StoreError> {
     let last = store.db.get([PROBE_PREFIX]).map_err(|error| store.failed("read", &error))?;
     let last = last.and_then(|value| Some(u64::from_le_bytes(value.as_ref().try_into().ok()?))).unwrap_or(0);
@@ -331,8 +335,8 @@ fn check_override(store: &StateStore) -> Result<(), StoreError> {
             return Ok(());
         }
     }
-    // Not damage: the database is as good as any, the program is wrong.
-    let reason = "sled does not sync through this program's sync_file_range: it was linked in the wrong order";
+    // This is a build error, not corruption, so the database must not be quarantined.
+    let reason = "sled does not use this program's sync_file_range override: the link order is wrong";
     Err(StoreError::io("sync", &store.database, std::io::Error::new(std::io::ErrorKind::Unsupported, reason)))
 }
 
@@ -342,7 +346,7 @@ fn page_key(key: PageKey) -> [u8; 5] {
     bytes
 }
 
-/// The record behind its length and before its checksum.
+/// Encodes the meta record as length, body and checksum.
 pub(crate) fn encode_meta(meta: &Meta) -> Vec<u8> {
     let body = meta.to_bytes();
     let mut bytes = (body.len() as u32).to_bytes();
@@ -360,11 +364,11 @@ pub(crate) fn decode_meta(bytes: &[u8]) -> Result<Meta, String> {
     };
     let (body, found, expected) = decode(bytes).map_err(|error| format!("meta record: {error}"))?;
     if found != expected {
-        return Err("the meta record's checksum differs".to_owned());
+        return Err("meta record checksum mismatch".to_owned());
     }
     let meta = Meta::from_bytes(&body).map_err(|error| format!("meta record: {error}"))?;
     if meta.format != META_FORMAT {
-        return Err(format!("meta record of format {}", meta.format));
+        return Err(format!("unsupported meta record format {}", meta.format));
     }
     Ok(meta)
 }
@@ -406,11 +410,11 @@ mod tests {
         let (first, last) = pages.split_at(pages.len() / 2);
         store.fill(first).expect("written");
         store.commit(last.to_vec(), checkpoint, &[]).expect("written");
-        store.make_current(pages.len(), checkpoint, || ()).expect("it reads back");
+        store.make_current(pages.len(), checkpoint, || ()).expect("verified");
         store
     }
 
-    /// A state folder with two commits of different content, closed.
+    /// Creates a state directory with two commits of different content, and closes the database.
     fn written(folder: &Path) -> (Vec<Page>, Checkpoint) {
         let mut pages: Vec<Page> = (0..40).map(|page| made_up(Table::Balance, page, 7)).collect();
         let first = checkpoint(&image_of(&pages), 10);
@@ -428,9 +432,9 @@ mod tests {
 
     #[test]
     fn a_state_reads_back_as_it_was_committed() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (pages, checkpoint) = written(dir.path());
-        let opened = reopen(dir.path()).expect("undamaged").expect("there");
+        let opened = reopen(dir.path()).expect("intact").expect("exists");
         assert_eq!(opened.checkpoint, checkpoint);
         assert_eq!(opened.runs.len(), 1);
         assert!(opened.image.pages().eq(&pages));
@@ -439,43 +443,43 @@ mod tests {
 
     #[test]
     fn every_start_sees_how_sled_syncs() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         written(dir.path());
         for _ in 0..3 {
             let before = sled_sync::calls();
-            let opened = reopen(dir.path()).expect("undamaged").expect("there");
-            check_override(&opened.store).expect("asked again at once");
+            let opened = reopen(dir.path()).expect("intact").expect("exists");
+            check_override(&opened.store).expect("an immediate second probe succeeds");
             assert!(sled_sync::calls() > before + 1);
         }
     }
 
     #[test]
     fn a_rewritten_state_takes_the_place_of_the_old_one() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (pages, checkpoint) = written(dir.path());
-        let opened = reopen(dir.path()).expect("undamaged").expect("there");
+        let opened = reopen(dir.path()).expect("intact").expect("exists");
         drop(opened.store);
         drop(create(dir.path(), &pages, &checkpoint));
         assert!(!dir.path().join("000001").exists());
-        let opened = reopen(dir.path()).expect("undamaged").expect("there");
+        let opened = reopen(dir.path()).expect("intact").expect("exists");
         assert_eq!((opened.checkpoint, opened.runs.len()), (checkpoint, 0));
     }
 
     #[test]
     fn damage_is_an_error_or_an_older_state_and_never_a_wrong_one() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (_, newest) = written(dir.path());
         let file = dir.path().join("000001/db");
         let good = std::fs::read(&file).expect("readable");
         let (mut errors, mut older, mut unharmed) = (0, 0, 0);
         let mut try_bytes = |bytes: &[u8]| {
-            let copy = tempfile::tempdir().expect("a folder");
+            let copy = tempfile::tempdir().expect("temp dir");
             let to = copy.path().join("000001");
             std::fs::create_dir(&to).expect("created");
             std::fs::write(copy.path().join(CURRENT), "1\n").expect("written");
             for entry in std::fs::read_dir(dir.path().join("000001")).expect("listed") {
                 let entry = entry.expect("an entry");
-                if entry.file_type().expect("known").is_file() {
+                if entry.file_type().expect("readable").is_file() {
                     std::fs::copy(entry.path(), to.join(entry.file_name())).expect("copied");
                 }
             }
@@ -484,7 +488,7 @@ mod tests {
                 Err(_) | Ok(None) => errors += 1,
                 Ok(Some(opened)) => {
                     let Opened { image, checkpoint, .. } = &opened;
-                    checkpoint.check(image.sums()).expect("what is served adds up");
+                    checkpoint.check(image.sums()).expect("the loaded state matches its checkpoint");
                     if opened.checkpoint == newest { unharmed += 1 } else { older += 1 }
                 }
             }
@@ -503,27 +507,27 @@ mod tests {
 
     #[test]
     fn opens_that_never_ended_condemn_a_database() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         written(dir.path());
         for _ in 0..OPEN_ATTEMPTS_MAX {
             note_attempt(&Disk::real(), dir.path(), 1).expect("counted");
         }
         assert!(matches!(reopen(dir.path()), Err(StoreError::Corrupt { .. })));
-        let aside = set_aside(&Disk::real(), dir.path()).expect("moved").expect("there was one");
+        let aside = set_aside(&Disk::real(), dir.path()).expect("moved").expect("a database existed");
         assert!(aside.ends_with("damaged-1"));
         assert!(reopen(dir.path()).expect("readable").is_none());
     }
 
     #[test]
     fn a_current_file_that_names_nothing_costs_no_database() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         written(dir.path());
         std::fs::write(dir.path().join(CURRENT), "none").expect("written");
         remove_unfinished(&Disk::real(), dir.path()).expect("nothing to remove");
         assert!(matches!(reopen(dir.path()), Err(StoreError::Corrupt { .. })));
-        let aside = set_aside(&Disk::real(), dir.path()).expect("moved").expect("there was one");
+        let aside = set_aside(&Disk::real(), dir.path()).expect("moved").expect("a database existed");
         assert!(aside.ends_with("damaged-1"));
-        assert!(aside.join("db").exists(), "what could be looked into is gone");
+        assert!(aside.join("db").exists(), "the database must be kept for inspection");
         assert!(reopen(dir.path()).expect("readable").is_none());
     }
 }

@@ -1,7 +1,7 @@
-//! The thread that writes the state: pages into the database, and snapshots out of it.
+//! The state writer thread: writes pages to the database, and snapshots from the database.
 //!
-//! The order on disk is what recovery relies on: the journal is synced before the state that speaks of it, and
-//! the files of the index's runs stay as long as a state on disk names them.
+//! Recovery relies on two ordering rules. The journal is fsynced before any state that refers to it is committed, and
+//! an index run's file is kept as long as a state on disk references it.
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -19,36 +19,37 @@ use crate::worker_queue::{Ending, Link, Next};
 use crate::{Disk, StoreError};
 use counterfoil_machine::Instant;
 
-/// What is to be written.
+/// A job for the state writer.
 #[derive(Debug)]
 pub(crate) enum Job {
-    /// The next pages of a state.
+    /// Write the next pages of a state.
     Part(Part),
-    /// The state that was written last, into a snapshot file.
+    /// Copy the most recently written state to a snapshot file.
     Copy(Arc<OnceLock<Unverified>>),
 }
 
-/// Pages of a state.
+/// One batch of pages of a state write.
 #[derive(Debug)]
 pub(crate) struct Part {
-    /// Whether all pages come, into a fresh database, and not only those that changed.
+    /// Whether this write puts all pages into a new database, as opposed to only the changed pages into the current
+    /// one.
     pub whole: bool,
     pub pages: Vec<Page>,
-    /// With the last ones: what they make.
+    /// The resulting state. Set only in the last part.
     pub state: Option<State>,
 }
 
-/// What a state on disk is.
+/// The description of a stored state.
 #[derive(Debug)]
 pub(crate) struct State {
     pub checkpoint: Checkpoint,
-    /// How many pages there are in all.
+    /// The total number of pages.
     pub pages: usize,
-    /// The index's runs that belong to it.
+    /// The index runs that the state references.
     pub runs: Runs,
 }
 
-/// How the state was written the last time.
+/// Statistics of the last state write.
 #[derive(Debug, Default)]
 pub(crate) struct LastWrite {
     took_us: AtomicU64,
@@ -56,57 +57,57 @@ pub(crate) struct LastWrite {
 }
 
 impl LastWrite {
-    /// How much work it was.
+    /// Returns the time spent writing.
     pub fn took(&self) -> Duration {
         Duration::from_micros(self.took_us.load(Ordering::Relaxed))
     }
 
-    /// Whether the database should be written anew.
+    /// Returns whether the database should be rewritten.
     pub fn is_bloated(&self) -> bool {
         self.bloated.load(Ordering::Relaxed)
     }
 }
 
-/// The body of the thread.
+/// The state and main loop of the state writer thread.
 #[derive(Debug)]
 pub(crate) struct StateWriter {
     pub link: Arc<Link<Job>>,
     pub last: Arc<LastWrite>,
     pub disk: Disk,
-    /// The state folder.
+    /// The state directory.
     pub folder: PathBuf,
     pub journal: JournalFlusher,
     pub snapshots: Snapshots,
     pub store: Option<StateStore>,
-    /// What is on disk. Until the next one is, it holds the files of its runs.
+    /// The state on disk. Holding it keeps the files of its index runs alive until the next state is durable.
     pub stored: Option<State>,
     pub coming: Coming,
-    /// Nobody else writes the state until this is dropped, after the database.
+    /// The lock on the state directory. Declared last so that it is released after the database closes.
     pub _lock: FolderLock,
 }
 
-/// A state of which not all has come.
+/// A state write whose last part has not yet arrived.
 #[derive(Debug, Default)]
 pub(crate) struct Coming {
-    /// The database for a whole one.
+    /// The new database, for a full write.
     fresh: Option<StateStore>,
-    /// Pages that change the stored one, which changes at once or not at all.
+    /// The changed pages, buffered so that the stored state is updated in one atomic batch.
     pages: Vec<Page>,
     took: Duration,
 }
 
 impl StateWriter {
-    /// Writes what the engine hands over, until the engine is closed or dropped.
+    /// Runs the engine's jobs until the engine is closed or dropped.
     pub fn run(mut self) {
         let ending = Ending(Arc::clone(&self.link));
-        // Who asks the link hears of the error.
+        // The error is reported through the link.
         let _ = self.work(true);
-        // The database is closed before anyone hears of the end, and may open the folder again.
+        // Close the database before signalling the exit, after which the directory may be reopened.
         drop(self);
         drop(ending);
     }
 
-    /// Writes what was handed over by now, on this thread.
+    /// Runs the queued jobs on the calling thread.
     #[cfg(test)]
     pub fn catch_up(&mut self) -> Result<(), StoreError> {
         self.work(false)
@@ -127,7 +128,7 @@ impl StateWriter {
     fn add(&mut self, part: Part) -> Result<(), StoreError> {
         let begun = Instant::now();
         if part.whole && self.coming.fresh.is_none() {
-            // sled's threads must be done with the old files before they go.
+            // Close the old database first: sled's threads must stop using its files before they are deleted.
             drop(self.store.take());
             self.coming.fresh = Some(StateStore::create(&self.disk, &self.folder)?);
         }
@@ -171,21 +172,21 @@ impl StateWriter {
 
     fn copy(&self, copy: &Arc<OnceLock<Unverified>>) -> Result<(), StoreError> {
         if Arc::strong_count(copy) == 1 {
-            // Nobody waits for it any more.
+            // The requester has dropped the job.
             return Ok(());
         }
         let (Some(store), Some(state)) = (&self.store, &self.stored) else { return Err(StoreError::Closed) };
         let pages = store.pages().map(|page| {
             self.link.note_progress();
-            // The state is on disk: who stops does not wait for a copy of it.
+            // The state is already durable, so shutdown does not wait for the snapshot.
             if self.link.is_closing() { Err(StoreError::Closed) } else { page }
         });
         let written = match self.snapshots.write(&state.checkpoint, (state.pages, pages)) {
-            // What there is of the file goes with the next start.
+            // The partial file is removed at the next startup.
             Err(StoreError::Closed) => return Ok(()),
             written => written?,
         };
-        // It is set here alone, and once.
+        // Cannot fail: the cell is set only here, and only once.
         let _ = copy.set(written);
         Ok(())
     }

@@ -1,8 +1,8 @@
-//! What of the ledger is to be written, and the digest of all of it.
+//! Change tracking: the ledger's dirty pages, and the incremental digest of the whole state.
 //!
-//! The ledger names the records that it changed. From time to time they are looked at, all that changed since: a
-//! record that many commands changed costs as much as one. What each record takes part in the digest is kept, so that
-//! the bytes it had before are not needed; pages are made from the ledger when they are written.
+//! The ledger reports the records that it changes. They are hashed periodically in batches, so a record changed by many
+//! commands costs no more than a record changed once. The tracker stores each record's contribution to the digest, so
+//! it does not need the record's previous bytes. Pages are built from the ledger when they are written.
 
 use crate::image::{Page, PageError, PageKey, PerTable, place_of, slots_per_page};
 use crate::injected_bugs::is_lost;
@@ -10,31 +10,31 @@ use counterfoil_core::digest::RecordDigest;
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::{Ledger, RecordKey, StateDigest, Table};
 
-/// Follows the changes of one ledger.
+/// Tracks the changes of one ledger.
 #[derive(Debug, Default)]
 pub struct Tracker {
     tables: PerTable<Tracked>,
-    /// The pages that are to be written.
+    /// The dirty pages.
     changed: Vec<PageKey>,
     digest: StateDigest,
     records: u64,
-    /// Empty between two calls.
+    /// A scratch buffer, empty between calls.
     keys: Vec<RecordKey>,
-    /// The bytes of one record, between two calls those of the last.
+    /// A scratch buffer for one encoded record.
     record: Vec<u8>,
 }
 
-/// One table, in whole pages.
+/// The tracking state of one table, sized in whole pages.
 #[derive(Debug, Default)]
 struct Tracked {
-    /// By slot.
+    /// The digest of each slot's record.
     digests: Vec<RecordDigest>,
-    /// Of each page: whether it is among those that changed.
+    /// The dirty flag of each page.
     changed: Vec<bool>,
 }
 
 impl Tracked {
-    /// Makes room for one more page; answers its number.
+    /// Adds a page and returns its number.
     fn add_page(&mut self, table: Table) -> u32 {
         self.changed.push(false);
         self.digests.resize(self.changed.len() * slots_per_page(table), RecordDigest::NONE);
@@ -43,10 +43,10 @@ impl Tracked {
 }
 
 impl Tracker {
-    /// Adds the next page of a state that was read, from which the ledger is restored; it counts as written.
+    /// Adds the next page of the stored state from which the ledger is restored. The page is clean.
     ///
     /// # Errors
-    /// When it is not the next page of its table.
+    /// Returns [`PageError::OutOfOrder`] if it is not the next page of its table.
     pub fn load(&mut self, page: &Page) -> Result<(), PageError> {
         let tracked = &mut self.tables[place_of(page.key.table)];
         if page.key.page as usize != tracked.changed.len() {
@@ -59,12 +59,12 @@ impl Tracker {
         Ok(())
     }
 
-    /// Looks at all that the ledger changed since the last time.
+    /// Processes all records that the ledger has changed since they were last processed.
     pub fn follow(&mut self, ledger: &mut Ledger) {
         self.follow_some(ledger, usize::MAX);
     }
 
-    /// Looks at about so many records that the ledger changed, those first that waited longest.
+    /// Processes about `enough` changed records, oldest change first.
     pub fn follow_some(&mut self, ledger: &mut Ledger, enough: usize) {
         let (mut keys, mut record) = (std::mem::take(&mut self.keys), std::mem::take(&mut self.record));
         ledger.take_changes(&mut keys, enough);
@@ -82,7 +82,7 @@ impl Tracker {
         (self.keys, self.record) = (keys, record);
     }
 
-    /// New pages are written whatever is in them, so that there is no gap between those on disk.
+    /// Adds pages until `key` fits. New pages are marked dirty even if empty, so that the stored pages have no gaps.
     fn make_room(&mut self, key: RecordKey) {
         while key.slot as usize >= self.tables[place_of(key.table)].digests.len() {
             let page = self.tables[place_of(key.table)].add_page(key.table);
@@ -97,7 +97,7 @@ impl Tracker {
         }
     }
 
-    /// Notes the bytes of a record, all zeroes when the slot is empty. Answers whether they are others than before.
+    /// Updates the digest with a record's bytes, which are all zero for an empty slot. Returns whether they changed.
     fn note(&mut self, key: RecordKey, record: &[u8]) -> bool {
         let is_there = record[0] != 0;
         let after = if is_there { RecordDigest::of(key.table.number(), record) } else { RecordDigest::NONE };
@@ -111,25 +111,25 @@ impl Tracker {
         true
     }
 
-    /// The digest and the count of all records, as they were looked at last.
+    /// Returns the digest and the count of all records, as of the changes processed so far.
     #[must_use]
     pub fn sums(&self) -> (StateDigest, u64) {
         (self.digest, self.records)
     }
 
-    /// How many pages there are.
+    /// Returns the total number of pages.
     #[must_use]
     pub fn page_count(&self) -> usize {
         self.tables.iter().map(|tracked| tracked.changed.len()).sum()
     }
 
-    /// How many of them are to be written.
+    /// Returns the number of dirty pages.
     #[must_use]
     pub fn changed_count(&self) -> usize {
         self.changed.len()
     }
 
-    /// The pages that are to be written, in order. They count as written from now on.
+    /// Returns the dirty pages in order and marks them clean.
     pub fn take_changed(&mut self) -> Vec<PageKey> {
         let mut changed = std::mem::take(&mut self.changed);
         changed.sort_unstable();
@@ -139,7 +139,7 @@ impl Tracker {
         changed
     }
 
-    /// All pages there are, in order. They count as written from now on.
+    /// Returns all pages in order and marks them clean.
     pub fn take_all(&mut self) -> Vec<PageKey> {
         self.take_changed();
         let pages = |table: &Table| {
@@ -212,7 +212,7 @@ mod tests {
         let (empty, order) = ([0; Table::Order.record_len()], [1; Table::Order.record_len()]);
         let mut tracker = Tracker::default();
         tracker.make_room(key(60));
-        assert_eq!((tracker.page_count(), tracker.changed_count()), (3, 3), "new pages are written, also empty ones");
+        assert_eq!((tracker.page_count(), tracker.changed_count()), (3, 3), "new pages are dirty even if empty");
         assert!(!tracker.note(key(60), &empty));
         assert!(tracker.note(key(60), &order));
         assert!(!tracker.note(key(60), &order));

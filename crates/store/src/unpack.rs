@@ -1,21 +1,21 @@
-//! Unpacking what zstd compressed in one piece: a chunk of a snapshot or of a backup.
+//! Bounded zstd decompression of a snapshot or backup chunk.
 
 use std::io::{self, Read as _};
 
-/// Room for so many bytes is made at once; anything longer grows with what is in it.
+/// The largest buffer allocated up front, in bytes. Beyond this, the buffer grows with the actual output.
 const ROOM_BYTES: usize = 2 << 20;
 
-/// Unpacks at most `raw_len` bytes, a length that the caller has bounded: a header that lies costs no memory.
-/// More bytes than that are cut, or an error.
+/// Decompresses a chunk of `raw_len` bytes, a length that the caller must have bounded. A false length in a header does
+/// not cause a large allocation. Excess output is cut off or causes an error.
 ///
 /// # Errors
-/// When they cannot be unpacked.
+/// Returns an error if the data cannot be decompressed.
 pub fn unpack(stored: &[u8], raw_len: usize) -> io::Result<Vec<u8>> {
     if raw_len <= ROOM_BYTES {
         return zstd::bulk::decompress(stored, raw_len);
     }
     let mut decoder = zstd::stream::read::Decoder::with_buffer(stored)?;
-    // What was compressed in one piece has a window as large as itself.
+    // One-shot compression uses a window no larger than the input.
     decoder.window_log_max(raw_len.next_power_of_two().ilog2())?;
     let mut raw = Vec::with_capacity(ROOM_BYTES);
     decoder.take(raw_len as u64 + 1).read_to_end(&mut raw)?;

@@ -1,7 +1,7 @@
-//! The offline check of a data folder: everything in it is read, nothing is changed.
+//! Offline verification of a data directory: reads everything and changes no data.
 //!
-//! It reports, it does not stop at the first fault. Log and journal are opened through
-//! [`dry_run`](crate::dry_run); the state database, which sled cannot open without writing, as a copy.
+//! Verification collects problems instead of stopping at the first. The log and the journal are opened through
+//! [`dry_run`](crate::dry_run). The state database is copied first, because sled cannot open it without writing.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
@@ -21,80 +21,80 @@ use counterfoil_core::event::Record;
 use counterfoil_core::types::{AccountId, Amount, AssetId, LogIndex, Sequence};
 use counterfoil_core::{Ledger, StateDigest};
 
-/// Records of the journal read at once.
+/// The maximum number of journal records per read.
 const RECORDS: usize = 4_096;
 
-/// Bytes of the journal or the log read at once.
+/// The maximum number of journal or log bytes per read.
 const BYTES: usize = 4 << 20;
 
-/// Problems named of one kind; what follows is only counted.
+/// The number of reported problems after which further ones are dropped, except for corruption errors.
 const PROBLEMS_MAX: usize = 100;
 
-/// One thing that is wrong.
+/// A problem found by verification.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct Problem {
-    /// The file or folder.
+    /// The file or directory.
     pub file: PathBuf,
-    /// Where in it, in bytes.
+    /// The byte offset in the file.
     pub offset: Option<u64>,
-    /// What is wrong there.
+    /// A description of the problem.
     pub reason: String,
 }
 
-/// What the log holds.
+/// A summary of the log.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct LogFacts {
     /// The last entry purged, `term.index`.
     pub purged: Option<String>,
     /// The last entry, `term.index`.
     pub last: Option<String>,
-    /// How many entries were read.
+    /// The number of entries read.
     pub entries: u64,
 }
 
-/// What the journal holds.
+/// A summary of the journal.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct JournalFacts {
-    /// Records.
+    /// The number of records.
     pub records: u64,
-    /// The last event.
+    /// The sequence of the last event.
     pub last_sequence: u64,
-    /// Full blocks.
+    /// The number of full blocks.
     pub blocks: u64,
-    /// The chain's digest at the last full block, in hexadecimal digits.
+    /// The hash chain's digest at the last full block, in hexadecimal.
     pub digest: String,
 }
 
-/// What a state holds: the database's, or a snapshot's.
+/// A summary of a state, from the database or from a snapshot.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct StateFacts {
     /// The database or the snapshot.
     pub file: PathBuf,
     /// The last log entry applied, `term.index`.
     pub position: Option<String>,
-    /// The last event.
+    /// The sequence of the last event.
     pub sequence: u64,
     /// The digest of all records.
     pub digest: String,
-    /// How many records there are.
+    /// The number of records.
     pub records: u64,
 }
 
-/// What the index holds.
+/// A summary of the index.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct IndexFacts {
-    /// Files.
+    /// The number of run files.
     pub runs: u64,
-    /// Entries in them.
+    /// The number of entries in the runs.
     pub entries: u64,
-    /// How many of these are used commands.
+    /// The number of entries that are used command ids.
     pub commands: u64,
 }
 
-/// What was found in a data folder.
+/// The result of verifying a data directory.
 #[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize)]
 pub struct VerifyReport {
-    /// The cluster, in hexadecimal digits.
+    /// The cluster id, in hexadecimal.
     pub cluster: Option<String>,
     /// The node.
     pub node: Option<u64>,
@@ -106,11 +106,11 @@ pub struct VerifyReport {
     pub state: Option<StateFacts>,
     /// The index.
     pub index: Option<IndexFacts>,
-    /// The snapshots that are whole, newest first.
+    /// The intact snapshots, newest first.
     pub snapshots: Vec<StateFacts>,
-    /// Balances of the state that were compared with the sum of their postings.
+    /// The number of balances that were compared with the sum of their postings.
     pub balances_compared: u64,
-    /// Everything that is wrong; empty when all is well.
+    /// The problems found. Empty if the directory is healthy.
     pub problems: Vec<Problem>,
 }
 
@@ -130,24 +130,23 @@ impl VerifyReport {
         }
     }
 
-    /// What `result` holds; its error becomes a problem.
+    /// Returns the value in `result`, or records its error as a problem.
     fn take<T>(&mut self, file: &Path, result: Result<T, StoreError>) -> Option<T> {
         result.map_err(|error| self.add_error(file, error)).ok()
     }
 }
 
-/// Checks everything in the data folder of a node that is not running.
+/// Verifies the data directory of a stopped node. Problems with the data are returned in the report.
 ///
 /// # Errors
-/// [`StoreError::Locked`] when the node is running, [`StoreError::Missing`] when there is no such folder or
-/// nothing of a node in it, [`StoreError::Unfinished`] when its restore was broken off.
-/// What is wrong with the data is in the report.
+/// Returns [`StoreError::Locked`] if the node is running, [`StoreError::Missing`] if the directory does not exist or is
+/// not a data directory, and [`StoreError::Unfinished`] if a restore into it was interrupted.
 pub fn verify_folder(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreError> {
     if !disk.exists(dir)? {
-        return Err(StoreError::Missing { path: dir.to_owned(), reason: "it is to be verified" });
+        return Err(StoreError::Missing { path: dir.to_owned(), reason: "there is no directory to verify" });
     }
     refuse_unfinished(disk, dir)?;
-    // Nothing is written into a folder of somebody else's, not even a lock.
+    // Check that this is a data directory before writing anything to it, even the lock file.
     let folders = Folders::of(dir);
     let path = dir.join(identity::FILE_NAME);
     let mut any = false;
@@ -155,7 +154,7 @@ pub fn verify_folder(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreError
         any |= disk.exists(part)?;
     }
     if !any {
-        return Err(StoreError::Missing { path, reason: "every data folder of a node has one" });
+        return Err(StoreError::Missing { path, reason: "this is not a node's data directory" });
     }
     let _lock = disk.lock_folder(dir)?;
     let dry = dry_run(disk);
@@ -165,23 +164,24 @@ pub fn verify_folder(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreError
     report.node = identity.map(|identity| identity.node.0);
     let book = report.take(dir, repair::read(disk, dir));
     if let Some(mark) = book.and_then(|book| book.mark) {
-        report.add(dir, format!("it is under repair: {}", mark.case.cause()));
+        report.add(dir, format!("the node is under repair: {}", mark.case.cause()));
     }
 
     let purged = check_log(&mut report, &dry, &dir.join("log"), identity);
     let newest = check_snapshots(&mut report, &dry, &folders.snapshots, identity);
     if purged.is_some() && newest.map(|position| position.index) < purged.map(|position| position.index) {
-        report.add(&folders.snapshots, "no whole snapshot reaches the beginning of the log");
+        report.add(&folders.snapshots, "no intact snapshot covers the purged part of the log");
     }
     let state = check_state(&mut report, disk, &folders.state);
-    // A start takes the newer one, of the state and a snapshot that was installed just before the end.
+    // Startup uses the newer of the stored state and the snapshots. A snapshot is newer if it was installed just before
+    // shutdown.
     let snapshots = report.snapshots.iter().map(|snapshot| Sequence(snapshot.sequence)).max();
     let needed = state.as_ref().map(|(ledger, _)| ledger.sequence()).max(snapshots);
     let Some(journal) = check_journal(&mut report, &dry, &folders.journal, needed) else { return Ok(report) };
     let (ledger, names) = state.unwrap_or_default();
     let (have, need) = (journal.last().unwrap_or_default(), ledger.sequence());
     if have < need {
-        report.add(&folders.journal, format!("it ends at event {have}, the state is at {need}"));
+        report.add(&folders.journal, format!("the journal ends at event {have}, but the state is at {need}"));
     }
     let indexed = names.last().map_or(Sequence(0), |name| name.last);
     let folded = fold(&mut report, &journal, &folders.journal, ledger.sequence(), indexed);
@@ -192,7 +192,7 @@ pub fn verify_folder(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreError
     Ok(report)
 }
 
-/// Reads every entry of the log. Returns the last one purged.
+/// Reads every log entry. Returns the last purged position.
 fn check_log(report: &mut VerifyReport, dry: &Disk, folder: &Path, identity: Option<Identity>) -> Option<Position> {
     if identity.is_none() && !dry.exists(folder).unwrap_or(true) {
         return None;
@@ -220,7 +220,8 @@ fn check_log(report: &mut VerifyReport, dry: &Disk, folder: &Path, identity: Opt
     bounds.purged
 }
 
-/// Checks the journal's blocks and chain as far as the state needs it, all when that is not known, and opens what is whole.
+/// Verifies the journal's blocks and hash chain up to `needed`, or entirely if that is `None`, and opens the intact
+/// prefix.
 fn check_journal(
     report: &mut VerifyReport,
     dry: &Disk,
@@ -242,7 +243,7 @@ fn check_journal(
     report.take(folder, Journal::open_whole(folder, options)).map(|journal| journal.reader())
 }
 
-/// Verifies every snapshot. Returns the position of the newest whole one.
+/// Verifies every snapshot. Returns the position of the newest intact one.
 fn check_snapshots(
     report: &mut VerifyReport,
     dry: &Disk,
@@ -258,10 +259,10 @@ fn check_snapshots(
         let Some(contents) = report.take(&path, snapshot::file::read(dry, &path)) else { continue };
         let snapshot::file::Header { cluster, checkpoint, .. } = contents.header;
         if identity.is_some_and(|identity| identity.cluster != cluster) {
-            report.add(&path, format!("it is of cluster {:032x}", cluster.0));
+            report.add(&path, format!("the snapshot belongs to cluster {:032x}", cluster.0));
         }
         if checkpoint.position != Some(position) {
-            report.add(&path, "its name is not its position");
+            report.add(&path, "the file name does not match the snapshot's log position");
         }
         if let Some(ledger) = report.take(&path, restore(&contents.image, &path)) {
             check_ledger(report, &path, &ledger, checkpoint.sequence);
@@ -290,21 +291,21 @@ fn facts(file: &Path, position: Option<Position>, sequence: Sequence, digest: St
 
 fn check_ledger(report: &mut VerifyReport, file: &Path, ledger: &Ledger, sequence: Sequence) {
     if ledger.sequence() != sequence {
-        report.add(file, format!("the ledger is at event {}, its checkpoint at {sequence}", ledger.sequence()));
+        report.add(file, format!("the ledger is at event {}, but its checkpoint is at {sequence}", ledger.sequence()));
     }
     if let Err(broken) = ledger.check_invariants() {
         report.add(file, broken.to_string());
     }
 }
 
-/// Verifies a copy of the state database. Returns its ledger and the index runs it names.
+/// Verifies a copy of the state database. Returns its ledger and the index runs that it references.
 fn check_state(report: &mut VerifyReport, disk: &Disk, folder: &Path) -> Option<(Ledger, Vec<RunName>)> {
     if !disk.exists(folder).unwrap_or(true) {
         return None;
     }
-    // A folder of its own: two checks may run at once.
+    // Use a unique directory, because two verifications may run at once.
     let scratch =
-        tempfile::tempdir().map_err(|error| StoreError::io("create a folder in", &std::env::temp_dir(), error));
+        tempfile::tempdir().map_err(|error| StoreError::io("create a directory in", &std::env::temp_dir(), error));
     let scratch = report.take(folder, scratch)?;
     let copy = scratch.path();
     let opened = state::copy_current(disk, folder, copy)
@@ -316,7 +317,7 @@ fn check_state(report: &mut VerifyReport, disk: &Disk, folder: &Path) -> Option<
         })
     });
     let found = found.map_err(|error| match error {
-        // Where the copy lay says nothing to anyone.
+        // Report the original path, not that of the temporary copy.
         StoreError::Corrupt { offset, reason, .. } => StoreError::Corrupt { path: folder.to_owned(), offset, reason },
         other => other,
     });
@@ -327,16 +328,16 @@ fn check_state(report: &mut VerifyReport, disk: &Disk, folder: &Path) -> Option<
     Some((ledger, runs))
 }
 
-/// What the journal adds up to.
+/// Totals computed from the journal.
 #[derive(Default)]
 struct Folded {
     balances: HashMap<(AccountId, AssetId), (Amount, Amount)>,
-    /// Index entries that follow from the records that the runs are for.
+    /// The number of index entries expected for the records that the runs cover.
     entries: u64,
     commands: u64,
 }
 
-/// Reads the journal up to `upto` and adds up its postings; counts the index entries up to `indexed`.
+/// Sums the journal's postings up to `upto`, and counts the expected index entries up to `indexed`.
 fn fold(
     report: &mut VerifyReport,
     journal: &JournalReader,
@@ -373,24 +374,24 @@ fn fold_record(report: &mut VerifyReport, folder: &Path, record: &Record, folded
             let reserved = balance.1.0.checked_add(posting.hold.0);
             if (posted, reserved) != (Some(posting.posted.0), Some(posting.reserved.0)) {
                 let (account, asset) = (posting.account, posting.asset);
-                report.add(folder, format!("event {sequence}: a posting to account {account}, asset {asset} leaves another balance than the postings before it and itself"));
+                report.add(folder, format!("event {sequence}: the balance after a posting to account {account}, asset {asset} is not the previous balance plus the posting"));
             }
             *balance = (posting.posted, posting.reserved);
         }
         if let Some((asset, sum)) = sums.into_iter().find(|(_, sum)| *sum != 0) {
-            report.add(folder, format!("event {sequence}: its postings of asset {asset} sum to {sum}"));
+            report.add(folder, format!("event {sequence}: the postings of asset {asset} sum to {sum} instead of zero"));
         }
     }
 }
 
-/// Every balance of the ledger is the sum of its postings, and no other balance has any.
+/// Checks that every balance in the ledger equals the sum of its postings in the journal, and vice versa.
 fn compare_balances(report: &mut VerifyReport, file: &Path, ledger: &Ledger, folded: &Folded) {
     for ((account, asset), (posted, reserved)) in &folded.balances {
         let balance = ledger.balance(*account, *asset);
         let found = balance.map_or((Amount(0), Amount(0)), |balance| (balance.posted, balance.reserved));
         if found != (*posted, *reserved) {
             let (has, held) = found;
-            report.add(file, format!("account {account}, asset {asset}: {has} posted and {held} reserved, the postings sum to {posted} and {reserved}"));
+            report.add(file, format!("account {account}, asset {asset}: {has} posted and {held} reserved, but the postings sum to {posted} and {reserved}"));
         }
         report.balances_compared += 1;
     }
@@ -403,21 +404,24 @@ fn compare_balances(report: &mut VerifyReport, file: &Path, ledger: &Ledger, fol
             for balance in ledger.balances(*account) {
                 let none = (balance.posted, balance.reserved) == (Amount(0), Amount(0));
                 if !none && !folded.balances.contains_key(&(balance.account, balance.asset)) {
-                    report.add(file, format!("account {account}, asset {}: a balance without postings", balance.asset));
+                    report.add(
+                        file,
+                        format!("account {account}, asset {}: non-zero balance without postings", balance.asset),
+                    );
                 }
             }
         }
     }
 }
 
-/// Reads every run that counts, and compares their entries with those that follow from the journal.
+/// Verifies every run that the state references, and compares the entry counts with those expected from the journal.
 fn check_index(report: &mut VerifyReport, dry: &Disk, folder: &Path, names: &[RunName], folded: &Folded) {
     let mut facts = IndexFacts { runs: 0, entries: 0, commands: 0 };
     let mut after = Sequence(0);
     for name in names {
         let path = folder.join(name.file_name());
         if name.first != after.plus(1) {
-            report.add(&path, format!("it does not follow event {after}"));
+            report.add(&path, format!("the run does not start right after event {after}"));
         }
         after = name.last;
         let run = Run::open(dry, folder, *name).and_then(|run| run.verify().map(|()| run));
@@ -430,7 +434,7 @@ fn check_index(report: &mut VerifyReport, dry: &Disk, folder: &Path, names: &[Ru
     if whole && (facts.entries, facts.commands) != (folded.entries, folded.commands) {
         let IndexFacts { entries, commands, .. } = facts;
         let reason = format!(
-            "{entries} entries with {commands} commands, the journal has {} and {}",
+            "the index has {entries} entries and {commands} commands, but the journal implies {} and {}",
             folded.entries, folded.commands
         );
         report.add(folder, reason);

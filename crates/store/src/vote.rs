@@ -1,13 +1,12 @@
-//! A second copy of the vote, beside the log.
+//! A second copy of the vote, stored outside the log.
 //!
-//! A node whose log is damaged may be brought up again by the others only when it still knows whom it
-//! voted for: a vote that is forgotten can be given twice. So the vote stands in a small file of its own
-//! as well, written and synced behind the log's and before anybody is told.
+//! A node with a corrupt log can be repaired from its peers only if it still knows its vote; a node that forgets its
+//! vote could vote twice in one term. The vote is therefore also stored in a small separate file, which is written and
+//! fsynced after the log's fsync and before the vote is acknowledged.
 //!
-//! The file holds the same bytes twice, in pages of their own, and is overwritten in place: one bad
-//! page leaves the other copy, and a crash during a write leaves the vote before or the new one,
-//! neither of which was told to anybody who could rely on the other. What it holds is never newer than the
-//! log unless the log lost what was synced.
+//! The file holds two identical copies in separate pages and is overwritten in place. One bad page leaves the other
+//! copy intact. A crash during a write leaves either the old or the new vote, and both are safe because the new vote
+//! has not been acknowledged yet. The file is never newer than the log unless the log has lost fsynced data.
 
 use std::path::{Path, PathBuf};
 
@@ -18,30 +17,30 @@ use crate::file::{Access, Disk, File};
 use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader, record};
 
 const MAGIC: [u8; 8] = *b"CFOILVTE";
-/// The newest format of the file.
+/// The newest file format version.
 const FORMAT_VERSION: u32 = 1;
-/// The copies in the file.
+/// The number of copies in the file.
 const COPIES: usize = 2;
-/// Where the second copy begins: a page is what a disk loses at once.
+/// The size of one copy, and so the offset of the second. A disk loses data a page at a time.
 const COPY_BYTES: usize = 4096;
 
-/// The file's name in the data folder.
+/// The file's name in the data directory.
 pub const FILE_NAME: &str = "VOTE";
 
-/// Where the second copy lies, and how votes compare.
+/// The location of the vote's second copy, and the ordering of votes.
 #[derive(Debug, Clone)]
 pub struct VoteCopy {
     /// The file.
     pub path: PathBuf,
-    /// Whether the first vote is newer than the second.
+    /// Returns whether the first vote is newer than the second.
     pub newer: fn(&[u8], &[u8]) -> bool,
 }
 
 record! {
-    /// What a copy holds behind its magic.
+    /// The content of a copy, after the magic number and the length.
     struct Body {
         format: u32,
-        /// Counts the writes.
+        /// A counter that increases with every write.
         serial: u64,
         vote: Vec<u8>,
     }
@@ -57,7 +56,7 @@ fn encode(serial: u64, vote: &[u8]) -> Vec<u8> {
     copy.repeat(COPIES)
 }
 
-/// Reads one copy; the error is what keeps it from being one.
+/// Decodes one copy. The inner error describes why the copy is invalid.
 fn decode(path: &Path, bytes: &[u8]) -> Result<Result<Body, String>, StoreError> {
     let read = |bytes: &[u8]| -> Result<(Vec<u8>, bool), DecodeError> {
         let mut input = Reader::new(bytes);
@@ -75,7 +74,7 @@ fn decode(path: &Path, bytes: &[u8]) -> Result<Result<Body, String>, StoreError>
             Ok(body) => Ok(Ok(body)),
             Err(error) => Ok(Err(error.to_string())),
         },
-        Ok((_, false)) => Ok(Err("the checksum does not match".to_owned())),
+        Ok((_, false)) => Ok(Err("checksum mismatch".to_owned())),
         Err(error) => Ok(Err(error.to_string())),
     }
 }
@@ -90,7 +89,7 @@ fn read_newest(disk: &Disk, path: &Path) -> Result<Option<Body>, StoreError> {
     for copy in 0..COPIES {
         let from = (copy * COPY_BYTES) as u64;
         let mut bytes = vec![0; COPY_BYTES];
-        // By itself: when the disk does not give one back, there is the other.
+        // Read each copy separately, so that a read error in one does not affect the other.
         let found = match file.read_at(&mut bytes, from) {
             Ok(count) => decode(path, &bytes[..count])?,
             Err(StoreError::Corrupt { reason, .. }) => Err(reason),
@@ -105,19 +104,19 @@ fn read_newest(disk: &Disk, path: &Path) -> Result<Option<Body>, StoreError> {
     match (newest, problem) {
         (Some(newest), _) => Ok(Some(newest)),
         (None, Some((at, reason))) => Err(StoreError::corrupt(path, at, reason)),
-        (None, None) => Err(StoreError::corrupt(path, 0, "it is empty")),
+        (None, None) => Err(StoreError::corrupt(path, 0, "the file is empty")),
     }
 }
 
-/// The vote in the file; `None` when there is no such file.
+/// Reads the vote. Returns `None` if the file does not exist.
 ///
 /// # Errors
-/// [`StoreError::Corrupt`] when neither copy is whole; [`StoreError::NewerFormat`]; I/O.
+/// Returns [`StoreError::Corrupt`] if neither copy is intact, [`StoreError::NewerFormat`], or an I/O error.
 pub fn read(disk: &Disk, path: &Path) -> Result<Option<Bytes>, StoreError> {
     Ok(read_newest(disk, path)?.map(|body| body.vote.into()))
 }
 
-/// What writes the second copy.
+/// The writer of the vote file.
 #[derive(Debug)]
 pub(crate) struct VoteFile {
     disk: Disk,
@@ -127,17 +126,18 @@ pub(crate) struct VoteFile {
 }
 
 impl VoteFile {
-    /// Compares the file with the vote that the log ends with, and brings it up to that. `tail` is the log's last
-    /// segment and where its records end.
+    /// Checks the file against `log`, the last vote in the log, and then writes that vote to the file. `tail` is the
+    /// log's last segment and the end offset of its records.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`] of the log when the file holds a newer vote, which the log must have lost; I/O.
+    /// Returns [`StoreError::Corrupt`] for the log if the file holds a newer vote, which the log must have lost. Also
+    /// returns I/O errors.
     pub fn open(disk: &Disk, copy: &VoteCopy, log: Option<&Bytes>, tail: (&Path, u64)) -> Result<Self, StoreError> {
         let mut this = Self { disk: disk.clone(), path: copy.path.clone(), file: None, serial: 0 };
         let found = match read_newest(disk, &copy.path) {
             Ok(found) => found,
             Err(error @ StoreError::Corrupt { .. }) => {
-                tracing::warn!(%error, "the second copy of the vote is damaged; it is written again from the log");
+                tracing::warn!(%error, "the second copy of the vote is corrupt; rewriting it from the log");
                 None
             }
             Err(error) => return Err(error),
@@ -146,21 +146,21 @@ impl VoteFile {
             this.serial = *serial;
             if log.is_none_or(|log| (copy.newer)(vote, log)) {
                 let (segment, offset) = tail;
-                let reason = "a vote that was saved behind it is missing";
+                let reason = "a vote that was saved after this offset is missing";
                 return Err(StoreError::corrupt(segment, offset, reason));
             }
         }
-        // Also when it is the same: one of its copies may be damaged.
+        // Rewrite even if the vote is unchanged, because one of the two copies may be corrupt.
         if let Some(log) = log {
             this.write(log)?;
         }
         Ok(this)
     }
 
-    /// Writes the vote; on return it is on disk.
+    /// Writes the vote. It is durable on return.
     ///
     /// # Errors
-    /// I/O, final.
+    /// Returns an error if I/O fails, which is fatal.
     pub fn write(&mut self, vote: &[u8]) -> Result<(), StoreError> {
         self.serial += 1;
         let bytes = encode(self.serial, vote);
@@ -170,7 +170,7 @@ impl VoteFile {
                 file.sync()
             }
             None => {
-                // Another file in its place: whatever kept the old one from being read is not written into.
+                // The first write replaces the file, so that bad blocks of the old file are not reused.
                 self.disk.replace_file(&self.path, &bytes)?;
                 self.file = Some(self.disk.open(&self.path, Access::Write)?);
                 Ok(())
@@ -182,7 +182,7 @@ impl VoteFile {
 /// The largest vote or commit mark, in bytes.
 pub const MARK_BYTES_MAX: usize = 1 << 10;
 
-const _: () = assert!(MARK_BYTES_MAX + 64 < COPY_BYTES, "a vote fits its page");
+const _: () = assert!(MARK_BYTES_MAX + 64 < COPY_BYTES, "a vote must fit in one page");
 
 #[cfg(test)]
 mod tests {
@@ -192,7 +192,7 @@ mod tests {
 
     const PATH: &str = "/data/VOTE";
 
-    /// Votes of these tests are numbers.
+    /// Compares votes, which are plain numbers in these tests.
     fn newer(a: &[u8], b: &[u8]) -> bool {
         a > b
     }
@@ -215,15 +215,15 @@ mod tests {
         let sim = SimDisk::default();
         let disk = sim.disk();
         assert_eq!(found(&disk), None);
-        let mut file = open(&disk, None).expect("nothing was voted");
+        let mut file = open(&disk, None).expect("no vote yet");
         assert_eq!(found(&disk), None);
         for vote in 1..=3 {
             file.write(&[vote]).expect("written");
             assert_eq!(found(&disk), Some(vote));
         }
         sim.power_cut(&mut Rng::new(1));
-        assert_eq!(found(&disk), Some(3), "it was synced");
-        open(&disk, Some(3)).expect("the same");
+        assert_eq!(found(&disk), Some(3), "the vote must be durable");
+        open(&disk, Some(3)).expect("the log has the same vote");
         open(&disk, Some(5)).expect("the log may be ahead");
         assert_eq!(found(&disk), Some(5));
     }
@@ -233,10 +233,10 @@ mod tests {
         let disk = SimDisk::default().disk();
         open(&disk, Some(4)).expect("written");
         for log in [None, Some(3)] {
-            let error = open(&disk, log).expect_err("it is lost");
+            let error = open(&disk, log).expect_err("the log has lost the vote");
             assert!(matches!(error, StoreError::Corrupt { ref path, offset: 99, .. } if path.ends_with("7.log")));
         }
-        assert_eq!(found(&disk), Some(4), "and stands here still");
+        assert_eq!(found(&disk), Some(4), "the file must keep its vote");
     }
 
     #[test]
@@ -258,10 +258,10 @@ mod tests {
         }
         for cut in 0..good.len() {
             sim.put(path, &good[..cut]);
-            assert!(read(&disk, path).is_ok_and(|vote| vote.is_some()) == (cut >= whole), "cut at {cut}");
+            assert!(read(&disk, path).is_ok_and(|vote| vote.is_some()) == (cut >= whole), "truncated at {cut}");
         }
         sim.put(path, b"");
-        open(&disk, Some(4)).expect("made anew from the log");
+        open(&disk, Some(4)).expect("rewritten from the log");
         assert_eq!(found(&disk), Some(4));
     }
 
@@ -272,11 +272,11 @@ mod tests {
             let disk = sim.disk();
             let mut file = open(&disk, Some(4)).expect("written");
             sim.fail_after(1, std::io::ErrorKind::Other);
-            file.write(&[5]).expect_err("the power goes before the sync");
+            file.write(&[5]).expect_err("power fails before the fsync");
             sim.power_cut(&mut Rng::new(seed));
             match read(&disk, Path::new(PATH)) {
                 Ok(vote) => assert!(matches!(vote.as_deref(), Some([4 | 5])), "{vote:?}"),
-                Err(StoreError::Corrupt { .. }) => panic!("both copies are torn: a sector is written whole"),
+                Err(StoreError::Corrupt { .. }) => panic!("both copies are torn, although sector writes are atomic"),
                 Err(error) => panic!("{error}"),
             }
         }

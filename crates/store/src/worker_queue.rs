@@ -1,4 +1,4 @@
-//! How the engine reaches a thread that writes behind it: a queue of jobs, and word of how the thread fares.
+//! The job queue between the engine and a background writer thread, with health monitoring of that thread.
 
 use std::collections::VecDeque;
 use std::path::PathBuf;
@@ -12,7 +12,7 @@ use counterfoil_machine::{Instant, Signal};
 struct State<J> {
     jobs: VecDeque<J>,
     working: bool,
-    /// When the thread last came further, or was given something while idle.
+    /// The time at which the thread last made progress, or received a job while idle.
     moved: Option<Instant>,
     closing: bool,
     closed: bool,
@@ -20,7 +20,7 @@ struct State<J> {
     fault: Option<StoreError>,
 }
 
-/// What the engine and one such thread share.
+/// The state shared by the engine and one writer thread.
 #[derive(Debug)]
 pub struct Link<J> {
     state: Mutex<State<J>>,
@@ -29,19 +29,20 @@ pub struct Link<J> {
     silence_max: Duration,
 }
 
-/// What the thread does next.
+/// The next action for the thread.
 #[derive(Debug)]
 pub enum Next<J> {
-    /// This.
+    /// Run this job.
     Job(J),
-    /// What it likes: nothing waits.
+    /// The queue is empty; the thread may do background work.
     Nothing,
-    /// No more: the engine is closed or gone, and everything is done.
+    /// Exit: the engine is closed or dropped, and the queue is empty.
     End,
 }
 
 impl<J> Link<J> {
-    /// A link to a thread that writes in `folder`, and is taken for hung when it does not come further for so long.
+    /// Creates the queue for a thread that writes to `folder`. The thread is considered hung if it is busy but makes no
+    /// progress for `silence_max`.
     pub fn new(folder: PathBuf, silence_max: Duration) -> Self {
         let state = State {
             jobs: VecDeque::new(),
@@ -59,12 +60,12 @@ impl<J> Link<J> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Hands over a job.
+    /// Queues a job.
     pub fn push(&self, job: J) {
         self.push_unless(job, |_| false);
     }
 
-    /// Hands over a job, unless one waits that does the same.
+    /// Queues a job unless an equivalent job is already queued.
     pub fn push_unless(&self, job: J, does_the_same: impl Fn(&J) -> bool) {
         let mut state = self.lock();
         if state.jobs.iter().any(does_the_same) {
@@ -77,18 +78,18 @@ impl<J> Link<J> {
         self.changed.notify();
     }
 
-    /// How many jobs were not begun.
+    /// Returns the number of jobs not yet started.
     pub fn waiting(&self) -> usize {
         self.lock().jobs.len()
     }
 
-    /// Whether nothing is handed over or being worked on.
+    /// Returns whether no job is queued or running.
     pub fn is_idle(&self) -> bool {
         let state = self.lock();
         state.jobs.is_empty() && !state.working
     }
 
-    /// Finds a thread that failed, ended or hangs.
+    /// Returns an error if the thread has failed, has exited with work pending, or is hung.
     pub fn check(&self) -> Result<(), StoreError> {
         self.check_locked(&self.lock())
     }
@@ -109,45 +110,45 @@ impl<J> Link<J> {
         }
     }
 
-    /// Waits until `enough` holds; it is asked again after every job.
+    /// Waits until `enough` returns true. It is evaluated again after every job.
     pub fn wait_until(&self, enough: impl Fn() -> bool) -> Result<(), StoreError> {
         let mut state = self.lock();
         loop {
             self.check_locked(&state)?;
-            // The lock is not held here: `enough` may come back to the link.
+            // Release the lock, because `enough` may call back into the link.
             drop(state);
             if enough() {
                 return Ok(());
             }
             state = self.lock();
-            // A change between the question and this wait costs one time-out, not a hang.
+            // A notification missed between the check and this wait costs one timeout, not a hang.
             state = self.changed.wait_for(&self.state, state, Duration::from_millis(2)).0;
         }
     }
 
-    /// Tells the thread that the engine is about to close: what is of no use then can be left.
+    /// Signals that the engine is about to close, so that the thread can skip unnecessary work.
     pub fn begin_closing(&self) {
         self.lock().closing = true;
     }
 
-    /// Whether the engine is closed or about to be.
+    /// Returns whether the engine is closing or closed.
     pub fn is_closing(&self) -> bool {
         let state = self.lock();
         state.closing || state.closed
     }
 
-    /// Tells the thread to end when it has done everything.
+    /// Signals the thread to exit after it drains the queue.
     pub fn close(&self) {
         self.lock().closed = true;
         self.changed.notify();
     }
 
-    /// Whether the thread has ended.
+    /// Returns whether the thread has exited.
     pub fn has_ended(&self) -> bool {
         self.lock().ended
     }
 
-    /// Waits for the thread's end, and tells how it came to that.
+    /// Waits for the thread to exit and returns its error, if any.
     pub fn join(&self) -> Result<(), StoreError> {
         let mut state = self.lock();
         while !state.ended {
@@ -156,7 +157,7 @@ impl<J> Link<J> {
         state.fault.clone().map_or(Ok(()), Err)
     }
 
-    /// For the thread: what to do next. It waits for something until `until`; for ever when that is `None`.
+    /// Returns the thread's next action. Waits for a job until the deadline `until`, or indefinitely if it is `None`.
     pub fn next(&self, until: Option<Instant>) -> Next<J> {
         let mut state = self.lock();
         loop {
@@ -175,12 +176,12 @@ impl<J> Link<J> {
         }
     }
 
-    /// For the thread: it has come further within a long job.
+    /// Called by the thread to report progress within a long job.
     pub fn note_progress(&self) {
         self.lock().moved = Some(Instant::now());
     }
 
-    /// For the thread: it has done what [`Self::next`] gave it.
+    /// Called by the thread after it completes the action from [`Self::next`].
     pub fn note_done(&self) {
         let mut state = self.lock();
         state.working = false;
@@ -189,13 +190,13 @@ impl<J> Link<J> {
         self.changed.notify();
     }
 
-    /// For the thread: it cannot go on.
+    /// Called by the thread to report a fatal error.
     pub fn note_fault(&self, fault: &StoreError) {
         self.lock().fault = Some(fault.clone());
     }
 }
 
-/// Held by the thread as long as it lives: says that it ended, however it did.
+/// A guard that the thread holds for its lifetime. Signals the thread's exit on drop, including after a panic.
 pub struct Ending<J>(pub Arc<Link<J>>);
 
 impl<J> Drop for Ending<J> {
@@ -204,8 +205,8 @@ impl<J> Drop for Ending<J> {
         state.ended = true;
         state.working = false;
         if std::thread::panicking() && state.fault.is_none() {
-            // sled panics at some errors of the disk.
-            let panicked = std::io::Error::other("the thread that writes panicked");
+            // sled panics on some disk errors.
+            let panicked = std::io::Error::other("the writer thread panicked");
             state.fault = Some(StoreError::io("write to", &self.0.folder, panicked));
         }
         drop(state);

@@ -1,7 +1,7 @@
-//! Kills a process that writes log and journal, at random moments, and looks at what it left:
-//! nothing that was acknowledged is lost, nothing is there that was never written.
+//! Kills a process that writes the log and the journal at random moments, and checks its files: nothing acknowledged
+//! may be lost, and nothing may be present that was never written.
 //!
-//! The test runs itself again as the process to kill. `COUNTERFOIL_KILLS` sets how often.
+//! The test re-executes its own binary as the process to kill. `COUNTERFOIL_KILLS` sets the number of kills.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
@@ -25,16 +25,16 @@ const KILLS_VARIABLE: &str = "COUNTERFOIL_KILLS";
 const FOLDER_VARIABLE: &str = "COUNTERFOIL_CRASH_FOLDER";
 const KEEP_VARIABLE: &str = "COUNTERFOIL_CRASH_KEEP";
 const TERM_VARIABLE: &str = "COUNTERFOIL_CRASH_TERM";
-/// A child that was not killed by then ends itself, so that none is left behind.
+/// A child that has not been killed after this time exits, so that no process is leaked.
 const CHILD_LIFE: Duration = Duration::from_secs(20);
-/// How many of the last events are compared after a kill; all of them after every fiftieth.
+/// The number of most recent events compared after a kill. After every 50th kill, all events are compared.
 const EVENTS_COMPARED: u64 = 20_000;
 
 fn seeded_by_clock() -> Rng {
     Rng::new(SystemTime::now().duration_since(UNIX_EPOCH).map_or(1, |since| since.as_nanos() as u64))
 }
 
-/// Small segments, so that they are sealed, purged and used again all the time.
+/// Returns options with small segments, so that segments are constantly sealed, purged and recycled.
 fn log_options() -> LogOptions {
     LogOptions { segment_bytes: 64 << 10, cache_bytes: 4 << 10, ..LogOptions::default() }
 }
@@ -68,7 +68,7 @@ fn record(sequence: u64) -> Record {
     }
 }
 
-/// One line to the parent, whole and at once: what is acknowledged, or about to be given up.
+/// Writes and flushes one line to the parent, reporting data that was acknowledged or is about to be removed.
 fn tell(line: &str) {
     let mut out = std::io::stdout().lock();
     let written = out.write_all(format!("\n@{line}\n").as_bytes()).and_then(|()| out.flush());
@@ -81,7 +81,7 @@ fn variable(name: &str) -> u64 {
     std::env::var(name).ok().and_then(|value| value.parse().ok()).unwrap_or_default()
 }
 
-/// The process to kill; does nothing in a usual test run.
+/// The process to kill. Does nothing in a normal test run.
 #[test]
 fn child() {
     let Ok(folder) = std::env::var(FOLDER_VARIABLE) else { return };
@@ -136,11 +136,11 @@ fn write_log(folder: &Path, life: u64) {
             next = end;
         }
         for _ in 0..asked {
-            answers.recv().expect("every call is answered");
+            answers.recv().expect("every callback runs");
         }
         if random.below(8) == 0 {
             give_up_some(&log, &mut random, &mut next, &mut term, acknowledge(&answer, "given up".to_owned()));
-            answers.recv().expect("every call is answered");
+            answers.recv().expect("every callback runs");
         }
     }
 }
@@ -148,26 +148,26 @@ fn write_log(folder: &Path, life: u64) {
 fn acknowledge(answer: &mpsc::Sender<()>, line: String) -> Done {
     let answer = answer.clone();
     Box::new(move |result: Result<(), StoreError>| {
-        result.expect("no fault");
+        result.expect("no error");
         tell(&line);
         let _ = answer.send(());
     })
 }
 
-/// Truncates or purges; tells first, since the entries may be gone at any moment from then on.
+/// Truncates or purges the log. Reports this first, because the entries may disappear at any time after the call.
 fn give_up_some(log: &Log, random: &mut Rng, next: &mut u64, term: &mut u64, done: Done) {
     let first = log.bounds().purged.map_or(0, |purged| purged.index.0 + 1);
     let held = *next - first;
     if random.below(2) == 0 && held > 20 {
         let last = *next - 1 - random.below(10);
-        let position = log.position_of(LogIndex(last)).expect("no fault");
+        let position = log.position_of(LogIndex(last)).expect("no error");
         tell(&format!("truncate {last}"));
         *next = last + 1;
         *term += 1;
         return log.truncate_after(position, done);
     }
     let upto = first + held / 2;
-    match log.position_of(LogIndex(upto)).expect("no fault") {
+    match log.position_of(LogIndex(upto)).expect("no error") {
         Some(position) => {
             tell(&format!("purge {upto}"));
             log.purge_to(position, done);
@@ -180,7 +180,7 @@ fn number(bytes: Bytes) -> u64 {
     bytes[..].try_into().map_or(0, u64::from_le_bytes)
 }
 
-/// What the child has promised.
+/// The data that the child has acknowledged as durable.
 #[derive(Debug, Default)]
 struct Promised {
     terms: BTreeMap<u64, u64>,
@@ -206,7 +206,7 @@ impl Promised {
             ("given", &[]) => {}
             ("vote", &[vote]) => self.vote = vote,
             ("journal", &[synced]) => self.journal = synced,
-            _ => panic!("the child says {line:?}"),
+            _ => panic!("unexpected line from the child: {line:?}"),
         }
     }
 
@@ -225,7 +225,7 @@ impl Promised {
         }
         for (index, term) in &self.terms {
             let found = found.get(index).map(|found| found.position.term.0);
-            assert_eq!(found, Some(*term), "entry {index} was acknowledged; {bounds:?}");
+            assert_eq!(found, Some(*term), "acknowledged entry {index} was lost; {bounds:?}");
         }
     }
 
@@ -248,7 +248,7 @@ impl Promised {
 #[test]
 fn a_killed_process_loses_nothing_it_acknowledged() {
     let kills = std::env::var(KILLS_VARIABLE).map_or(KILLS_DEFAULT, |kills| kills.parse().expect("a number"));
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("temp dir");
     let mut random = seeded_by_clock();
     let mut promised = Promised::default();
     let mut quiet = 0;
@@ -263,9 +263,9 @@ fn a_killed_process_loses_nothing_it_acknowledged() {
     println!("{kills} kills, {} acknowledgements, {} events", promised.lines, promised.journal);
 }
 
-/// Runs the child, and kills it so long after its first word.
+/// Runs the child, and kills it `delay` after its first line of output.
 fn live_and_die(folder: &Path, life: u64, promised: &mut Promised, delay: Duration) {
-    let mut child = Command::new(std::env::current_exe().expect("this program"))
+    let mut child = Command::new(std::env::current_exe().expect("test binary"))
         .args(["--exact", "child", "--nocapture", "--test-threads", "1"])
         .env(FOLDER_VARIABLE, folder)
         .env(KEEP_VARIABLE, promised.journal.to_string())
@@ -288,5 +288,5 @@ fn live_and_die(folder: &Path, life: u64, promised: &mut Promised, delay: Durati
         }
     }
     let status = killer.join().expect("no panic");
-    assert!(status.code().is_none(), "the child ended by itself: {status}");
+    assert!(status.code().is_none(), "the child exited before it was killed: {status}");
 }

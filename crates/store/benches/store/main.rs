@@ -1,7 +1,7 @@
-//! What the store costs, part by part: `cargo bench --bench store`.
+//! Benchmarks of the store's components: `cargo bench --bench store`.
 //!
-//! On the disk that holds the scratch folder, each write synced where the store syncs it. The journal and the index are
-//! kept by two threads of a node; here by one, so that a time is all that they cost.
+//! They run on the disk that holds the temporary directory, with the same fsyncs as in production. A node splits
+//! journal and index work across two threads; here one thread does both halves, so each timing is the total cost.
 
 mod parts;
 
@@ -18,22 +18,22 @@ use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use counterfoil_testkit::flow::PER_PROPOSAL;
 use parts::{Index, Journaling, Node, RunningLog, transfers};
 
-/// Proposals that are made ahead; a longer run starts again in a new folder.
+/// The number of pregenerated proposals. A longer run restarts in a new directory.
 const AHEAD: usize = 3_000;
 
-/// Entries of the log as a node's are: one transfer, a hundred, and as many as a proposal may hold.
+/// Realistic log entry sizes: 1 transfer, 100 transfers, and the maximum for one proposal.
 const ENTRIES: [(&str, usize); 3] = [("1 transfer", 140), ("100 transfers", 11_000), ("800 transfers", 88_000)];
 
-/// How many entries wait for the disk at once, when they do.
+/// The number of appends in flight in the pipelined case.
 const UNDER_WAY: u64 = 16;
 
-/// From the call to the sync that makes an entry durable.
+/// Measures log appends, from the call until the entry is durable.
 fn log(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("log");
     group.throughput(Throughput::Elements(1));
     for (name, bytes) in ENTRIES {
         for under_way in [1, UNDER_WAY] {
-            group.bench_function(format!("append {name}, {under_way} under way"), |bencher| {
+            group.bench_function(format!("append {name}, {under_way} in flight"), |bencher| {
                 bencher.iter_custom(|entries| {
                     let mut log = RunningLog::new(bytes);
                     let (done, synced) = mpsc::channel();
@@ -54,7 +54,7 @@ fn log(criterion: &mut Criterion) {
     }
 }
 
-/// Times proposals of transfers, in order, each by `work` on what `new` makes; begins anew when they are used up.
+/// Times `work` for each proposal in order, on a fixture from `new`. Creates a new fixture when the proposals run out.
 fn rounds<T>(commands: u64, new: impl Fn() -> T, mut work: impl FnMut(&mut T, usize)) -> Duration {
     let mut left = commands.div_ceil(PER_PROPOSAL as u64) as usize;
     let rounded = left * PER_PROPOSAL;
@@ -119,7 +119,7 @@ fn index(criterion: &mut Criterion) {
     }
 }
 
-/// What the apply thread does with a proposal; the persister has a thread beside it.
+/// Measures the apply thread's work per proposal, with the persister running on its own thread.
 fn engine(criterion: &mut Criterion) {
     let (opening, transfers) = transfers(AHEAD);
     let mut group = criterion.benchmark_group("engine");

@@ -1,4 +1,4 @@
-//! The parts of the store, each in a scratch folder of its own.
+//! Benchmark fixtures for the store's components, each in its own temporary directory.
 
 use std::sync::Arc;
 use std::sync::mpsc::Sender;
@@ -22,22 +22,22 @@ use counterfoil_testkit::flow::{Driver, PER_PROPOSAL, any_transfer};
 const ACCOUNTS: u64 = 10_000;
 
 fn folder() -> TempDir {
-    tempfile::tempdir().expect("a scratch folder")
+    tempfile::tempdir().expect("temp dir")
 }
 
 fn position(index: u64) -> Position {
     Position { term: Term(1), index: LogIndex(index) }
 }
 
-/// A proposal's bytes, and what it did.
+/// An encoded proposal and its effects.
 pub struct Applied {
     /// The proposal.
     pub proposal: Vec<u8>,
-    /// Its effects.
+    /// The effects of applying the proposal.
     pub effects: Effects,
 }
 
-/// The proposals that open a ledger of 10,000 accounts, and `count` of transfers among them.
+/// Returns the proposals that set up a ledger of 10,000 accounts, and `count` proposals of transfers between them.
 pub fn transfers(count: usize) -> (Vec<Applied>, Vec<Applied>) {
     let mut rng = Rng::new(1);
     let mut driver = Driver::default();
@@ -55,7 +55,7 @@ pub fn transfers(count: usize) -> (Vec<Applied>, Vec<Applied>) {
     (opening, transfers.collect())
 }
 
-/// A log, and its thread.
+/// A log and its writer thread.
 pub struct RunningLog {
     log: Option<Log>,
     thread: Option<JoinHandle<Result<(), StoreError>>>,
@@ -65,7 +65,7 @@ pub struct RunningLog {
 }
 
 impl RunningLog {
-    /// An empty log, for entries of so many bytes.
+    /// Creates an empty log for entries of the given size.
     pub fn new(bytes: usize) -> Self {
         let folder = folder();
         let (log, writer) = Log::open(folder.path(), LogOptions::default()).expect("opens");
@@ -74,11 +74,11 @@ impl RunningLog {
         Self { log: Some(log), thread: Some(thread), bytes, last: 0, _folder: folder }
     }
 
-    /// Appends an entry, and tells `done` when it is on disk.
+    /// Appends an entry, and notifies `done` when it is durable.
     pub fn append(&mut self, done: Sender<Result<(), StoreError>>) {
         self.last += 1;
         let entry = LogEntry { position: position(self.last), bytes: self.bytes.clone() };
-        let tell = Box::new(move |result| done.send(result).expect("somebody waits"));
+        let tell = Box::new(move |result| done.send(result).expect("the receiver is alive"));
         self.log.as_ref().expect("open").append(vec![entry], tell);
     }
 }
@@ -86,7 +86,7 @@ impl RunningLog {
 impl Drop for RunningLog {
     fn drop(&mut self) {
         drop(self.log.take());
-        self.thread.take().expect("joined once").join().expect("no panic").expect("no fault");
+        self.thread.take().expect("joined once").join().expect("no panic").expect("no error");
     }
 }
 
@@ -97,7 +97,7 @@ pub struct Journaling {
 }
 
 impl Journaling {
-    /// A journal of what these did.
+    /// Creates a journal with the records of these proposals.
     pub fn after(applied: &[Applied]) -> Self {
         let folder = folder();
         let journal = Journal::open_whole(folder.path(), JournalOptions::default()).expect("opens");
@@ -107,7 +107,7 @@ impl Journaling {
         journaling
     }
 
-    /// Appends what a proposal did.
+    /// Appends the records of a proposal.
     pub fn append(&mut self, applied: &Applied) {
         self.journal.append_all(applied.effects.records());
     }
@@ -118,7 +118,7 @@ impl Journaling {
     }
 }
 
-/// An index, and the tables of it that are full.
+/// An index and its unwritten full memtables.
 pub struct Index {
     writer: IndexWriter,
     files: IndexFiles,
@@ -127,7 +127,7 @@ pub struct Index {
 }
 
 impl Index {
-    /// An index of what these did.
+    /// Creates an index of these proposals.
     pub fn after(applied: &[Applied]) -> Self {
         let folder = folder();
         let writer = IndexWriter::new(Vec::new(), MEMTABLE_ENTRIES);
@@ -140,7 +140,7 @@ impl Index {
         index
     }
 
-    /// Adds what a proposal did.
+    /// Indexes the effects of a proposal.
     pub fn note(&mut self, applied: &Applied) {
         let mut past = self.writer.past();
         for record in applied.effects.records() {
@@ -151,7 +151,7 @@ impl Index {
         self.full.extend(past.note(&applied.effects));
     }
 
-    /// Writes full tables, and merges what is to be merged.
+    /// Writes the full memtables and runs all due merges.
     pub fn write(&mut self) {
         for table in self.full.drain(..) {
             self.files.write_table(&table).expect("written");
@@ -159,7 +159,7 @@ impl Index {
         }
     }
 
-    /// Asks for a command as the ledger does.
+    /// Looks up a command in the same way as the ledger.
     pub fn find(&mut self, key: &CommandKey) -> Option<Used> {
         let mut past = self.writer.past();
         let found = past.find(key);
@@ -168,7 +168,7 @@ impl Index {
     }
 }
 
-/// An engine, and its persister's thread.
+/// An engine and its persister thread.
 pub struct Node {
     engine: Option<Engine>,
     persister: Option<JoinHandle<Result<(), StoreError>>>,
@@ -176,7 +176,7 @@ pub struct Node {
 }
 
 impl Node {
-    /// An engine that has applied these.
+    /// Creates an engine and applies these proposals.
     pub fn after<'a>(applied: impl IntoIterator<Item = &'a Applied>) -> Self {
         let folder = folder();
         let (engine, persister) = Engine::open(folder.path(), EngineOptions::default()).expect("opens");
@@ -193,7 +193,7 @@ impl Node {
         engine.apply(position(index), Payload::Commands(&next.proposal)).expect("applied");
     }
 
-    /// Ends it, and leaves its folder.
+    /// Closes the engine and returns its directory.
     pub fn close(mut self) -> TempDir {
         self.end();
         self.folder.take().expect("taken once")
@@ -202,7 +202,7 @@ impl Node {
     fn end(&mut self) {
         if let Some(engine) = self.engine.take() {
             engine.close().expect("closed");
-            self.persister.take().expect("joined once").join().expect("no panic").expect("no fault");
+            self.persister.take().expect("joined once").join().expect("no panic").expect("no error");
         }
     }
 }

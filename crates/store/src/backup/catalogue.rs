@@ -1,4 +1,4 @@
-//! Reading which backups a vault has.
+//! Lists the backups in a vault.
 
 use super::BackupError;
 use super::manifest::Manifest;
@@ -6,11 +6,11 @@ use super::plan::Catalogue;
 use super::vault::{MANIFESTS, Vault};
 use crate::identity::ClusterId;
 
-/// The complete backups in a vault, of one cluster or of all, and what is wrong with manifests that are
-/// none, or are missing although others go on from them. Those that are `known` are not read again: a manifest never changes.
+/// Returns the complete backups in a vault, optionally only those of one cluster, and an error for each invalid
+/// manifest and each missing parent manifest. Manifests in `known` are not read again, because manifests are immutable.
 ///
 /// # Errors
-/// [`BackupError::Target`]; [`BackupError::Key`] when nothing at all can be opened.
+/// Returns [`BackupError::Target`], or [`BackupError::Key`] if no manifest can be decrypted.
 pub fn read_catalogue(
     vault: &dyn Vault,
     cluster: Option<ClusterId>,
@@ -24,7 +24,7 @@ pub fn read_catalogue(
         let manifest = match known.find(id) {
             Some(manifest) => Ok(manifest.clone()),
             None => match vault.get(&listed.name) {
-                // It was removed since it was listed.
+                // The manifest was deleted after the listing.
                 Ok(None) => continue,
                 Ok(Some(bytes)) => Manifest::decode(&listed.name, &bytes),
                 Err(error @ BackupError::Target { .. }) => return Err(error),
@@ -38,7 +38,7 @@ pub fn read_catalogue(
             Err(error) => problems.push(error),
         }
     }
-    // Where others can be opened, what says that it has another key is damaged.
+    // The key is wrong only if no manifest could be read. Otherwise a key mismatch indicates a corrupt manifest.
     if let Some(wrong) =
         problems.iter().find(|problem| matches!(problem, BackupError::Key { .. })).filter(|_| read == 0)
     {
@@ -48,7 +48,7 @@ pub fn read_catalogue(
     let mut missing: Vec<String> = catalogue.missing().map(|(parent, _)| Manifest::object(parent)).collect();
     missing.sort_unstable();
     missing.dedup();
-    // One that is listed and was not read is damaged, or was removed just now.
+    // A listed manifest that was not loaded is not missing: it is corrupt, or has just been deleted.
     missing.retain(|part| all.iter().all(|listed| listed.name != *part));
     problems.extend(missing.into_iter().map(|part| BackupError::Missing { part }));
     Ok((catalogue, problems))

@@ -1,4 +1,4 @@
-//! Whether a backup is good: every part by itself, and by a restore on trial.
+//! Backup verification, by reading every part or by a test restore.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -22,62 +22,62 @@ use counterfoil_core::codec::Decode as _;
 use counterfoil_core::command::Proposal;
 use counterfoil_core::types::{LogIndex, Sequence};
 
-/// How far a check goes.
+/// The depth of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Depth {
-    /// Every part is read, every item in it decoded.
+    /// Read every part and decode every item.
     Parts,
-    /// Besides, the backup is restored into a scratch folder, and the state's digest compared.
+    /// Also restore the backup into a scratch directory and compare the state digest.
     Trial,
 }
 
-/// Bytes of memory that a record of a state takes, in its page and in the ledger, as a rule.
+/// The typical memory use of one state record in bytes, counting its page and the ledger.
 const STATE_BYTES_PER_RECORD: u64 = 512;
 
-/// Bytes of a state that a byte of a log's part can make at most, as a rule.
+/// An estimated upper bound for the bytes of state that one byte of a log part produces.
 const STATE_BYTES_PER_LOG_BYTE: u64 = 8;
 
-/// Bytes on disk that a byte of a backup's parts becomes on trial, with what is there twice for a while, as a rule at most.
+/// An estimated upper bound for the disk bytes that a test restore uses per backup byte, including temporary copies.
 const RESTORED_BYTES_PER_BYTE: u64 = 2;
 
-/// Where a backup is restored on trial.
+/// The location and limits of a test restore.
 #[derive(Debug, Clone, Copy)]
 pub struct Scratch<'a> {
-    /// A folder that is removed in any case.
+    /// The scratch directory, which is always removed afterwards.
     pub folder: &'a Path,
-    /// The disk that it is on.
+    /// The disk that holds the directory.
     pub disk: &'a Disk,
-    /// A state that is about so many bytes large is not built in memory: of the log it is only seen then that it
-    /// leads from the image to the end.
+    /// A state with a larger estimated size in bytes is not built in memory. The log is then not replayed, but only
+    /// checked to be contiguous from the image to the end.
     pub state_bytes_max: u64,
 }
 
-/// What the last check of a backup found.
+/// The result of the last check of a backup.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Finding {
     /// The backup.
     pub backup: String,
-    /// How far it went.
+    /// The depth of the check.
     pub depth: Depth,
-    /// When it ended, in milliseconds since the Unix epoch.
+    /// The end time, in milliseconds since the Unix epoch.
     pub at_ms: u64,
-    /// How long it took, in milliseconds.
+    /// The duration in milliseconds.
     pub took_ms: u64,
-    /// What is wrong; `None` when all is well.
+    /// The problem found, or `None` if the check passed.
     pub problem: Option<String>,
-    /// Whether the log was applied on trial, and the digest of the state at the end compared.
+    /// Whether a test restore replayed the log and compared the final state digest.
     #[serde(default)]
     pub log_applied: bool,
-    /// Events that the backup must give back.
+    /// The number of events that the backup should restore.
     pub events: u64,
-    /// How many of them cannot be given back, neither by it nor by those before it.
+    /// The number of those events that cannot be restored from this backup or earlier ones.
     pub events_lost: u64,
 }
 
 impl Finding {
-    /// The share of events that can be given back, `1 - lost / all`.
+    /// Returns the fraction of events that can be restored, `1 - lost / all`.
     #[must_use]
     pub fn recovery_rate(&self) -> f64 {
         if self.events == 0 { 1.0 } else { 1.0 - self.events_lost as f64 / self.events as f64 }
@@ -87,19 +87,19 @@ impl Finding {
         format!("{CHECKS}/{id}")
     }
 
-    /// Stores it beside the backup, in the place of the one before.
+    /// Stores the result with the backup, replacing the previous result.
     ///
     /// # Errors
-    /// [`BackupError::Target`].
+    /// Returns [`BackupError::Target`] if the write fails.
     pub fn store(&self, vault: &dyn Vault) -> Result<(), BackupError> {
         let json = serde_json::to_vec_pretty(self).unwrap_or_default();
         vault.put(&Self::object(&self.backup), json.into())
     }
 
-    /// What was found last; `None` when it was never checked, or nobody can read what was found.
+    /// Loads the last result. Returns `None` if the backup has never been checked or the result cannot be decoded.
     ///
     /// # Errors
-    /// [`BackupError::Target`].
+    /// Returns [`BackupError::Target`] if the read fails.
     pub fn load(vault: &dyn Vault, id: &str) -> Result<Option<Self>, BackupError> {
         match vault.get(&Self::object(id)) {
             Ok(bytes) => Ok(bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok())),
@@ -113,7 +113,7 @@ impl Finding {
     }
 }
 
-/// The image's parts one behind the other.
+/// Presents the parts of an image as one contiguous file.
 struct ImageParts<'a> {
     vault: &'a dyn Vault,
     manifest: &'a Manifest,
@@ -124,12 +124,12 @@ struct ImageParts<'a> {
     open: RefCell<OpenPart>,
 }
 
-/// The part that was read last.
+/// The most recently fetched part.
 #[derive(Default)]
 struct OpenPart {
-    /// Where it begins in the image, and its bytes.
+    /// The part's offset in the image, and its bytes.
     bytes: Option<(u64, Bytes)>,
-    /// What kept one from being read.
+    /// The error from a failed fetch.
     problem: Option<BackupError>,
 }
 
@@ -145,7 +145,7 @@ impl<'a> ImageParts<'a> {
         let part = self.parts.iter().find(|part| (part.first..=part.last).contains(&at));
         let part = part.ok_or_else(|| BackupError::Damaged {
             part: self.name.display().to_string(),
-            reason: format!("no part has its byte {at}"),
+            reason: format!("no part contains byte {at}"),
         })?;
         self.control.check()?;
         let bytes = fetch(self.vault, self.manifest, part)?;
@@ -188,10 +188,10 @@ impl Source for ImageParts<'_> {
     }
 }
 
-/// Reads every part of a backup, and everything in it.
+/// Reads and decodes every part of a backup.
 ///
 /// # Errors
-/// See [`BackupError`]: the first thing that is wrong.
+/// Returns the first [`BackupError`] encountered.
 pub fn check_parts(vault: &dyn Vault, manifest: &Manifest, control: &Control) -> Result<(), BackupError> {
     if manifest.image.is_some() {
         check_image(vault, manifest, control)?;
@@ -214,7 +214,7 @@ fn check_image(vault: &dyn Vault, manifest: &Manifest, control: &Control) -> Res
     });
     match fits && manifest.cluster() == Some(header.cluster) {
         true => Ok(()),
-        false => Err(BackupError::Damaged { part: name, reason: "it is not what the manifest says".to_owned() }),
+        false => Err(BackupError::Damaged { part: name, reason: "the image does not match the manifest".to_owned() }),
     }
 }
 
@@ -247,13 +247,17 @@ fn ends_at(object: &str, manifest: &Manifest, what: &str, found: u64, expected: 
         return Ok(());
     }
     let part = if object.is_empty() { Manifest::object(&manifest.id) } else { object.to_owned() };
-    Err(BackupError::Damaged { part, reason: format!("it leads to {what} {found}, the manifest says {expected}") })
+    Err(BackupError::Damaged {
+        part,
+        reason: format!("the data ends at {what} {found}, but the manifest specifies {expected}"),
+    })
 }
 
-/// Restores a backup into a scratch folder, which is removed in any case. Returns whether the log was applied, too.
+/// Test-restores a backup into a scratch directory, which is always removed afterwards. Returns whether the log was
+/// replayed.
 ///
 /// # Errors
-/// See [`BackupError`].
+/// Returns a [`BackupError`] if the restore fails or the disk has too little free space.
 pub fn trial(
     vault: &dyn Vault,
     catalogue: &Catalogue,
@@ -279,7 +283,7 @@ pub fn trial(
     Ok(applies)
 }
 
-/// Refuses a trial that could fill the disk that a node needs itself.
+/// Returns an error if the test restore could fill the disk, which the node itself needs.
 fn check_room(plan: &Plan<'_>, applies: bool, folder: &Path, disk: &Disk) -> Result<(), BackupError> {
     let bytes = |manifest: &Manifest| {
         let written = manifest.parts.iter().filter(|part| applies || part.holds != Holds::Log);
@@ -290,12 +294,12 @@ fn check_room(plan: &Plan<'_>, applies: bool, folder: &Path, disk: &Disk) -> Res
     let needed = each.values().sum::<u64>().saturating_mul(RESTORED_BYTES_PER_BYTE);
     let parent = folder.parent().unwrap_or(folder);
     if disk.free_bytes(parent)? < needed {
-        return Err(StoreError::Full { what: "restore a backup on trial in", path: folder.to_owned(), at: None }.into());
+        return Err(StoreError::Full { what: "test-restore a backup in", path: folder.to_owned(), at: None }.into());
     }
     Ok(())
 }
 
-/// About how large the state is that a restore builds.
+/// Estimates the size in bytes of the state that a restore builds.
 fn state_bytes(plan: &Plan<'_>) -> u64 {
     match plan.image.and_then(|manifest| manifest.image.as_ref()) {
         Some(image) => image.records.saturating_mul(STATE_BYTES_PER_RECORD),
@@ -306,19 +310,19 @@ fn state_bytes(plan: &Plan<'_>) -> u64 {
     }
 }
 
-/// What is left of backups of which some are damaged.
+/// The result of checking all backups.
 #[derive(Debug)]
 pub struct Survey {
-    /// The backups with damaged or missing parts.
+    /// The backups with corrupt or missing parts.
     pub damaged: Vec<(String, BackupError)>,
-    /// The newest point that can be had without them.
+    /// The newest point that can be restored without them.
     pub newest: Option<Mark>,
 }
 
 /// Reads all parts of all backups.
 ///
 /// # Errors
-/// [`BackupError::Target`] and the like; what is damaged is no error here.
+/// Returns operational errors such as [`BackupError::Target`]. Corruption is reported in the result instead.
 pub fn survey(vault: &dyn Vault, catalogue: &Catalogue, control: &Control) -> Result<Survey, BackupError> {
     let mut damaged = Vec::new();
     for manifest in &catalogue.backups {

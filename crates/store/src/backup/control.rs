@@ -1,41 +1,41 @@
-//! What a long piece of work is told, and what it tells: to stop, to go slowly, how far it has come.
+//! Cancellation, rate limiting and progress reporting for long-running backup operations.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use super::BackupError;
 
-/// The longest sleep without a look at whether to stop.
+/// The longest sleep between checks for cancellation.
 const NAP: Duration = Duration::from_millis(50);
 
-/// The reins of one backup, check or restore. Shared between who works and who watches.
+/// The control block of one backup, check or restore, shared by the worker and its supervisor.
 #[derive(Debug, Default)]
 pub struct Control {
     stop: AtomicBool,
     bytes: AtomicU64,
     hurry: AtomicBool,
-    /// Bytes a second that are moved at most; as fast as it goes when zero.
+    /// The rate limit in bytes per second. Zero means unlimited.
     bytes_per_second_max: u64,
 }
 
 impl Control {
-    /// Moves no more than so many bytes a second; zero is no limit.
+    /// Creates a control with a rate limit in bytes per second. Zero means unlimited.
     #[must_use]
     pub fn paced(bytes_per_second_max: u64) -> Self {
         Self { bytes_per_second_max, ..Self::default() }
     }
 
-    /// Tells the work to end soon, with [`BackupError::Stopped`].
+    /// Requests cancellation. The operation soon fails with [`BackupError::Stopped`].
     pub fn stop(&self) {
         self.stop.store(true, Ordering::Relaxed);
     }
 
-    /// Whether the work goes as fast as it can from now on, whatever its pace was to be.
+    /// Suspends or restores the rate limit.
     pub fn hurry(&self, hurry: bool) {
         self.hurry.store(hurry, Ordering::Relaxed);
     }
 
-    /// Bytes moved so far.
+    /// Returns the number of bytes transferred so far.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.bytes.load(Ordering::Relaxed)
@@ -45,12 +45,12 @@ impl Control {
         if self.stop.load(Ordering::Relaxed) { Err(BackupError::Stopped) } else { Ok(()) }
     }
 
-    /// Notes bytes that were moved, and waits if that was too fast.
+    /// Records transferred bytes and sleeps as the rate limit requires.
     pub(super) fn moved(&self, bytes: u64) {
         self.bytes.fetch_add(bytes, Ordering::Relaxed);
         if let Some(nanos) = (u128::from(bytes) * 1_000_000_000).checked_div(u128::from(self.bytes_per_second_max)) {
             let mut left = Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX));
-            // In short pieces, so that it can be told to stop or to hurry.
+            // Sleep in short steps, to react to `stop` and `hurry`.
             let told = || self.stop.load(Ordering::Relaxed) || self.hurry.load(Ordering::Relaxed);
             while !left.is_zero() && !told() {
                 let nap = left.min(NAP);

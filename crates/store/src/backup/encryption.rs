@@ -1,11 +1,11 @@
-//! Encryption at rest: a vault whose objects only the holder of the key can read or make.
+//! Encryption at rest: a vault whose objects can be read or created only with the key.
 //!
 //! ```text
 //! magic (8), key id (8), nonce (24), XChaCha20-Poly1305 of the object's bytes
 //! ```
 //!
-//! The magic, the key's id and the object's name are authenticated with it, so that one object cannot
-//! stand in another one's place. Names, sizes and times are not hidden.
+//! The magic number, the key id and the object name are authenticated as associated data, so one object cannot be
+//! substituted for another. Names, sizes and times are not hidden.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -24,10 +24,10 @@ const KEY_ID_BYTES: usize = 8;
 const NONCE_BYTES: usize = 24;
 const HEAD_BYTES: usize = MAGIC.len() + KEY_ID_BYTES + NONCE_BYTES;
 
-/// What a key's id is derived by.
+/// The key derivation context for key ids.
 const KEY_ID_CONTEXT: &str = "counterfoil 2026 backup key id";
 
-/// The key of sealed backups. Whoever loses it has lost them.
+/// The encryption key for backups. If it is lost, the backups cannot be recovered.
 #[derive(Clone)]
 pub struct SealKey {
     key: Key,
@@ -47,24 +47,24 @@ impl SealKey {
         Self { key: bytes.into(), id }
     }
 
-    /// A fresh key from the system's randomness.
+    /// Generates a key from the system's entropy source.
     #[must_use]
     pub fn generate() -> Self {
         Self::new(Key::generate().into())
     }
 
-    /// The text of a key file: 64 hexadecimal digits.
+    /// Returns the content of a key file: 64 hexadecimal digits.
     #[must_use]
     pub fn to_text(&self) -> String {
         hex(&self.key) + "\n"
     }
 
-    /// Reads the text of a key file.
+    /// Parses the content of a key file.
     ///
     /// # Errors
-    /// [`BackupError::Key`].
+    /// Returns [`BackupError::Key`] if the text is not a valid key.
     pub fn from_text(text: &str) -> Result<Self, BackupError> {
-        let wrong = || BackupError::Key { reason: format!("a key is {} hexadecimal digits", 2 * KEY_BYTES) };
+        let wrong = || BackupError::Key { reason: format!("a key must be {} hexadecimal digits", 2 * KEY_BYTES) };
         let digits = text.trim();
         if digits.len() != 2 * KEY_BYTES || !digits.is_ascii() {
             return Err(wrong());
@@ -79,14 +79,14 @@ impl SealKey {
     /// Reads a key file.
     ///
     /// # Errors
-    /// [`BackupError::Key`] when it is missing or none; a fault of the disk.
+    /// Returns [`BackupError::Key`] if the file is missing or invalid, or an I/O error.
     pub fn read(disk: &Disk, path: &Path) -> Result<Self, BackupError> {
         let missing = || BackupError::Key { reason: format!("there is no key file {}", path.display()) };
         let bytes = disk.read_file(path)?.ok_or_else(missing)?;
         Self::from_text(&String::from_utf8_lossy(&bytes))
     }
 
-    /// What names the key without telling it.
+    /// Returns an id that identifies the key without revealing it.
     #[must_use]
     pub fn id(&self) -> String {
         hex(&self.id)
@@ -101,7 +101,7 @@ fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// A vault whose objects are sealed.
+/// A vault that encrypts its objects.
 #[derive(Debug)]
 pub struct Sealed {
     below: Arc<dyn Vault>,
@@ -109,35 +109,36 @@ pub struct Sealed {
 }
 
 impl Sealed {
-    /// Seals what goes to `below`.
+    /// Wraps `below`, encrypting everything written to it.
     #[must_use]
     pub fn new(below: Arc<dyn Vault>, key: SealKey) -> Self {
         Self { below, key }
     }
 
-    /// What is authenticated besides the content.
+    /// Returns the associated data for an object.
     fn bound(&self, name: &str) -> Vec<u8> {
         [&MAGIC[..], &self.key.id, name.as_bytes()].concat()
     }
 
     fn open(&self, name: &str, bytes: &[u8]) -> Result<Bytes, BackupError> {
         let damaged = |reason: &str| BackupError::Damaged { part: name.to_owned(), reason: reason.to_owned() };
-        let (head, content) = bytes.split_at_checked(HEAD_BYTES).ok_or_else(|| damaged("it is cut short"))?;
+        let (head, content) = bytes.split_at_checked(HEAD_BYTES).ok_or_else(|| damaged("the object is truncated"))?;
         let (magic, head) = head.split_at(MAGIC.len());
         let (id, nonce) = head.split_at(KEY_ID_BYTES);
         if magic != MAGIC {
-            return Err(damaged("it is not sealed, although there is a key"));
+            return Err(damaged("the object is not encrypted, but a key was given"));
         }
         if id != self.key.id {
             let (old, new) = (hex(id), self.key.id());
-            let reason =
-                format!("{name} is sealed with key {old}, this is key {new}; a new key goes with a new, empty target");
+            let reason = format!(
+                "{name} is encrypted with key {old}, but the given key is {new}; a new key requires a new, empty target"
+            );
             return Err(BackupError::Key { reason });
         }
-        let nonce = XNonce::try_from(nonce).map_err(|_| damaged("it is cut short"))?;
+        let nonce = XNonce::try_from(nonce).map_err(|_| damaged("the object is truncated"))?;
         let payload = Payload { msg: content, aad: &self.bound(name) };
         let opened = self.key.cipher().decrypt(&nonce, payload);
-        opened.map(Bytes::from).map_err(|_| damaged("the seal is broken"))
+        opened.map(Bytes::from).map_err(|_| damaged("decryption failed: authentication tag mismatch"))
     }
 }
 
@@ -146,9 +147,9 @@ impl Vault for Sealed {
         let nonce = XNonce::generate();
         let payload = Payload { msg: &bytes, aad: &self.bound(name) };
         let content = self.key.cipher().encrypt(&nonce, payload).map_err(|_| BackupError::Target {
-            what: "seal",
+            what: "encrypt",
             name: name.to_owned(),
-            reason: format!("{} bytes are too many", bytes.len()),
+            reason: format!("{} bytes exceed the cipher's limit", bytes.len()),
         })?;
         let sealed = [&MAGIC[..], &self.key.id, &nonce, &content].concat();
         self.below.put(name, sealed.into())
@@ -175,7 +176,7 @@ impl Vault for Sealed {
     }
 }
 
-/// Whether an object is sealed, so that a missing key can be told from damage.
+/// Returns whether an object is encrypted, to distinguish a missing key from corruption.
 pub(super) fn is_sealed(bytes: &[u8]) -> bool {
     bytes.starts_with(MAGIC)
 }
@@ -190,16 +191,16 @@ mod tests {
         let below = Arc::new(MemoryVault::default());
         let sealed = Sealed::new(below.clone(), SealKey::generate());
         let content = Bytes::from_static(b"what is in it");
-        sealed.put("parts/a/one", content.clone()).expect("sealed");
+        sealed.put("parts/a/one", content.clone()).expect("encrypted");
         assert_eq!(sealed.get("parts/a/one").expect("opened"), Some(content));
-        assert_eq!(sealed.get("parts/a/two").expect("looked for"), None);
-        let stored = below.get("parts/a/one").expect("read").expect("is there");
+        assert_eq!(sealed.get("parts/a/two").expect("read"), None);
+        let stored = below.get("parts/a/one").expect("read").expect("exists");
         assert!(is_sealed(&stored) && !stored.windows(4).any(|window| window == b"what"));
 
         below.put("parts/a/two", stored.clone()).expect("copied");
-        assert!(matches!(sealed.get("parts/a/two"), Err(BackupError::Damaged { .. })), "in another one's place");
+        assert!(matches!(sealed.get("parts/a/two"), Err(BackupError::Damaged { .. })), "wrong object name");
         let other = Sealed::new(below.clone(), SealKey::generate());
-        assert!(matches!(other.get("parts/a/one"), Err(BackupError::Key { .. })), "another key");
+        assert!(matches!(other.get("parts/a/one"), Err(BackupError::Key { .. })), "wrong key");
         for bit in 0..stored.len() * 8 {
             let mut bad = stored.to_vec();
             bad[bit / 8] ^= 1 << (bit % 8);
@@ -208,7 +209,7 @@ mod tests {
         }
         for cut in 0..stored.len() {
             below.put("parts/a/one", stored.slice(..cut)).expect("written");
-            assert!(sealed.get("parts/a/one").is_err(), "cut at {cut}");
+            assert!(sealed.get("parts/a/one").is_err(), "truncated at {cut}");
         }
     }
 

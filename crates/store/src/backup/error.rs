@@ -1,120 +1,121 @@
-//! What can go wrong with a backup. The node goes on without, and says so; but for damage of its own files, which the
-//! others make good when it starts again.
+//! Backup errors. The node reports them and keeps running, unless its own files are corrupt; those are repaired from
+//! its peers after a restart.
 
 use crate::StoreError;
 use counterfoil_core::types::{LogIndex, Sequence};
 
-/// Why a backup was not written, is not good, or is not restored.
+/// An error from writing, checking or restoring a backup.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum BackupError {
-    /// The target does not do what it was asked.
+    /// An operation on the backup target failed.
     #[error("the backup target cannot {what} {name}: {reason}")]
     Target {
-        /// What was tried, as a verb.
+        /// The operation, as a verb.
         what: &'static str,
-        /// On which object.
+        /// The object.
         name: String,
-        /// What the target said.
+        /// The target's error message.
         reason: String,
     },
-    /// A part of a backup is not what was written.
-    #[error("{part} is damaged: {reason}")]
+    /// An object of a backup is corrupt.
+    #[error("{part} is corrupt: {reason}")]
     Damaged {
         /// The object.
         part: String,
-        /// What is wrong with it.
+        /// The check that failed.
         reason: String,
     },
-    /// A part that a manifest names is not there.
+    /// An object that a manifest references does not exist.
     #[error("{part} is missing")]
     Missing {
         /// The object.
         part: String,
     },
     /// The object was written by another version of the program.
-    #[error("{part} has format {found}, this version reads format {known}")]
+    #[error("{part} has format {found}, but this version requires format {known}")]
     OtherFormat {
         /// The object.
         part: String,
-        /// Its format.
+        /// The object's format version.
         found: u32,
-        /// The format read here.
+        /// The supported format version.
         known: u32,
     },
-    /// The key file is not one, or not the one.
-    #[error("the key: {reason}")]
+    /// The encryption key is missing, invalid or wrong.
+    #[error("backup key error: {reason}")]
     Key {
-        /// What is wrong with it.
+        /// The cause.
         reason: String,
     },
-    /// There is no backup of this name.
+    /// There is no backup with this id.
     #[error("there is no backup {id}")]
     Unknown {
-        /// The name.
+        /// The backup id.
         id: String,
     },
-    /// The node is not as far as the backups are.
+    /// The node lags behind the existing backups.
     #[error("this node has not caught up: {reason}")]
     NotCaughtUp {
-        /// Why.
+        /// The cause.
         reason: String,
     },
-    /// There is nothing to be backed up yet.
-    #[error("nothing was applied yet, so there is nothing to back up")]
+    /// There is nothing to back up yet.
+    #[error("nothing has been applied yet, so there is nothing to back up")]
     Empty,
-    /// What the backup has to begin with has left the log: only one with an image can follow.
-    #[error("the log begins at entry {have}, the backup before ends before entry {need}")]
+    /// The first entry that the backup needs has been purged from the log, so the next backup must include an image.
+    #[error("the backup needs log entry {need}, but the log has been purged and starts at entry {have}")]
     LogGone {
-        /// The first entry that is still there.
+        /// The first entry still in the log.
         have: LogIndex,
         /// The first entry that the backup needs.
         need: LogIndex,
     },
-    /// The target holds backups of another history.
+    /// The target holds backups whose history diverges from this node's.
     #[error(
-        "backup {id} is of another history than this node's, although the cluster's name is the same: another cluster \
-         writes to this target, or a restored one does under its old name"
+        "the history in backup {id} differs from this node's, although the cluster name is the same: either another \
+         cluster writes to this target, or a restored cluster does so under its old name"
     )]
     OtherHistory {
-        /// The backup that does not fit.
+        /// The backup that does not match.
         id: String,
     },
-    /// What was asked for cannot be restored from what is there.
+    /// The requested point cannot be restored from the available backups.
     #[error("{asked} cannot be restored: {reason}; the newest restorable point is {newest}")]
     NotRestorable {
-        /// The point, in words.
+        /// A description of the requested point.
         asked: String,
-        /// What is missing.
+        /// The missing data.
         reason: String,
-        /// The newest point that can be, in words.
+        /// A description of the newest restorable point.
         newest: String,
     },
-    /// The log entries of the backup do not make the records of its journal.
-    #[error("event {sequence}: the backup's log makes another record than its journal holds")]
+    /// Replaying the backup's log does not reproduce the records in its journal.
+    #[error("event {sequence}: replaying the backup's log produces a different record than its journal contains")]
     OtherRecord {
         /// The first event of the record.
         sequence: Sequence,
     },
     /// The restored state is not the one that was backed up.
-    #[error("the restored state has the digest {found} after entry {index}, the backup says {expected}")]
+    #[error("the restored state has digest {found} after entry {index}, but the backup specifies {expected}")]
     OtherState {
         /// The log entry.
         index: LogIndex,
-        /// The digest of what was restored.
+        /// The digest of the restored state.
         found: String,
-        /// The digest that the backup's manifest names.
+        /// The digest in the backup's manifest.
         expected: String,
     },
-    /// It was told to stop.
+    /// The operation was cancelled.
     #[error("stopped")]
     Stopped,
-    /// A fault of this machine's disk, or of what lies on it.
+    /// An error from the local disk or the data on it.
     #[error(transparent)]
     Store(#[from] StoreError),
 }
 
 impl BackupError {
-    /// Whether it speaks of the bytes of a backup, and not of how the target or this machine is doing.
+    /// Returns whether the error indicates a corrupt or incomplete backup, as opposed to a failure of the target or of
+    /// this machine.
     #[must_use]
     pub fn is_damage(&self) -> bool {
         matches!(self, Self::Damaged { .. } | Self::Missing { .. } | Self::OtherRecord { .. } | Self::OtherState { .. })

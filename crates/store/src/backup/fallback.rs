@@ -1,8 +1,8 @@
-//! A restore that finds its way past damaged backups.
+//! Restore with fallback around corrupt backups.
 //!
-//! Backups overlap: what one was to hold, another may hold, too. What checks have found says where not to go; what nobody
-//! has found yet the restore comes upon itself, and begins again on another way. The point is always the one that was
-//! asked for. Where no way leads there, the first damage is told.
+//! Backups overlap, so another backup may hold the same data as a corrupt one. Backups that failed a check are avoided
+//! from the start. If the restore itself finds corruption, it starts again with a different chain. The restore point
+//! never changes. If no chain reaches it, the restore fails with the corruption error.
 
 use std::path::Path;
 
@@ -14,10 +14,11 @@ use super::vault::Vault;
 use super::{BackupError, Manifest};
 use crate::StoreError;
 
-/// The backups of which a restore to `goal` is best made: without those that were found damaged, if the others lead there.
+/// Returns the backups to use for a restore to `goal`: all except those that failed a check, provided that the rest
+/// still reach the goal.
 ///
 /// # Errors
-/// When the target cannot be read.
+/// Returns an error if the target cannot be read.
 pub fn without_known_damage(vault: &dyn Vault, all: &Catalogue, goal: &Goal) -> Result<Catalogue, BackupError> {
     let mut rest = all.clone();
     loop {
@@ -35,11 +36,11 @@ pub fn without_known_damage(vault: &dyn Vault, all: &Catalogue, goal: &Goal) -> 
     }
 }
 
-/// Restores to `goal` as [`restore`] does, on whichever way leads there. `passed` hears of each damaged backup that is
-/// passed by. Returns the backups that it was made of, too.
+/// Restores to `goal` like [`restore`], using any chain that reaches it. Calls `passed` for each corrupt backup that it
+/// finds and skips. Also returns the catalogue that the successful restore used.
 ///
 /// # Errors
-/// As [`restore`].
+/// Same as [`restore`].
 pub fn restore_by_any_way(
     vault: &dyn Vault,
     all: &Catalogue,
@@ -54,7 +55,7 @@ pub fn restore_by_any_way(
             Ok(restored) => return Ok((rest, restored)),
             Err(error) => error,
         };
-        // One that was broken off may have been on another way already.
+        // An interrupted restore may already have fallen back to a different chain.
         let is_begun = matches!(error, BackupError::Store(StoreError::Unfinished { .. }));
         if !error.is_damage() && !is_begun {
             return Err(error);
@@ -72,7 +73,7 @@ pub fn restore_by_any_way(
     }
 }
 
-/// The backups of a plan that are damaged, and what is wrong with each.
+/// Returns the corrupt backups of a plan, each with its error.
 fn damaged<'a>(
     vault: &dyn Vault,
     plan: &Plan<'a>,

@@ -1,4 +1,4 @@
-//! The decoders of what lies in a vault, for the fuzzers: see docs/internals/testing.md.
+//! Fuzz targets for the decoders of backup objects. See docs/internals/testing.md.
 
 use bytes::Bytes;
 
@@ -14,17 +14,17 @@ use counterfoil_core::types::{LogIndex, Sequence, Term};
 
 const ID: &str = "a";
 
-/// A manifest, which is also used as a plan uses it.
+/// Decodes a manifest and uses it as a restore plan would.
 pub fn manifest(bytes: &[u8]) {
     let object = Manifest::object(ID);
     if let Ok(manifest) = Manifest::decode(&object, bytes) {
         let again = Manifest::decode(&object, &manifest.encode());
-        assert_eq!(again.ok().as_ref(), Some(&manifest), "a manifest is what it is written as");
+        assert_eq!(again.ok().as_ref(), Some(&manifest), "a manifest must round-trip");
         let _ = (manifest.log_after.next_index(), manifest.end.next_index(), manifest.bytes());
     }
 }
 
-/// Makes the digest of a manifest fit.
+/// Recomputes the digest of a manifest.
 pub fn seal_manifest(bytes: &mut [u8]) {
     let mut lines = bytes.splitn_mut(3, |byte| *byte == b'\n');
     let (Some(_), Some(digest), Some(json)) = (lines.next(), lines.next(), lines.next()) else { return };
@@ -35,13 +35,13 @@ pub fn seal_manifest(bytes: &mut [u8]) {
     }
 }
 
-/// Sound manifests.
+/// Returns valid manifests as seeds.
 #[must_use]
 pub fn manifests() -> Vec<Vec<u8>> {
     vec![sample(ID).encode()]
 }
 
-/// A part of the journal or of the log, of which every item is read.
+/// Reads every item of a journal or log part.
 pub fn part(bytes: &[u8]) {
     for holds in [Holds::Journal, Holds::Log] {
         let digest = blake3::hash(bytes).to_hex().to_string();
@@ -64,7 +64,7 @@ pub fn part(bytes: &[u8]) {
     }
 }
 
-/// A part of the journal, and one of the log.
+/// Returns a journal part and a log part as seeds.
 #[must_use]
 pub fn parts() -> Vec<Vec<u8>> {
     let records = seeds::first_records();

@@ -1,7 +1,7 @@
-//! The manifest of a backup: what it holds, what it follows, and what its parts must be.
+//! The manifest of a backup: its contents, its parent, and the sizes and digests of its parts.
 //!
-//! It is written last. Until it is there the backup is not, whatever parts are; its first two lines
-//! are a mark and the blake3 digest of the rest, which is JSON, so that a person can read one.
+//! The manifest is written last, and a backup does not exist without it, even if its parts do. The first line is a
+//! format marker, the second is the BLAKE3 digest of the rest, and the rest is human-readable JSON.
 
 use std::fmt;
 
@@ -16,24 +16,24 @@ use crate::journal::BlockDigest;
 use counterfoil_core::StateDigest;
 use counterfoil_core::types::{LogIndex, Sequence, Term, Timestamp};
 
-/// The format of a manifest that this version reads and writes.
+/// The manifest format version that this program reads and writes.
 pub const FORMAT: u32 = 1;
 
 const MARK: &str = "counterfoil backup manifest";
 
-/// How long a command may have been under way, with its time, when a backup's end was chosen.
+/// The longest time for which a timestamped command is assumed to have been in flight when a backup's end was chosen.
 const UNDER_WAY_MS: u64 = 1_000;
 
-/// The longest name of a backup or a part.
+/// The maximum length of a backup id or part name.
 const NAME_BYTES_MAX: usize = 128;
 
-/// What a backup is complete by itself, and what it needs besides.
+/// The kind of a backup, which determines the other backups that it depends on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
-    /// Everything: an image and the whole journal.
+    /// An image and the whole journal.
     Full,
-    /// What came since the last full one, and an image when the log does not reach so far back.
+    /// Everything since the last full backup, plus an image if the log no longer reaches back that far.
     Differential,
     /// Journal and log since the last backup of any kind.
     Incremental,
@@ -49,20 +49,20 @@ impl fmt::Display for Kind {
     }
 }
 
-/// What a part holds.
+/// The type of data in a part.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Holds {
-    /// A piece of the image, a snapshot's file; it counts bytes of that.
+    /// A byte range of the image, which is a snapshot file. The part's range is in bytes.
     Image,
-    /// Records of the journal; it counts events.
+    /// Journal records. The part's range is in event sequences.
     Journal,
-    /// Entries of the log; it counts these.
+    /// Log entries. The part's range is in log indexes.
     Log,
 }
 
 impl Holds {
-    /// How the names of such parts begin.
+    /// Returns the name prefix of parts of this type.
     #[must_use]
     pub fn word(self) -> &'static str {
         match self {
@@ -77,27 +77,27 @@ impl Holds {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Part {
-    /// Its name within the backup.
+    /// The part's name within the backup.
     pub name: String,
-    /// What it holds.
+    /// The type of data.
     pub holds: Holds,
-    /// The first that it holds: a byte, an event, an entry.
+    /// The first byte offset, event or entry in the part.
     pub first: u64,
-    /// The last that it holds.
+    /// The last byte offset, event or entry in the part.
     pub last: u64,
-    /// Its length in bytes, before it is sealed.
+    /// The length in bytes, before encryption.
     pub bytes: u64,
-    /// The blake3 digest of these bytes, in hexadecimal digits.
+    /// The BLAKE3 digest of the unencrypted bytes, in hexadecimal.
     pub digest: String,
 }
 
-/// A log entry's place.
+/// A log position, as stored in a manifest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Place {
-    /// The term of the leader that wrote it.
+    /// The term of the leader that wrote the entry.
     pub term: u64,
-    /// Its index.
+    /// The entry's index.
     pub index: u64,
 }
 
@@ -126,96 +126,96 @@ pub struct Mark {
 }
 
 impl Mark {
-    /// The last log entry.
+    /// Returns the last log entry.
     #[must_use]
     pub fn position(&self) -> Option<Position> {
         self.entry.map(Position::from)
     }
 
-    /// The index of the entry that comes next.
+    /// Returns the index of the next entry.
     #[must_use]
     pub fn next_index(&self) -> LogIndex {
         LogIndex(self.entry.map_or(0, |entry| entry.index + 1))
     }
 
-    /// The last event.
+    /// Returns the last event.
     #[must_use]
     pub fn sequence(&self) -> Sequence {
         Sequence(self.sequence)
     }
 
-    /// The time of the last event.
+    /// Returns the time of the last event.
     #[must_use]
     pub fn time(&self) -> Timestamp {
         Timestamp(self.time)
     }
 }
 
-/// The state that the image is.
+/// A description of the state in an image.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ImageFacts {
-    /// Where it was taken.
+    /// The point at which the image was taken.
     pub at: Mark,
-    /// The digest of its records, in hexadecimal digits.
+    /// The digest of the state's records, in hexadecimal.
     pub digest: String,
-    /// How many records it has.
+    /// The number of records.
     pub records: u64,
-    /// The length of the snapshot's file, in bytes.
+    /// The length of the snapshot file in bytes.
     pub bytes: u64,
 }
 
-/// The journal's chain at the last full block of a backup.
+/// The journal's hash chain at the last full block of a backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ChainFacts {
     /// The last event of the block.
     pub sequence: u64,
-    /// The chain's digest with it, in hexadecimal digits.
+    /// The hash chain's digest including that block, in hexadecimal.
     pub digest: String,
 }
 
-/// What a backup holds.
+/// The description of one backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Manifest {
     /// The version of the format.
     pub format: u32,
-    /// Its name.
+    /// The backup id.
     pub id: String,
-    /// What it is complete by.
+    /// The kind of backup.
     pub kind: Kind,
-    /// The backup that it goes on from, and is of no use without.
+    /// The backup that this one continues from and depends on.
     pub parent: Option<String>,
-    /// The cluster, in hexadecimal digits.
+    /// The cluster id, in hexadecimal.
     pub cluster: String,
-    /// The node that made it.
+    /// The node that created the backup.
     pub node: u64,
-    /// The version of the program that made it.
+    /// The version of the program that created the backup.
     pub version: String,
-    /// The rules of the ledger at its end.
+    /// The ledger's feature level at the end of the backup.
     pub feature_level: u32,
-    /// When it was begun, in milliseconds since the Unix epoch by the node's clock.
+    /// The start time, in milliseconds since the Unix epoch by the node's clock.
     pub begun_ms: u64,
-    /// When it was complete, by the same clock.
+    /// The completion time, by the same clock.
     pub ended_ms: u64,
-    /// The image, if it has one.
+    /// The image, if any.
     pub image: Option<ImageFacts>,
-    /// Its journal begins behind this event.
+    /// The backup's journal starts after this event.
     pub journal_after: u64,
-    /// Its log begins behind this point.
+    /// The backup's log starts after this point.
     pub log_after: Mark,
-    /// Where its journal and its log end.
+    /// The point at which the backup's journal and log end.
     pub end: Mark,
-    /// The digest of the state there, in hexadecimal digits.
+    /// The state digest at `end`, in hexadecimal.
     pub end_digest: String,
-    /// The journal's chain at or before its end.
+    /// The journal's hash chain at or before `end`.
     pub chain: Option<ChainFacts>,
-    /// Its parts.
+    /// The parts.
     pub parts: Vec<Part>,
 }
 
-/// 128 bits in hexadecimal digits, as digests and ids are written.
+/// Formats a 128-bit digest or id as 32 hexadecimal digits.
 pub(super) fn hex128(number: u128) -> String {
     format!("{number:032x}")
 }
@@ -226,13 +226,13 @@ fn parse_hex128(text: &str) -> Option<u128> {
         .flatten()
 }
 
-/// A chain's digest in hexadecimal digits.
+/// Formats a hash chain digest in hexadecimal.
 pub(super) fn hex256(digest: &BlockDigest) -> String {
     blake3::Hash::from_bytes(*digest).to_hex().to_string()
 }
 
 impl ChainFacts {
-    /// The chain's digest.
+    /// Parses the hash chain's digest.
     #[must_use]
     pub fn digest(&self) -> Option<BlockDigest> {
         blake3::Hash::from_hex(&self.digest).ok().map(|hash| *hash.as_bytes())
@@ -240,7 +240,7 @@ impl ChainFacts {
 }
 
 impl ImageFacts {
-    /// The digest of its records.
+    /// Parses the state digest.
     #[must_use]
     pub fn digest(&self) -> Option<StateDigest> {
         parse_hex128(&self.digest).map(StateDigest::from_u128)
@@ -248,122 +248,123 @@ impl ImageFacts {
 }
 
 impl Manifest {
-    /// The cluster.
+    /// Parses the cluster id.
     #[must_use]
     pub fn cluster(&self) -> Option<ClusterId> {
         parse_hex128(&self.cluster).map(ClusterId)
     }
 
-    /// The digest of the state at its end.
+    /// Parses the state digest at the end of the backup.
     #[must_use]
     pub fn end_digest(&self) -> Option<StateDigest> {
         parse_hex128(&self.end_digest).map(StateDigest::from_u128)
     }
 
-    /// The time up to which it holds everything, also when nothing happened. Its name says when it was asked for, and its
-    /// end was chosen after that, behind all that was committed by then.
+    /// Returns the time up to which the backup is complete, even if no event occurred that late. The id contains the
+    /// time of the request, and the end was chosen afterwards to include everything committed by then.
     #[must_use]
     pub fn quiet_until(&self) -> Timestamp {
         let asked_ms = super::begun_ms(&self.id).unwrap_or(0).saturating_sub(UNDER_WAY_MS);
         Timestamp(asked_ms.saturating_mul(1_000_000)).max(self.end.time())
     }
 
-    /// The name of the object that the manifest of this backup is.
+    /// Returns the object name of a backup's manifest.
     #[must_use]
     pub fn object(id: &str) -> String {
         format!("{MANIFESTS}/{id}")
     }
 
-    /// The name of the object that the part is.
+    /// Returns the object name of a part.
     #[must_use]
     pub fn part_object(&self, part: &Part) -> String {
         format!("{PARTS}/{}/{}", self.id, part.name)
     }
 
-    /// Parts that hold this, in order.
+    /// Returns the parts of one type, in order.
     pub fn parts_of(&self, holds: Holds) -> impl Iterator<Item = &Part> {
         self.parts.iter().filter(move |part| part.holds == holds)
     }
 
-    /// Bytes of all parts together.
+    /// Returns the total size of all parts in bytes.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.parts.iter().map(|part| part.bytes).sum()
     }
 
-    /// The bytes of the object.
+    /// Encodes the manifest object.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let json = serde_json::to_string_pretty(self).unwrap_or_default();
         format!("{MARK} {FORMAT}\n{}\n{json}\n", blake3::hash(json.as_bytes()).to_hex()).into_bytes()
     }
 
-    /// Reads the object of this name back.
+    /// Decodes and validates the manifest stored under the name `object`.
     ///
     /// # Errors
-    /// [`BackupError::Damaged`], [`BackupError::OtherFormat`]; [`BackupError::Key`] when it is sealed.
+    /// Returns [`BackupError::Damaged`], [`BackupError::OtherFormat`], or [`BackupError::Key`] if it is still
+    /// encrypted.
     pub fn decode(object: &str, bytes: &[u8]) -> Result<Self, BackupError> {
         let damaged = |reason: &str| BackupError::Damaged { part: object.to_owned(), reason: reason.to_owned() };
         if is_sealed(bytes) {
-            return Err(BackupError::Key { reason: format!("{object} is sealed, and no key is given") });
+            return Err(BackupError::Key { reason: format!("{object} is encrypted, but no key was given") });
         }
-        let text = std::str::from_utf8(bytes).map_err(|_| damaged("it is no text"))?;
-        let (mark, rest) = text.split_once('\n').ok_or_else(|| damaged("it is cut short"))?;
+        let text = std::str::from_utf8(bytes).map_err(|_| damaged("invalid UTF-8"))?;
+        let (mark, rest) = text.split_once('\n').ok_or_else(|| damaged("the manifest is truncated"))?;
         let format = mark.strip_prefix(MARK).and_then(|rest| rest.strip_prefix(' ')).and_then(|rest| rest.parse().ok());
-        let found: u32 = format.ok_or_else(|| damaged("it is no manifest"))?;
+        let found: u32 = format.ok_or_else(|| damaged("not a manifest"))?;
         if found != FORMAT {
             return Err(BackupError::OtherFormat { part: object.to_owned(), found, known: FORMAT });
         }
-        let (digest, rest) = rest.split_once('\n').ok_or_else(|| damaged("it is cut short"))?;
-        let json = rest.strip_suffix('\n').ok_or_else(|| damaged("it is cut short"))?;
+        let (digest, rest) = rest.split_once('\n').ok_or_else(|| damaged("the manifest is truncated"))?;
+        let json = rest.strip_suffix('\n').ok_or_else(|| damaged("the manifest is truncated"))?;
         if digest != blake3::hash(json.as_bytes()).to_hex().as_str() {
-            return Err(damaged("its digest differs"));
+            return Err(damaged("digest mismatch"));
         }
         let manifest: Self = serde_json::from_str(json).map_err(|error| damaged(&error.to_string()))?;
         manifest.check(object).map_err(|reason| damaged(&reason))?;
         Ok(manifest)
     }
 
-    /// What a manifest says must make sense, whoever wrote it.
+    /// Validates the fields. A correct digest does not make the content trustworthy.
     fn check(&self, object: &str) -> Result<(), String> {
         let named = |name: &str| {
             let fine = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
             (1..=NAME_BYTES_MAX).contains(&name.len()) && name.bytes().all(fine)
         };
         if self.format != FORMAT {
-            return Err(format!("it says it has format {}", self.format));
+            return Err(format!("unexpected format {} in the JSON body", self.format));
         }
         if !named(&self.id) || object != Self::object(&self.id) {
-            return Err(format!("it says it is the manifest of {}", self.id));
+            return Err(format!("backup id {} is invalid or does not match the object name", self.id));
         }
         if !self.parts.iter().all(|part| named(&part.name) && part.first <= part.last) {
-            return Err("a part has no proper name or range".to_owned());
+            return Err("a part has an invalid name or range".to_owned());
         }
         if self.cluster().is_none() || self.end_digest().is_none() {
-            return Err("the cluster or the state's digest is none".to_owned());
+            return Err("invalid cluster id or state digest".to_owned());
         }
         if self.image.as_ref().is_some_and(|image| image.digest().is_none() || image.at.entry.is_none()) {
-            return Err("the image has no digest or no place".to_owned());
+            return Err("the image has an invalid digest or no log position".to_owned());
         }
         if self.chain.as_ref().is_some_and(|chain| chain.digest().is_none()) {
-            return Err("the chain's digest is none".to_owned());
+            return Err("invalid hash chain digest".to_owned());
         }
         let marks = [Some(&self.log_after), Some(&self.end), self.image.as_ref().map(|image| &image.at)];
         let last_of_all = |mark: &Mark| mark.sequence == u64::MAX || mark.entry.is_some_and(|at| at.index == u64::MAX);
         if marks.into_iter().flatten().any(last_of_all) {
-            return Err("nothing could follow one of its points".to_owned());
+            return Err("a sequence or log index is out of range".to_owned());
         }
         if self.end.entry.is_none() || self.log_after.next_index() > self.end.next_index() {
-            return Err("its log ends before it begins".to_owned());
+            return Err("the log ends before it starts".to_owned());
         }
         if self.journal_after > self.end.sequence || self.log_after.sequence > self.end.sequence {
-            return Err("its journal ends before it begins".to_owned());
+            return Err("the journal ends before it starts".to_owned());
         }
         Ok(())
     }
 }
 
-/// A manifest for tests.
+/// Returns a sample manifest for tests.
 #[cfg(any(test, feature = "testing"))]
 pub fn sample(id: &str) -> Manifest {
     Manifest {
@@ -403,16 +404,16 @@ mod tests {
         let manifest = sample("20260101T000000Z-full");
         let object = Manifest::object(&manifest.id);
         let bytes = manifest.encode();
-        assert_eq!(Manifest::decode(&object, &bytes).expect("whole"), manifest);
+        assert_eq!(Manifest::decode(&object, &bytes).expect("intact"), manifest);
         for bit in 0..bytes.len() * 8 {
             let mut bad = bytes.clone();
             bad[bit / 8] ^= 1 << (bit % 8);
             assert!(Manifest::decode(&object, &bad).is_err(), "bit {bit}");
         }
         for cut in 0..bytes.len() {
-            assert!(Manifest::decode(&object, &bytes[..cut]).is_err(), "cut at {cut}");
+            assert!(Manifest::decode(&object, &bytes[..cut]).is_err(), "truncated at {cut}");
         }
-        assert!(Manifest::decode("manifests/other", &bytes).is_err(), "in another one's place");
+        assert!(Manifest::decode("manifests/other", &bytes).is_err(), "wrong object name");
     }
 
     #[test]

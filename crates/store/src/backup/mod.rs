@@ -1,15 +1,16 @@
-//! Backups: pieces of a cluster's history in named objects, and a data folder made from them.
+//! Backups: ranges of a cluster's history stored as named objects, and restoring a data directory from them.
 //!
-//! A backup is made by a node that runs, from its files alone: the newest snapshot (the image), records of
-//! the journal, and entries of the log. The parts are written first and the [`manifest`] last; without
-//! its manifest there is no backup. A restore takes an image, applies the log's entries from there on, and
-//! compares what they do with the journal and with the digests that the manifests name: the state at
-//! any event between two backups can be had, and nothing that differs is.
+//! A running node creates a backup from its files alone: the newest snapshot (the *image*), journal records and log
+//! entries. The parts are written first and the [`manifest`] last; a backup does not exist without its manifest. A
+//! restore loads an image, replays the log from there, and compares the results with the archived journal and with the
+//! digests in the manifests. This allows point-in-time recovery to any event between two backups, and any mismatch
+//! fails the restore.
 //!
-//! [`write`](mod@write) makes one, [`plan`] finds what makes up a point, [`point`] says which that is, [`mod@restore`] makes the
-//! folder, [`detour`] leads past damaged ones, [`check`] looks whether one is good, [`retention`] removes what is old. [`vault`] is where they lie, [`seal`] its
-//! encryption, [`objects`] the folder or object store behind it. All of it blocks, and none of it ends the
-//! node when it fails.
+//! [`write`](mod@write) creates a backup, [`plan`] selects the backups for a restore, [`point`] computes where it ends,
+//! and [`mod@restore`] builds the directory. [`fallback`] works around corrupt backups, [`check`] verifies backups, and
+//! [`retention`] removes old ones. [`vault`] is the storage interface, [`encryption`] adds encryption, and [`objects`]
+//! implements it for a directory or an object store. All calls block, and a failed backup does not by itself stop the
+//! node.
 
 mod catalogue;
 pub mod check;
@@ -44,20 +45,20 @@ use crate::identity::NodeId;
 use counterfoil_core::types::Timestamp;
 use counterfoil_machine as machine;
 
-/// Bytes at which a part is closed; a part, and what is being put into it, is held in memory.
+/// The size in bytes at which a part is closed. A part and its pending input are held in memory.
 pub const PART_BYTES: usize = 32 << 20;
 
-/// Bytes of the journal or the log read at once.
+/// The maximum number of journal or log bytes per read.
 const READ_BYTES: usize = 4 << 20;
 
-/// A name for a backup that is begun now, used by no other. Names sort by time.
+/// Generates a unique id for a backup that starts now. Ids sort by time.
 #[must_use]
 pub fn new_id(kind: Kind, node: NodeId, now_ms: u64) -> String {
     let time = date(now_ms).format("%Y%m%dT%H%M%S%3fZ");
     format!("{time}-{kind}-n{node}-{:08x}", machine::random() as u32)
 }
 
-/// When a backup of this name was begun, in milliseconds since the Unix epoch, by the clock of its node.
+/// Parses the start time from a backup id, in milliseconds since the Unix epoch by the creating node's clock.
 fn begun_ms(id: &str) -> Option<u64> {
     let time = NaiveDateTime::parse_from_str(id.split('-').next()?, "%Y%m%dT%H%M%S%3fZ").ok()?;
     u64::try_from(time.and_utc().timestamp_millis()).ok()
@@ -67,7 +68,7 @@ fn date(ms: u64) -> DateTime<Utc> {
     i64::try_from(ms).ok().and_then(DateTime::from_timestamp_millis).unwrap_or(DateTime::<Utc>::MAX_UTC)
 }
 
-/// A ledger's time for people.
+/// Formats a ledger timestamp as RFC 3339.
 #[must_use]
 pub fn time_text(time: Timestamp) -> String {
     let seconds = i64::try_from(time.0 / 1_000_000_000).unwrap_or(i64::MAX);
@@ -75,7 +76,7 @@ pub fn time_text(time: Timestamp) -> String {
     date.map_or_else(|| time.to_string(), |date| date.to_rfc3339_opts(SecondsFormat::Nanos, true))
 }
 
-/// A time as people write it: RFC 3339, or nanoseconds since the Unix epoch.
+/// Parses a time given as RFC 3339 or as nanoseconds since the Unix epoch.
 #[must_use]
 pub fn parse_time(text: &str) -> Option<Timestamp> {
     if let Ok(nanos) = text.parse() {
@@ -85,7 +86,7 @@ pub fn parse_time(text: &str) -> Option<Timestamp> {
     u64::try_from(nanos).ok().map(Timestamp)
 }
 
-/// A point for people.
+/// Formats a restore point for display.
 #[must_use]
 pub fn mark_text(mark: Option<&manifest::Mark>) -> String {
     mark.map_or_else(|| "none".to_owned(), |mark| format!("event {} of {}", mark.sequence, time_text(mark.time())))

@@ -1,7 +1,8 @@
-//! A vault in a folder, or in a store that speaks S3.
+//! A vault in a local directory or an S3-compatible object store.
 //!
-//! The crate is asynchronous; the store's threads are not. So a vault has a runtime of one thread of its
-//! own, on which a call waits for its answer. Several may wait at once: one whose connection has died takes minutes.
+//! The `object_store` crate is asynchronous, but the store's threads are not. Each vault therefore owns a
+//! single-threaded runtime on which calls block. Several calls can wait concurrently, because a call on a dead
+//! connection takes minutes to fail.
 
 use std::collections::BTreeMap;
 use std::path::{Path as FilePath, PathBuf};
@@ -20,21 +21,21 @@ use super::{BackupError, s3};
 use crate::Disk;
 use crate::file::Access;
 
-/// What a URL can begin with. `https` is for the addresses that a store has by itself.
+/// The supported URL schemes. `https` is for an object store's native URLs.
 const SCHEMES: [&str; 3] = ["s3", "s3a", "https"];
 
 /// Options of a target, such as `region`, by their names in the `object_store` crate.
 pub type Options = BTreeMap<String, String>;
 
-/// Objects in a folder or an object store.
+/// A vault backed by a directory or an object store.
 pub struct Objects {
     store: Box<dyn ObjectStore>,
-    /// What stands before every name.
+    /// The prefix of every object name.
     root: Path,
-    /// Gone when it is dropped.
+    /// `None` only during drop.
     runtime: Option<Runtime>,
     url: String,
-    /// Where the objects are files.
+    /// The root directory, if the target is a local directory.
     folder: Option<PathBuf>,
 }
 
@@ -45,11 +46,11 @@ impl std::fmt::Debug for Objects {
 }
 
 impl Objects {
-    /// Opens a target: a folder, which is created, or a URL such as `s3://bucket/folder`. `environment` gives
-    /// options that `options` do not.
+    /// Opens a target: either a directory, which is created if needed, or a URL such as `s3://bucket/prefix`.
+    /// `environment` supplies options that are not set in `options`. No request is sent yet.
     ///
     /// # Errors
-    /// [`BackupError::Target`] when it cannot be one, or has not this option; nothing is asked of it yet.
+    /// Returns [`BackupError::Target`] if the target is invalid or an option is not supported.
     pub fn open(
         target: &str,
         options: &Options,
@@ -59,7 +60,7 @@ impl Objects {
         let mut files = None;
         let (store, root): (Box<dyn ObjectStore>, Path) = match store_url(target, options)? {
             Some(url) => {
-                // Who has set another provider has done so before.
+                // This fails harmlessly if a provider is already installed.
                 let _ = rustls::crypto::ring::default_provider().install_default();
                 s3::open(&url, options, environment).map_err(|error| wrong(&error))?
             }
@@ -75,7 +76,7 @@ impl Objects {
         Ok(Self { store, root, runtime: Some(runtime), url: target.to_owned(), folder: files })
     }
 
-    /// Drops a file from the page cache, so that a check reads what the disk has. What hinders that is no fault.
+    /// Evicts a file from the page cache so that a check reads from the disk. Errors are ignored.
     fn evict(&self, name: &str) {
         if let Some(file) = self.folder.as_ref().and_then(|root| Disk::real().open(&root.join(name), Access::Read).ok())
         {
@@ -87,14 +88,14 @@ impl Objects {
         name.split('/').fold(self.root.clone(), |path, part| path.join(part))
     }
 
-    /// Waits for an answer of the store.
+    /// Blocks on a request to the object store. Returns `None` if the object does not exist.
     fn wait<T>(
         &self,
         what: &'static str,
         name: &str,
         answer: impl Future<Output = Result<T, Error>>,
     ) -> Result<Option<T>, BackupError> {
-        let Some(runtime) = &self.runtime else { return Err(failed(what, name, &"it was closed")) };
+        let Some(runtime) = &self.runtime else { return Err(failed(what, name, &"the target is closed")) };
         match runtime.block_on(answer) {
             Ok(answer) => Ok(Some(answer)),
             Err(Error::NotFound { .. }) => Ok(None),
@@ -105,32 +106,32 @@ impl Objects {
 
 impl Drop for Objects {
     fn drop(&mut self) {
-        // A runtime may not be dropped where it would have to wait, which a caller's runtime forbids.
+        // A normal drop of a runtime blocks, which tokio forbids inside another runtime.
         if let Some(runtime) = self.runtime.take() {
             runtime.shutdown_background();
         }
     }
 }
 
-/// The URL of a store; `None` when the target is a folder.
+/// Returns the object store's URL, or `None` if the target is a directory.
 fn store_url(target: &str, options: &Options) -> Result<Option<Url>, BackupError> {
     let wrong = |error: &dyn std::fmt::Display| failed("open", target, error);
     let url = Url::parse(target).ok().filter(|url| url.scheme() != "file");
     if let Some(unknown) = options.keys().find(|name| url.is_none() || !s3::is_option(name)) {
-        return Err(wrong(&format!("it has no option {unknown}")));
+        return Err(wrong(&format!("this target has no option {unknown}")));
     }
     match url {
         Some(url) if !SCHEMES.contains(&url.scheme()) => {
-            Err(wrong(&format!("it is neither a folder nor one of {}", SCHEMES.join("://, "))))
+            Err(wrong(&format!("expected a directory or a URL with one of the schemes {}", SCHEMES.join(", "))))
         }
         url => Ok(url),
     }
 }
 
-/// Whether a target could be opened with these options and this key, without a change to anything.
+/// Checks that a target could be opened with these options and this key, without changing anything.
 ///
 /// # Errors
-/// As [`open_vault`].
+/// Same as [`open_vault`].
 pub fn check_target(
     target: &str,
     options: &Options,
@@ -142,7 +143,7 @@ pub fn check_target(
         s3::open(&url, options, environment).map_err(|error| failed("open", target, &error))?;
     } else {
         let folder = FilePath::new(target.strip_prefix("file://").unwrap_or(target));
-        // One that is not there yet will be made.
+        // A missing directory is fine, because it will be created.
         if Disk::real().exists(folder)? {
             Disk::real().list(folder)?;
         }
@@ -150,8 +151,8 @@ pub fn check_target(
     key_file.map_or(Ok(()), |path| super::encryption::SealKey::read(&Disk::real(), path).map(drop))
 }
 
-/// The object that a file was to be, if it is one of a write that was broken off: these are called `NAME#1`
-/// and so on until they are whole, and in no listing.
+/// If `name` is the temporary file of an interrupted write, returns the name of the intended object. Such files are
+/// named `NAME#1`, `NAME#2` and so on, and do not appear in listings.
 fn broken_off(name: &str) -> Option<&str> {
     let (object, number) = name.rsplit_once('#')?;
     (!number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit())).then_some(object)
@@ -169,7 +170,7 @@ impl Vault for Objects {
                 self.evict(name);
                 Ok(())
             }
-            None => Err(failed("write", name, &format!("there is no place for it in {}", self.url))),
+            None => Err(failed("write", name, &format!("the location {} does not exist", self.url))),
         }
     }
 
@@ -206,7 +207,7 @@ impl Vault for Objects {
         for listed in self.list(folder)? {
             self.remove(&listed.name)?;
         }
-        // What else is there: files of writes that were broken off, and the folder itself.
+        // Also remove the temporary files of interrupted writes, and the directory itself.
         match self.folder.as_ref().map(|root| root.join(folder)) {
             Some(path) if Disk::real().exists(&path)? => Ok(Disk::real().remove_folder(&path)?),
             _ => Ok(()),
@@ -239,10 +240,10 @@ impl Vault for Objects {
     }
 }
 
-/// Opens a target, sealed with the key of this file if one is named.
+/// Opens a target, encrypted with the key in `key_file` if one is given.
 ///
 /// # Errors
-/// As [`Objects::open`]; [`BackupError::Key`].
+/// Same as [`Objects::open`], or [`BackupError::Key`].
 pub fn open_vault(
     target: &str,
     options: &Options,
@@ -265,12 +266,12 @@ mod tests {
 
     #[test]
     fn a_folder_keeps_objects() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let target = dir.path().join("a/b");
         let open = || Objects::open(&target.display().to_string(), &Options::new(), []).expect("opens");
         let vault = open();
         assert_eq!(vault.list("parts").expect("listed"), []);
-        assert_eq!(vault.get("parts/x/one").expect("looked for"), None);
+        assert_eq!(vault.get("parts/x/one").expect("read"), None);
         for (name, content) in [("parts/x/two", "2"), ("parts/x/one", "1"), ("manifests/x", "m")] {
             vault.put(name, content.into()).expect("written");
         }
@@ -282,7 +283,7 @@ mod tests {
         assert_eq!(names, ["parts/x/one", "parts/x/two"]);
         assert!(listed[0].bytes == 3 && listed[0].written_ms > 0);
         vault.remove("parts/x/one").expect("removed");
-        vault.remove("parts/x/one").expect("is gone");
+        vault.remove("parts/x/one").expect("removal is idempotent");
         assert_eq!(vault.list("parts").expect("listed").len(), 1);
     }
 
@@ -295,7 +296,7 @@ mod tests {
 
     #[test]
     fn an_option_that_the_target_has_not_is_refused_by_name() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let folder = dir.path().display().to_string();
         let option = |name: &str| Options::from([(name.to_owned(), "x".to_owned())]);
         for (target, name) in [(folder.as_str(), "region"), ("s3://books", "regoin"), ("s3://books", "account_name")] {
@@ -308,21 +309,21 @@ mod tests {
         }
         let environment = [("AWS_PROFILE", "mine"), ("AWS_REGION", "here"), ("PATH", "x")];
         let environment = environment.map(|(name, value)| (name.to_owned(), value.to_owned()));
-        Objects::open("s3://books", &Options::new(), environment).expect("what is no option is another tool's");
+        Objects::open("s3://books", &Options::new(), environment).expect("unknown variables are ignored");
     }
 
     #[test]
     fn what_a_write_that_was_broken_off_left_is_swept_when_it_is_old() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let vault = Objects::open(&dir.path().display().to_string(), &Options::new(), []).expect("opens");
-        assert_eq!(vault.sweep(&|_| true).expect("swept"), 0, "nothing is there yet");
+        assert_eq!(vault.sweep(&|_| true).expect("swept"), 0, "the vault is empty");
         vault.put("parts/old/log-000001", "x".into()).expect("written");
         let left = ["parts/old/log-000002#1", "parts/older/log-000001#1", "parts/new/log-000001#2", "manifests/old#11"];
         for name in left {
-            std::fs::create_dir_all(dir.path().join(name).parent().expect("a folder")).expect("created");
+            std::fs::create_dir_all(dir.path().join(name).parent().expect("temp dir")).expect("created");
             std::fs::write(dir.path().join(name), "half").expect("written");
         }
-        assert_eq!(vault.list("parts").expect("listed").len(), 1, "they are no objects");
+        assert_eq!(vault.list("parts").expect("listed").len(), 1, "temporary files must not be listed");
         assert_eq!(vault.sweep(&|name| name.split('/').nth(1) != Some("new")).expect("swept"), 3);
         let there = left.map(|name| dir.path().join(name).exists());
         assert_eq!(there, [false, false, true, false]);
@@ -332,7 +333,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_vault_may_be_dropped_anywhere() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let vault = Objects::open(&dir.path().display().to_string(), &Options::new(), []).expect("opens");
         let vault = counterfoil_machine::blocking(move || vault.put("a/b", "c".into()).map(|()| vault)).await;
         drop(vault.expect("no panic").expect("written"));
@@ -359,10 +360,10 @@ mod tests {
             let first = threads.spawn(|| vault.get("first"));
             let mut silent = asked_for("first");
             let second = threads.spawn(|| vault.get("second"));
-            asked_for("second").write_all(none).expect("answered");
-            assert_eq!(second.join().expect("no panic").expect("an answer"), None);
-            silent.write_all(none).expect("answered");
-            assert_eq!(first.join().expect("no panic").expect("an answer"), None);
+            asked_for("second").write_all(none).expect("responded");
+            assert_eq!(second.join().expect("no panic").expect("a response"), None);
+            silent.write_all(none).expect("responded");
+            assert_eq!(first.join().expect("no panic").expect("a response"), None);
         });
     }
 }

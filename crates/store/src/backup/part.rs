@@ -1,9 +1,8 @@
-//! The parts of a backup: how the journal's records and the log's entries are put into objects of a
-//! bounded size, and read back one by one.
+//! Backup parts: splits journal records and log entries into objects of bounded size, and reads them back one by one.
 //!
-//! A part is a [chunked](crate::chunked) file. In the chunks of a journal's part stand records, in
-//! those of a log's part entries: `term u64, index u64, tag u8, proposal`. Each stands behind its
-//! length. An image's part is a piece of a snapshot's file, as it is.
+//! A journal or log part is a [chunked](crate::chunked) file whose chunks contain length-prefixed items: records in a
+//! journal part, and entries (`term u64, index u64, tag u8, proposal`) in a log part. An image part is an unmodified
+//! byte range of a snapshot file.
 
 use std::path::PathBuf;
 
@@ -23,19 +22,19 @@ use counterfoil_core::types::{LogIndex, Sequence, Term};
 const MAGIC: Magic = *b"CFBKPRT1";
 const FORMAT: u32 = 4;
 
-/// No chunk is longer than this, raw: a chunk, and the largest record that a journal can have.
+/// The maximum uncompressed size of a chunk: a normal chunk plus the largest possible journal record.
 const CHUNK_BYTES_MAX: usize = CHUNK_BYTES + (256 << 20);
 
-/// An entry without commands, and one with.
+/// The tags of an entry without and with commands.
 const TAG_NOTHING: u8 = 0;
 const TAG_COMMANDS: u8 = 1;
 
-/// A committed log entry, as far as the ledger is concerned.
+/// A committed log entry, reduced to what the ledger needs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
-    /// Where it stands.
+    /// The entry's position.
     pub position: Position,
-    /// The encoded proposal; `None` when the entry is nothing to the ledger.
+    /// The encoded proposal, or `None` if the entry does not affect the ledger.
     pub proposal: Option<Bytes>,
 }
 
@@ -88,12 +87,12 @@ impl Header {
     }
 }
 
-/// Puts objects of one backup into the vault, and notes them for the manifest.
+/// Uploads the parts of one backup to the vault and records them in the manifest.
 #[derive(Debug)]
 pub(super) struct Shipper<'a> {
     pub vault: &'a dyn Vault,
     pub control: &'a Control,
-    /// Of which the id is known; the parts are added to it.
+    /// The manifest under construction. Its id must already be set.
     pub manifest: &'a mut Manifest,
 }
 
@@ -117,7 +116,7 @@ impl Shipper<'_> {
     }
 }
 
-/// Collects items, and ships a part whenever one is full.
+/// Buffers items and uploads a part whenever one is full.
 pub(super) struct Cutter<'a, 'b> {
     shipper: &'a mut Shipper<'b>,
     holds: Holds,
@@ -132,7 +131,7 @@ impl<'a, 'b> Cutter<'a, 'b> {
         Self { shipper, holds, open: None, raw: Vec::with_capacity(2 * CHUNK_BYTES), first: 0, last: 0 }
     }
 
-    /// Adds an item, which counts from `first` to `last`.
+    /// Adds an item that covers the range `first` to `last`.
     pub fn push(&mut self, item: &[u8], first: u64, last: u64) -> Result<(), BackupError> {
         if self.open.is_none() {
             let header = Header::new(self.holds, first).to_bytes();
@@ -155,7 +154,7 @@ impl<'a, 'b> Cutter<'a, 'b> {
         if let Some(writer) = self.open.as_mut().filter(|_| !self.raw.is_empty()) {
             writer.chunk(&self.raw)?;
             self.raw.clear();
-            // One large record must not hold its memory for the rest.
+            // Release the extra capacity that one large record may have caused.
             self.raw.shrink_to(2 * CHUNK_BYTES);
             self.shipper.control.check()?;
         }
@@ -169,37 +168,37 @@ impl<'a, 'b> Cutter<'a, 'b> {
         self.shipper.ship(self.holds, self.first, self.last, buffer.bytes.into())
     }
 
-    /// Ships what is left.
+    /// Uploads the remaining items.
     pub fn finish(mut self) -> Result<(), BackupError> {
         self.close_part()
     }
 }
 
-/// Whether these bytes are a part's.
+/// Returns whether `bytes` match the part's length and digest.
 pub(super) fn is_part(bytes: &[u8], part: &Part) -> bool {
     bytes.len() as u64 == part.bytes && blake3::hash(bytes).to_hex().as_str() == part.digest
 }
 
-/// A part's bytes, which are those that the manifest says.
+/// Downloads a part and verifies it against the manifest.
 pub(super) fn fetch(vault: &dyn Vault, manifest: &Manifest, part: &Part) -> Result<Bytes, BackupError> {
     let object = manifest.part_object(part);
     let bytes = match vault.get(&object) {
-        // The manifest could be opened with it.
+        // The same key decrypted the manifest, so the part is at fault.
         Err(BackupError::Key { reason }) => return Err(BackupError::Damaged { part: object, reason }),
         found => found?,
     };
     let Some(bytes) = bytes else { return Err(BackupError::Missing { part: object }) };
     let damaged = |reason: String| Err(BackupError::Damaged { part: object.clone(), reason });
     if bytes.len() as u64 != part.bytes {
-        return damaged(format!("it has {} bytes, the manifest says {}", bytes.len(), part.bytes));
+        return damaged(format!("the part has {} bytes, but the manifest specifies {}", bytes.len(), part.bytes));
     }
     if blake3::hash(&bytes).to_hex().as_str() != part.digest {
-        return damaged("its digest is not the manifest's".to_owned());
+        return damaged("the digest does not match the manifest".to_owned());
     }
     Ok(bytes)
 }
 
-/// A fault of the bytes of a part is damage of that part.
+/// Converts a corruption or format error in a part's bytes into the backup error for that part.
 pub(super) fn blame(object: &str, error: StoreError) -> BackupError {
     match error {
         StoreError::Corrupt { offset, reason, .. } => {
@@ -224,7 +223,7 @@ impl Items {
         let object = manifest.part_object(part);
         let bytes = fetch(vault, manifest, part)?;
         let source = InMemory { name: PathBuf::from(&object), bytes };
-        let opened = Chunks::open(source, MAGIC, CHUNK_BYTES_MAX, "part of a backup");
+        let opened = Chunks::open(source, MAGIC, CHUNK_BYTES_MAX, "backup part");
         let (header, chunks) = opened.map_err(|error| blame(&object, error))?;
         let items = Self { object, chunks, raw: Bytes::new() };
         let format = u32::decode(&mut Reader::new(&header)).map_err(|error| items.damaged(&error.to_string()))?;
@@ -233,7 +232,7 @@ impl Items {
         }
         let header = Header::from_bytes(&header).map_err(|error| items.damaged(&error.to_string()))?;
         if header != Header::new(part.holds, part.first) {
-            return Err(items.damaged("its header is another part's"));
+            return Err(items.damaged("the header belongs to another part"));
         }
         Ok(items)
     }
@@ -253,7 +252,7 @@ impl Items {
         let len = u32::decode(&mut input).map_err(|error| self.damaged(&error.to_string()))? as usize;
         let start = self.raw.len() - input.remaining().len();
         if input.remaining().len() < len {
-            return Err(self.damaged("an item is cut"));
+            return Err(self.damaged("truncated item"));
         }
         let item = self.raw.slice(start..start + len);
         self.raw = self.raw.slice(start + len..);
@@ -261,17 +260,17 @@ impl Items {
     }
 }
 
-/// The items of all parts that hold the same, over several backups.
+/// The items of all parts of one type, across several backups.
 struct Pieces<'a> {
     vault: &'a dyn Vault,
     parts: std::vec::IntoIter<(&'a Manifest, &'a Part)>,
     open: Option<Items>,
-    /// What the last item was in.
+    /// The object that contained the last item.
     object: String,
 }
 
 impl<'a> Pieces<'a> {
-    /// Of parts that end before `first` nothing is read.
+    /// Creates a reader that skips the parts that end before `first`.
     fn new(vault: &'a dyn Vault, manifests: &[&'a Manifest], holds: Holds, first: u64) -> Self {
         let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(holds).map(|part| (*manifest, part)));
         let parts: Vec<_> = parts.filter(|(_, part)| part.last >= first).collect();
@@ -298,14 +297,14 @@ impl<'a> Pieces<'a> {
     }
 }
 
-/// A record of a journal, and its bytes.
+/// An archived journal record, decoded and encoded.
 #[derive(Debug, Clone)]
 pub(super) struct Archived {
     pub record: Record,
     pub encoded: Bytes,
 }
 
-/// The records of backups that go on from one another, each once and without a gap.
+/// Reads the records of a chain of backups, skipping duplicates and failing on gaps.
 pub(super) struct Records<'a> {
     pieces: Pieces<'a>,
     next: Sequence,
@@ -313,13 +312,13 @@ pub(super) struct Records<'a> {
 }
 
 impl<'a> Records<'a> {
-    /// From the record that begins with the event `first` on.
+    /// Starts at the record whose first event is `first`.
     pub fn new(vault: &'a dyn Vault, manifests: &[&'a Manifest], first: Sequence) -> Self {
         let pieces = Pieces::new(vault, manifests, Holds::Journal, first.0);
         Self { pieces, next: first, peeked: None }
     }
 
-    /// From the beginning of the part on that has the event `wanted`.
+    /// Starts at the beginning of the part that contains the event `wanted`.
     pub fn around(vault: &'a dyn Vault, manifests: &[&'a Manifest], wanted: Sequence) -> Self {
         let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(Holds::Journal));
         let first = parts.filter(|part| part.last >= wanted.0).map(|part| part.first).next();
@@ -327,7 +326,8 @@ impl<'a> Records<'a> {
         Self { pieces, next: first.map_or(wanted, Sequence), peeked: None }
     }
 
-    /// Where the parts begin that have something from `first` on; those of overlapping backups once.
+    /// Returns the first sequence of each part that has events at or after `first`, skipping parts that earlier ones
+    /// cover.
     pub fn beginnings(manifests: &[&Manifest], first: Sequence) -> Vec<Sequence> {
         let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(Holds::Journal));
         let mut reached = 0;
@@ -339,7 +339,7 @@ impl<'a> Records<'a> {
         begins.collect()
     }
 
-    /// The next record, which stays the next.
+    /// Returns the next record without consuming it.
     pub fn peek(&mut self) -> Result<Option<&Archived>, BackupError> {
         if self.peeked.is_none() {
             self.peeked = self.read()?;
@@ -347,7 +347,7 @@ impl<'a> Records<'a> {
         Ok(self.peeked.as_ref())
     }
 
-    /// The next record.
+    /// Returns the next record.
     pub fn next(&mut self) -> Result<Option<Archived>, BackupError> {
         self.peek()?;
         Ok(self.peeked.take())
@@ -356,12 +356,12 @@ impl<'a> Records<'a> {
     fn read(&mut self) -> Result<Option<Archived>, BackupError> {
         while let Some(encoded) = self.pieces.next()? {
             let record = Record::from_bytes(&encoded).map_err(|error| self.pieces.damaged(error.to_string()))?;
-            // Backups may overlap: a differential one holds what incremental ones before it hold.
+            // Backups may overlap: a differential backup repeats the data of the incremental backups before it.
             if record.sequence < self.next {
                 continue;
             }
             if record.sequence > self.next {
-                let reason = format!("the record of event {} stands where {} must", record.sequence, self.next);
+                let reason = format!("found the record of event {}, expected {}", record.sequence, self.next);
                 return Err(self.pieces.damaged(reason));
             }
             self.next = record.view().last_sequence().plus(1);
@@ -370,25 +370,25 @@ impl<'a> Records<'a> {
         Ok(None)
     }
 
-    /// The object that the last record was in.
+    /// Returns the name of the object that contained the last record.
     pub fn object(&self) -> &str {
         &self.pieces.object
     }
 }
 
-/// The log entries of backups that go on from one another, each once and without a gap.
+/// Reads the log entries of a chain of backups, skipping duplicates and failing on gaps.
 pub(super) struct Entries<'a> {
     pieces: Pieces<'a>,
     next: LogIndex,
 }
 
 impl<'a> Entries<'a> {
-    /// From the entry `first` on.
+    /// Starts at the entry `first`.
     pub fn new(vault: &'a dyn Vault, manifests: &[&'a Manifest], first: LogIndex) -> Self {
         Self { pieces: Pieces::new(vault, manifests, Holds::Log, first.0), next: first }
     }
 
-    /// The next entry.
+    /// Returns the next entry.
     pub fn next(&mut self) -> Result<Option<Entry>, BackupError> {
         while let Some(encoded) = self.pieces.next()? {
             let entry = Entry::from_bytes(&encoded).map_err(|error| self.pieces.damaged(error.to_string()))?;
@@ -397,7 +397,7 @@ impl<'a> Entries<'a> {
                 continue;
             }
             if index > self.next {
-                return Err(self.pieces.damaged(format!("entry {index} stands where {} must", self.next)));
+                return Err(self.pieces.damaged(format!("found entry {index}, expected {}", self.next)));
             }
             self.next = LogIndex(index.0 + 1);
             return Ok(Some(entry));
@@ -405,7 +405,7 @@ impl<'a> Entries<'a> {
         Ok(None)
     }
 
-    /// The object that the last entry was in.
+    /// Returns the name of the object that contained the last entry.
     pub fn object(&self) -> &str {
         &self.pieces.object
     }
@@ -421,7 +421,7 @@ mod tests {
     fn a_part_of_another_format_is_called_that_and_not_damaged() {
         let vault = MemoryVault::default();
         let header = Header { format: FORMAT - 1, ..Header::new(Holds::Journal, 1) };
-        let writer = Writer::begin(Buffer::default(), MAGIC, &header.to_bytes()).expect("begun");
+        let writer = Writer::begin(Buffer::default(), MAGIC, &header.to_bytes()).expect("started");
         let (buffer, _) = writer.finish().expect("finished");
         let digest = blake3::hash(&buffer.bytes).to_hex().to_string();
         let bytes = buffer.bytes.len() as u64;

@@ -1,9 +1,9 @@
-//! Which backups make up a point: the newest image before it, the journal up to the image, and journal
-//! and log from there on.
+//! Selects the backups needed to restore a point: the newest image before it, the journal up to that image, and the
+//! journal and log from there on.
 //!
-//! Backups are pieces of one history, and pieces may overlap. So a chain is not followed from child to
-//! parent; it is laid anew from the pieces that there are, the longest one that fits first. A piece that
-//! is gone can be made up for by others.
+//! Backups are possibly overlapping ranges of one history. A chain is therefore not followed through parent links, but
+//! built greedily from the available ranges, taking the one that reaches furthest at each step. Other backups can then
+//! cover for a lost one.
 
 use std::collections::BTreeMap;
 
@@ -11,16 +11,16 @@ use super::BackupError;
 use super::manifest::{Manifest, Mark};
 use counterfoil_core::types::{LogIndex, Sequence, Timestamp};
 
-/// The point that is wanted.
+/// The requested restore point.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Goal {
-    /// The newest that there is.
+    /// The end of the newest backup.
     Newest,
-    /// Where this backup ends.
+    /// The end of this backup.
     Backup(String),
-    /// Behind the command or time-out that made this event, or its linked chain.
+    /// Just after the command or expiry that produced this event, or after the command's whole linked chain.
     Sequence(Sequence),
-    /// Behind the last event at or before this time.
+    /// Just after the last event at or before this time.
     Time(Timestamp),
 }
 
@@ -35,36 +35,36 @@ impl std::fmt::Display for Goal {
     }
 }
 
-/// What a restore reads, in this order.
+/// The backups that a restore reads, in order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan<'a> {
-    /// The backup whose image it begins with; `None` to begin before the first command.
+    /// The backup whose image the restore starts from, or `None` to start from an empty ledger.
     pub image: Option<&'a Manifest>,
-    /// What has the journal up to the image.
+    /// The backups that provide the journal up to the image.
     pub journal: Vec<&'a Manifest>,
-    /// What has the log from the image on.
+    /// The backups that provide the log after the image.
     pub log: Vec<&'a Manifest>,
-    /// What has the journal from the image on.
+    /// The backups that provide the journal after the image.
     pub records: Vec<&'a Manifest>,
-    /// Where it ends.
+    /// The point at which the restore stops.
     pub until: Until,
-    /// Where the backups end that are read.
+    /// The end of the range that the selected backups must cover.
     pub end: Mark,
 }
 
-/// Where a restore ends.
+/// The point at which a restore stops.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Until {
-    /// With this entry.
+    /// After this entry.
     Entry(LogIndex),
-    /// With the record of this event.
+    /// After the record that contains this event.
     Sequence(Sequence),
-    /// Before the first record behind this time.
+    /// Before the first record later than this time.
     Time(Timestamp),
 }
 
 impl<'a> Plan<'a> {
-    /// The backups of which something is read, each once.
+    /// Returns the distinct backups that the plan reads.
     #[must_use]
     pub fn backups(&self) -> Vec<&'a Manifest> {
         let all = self.image.iter().chain(&self.journal).chain(&self.log).chain(&self.records);
@@ -72,21 +72,21 @@ impl<'a> Plan<'a> {
         by_id.into_values().collect()
     }
 
-    /// Where it begins.
+    /// Returns the point at which replay starts.
     #[must_use]
     pub fn start(&self) -> Mark {
         self.image.and_then(|manifest| manifest.image.as_ref()).map_or_else(Mark::default, |image| image.at)
     }
 
-    /// Bytes of the backups that are read, at most.
+    /// Returns an upper bound for the number of bytes read.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.backups().iter().map(|manifest| manifest.bytes()).sum()
     }
 }
 
-/// Pieces that lead from `start` to `end` without a gap, as few as possible, and with as little behind the end;
-/// where the gap is, if there is one.
+/// Selects the fewest ranges that cover `start` to `end`, with the least overshoot past the end. On failure, returns
+/// the start of the gap.
 fn cover<'a>(pieces: &[(u64, u64, &'a Manifest)], start: u64, end: u64) -> Result<Vec<&'a Manifest>, u64> {
     let mut chosen = Vec::new();
     let mut at = start;
@@ -105,43 +105,44 @@ fn cover<'a>(pieces: &[(u64, u64, &'a Manifest)], start: u64, end: u64) -> Resul
 /// The complete backups of one cluster.
 #[derive(Debug, Clone, Default)]
 pub struct Catalogue {
-    /// In the order of their ends.
+    /// The backups, sorted by end position.
     pub backups: Vec<Manifest>,
 }
 
 impl Catalogue {
-    /// Puts backups in order.
+    /// Creates a catalogue by sorting the backups.
     #[must_use]
     pub fn new(mut backups: Vec<Manifest>) -> Self {
         backups.sort_by(|one, other| (one.end.next_index(), &one.id).cmp(&(other.end.next_index(), &other.id)));
         Self { backups }
     }
 
-    /// The one that ends last.
+    /// Returns the backup that ends last.
     #[must_use]
     pub fn newest(&self) -> Option<&Manifest> {
         self.backups.last()
     }
 
-    /// The full one that ends last.
+    /// Returns the full backup that ends last.
     #[must_use]
     pub fn newest_full(&self) -> Option<&Manifest> {
         self.backups.iter().rfind(|manifest| manifest.kind == super::manifest::Kind::Full)
     }
 
-    /// The one of this name.
+    /// Returns the backup with this id.
     #[must_use]
     pub fn find(&self, id: &str) -> Option<&Manifest> {
         self.backups.iter().find(|manifest| manifest.id == id)
     }
 
-    /// The same without one.
+    /// Returns a copy without the given backup.
     #[must_use]
     pub fn without(&self, id: &str) -> Self {
         Self { backups: self.backups.iter().filter(|manifest| manifest.id != id).cloned().collect() }
     }
 
-    /// The same without those that are `damaged`, and without those that lead nowhere without them.
+    /// Returns a copy without the backups that satisfy `damaged`, and without those that cannot be restored as a
+    /// result.
     #[must_use]
     pub fn sound(&self, damaged: impl Fn(&str) -> bool) -> Self {
         let whole = |manifest: &&Manifest| !damaged(&manifest.id);
@@ -156,7 +157,7 @@ impl Catalogue {
         Self { backups: rest.backups.iter().filter(leads).cloned().collect() }
     }
 
-    /// Backups that others go on from and that are not there: none is ever removed before those.
+    /// Returns the id of each missing parent, with its child. Retention never removes a parent before its children.
     pub fn missing(&self) -> impl Iterator<Item = (&str, &Manifest)> {
         self.backups.iter().filter_map(|manifest| {
             let parent = manifest.parent.as_deref()?;
@@ -173,7 +174,7 @@ impl Catalogue {
         self.backups.iter().map(|manifest| (manifest.journal_after, manifest.end.sequence, manifest)).collect()
     }
 
-    /// The newest point that a chain leads to.
+    /// Returns the newest point that a complete chain reaches.
     #[must_use]
     pub fn newest_restorable(&self) -> Option<Mark> {
         let ends = self.backups.iter().rev();
@@ -182,26 +183,24 @@ impl Catalogue {
             .map(|(manifest, _)| manifest.end)
     }
 
-    /// What leads to the goal.
+    /// Builds a plan that reaches the goal.
     ///
     /// # Errors
-    /// [`BackupError::Unknown`], [`BackupError::NotRestorable`].
+    /// Returns [`BackupError::NotRestorable`] if the goal is unknown or no chain reaches it.
     pub fn plan(&self, goal: &Goal) -> Result<Plan<'_>, BackupError> {
         self.plan_among(self, goal)
     }
 
-    /// As [`Self::plan`], where these are some of `all` backups: what the others held is made up for, or there is no plan.
+    /// Like [`Self::plan`], where `self` is a subset of `all`. The goal is resolved against `all`, but the plan uses
+    /// only backups from `self`.
     ///
     /// # Errors
-    /// As [`Self::plan`].
+    /// Same as [`Self::plan`].
     pub fn plan_among(&self, all: &Self, goal: &Goal) -> Result<Plan<'_>, BackupError> {
         self.try_plan(all, goal).map_err(|mut reason| {
             for (parent, child) in self.missing() {
-                reason += &format!(
-                    ", and {}, which {} goes on from, is missing or damaged",
-                    Manifest::object(parent),
-                    child.id
-                );
+                reason +=
+                    &format!(", and {}, the parent of {}, is missing or corrupt", Manifest::object(parent), child.id);
             }
             let newest = super::mark_text(self.newest_restorable().as_ref());
             BackupError::NotRestorable { asked: goal.to_string(), reason, newest }
@@ -226,14 +225,15 @@ impl Catalogue {
             Goal::Time(time) => {
                 let (later, earlier): (Vec<_>, Vec<_>) =
                     all.backups.iter().partition(|manifest| manifest.end.time() >= *time);
-                // A later event proves that nothing is missing before; that nothing had happened yet a clock has to say.
+                // A later event proves that a backup is complete up to this time. Without one, rely on the backup's
+                // start time.
                 let quiet = earlier.into_iter().filter(|manifest| manifest.quiet_until() >= *time);
                 self.lay_first(later.into_iter().chain(quiet), Until::Time(*time))
             }
         }
     }
 
-    /// The first chain to where one of these ends.
+    /// Returns the plan for the first of `ends` that a complete chain reaches.
     fn lay_first<'a>(&self, ends: impl Iterator<Item = &'a Manifest>, until: Until) -> Result<Plan<'_>, String> {
         let mut reason = "the backups end before it".to_owned();
         for manifest in ends {
@@ -245,7 +245,7 @@ impl Catalogue {
         Err(reason)
     }
 
-    /// A chain that leads to `until`, which does not lie behind `end`.
+    /// Builds a chain that reaches `until`, which must not be after `end`.
     fn lay(&self, end: Mark, until: Until) -> Result<Plan<'_>, String> {
         let before = |at: &Mark| match until {
             Until::Entry(index) => at.next_index().0 <= index.0 + 1,
@@ -255,7 +255,7 @@ impl Catalogue {
         let images = self.backups.iter().rev().filter_map(|manifest| Some((manifest, manifest.image.as_ref()?.at)));
         let mut starts: Vec<(Option<&Manifest>, Mark)> =
             images.filter(|(_, at)| before(at)).map(|(manifest, at)| (Some(manifest), at)).collect();
-        // The newest image first: the less there is to be applied again.
+        // Try the newest image first, because it leaves the least to replay.
         starts.sort_by_key(|(_, at)| std::cmp::Reverse(at.next_index()));
         starts.push((None, Mark::default()));
         let mut reason = None;
@@ -308,7 +308,8 @@ mod tests {
         }
     }
 
-    /// A full one, three incremental ones, a differential one over two of them, a full one that goes on.
+    /// Returns two full backups with three incremental backups between them, and a differential backup that covers the
+    /// first two of those.
     fn catalogue() -> Catalogue {
         Catalogue::new(vec![
             backup("full-1", Some(8), Some(8), 0, 10),
@@ -327,21 +328,21 @@ mod tests {
     #[test]
     fn the_fewest_pieces_lead_to_a_point() {
         let catalogue = catalogue();
-        let plan = catalogue.plan(&Goal::Sequence(Sequence(305))).expect("there is one");
+        let plan = catalogue.plan(&Goal::Sequence(Sequence(305))).expect("exists");
         assert_eq!(plan.image.map(|manifest| manifest.id.as_str()), Some("full-1"));
         assert_eq!(ids(&plan.journal), ["full-1"]);
         assert_eq!(ids(&plan.log), ["full-1", "diff", "inc-3"]);
-        let newest = catalogue.plan(&Goal::Newest).expect("there is one");
+        let newest = catalogue.plan(&Goal::Newest).expect("exists");
         assert_eq!((ids(&newest.log), newest.start()), (vec!["full-2".to_owned()], mark(45)));
-        let between = catalogue.plan(&Goal::Time(Timestamp(4_200))).expect("there is one");
-        assert_eq!(ids(&between.log), ["full-1", "diff", "inc-3", "full-2"], "the newer image lies behind it");
+        let between = catalogue.plan(&Goal::Time(Timestamp(4_200))).expect("exists");
+        assert_eq!(ids(&between.log), ["full-1", "diff", "inc-3", "full-2"], "the newer image is after the goal");
     }
 
     #[test]
     fn a_lost_piece_is_made_up_for_or_named() {
         let catalogue = catalogue();
         let detour = catalogue.without("diff");
-        let plan = detour.plan(&Goal::Sequence(Sequence(305))).expect("there is another way");
+        let plan = detour.plan(&Goal::Sequence(Sequence(305))).expect("another chain exists");
         assert_eq!(ids(&plan.log), ["full-1", "inc-1", "inc-2", "inc-3"]);
         let broken = detour.without("inc-2");
         let error = broken.plan(&Goal::Sequence(Sequence(305))).expect_err("a gap").to_string();
@@ -353,15 +354,15 @@ mod tests {
         let missing = past.plan_among(&catalogue, &Goal::Sequence(Sequence(150))).expect_err("a gap").to_string();
         assert!(missing.contains("no backup has log entry 11"), "{missing}");
         let another = catalogue.without("inc-1");
-        let plan = another.plan_among(&catalogue, &Goal::Backup("inc-1".to_owned())).expect("another one has it");
+        let plan = another.plan_among(&catalogue, &Goal::Backup("inc-1".to_owned())).expect("another backup covers it");
         assert_eq!((ids(&plan.log), plan.end), (vec!["full-1".to_owned(), "diff".to_owned()], mark(20)));
-        let behind = catalogue.plan(&Goal::Time(Timestamp(5_001))).expect_err("behind the end").to_string();
+        let behind = catalogue.plan(&Goal::Time(Timestamp(5_001))).expect_err("after the end").to_string();
         assert!(behind.contains("end before it"), "{behind}");
         assert!(Catalogue::default().plan(&Goal::Newest).is_err());
         assert!(catalogue.plan(&Goal::Backup("none".to_owned())).is_err());
     }
 
-    /// Nothing happens for an hour, then a backup is made.
+    /// The ledger is idle for an hour, and then a backup is taken.
     #[test]
     fn a_quiet_time_is_reached_as_far_as_a_backup_was_begun_later() {
         let (hour, nanos) = (3_600_000, 1_000_000);
@@ -371,7 +372,7 @@ mod tests {
         let plan = |ms: u64| catalogue.plan(&Goal::Time(Timestamp(ms * nanos))).map(|plan| plan.until);
         assert_eq!(plan(hour + 60_000).ok(), Some(Until::Time(Timestamp((hour + 60_000) * nanos))));
         assert!(plan(2 * hour - 60_000).is_ok());
-        let behind = plan(2 * hour).expect_err("something may have been under way").to_string();
+        let behind = plan(2 * hour).expect_err("a command may have been in flight").to_string();
         assert!(behind.contains("end before it"), "{behind}");
     }
 }

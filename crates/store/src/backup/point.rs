@@ -1,6 +1,7 @@
-//! Which point a plan leads to, without a restore: the last event that it gives back, and its time.
+//! Computes the last event that a plan restores, and its time, without performing the restore.
 //!
-//! Between the ends of two backups only the journal says that. Of it the part is read that has the point.
+//! Between the ends of two backups, only the journal has this information, so the journal part that contains the point
+//! is read.
 
 use super::BackupError;
 use super::part::{Archived, Entries, Records};
@@ -14,7 +15,7 @@ use counterfoil_core::types::{Sequence, Timestamp};
 pub struct Point {
     /// The last event; 0 before the first.
     pub sequence: Sequence,
-    /// Its time.
+    /// The time of that event.
     pub time: Timestamp,
 }
 
@@ -24,10 +25,10 @@ impl From<&Archived> for Point {
     }
 }
 
-/// Where a restore by this plan ends.
+/// Returns the point at which a restore with this plan ends.
 ///
 /// # Errors
-/// When a part that has to be read is damaged, or the target cannot be read.
+/// Returns an error if a required part is corrupt or the target cannot be read.
 pub fn of_plan(vault: &dyn Vault, plan: &Plan<'_>) -> Result<Point, BackupError> {
     let start = Point { sequence: plan.start().sequence(), time: plan.start().time() };
     let found = match plan.until {
@@ -39,7 +40,7 @@ pub fn of_plan(vault: &dyn Vault, plan: &Plan<'_>) -> Result<Point, BackupError>
     Ok(found.unwrap_or(start))
 }
 
-/// The end of what belongs to the event: the whole of its linked chain, or of what one moment ended.
+/// Returns the end of the atomic unit that contains the event: its whole linked chain, or all expirations of one entry.
 fn behind_event(vault: &dyn Vault, plan: &Plan<'_>, wanted: Sequence) -> Result<Option<Point>, BackupError> {
     let mut records = Records::around(vault, &plan.records, wanted);
     let mut group: Vec<Archived> = Vec::new();
@@ -60,10 +61,10 @@ fn behind_event(vault: &dyn Vault, plan: &Plan<'_>, wanted: Sequence) -> Result<
     Ok(kept.last().map(Point::from))
 }
 
-/// The last event that is not later.
+/// Returns the last event at or before `time`.
 fn at_time(vault: &dyn Vault, plan: &Plan<'_>, time: Timestamp) -> Result<Option<Point>, BackupError> {
     let first = plan.start().sequence().plus(1);
-    // Of the parts the last one that begins in time has it.
+    // Binary search for the last part that starts at or before `time`.
     let mut begins = Records::beginnings(&plan.records, first);
     while begins.len() > 1 {
         let middle = begins.len() / 2;

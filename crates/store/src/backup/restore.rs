@@ -1,12 +1,11 @@
-//! Restoring: a new data folder from a backup.
+//! Restores a backup into a new data directory.
 //!
-//! The image becomes a snapshot, the journal is written anew up to it, and the engine opens the folder as
-//! after a crash. Then the log's entries are applied again. Each makes records; byte for byte these must
-//! be those of the archived journal, and where a backup ends the state must have the digest that
-//! the backup names. What differs in anything is not restored.
+//! The image becomes a snapshot, the journal is rewritten up to it, and the engine opens the directory as it would
+//! after a crash. The log is then replayed. The resulting records must match the archived journal byte for byte, and at
+//! the end of each backup the state digest must match that backup's manifest. Any mismatch fails the restore.
 //!
-//! A restore that was broken off goes on where it was: every step finds what is there and whole. Until it
-//! is finished the folder is marked, and no node starts from it.
+//! An interrupted restore can be resumed: each step detects and keeps the work already completed. Until the restore
+//! finishes, a marker file prevents a node from starting on the directory.
 
 use std::path::Path;
 
@@ -30,25 +29,25 @@ use counterfoil_core::event::{Record, RecordView, Right};
 use counterfoil_core::types::{LogIndex, Over, PrincipalName, Role, Sequence, Timestamp};
 use counterfoil_core::{Ledger, StateDigest};
 
-/// The file that says which restore is under way in a folder.
+/// The marker file that identifies the restore in progress in a directory.
 const RESTORING: &str = "RESTORING";
 
-/// The image while it is fetched.
+/// The temporary file for the image while it is downloaded.
 const FETCHED: &str = "image.fetched";
 
-/// Records written to the journal between two looks at what waits to be written.
+/// The journal backlog in bytes at which blocks are written and cancellation is checked.
 const BATCH_BYTES: usize = 4 << 20;
 
-/// How a restore is done.
+/// Restore configuration.
 #[derive(Debug)]
 pub struct RestoreOptions {
     /// The disk.
     pub disk: Disk,
-    /// The new cluster: never the old one, so that the two cannot be mixed up.
+    /// The new cluster id. It must differ from the old one so that the two clusters cannot be confused.
     pub cluster: ClusterId,
 }
 
-/// What was restored.
+/// The result of a restore.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Restored {
     /// The last entry that was applied; `None` before the first.
@@ -59,35 +58,35 @@ pub struct Restored {
     pub time: Timestamp,
     /// The digest of the state.
     pub digest: StateDigest,
-    /// How many records the state has.
+    /// The number of records in the state.
     pub records: u64,
-    /// The first of those who administer, where rights are asked for: somebody does then.
+    /// The first administrator, if access control is enabled. There is always one in that case.
     pub administrator: Option<PrincipalName>,
 }
 
-/// Refuses a folder in which a restore was begun and not finished.
+/// Checks that the directory has no unfinished restore.
 ///
 /// # Errors
-/// [`StoreError::Unfinished`]; a fault of the disk.
+/// Returns [`StoreError::Unfinished`] if it has one, or an I/O error.
 pub fn refuse_unfinished(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let path = dir.join(RESTORING);
     if disk.exists(&path)? { Err(StoreError::Unfinished { path }) } else { Ok(()) }
 }
 
-/// Takes the mark of an unfinished restore away.
+/// Durably removes the marker of an unfinished restore.
 ///
 /// # Errors
-/// A fault of the disk.
+/// Returns an error if I/O fails.
 pub fn finish(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     disk.remove_file(&dir.join(RESTORING))?;
     disk.sync_folder(dir)
 }
 
-/// Restores the state, the journal and the index into `dir`, which is new, or holds the same restore broken
-/// off. The folder has no log and no identity yet, and stays marked until [`finish`].
+/// Restores the state, journal and index into `dir`, which must be empty or hold an interrupted run of the same
+/// restore. On return the directory has no log or identity yet, and keeps its marker until [`finish`].
 ///
 /// # Errors
-/// See [`BackupError`]; the folder is of no use then, but to try again.
+/// Returns a [`BackupError`]. The directory is then usable only for retrying the restore.
 pub fn restore(
     vault: &dyn Vault,
     plan: &Plan<'_>,
@@ -118,11 +117,11 @@ pub fn restore(
     })
 }
 
-/// As [`restore`] to the end of a backup, but for the state: the image and the journal are written, and of the log it is
-/// seen that it leads to the end and that every record has its entry. Takes little memory, however large the state is.
+/// Like [`restore`] to the end of a backup, but without building the state. Writes the image and the journal, and
+/// checks that the log reaches the end and that every record has a log entry. Uses little memory for any state size.
 ///
 /// # Errors
-/// As [`restore`].
+/// Same as [`restore`].
 pub(super) fn rehearse(
     vault: &dyn Vault,
     plan: &Plan<'_>,
@@ -143,7 +142,7 @@ pub(super) fn rehearse(
     while next < last.next_index() {
         let damaged = |object: &str, reason: String| BackupError::Damaged { part: object.to_owned(), reason };
         let Some(entry) = entries.next()? else {
-            return Err(damaged(entries.object(), format!("it ends before entry {next}")));
+            return Err(damaged(entries.object(), format!("the log ends before entry {next}")));
         };
         if let Some(Err(error)) = entry.proposal.as_deref().map(Proposal::from_bytes) {
             return Err(damaged(entries.object(), format!("entry {next}: {error}")));
@@ -166,7 +165,7 @@ pub(super) fn rehearse(
     Ok(())
 }
 
-/// Takes away what a restore left that leads nowhere, so that another way to the same point can begin.
+/// Removes the output of a failed restore, so that a different chain to the same point can be tried.
 pub(super) fn clear(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let _lock = disk.lock_folder(dir)?;
     for name in disk.list(dir)?.iter().filter(|name| !matches!(name.as_str(), LOCK_FILE | RESTORING)) {
@@ -174,15 +173,15 @@ pub(super) fn clear(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
         disk.remove_folder(&path).or_else(|_| disk.remove_file(&path))?;
     }
     disk.sync_folder(dir)?;
-    // Last: without it the rest would be taken for somebody's data.
+    // Remove the marker last. Without it, any remaining files would be mistaken for a node's data.
     finish(disk, dir)
 }
 
-/// Marks the folder; in one that is marked, checks that it is the same restore. Nobody else has it then.
+/// Locks the directory and writes the marker. If a marker exists, checks that it describes the same restore.
 fn begin(disk: &Disk, dir: &Path, plan: &Plan<'_>, cluster: ClusterId) -> Result<FolderLock, BackupError> {
     let journal: Vec<&str> = plan.journal.iter().map(|manifest| manifest.id.as_str()).collect();
     let image = plan.image.map_or("none", |manifest| manifest.id.as_str());
-    // Another way through the log to the same point gives the same folder.
+    // The marker omits the log chain, because any chain to the same point produces the same directory.
     let mark =
         format!("cluster {:032x}\nimage {image}\njournal {}\nuntil {:?}\n", cluster.0, journal.join(" "), plan.until);
     disk.create_folder(dir)?;
@@ -197,13 +196,13 @@ fn begin(disk: &Disk, dir: &Path, plan: &Plan<'_>, cluster: ClusterId) -> Result
     Ok(lock)
 }
 
-/// Whether nothing is in a folder but what the beginning of a restore leaves when it is broken off.
+/// Returns whether the directory is empty, apart from files left by a restore interrupted before it wrote its marker.
 fn is_unused(disk: &Disk, dir: &Path) -> Result<bool, StoreError> {
     let unfinished = format!("{RESTORING}.{UNFINISHED_SUFFIX}");
     Ok(disk.list(dir)?.iter().all(|name| *name == LOCK_FILE || *name == unfinished))
 }
 
-/// Fetches the image, verifies it, and puts it in place as a snapshot of the new cluster.
+/// Downloads and verifies the image, and installs it as a snapshot of the new cluster.
 fn place_image(
     vault: &dyn Vault,
     plan: &Plan<'_>,
@@ -225,22 +224,22 @@ fn place_image(
     fetch_image(vault, manifest, disk, &fetched, control)?;
     let image = format!("the image of backup {}", manifest.id);
     let damaged = |reason: &str| BackupError::Damaged { part: image.clone(), reason: reason.to_owned() };
-    // The members of the old cluster are none of the new one's.
+    // The copy drops the old cluster's membership, which does not apply to the new cluster.
     let unfinished = path.with_extension(snapshot::UNFINISHED);
     let header = snapshot_file::transcribe(disk, &fetched, &unfinished, options.cluster);
     let header = header.map_err(|error| blame(&image, error))?;
     let Checkpoint { position: found, sequence, digest, .. } = header.checkpoint;
     if Some(header.cluster) != manifest.cluster() {
-        return Err(damaged("it is of another cluster"));
+        return Err(damaged("the image belongs to another cluster"));
     }
     if found != Some(position) || sequence != facts.at.sequence() || Some(digest) != facts.digest() {
-        return Err(damaged("it is another state than the manifest says"));
+        return Err(damaged("the image's state does not match the manifest"));
     }
     disk.rename(&unfinished, &path)?;
     Ok(disk.remove_file(&fetched)?)
 }
 
-/// Fetches the parts of the image that are not there from a restore that was broken off.
+/// Downloads the parts of the image, skipping those that an interrupted restore already wrote intact.
 fn fetch_image(
     vault: &dyn Vault,
     manifest: &Manifest,
@@ -266,7 +265,7 @@ fn fetch_image(
     Ok(file.set_len(manifest.parts_of(Holds::Image).map(|part| part.bytes).sum())?)
 }
 
-/// Writes the journal anew up to the image, from where a broken-off restore left it.
+/// Writes the journal up to the image, resuming where an interrupted restore stopped.
 fn write_journal(
     vault: &dyn Vault,
     plan: &Plan<'_>,
@@ -290,28 +289,28 @@ fn write_journal(
     }
     let have = journal.last_sequence();
     if have != need {
-        let reason = format!("its journal has a record that ends with event {have}, the image is at event {need}");
+        let reason = format!("the journal has a record that ends at event {have}, but the image is at event {need}");
         return Err(BackupError::Damaged { part: records.object().to_owned(), reason });
     }
     flusher.sync(need)?;
     for manifest in &plan.journal {
         let Some(chain) = manifest.chain.as_ref().filter(|chain| chain.sequence <= need.0) else { continue };
         if journal.reader().digest_at(Sequence(chain.sequence))? != chain.digest() {
-            let reason = format!("the journal's chain at event {} is not the manifest's", chain.sequence);
+            let reason = format!("the journal's hash chain at event {} does not match the manifest", chain.sequence);
             return Err(BackupError::Damaged { part: Manifest::object(&manifest.id), reason });
         }
     }
     Ok(())
 }
 
-/// By whose name one gets into a ledger that asks for rights.
+/// Returns the name of an administrator if the ledger has access control enabled.
 fn administrator(ledger: &Ledger) -> Option<PrincipalName> {
     let (access, right) = (ledger.access(), Right { role: Role::Administrator, over: Over::Everything });
     let found = access.principals().find(|entry| entry.may(right, |id| access.principal(id)));
     found.filter(|_| ledger.asks_for_rights()).map(|entry| entry.principal.name)
 }
 
-/// The engine on the new folder, while the log is applied again.
+/// The replay of the log on the engine of the new directory.
 struct Run<'a> {
     vault: &'a dyn Vault,
     plan: &'a Plan<'a>,
@@ -381,19 +380,20 @@ impl Run<'_> {
         }
     }
 
-    /// When there are no more entries: only a time lies behind the last of them.
+    /// Handles running out of entries, which is valid only when restoring to a time.
     fn check_end(&self, object: &str) -> Result<(), BackupError> {
         match self.plan.until {
             Until::Time(_) => Ok(()),
             Until::Entry(_) | Until::Sequence(_) => {
                 let at = self.engine.applied().sequence;
-                let reason = format!("it ends with event {at}, before what its manifest says");
+                let reason = format!("the log ends at event {at}, earlier than the manifest specifies");
                 Err(BackupError::Damaged { part: object.to_owned(), reason })
             }
         }
     }
 
-    /// Applies an entry, of the last one as much as is wanted; `group` are the records that it made once.
+    /// Applies an entry, or only the needed prefix of the final entry, and compares the result with its archived
+    /// records, `group`.
     fn apply_entry(&mut self, entry: &Entry, group: &[Archived], object: &str) -> Result<(), BackupError> {
         let (cut, wanted) = match (self.plan.until, &entry.proposal) {
             (Until::Sequence(sequence), Some(proposal)) => cut(proposal, group, sequence, object)?,
@@ -402,7 +402,7 @@ impl Run<'_> {
         let bytes = cut.as_deref().or(entry.proposal.as_deref());
         let payload = bytes.map_or(Payload::Blank, Payload::Commands);
         let effects = self.engine.apply(entry.position, payload)?;
-        // Of very much that ended at once the effects are the last part; the journal has all of it.
+        // After a mass expiry, the effects hold only the last batch of records. Read the earlier ones from the journal.
         let (told_before, told) = wanted.split_at(wanted.len().saturating_sub(effects.record_count()));
         self.compare_journal(told_before)?;
         compare(effects.records(), told)
@@ -412,7 +412,7 @@ impl Run<'_> {
         let journal = self.engine.readers().journal;
         while let Some(first) = archived.first() {
             let made = journal.read(first.record.sequence, archived.len(), READ_BYTES)?;
-            // Where there is none, the first one is missing.
+            // If the journal returned nothing, the comparison reports the first archived record as missing.
             let (these, rest) = archived.split_at(made.len().max(1));
             compare(made.iter().map(Record::view), these)?;
             archived = rest;
@@ -420,7 +420,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Where a backup ends the state is what it says.
+    /// Checks the state digest against every manifest that ends at the current position.
     fn compare_with_manifests(&mut self) -> Result<(), BackupError> {
         let applied = self.engine.applied();
         let Some(position) = applied.position else { return Ok(()) };
@@ -436,7 +436,7 @@ impl Run<'_> {
     }
 }
 
-/// The records that were made must be those that were made once.
+/// Checks that the replayed records are identical to the archived ones.
 fn compare<'a>(made: impl Iterator<Item = RecordView<'a>>, archived: &[Archived]) -> Result<(), BackupError> {
     let mut expected = archived.iter();
     let mut bytes = Vec::new();
@@ -453,8 +453,9 @@ fn compare<'a>(made: impl Iterator<Item = RecordView<'a>>, archived: &[Archived]
     }
 }
 
-/// The beginning of a proposal that makes its records up to the one that holds the event `last`, and these
-/// records; `None` for the whole of it. A linked chain is not cut, nor what one moment ended together.
+/// Returns the prefix of a proposal that produces the records up to the one containing the event `last`, along with
+/// those records. `None` means the whole proposal. A linked chain is never split, and neither are the expirations of
+/// one entry.
 pub(super) fn cut<'a>(
     proposal: &[u8],
     group: &'a [Archived],
@@ -467,15 +468,16 @@ pub(super) fn cut<'a>(
     let damaged = |reason: String| BackupError::Damaged { part: object.to_owned(), reason };
     let mut proposal = Proposal::from_bytes(proposal).map_err(|error| damaged(error.to_string()))?;
     let Some(origin) = group[place].record.origin else {
-        // Time-outs come before all commands.
+        // Expirations come before all commands of an entry.
         let ended = group.iter().take_while(|archived| archived.record.origin.is_none()).count();
         proposal.commands.clear();
         return Ok((Some(proposal.to_bytes()), &group[..ended]));
     };
     let made = |command: &Command| command.key() == origin.key && command.fingerprint() == origin.fingerprint;
     let first = proposal.commands.iter().position(made);
-    let first =
-        first.ok_or_else(|| damaged(format!("no command of it made event {}", group[place].record.sequence)))?;
+    let first = first.ok_or_else(|| {
+        damaged(format!("no command in the log entry produced event {}", group[place].record.sequence))
+    })?;
     let linked = proposal.commands[first..].iter().take_while(|command| command.linked).count();
     let kept = (first + linked + 1).min(proposal.commands.len());
     let records = place + 1 + records_of_rest(&proposal.commands[first + 1..kept], &group[place + 1..]);
@@ -483,7 +485,7 @@ pub(super) fn cut<'a>(
     Ok((Some(proposal.to_bytes()), &group[..records]))
 }
 
-/// How many of the records the rest of a linked chain made: those of its commands that had no answer before.
+/// Counts the records produced by the rest of a linked chain. Commands that were duplicates produced none.
 fn records_of_rest(rest: &[Command], behind: &[Archived]) -> usize {
     let keys: Vec<_> = rest.iter().map(Command::key).collect();
     behind.iter().take_while(|archived| archived.record.origin.is_some_and(|origin| keys.contains(&origin.key))).count()

@@ -1,8 +1,8 @@
-//! Which backups may go, and their removal.
+//! Backup retention: selects and removes expired backups.
 //!
-//! What is kept: the newest full backups that were found good, as many as are wanted; everything that is
-//! not old enough; and everything that one of these needs. A backup goes manifest first, and after
-//! those that need it, so that at no moment one is listed that cannot be restored.
+//! Retention keeps the configured number of the newest verified full backups, all backups below the minimum age, and
+//! every backup that these depend on. A backup is removed after its dependents, and its manifest before its parts, so
+//! that every listed backup is restorable at all times.
 
 use std::collections::BTreeSet;
 
@@ -12,26 +12,26 @@ use super::manifest::{Kind, Manifest};
 use super::plan::Catalogue;
 use super::vault::{PARTS, Vault};
 
-/// Parts without a manifest are taken for those of a backup that is being written, until they are so old.
+/// The age below which parts without a manifest are assumed to belong to a backup in progress.
 pub const UNFINISHED_MS: u64 = 24 * 3_600_000;
 
-/// How long backups are kept.
+/// The retention policy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Keep {
-    /// Full backups, with all that goes on from them; at least one.
+    /// The number of full backups to keep, each with its dependents. At least one is always kept.
     pub full: usize,
-    /// Nothing younger is removed, in milliseconds.
+    /// The minimum age for removal, in milliseconds.
     pub ms: u64,
 }
 
-/// The backups that may go, those first that others need last.
+/// Returns the expired backups in removal order: dependents before the backups that they depend on.
 #[must_use]
 pub fn expired(catalogue: &Catalogue, good: impl Fn(&Manifest) -> bool, keep: Keep, now_ms: u64) -> Vec<&Manifest> {
     let fulls = catalogue.backups.iter().rev().filter(|manifest| manifest.kind == Kind::Full && good(manifest));
     let fulls: Vec<&Manifest> = fulls.take(keep.full.max(1)).collect();
     let Some(newest) = fulls.first() else { return Vec::new() };
     let roots: BTreeSet<&str> = fulls.iter().map(|manifest| manifest.id.as_str()).collect();
-    // What came after the newest good one may still be found good.
+    // Backups after the newest verified full backup may still pass verification.
     let young = |manifest: &Manifest| {
         manifest.ended_ms.saturating_add(keep.ms) > now_ms || manifest.end.next_index() > newest.end.next_index()
     };
@@ -45,7 +45,7 @@ pub fn expired(catalogue: &Catalogue, good: impl Fn(&Manifest) -> bool, keep: Ke
     catalogue.backups.iter().rev().filter(|manifest| !kept.contains(manifest.id.as_str())).collect()
 }
 
-/// A backup's name, and its parent's, and so on.
+/// Returns the ids of a backup and all its ancestors.
 fn line<'a>(catalogue: &'a Catalogue, manifest: &'a Manifest) -> Vec<&'a str> {
     let mut line = vec![manifest.id.as_str()];
     let mut next = manifest.parent.as_deref();
@@ -61,7 +61,7 @@ fn line<'a>(catalogue: &'a Catalogue, manifest: &'a Manifest) -> Vec<&'a str> {
 /// Removes a backup.
 ///
 /// # Errors
-/// [`BackupError::Target`]; what is left then is no backup any more, and removed with the unfinished ones.
+/// Returns [`BackupError::Target`]. Parts left without a manifest are later removed by [`remove_unfinished`].
 pub fn remove(vault: &dyn Vault, manifest: &Manifest) -> Result<(), BackupError> {
     vault.remove(&Manifest::object(&manifest.id))?;
     for part in &manifest.parts {
@@ -70,12 +70,12 @@ pub fn remove(vault: &dyn Vault, manifest: &Manifest) -> Result<(), BackupError>
     Finding::remove(vault, &manifest.id)
 }
 
-/// Removes parts of backups that were never finished, or not removed to the end, and what is left of objects that
-/// were not. Returns how many.
-/// `listed` says whether there is a manifest of this name, of whatever cluster.
+/// Removes old parts that have no manifest, because their backup was never finished or was only partly removed, and old
+/// temporary files. Returns the number removed. `listed` returns whether a manifest with the given id exists, for any
+/// cluster.
 ///
 /// # Errors
-/// [`BackupError::Target`].
+/// Returns [`BackupError::Target`] if an operation on the target fails.
 pub fn remove_unfinished(vault: &dyn Vault, listed: impl Fn(&str) -> bool, now_ms: u64) -> Result<usize, BackupError> {
     let mut removed = 0;
     for object in vault.list(PARTS)? {
@@ -125,10 +125,10 @@ mod tests {
     fn what_is_wanted_and_what_that_needs_is_kept() {
         assert_eq!(gone(|_| true, 1, 0, 10), ["i3", "i2", "f2", "i1", "f1"], "children first");
         assert_eq!(gone(|_| true, 2, 0, 10), ["i1", "f1"]);
-        assert_eq!(gone(|_| true, 1, 6, 10), ["i1", "f1"], "a young one keeps what it goes on from");
+        assert_eq!(gone(|_| true, 1, 6, 10), ["i1", "f1"], "a recent backup keeps its ancestors");
         assert_eq!(gone(|_| true, 3, 0, 10), [""; 0]);
-        assert_eq!(gone(|manifest| manifest.id != "f3", 1, 0, 10), ["i1", "f1"], "one that is not good does not count");
-        assert_eq!(gone(|_| false, 1, 0, 10), [""; 0], "without a good one nothing goes");
+        assert_eq!(gone(|manifest| manifest.id != "f3", 1, 0, 10), ["i1", "f1"], "an unverified backup does not count");
+        assert_eq!(gone(|_| false, 1, 0, 10), [""; 0], "nothing expires without a verified backup");
     }
 
     #[test]
@@ -149,6 +149,6 @@ mod tests {
         }
         let vault = MemoryVault::default();
         vault.put("parts/new/log-000001", "x".into()).expect("written");
-        assert_eq!(remove_unfinished(&vault, |_| false, UNFINISHED_MS).expect("looked"), 0, "it may be under way");
+        assert_eq!(remove_unfinished(&vault, |_| false, UNFINISHED_MS).expect("scan"), 0, "it may be in progress");
     }
 }

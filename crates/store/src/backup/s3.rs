@@ -1,8 +1,8 @@
-//! A store that speaks S3, opened: which of its options count, and how long a call is tried.
+//! Opens an S3-compatible object store: option precedence and retry policy.
 //!
-//! The options of the configuration and the variables of the environment name the same settings by several names each, and
-//! some settings mean something together only. So they are compared by what they set, and where the configuration says
-//! anything of a matter, the environment says nothing of it.
+//! Configuration options and environment variables have several names for each setting, and some settings are only
+//! meaningful together. Settings are therefore grouped by topic: if the configuration sets anything in a group, the
+//! environment is ignored for that whole group.
 
 use std::error::Error;
 use std::time::Duration;
@@ -14,31 +14,31 @@ use url::Url;
 
 use super::objects::Options;
 
-/// What holds unless the options say otherwise: the time for a part on a slow line; single removals, which
-/// every store understands.
+/// Default options: a timeout long enough for one part on a slow link, and single-object deletes, which every store
+/// supports.
 const DEFAULTS: [(Key, &str); 2] =
     [(Key::Client(ClientConfigKey::Timeout), "300 seconds"), (Key::DisableBulkDelete, "true")];
 
-/// Variables of the environment that begin so can be options: where the store's own tools look, too.
+/// The prefix of environment variables that can supply options, as for the AWS tools.
 const ENVIRONMENT: &str = "AWS_";
 
-/// Variables that name certificate authorities instead of the machine's.
+/// Environment variables that specify CA certificates to use instead of the system's.
 const AUTHORITY_VARIABLES: [&str; 2] = ["SSL_CERT_FILE", "SSL_CERT_DIR"];
 
-/// How long a call is begun anew when it fails. Longer than one may take, so that a connection which died costs another
-/// try and not the backup; and within the quarter of an hour for which S3 takes the signature of the first one.
+/// How long a failed request is retried. This exceeds the request timeout, so that a dead connection costs a retry and
+/// not the backup. It is below the 15 minutes for which S3 accepts the original request's signature.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 
-/// What options are about. Of one matter either the configuration speaks or the environment.
+/// A group of related options, which comes either entirely from the configuration or entirely from the environment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Matter {
-    /// Who asks: half a key of one and half of the other are none.
+    /// The credentials. Mixing parts from two sources would produce an invalid set.
     Credentials,
-    /// Which store.
+    /// The endpoint and bucket.
     Place,
     Region,
     Encryption,
-    /// What stands by itself.
+    /// An independent option.
     Other(Key),
 }
 
@@ -66,12 +66,12 @@ fn matter(key: Key) -> Matter {
     }
 }
 
-/// Whether there is an option of this name.
+/// Returns whether `name` is a valid option.
 pub(super) fn is_option(name: &str) -> bool {
     name.parse::<Key>().is_ok()
 }
 
-/// The options that count, the last one of a key.
+/// Returns the effective options. If a key occurs more than once, the last value wins.
 fn settings(options: &Options, environment: impl IntoIterator<Item = (String, String)>) -> Vec<(Key, String)> {
     let configured = options.iter().filter_map(|(name, value)| Some((name.parse::<Key>().ok()?, value.clone())));
     let configured: Vec<_> = configured.collect();
@@ -85,10 +85,10 @@ fn settings(options: &Options, environment: impl IntoIterator<Item = (String, St
     defaults.into_iter().chain(environment).chain(configured.clone()).collect()
 }
 
-/// Opens a store, and says what stands before the names of objects in it. Nothing is asked of it yet.
+/// Opens an object store and returns it with the prefix for object names. No request is sent yet.
 ///
 /// # Errors
-/// Why it cannot be one.
+/// Returns the reason why the URL or the options are invalid.
 pub(super) fn open(
     url: &Url,
     options: &Options,
@@ -96,7 +96,7 @@ pub(super) fn open(
 ) -> Result<(Box<dyn ObjectStore>, Path), String> {
     let (scheme, root) = ObjectStoreScheme::parse(url).map_err(|error| told(&error))?;
     if scheme != ObjectStoreScheme::AmazonS3 {
-        return Err("it is no address of a store that speaks S3".to_owned());
+        return Err("not the URL of an S3-compatible store".to_owned());
     }
     let root = Path::parse(root).map_err(|error| told(&error))?;
     let retry = RetryConfig { retry_timeout: RETRY_TIMEOUT, ..RetryConfig::default() };
@@ -112,23 +112,23 @@ pub(super) fn open(
     let endpoint = [Key::S3Endpoint, Key::Endpoint].iter().find_map(|key| builder.get_config_value(key));
     let is_plain = endpoint.is_some_and(|endpoint| endpoint.starts_with("http://"));
     let built = builder.clone().build().or_else(|error| match is_plain {
-        // On a machine without certificate authorities no client can be made that would look at any.
+        // Without system CA certificates, building a client fails unless they are disabled. Plain HTTP needs none.
         true => builder.with_config(Key::Client(ClientConfigKey::NoSystemCertificates), "true").build(),
-        // Who names authorities means no others, also when the file is missing.
+        // Explicitly configured CAs rule out the fallback, even if their file is missing.
         false if names_authorities => Err(error),
         false => configured(built_in_authorities()?).build(),
     });
     Ok((Box::new(built.map_err(|error| told(&error))?), root))
 }
 
-/// Trusts Mozilla's list as it was when this was built: for a machine that has no authorities of its own.
+/// Trusts Mozilla's CA list as of build time, for machines that have no CA certificates.
 fn built_in_authorities() -> object_store::Result<ClientOptions> {
     let none = ClientOptions::default().with_no_system_certificates(true);
     let mut roots = webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter();
     roots.try_fold(none, |options, root| Ok(options.with_root_certificate(Certificate::from_der(root)?)))
 }
 
-/// What an error says, and what is at the bottom of it: that a client cannot be built does not say why.
+/// Formats an error with its root cause, because the error for a failed client build does not include the cause.
 pub(super) fn told(error: &(dyn Error + 'static)) -> String {
     let text = error.to_string();
     let mut cause = error.source();
@@ -149,7 +149,7 @@ mod tests {
         pairs.map(|(name, value)| (name.to_owned(), value.to_owned()))
     }
 
-    /// What counts of a key, as the store's builder takes it.
+    /// Returns the effective value of a key, as the store's builder would use it.
     fn value(settings: &[(Key, String)], key: Key) -> Option<&str> {
         settings.iter().rfind(|(found, _)| *found == key).map(|(_, value)| value.as_str())
     }
@@ -176,8 +176,8 @@ mod tests {
         assert_eq!(value(&settings, Key::SecretAccessKey), Some("ours"));
         assert_eq!((value(&settings, Key::Token), value(&settings, Key::SkipSignature)), (None, None));
         assert_eq!(value(&settings, Key::Endpoint), Some("http://127.0.0.1:1"));
-        assert_eq!(value(&settings, Key::S3Endpoint), None, "it would come before the one that is configured");
-        assert_eq!(value(&settings, Key::Region), Some("here"), "nothing else is said of it");
+        assert_eq!(value(&settings, Key::S3Endpoint), None, "it would override the configured endpoint");
+        assert_eq!(value(&settings, Key::Region), Some("here"), "no region is configured");
     }
 
     #[test]
@@ -196,6 +196,6 @@ mod tests {
         let timeout =
             DEFAULTS[0].1.strip_suffix(" seconds").and_then(|text| text.parse().ok()).map(Duration::from_secs);
         assert!(timeout.is_some_and(|timeout| timeout < RETRY_TIMEOUT));
-        assert!(RETRY_TIMEOUT < Duration::from_secs(15 * 60), "the signature is refused then");
+        assert!(RETRY_TIMEOUT < Duration::from_secs(15 * 60), "S3 rejects older signatures");
     }
 }

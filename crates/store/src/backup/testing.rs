@@ -1,4 +1,4 @@
-//! A vault in memory, for tests.
+//! An in-memory vault for tests.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -14,11 +14,11 @@ struct Objects {
     by_name: BTreeMap<String, (u64, Bytes)>,
 }
 
-/// Objects in memory. The target's clock counts the writes.
+/// An in-memory vault. Its clock advances by one with every write.
 #[derive(Debug, Default)]
 pub struct MemoryVault {
     objects: Mutex<Objects>,
-    /// How many more writes and removals succeed; all of them when `None`.
+    /// The number of writes and removals that will still succeed. `None` means unlimited.
     pub changes_left: Mutex<Option<u64>>,
 }
 
@@ -31,7 +31,7 @@ impl MemoryVault {
         let mut left = self.changes_left.lock().unwrap_or_else(PoisonError::into_inner);
         match left.as_mut() {
             Some(0) => {
-                let (name, reason) = (name.to_owned(), "as a test wants".to_owned());
+                let (name, reason) = (name.to_owned(), "injected failure".to_owned());
                 return Err(BackupError::Target { what, name, reason });
             }
             Some(count) => *count -= 1,
@@ -40,12 +40,12 @@ impl MemoryVault {
         Ok(())
     }
 
-    /// From now on so many changes succeed, and then none.
+    /// Lets the next `changes` writes and removals succeed, and fails all later ones.
     pub fn fail_after(&self, changes: Option<u64>) {
         *self.changes_left.lock().unwrap_or_else(PoisonError::into_inner) = changes;
     }
 
-    /// The names of all objects.
+    /// Returns the names of all objects.
     pub fn names(&self) -> Vec<String> {
         self.lock().by_name.keys().cloned().collect()
     }

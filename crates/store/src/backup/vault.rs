@@ -1,71 +1,72 @@
-//! Where backups lie: named objects, each written and read as a whole.
+//! The *vault*, the storage interface for backups: named objects, each written and read as a whole.
 //!
-//! An object is there whole or not at all. The names are `manifests/ID`, `parts/ID/NAME` and
-//! `checks/ID`: so the backups that are complete can be listed without their parts.
+//! Writes are atomic. Objects are named `manifests/ID`, `parts/ID/NAME` and `checks/ID`, so complete backups can be
+//! listed without listing their parts.
 
 use bytes::Bytes;
 
 use super::BackupError;
 
-/// The folder of the manifests.
+/// The directory of the manifests.
 pub const MANIFESTS: &str = "manifests";
 
-/// The folder of the parts, one folder in it per backup.
+/// The directory of the parts, with one subdirectory per backup.
 pub const PARTS: &str = "parts";
 
-/// The folder of what checks have found.
+/// The directory of the check results.
 pub const CHECKS: &str = "checks";
 
 /// An object in a listing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listed {
-    /// Its whole name.
+    /// The full object name.
     pub name: String,
-    /// Its length in bytes.
+    /// The length in bytes.
     pub bytes: u64,
-    /// When it was written, in milliseconds since the Unix epoch by the target's clock.
+    /// The write time, in milliseconds since the Unix epoch by the target's clock.
     pub written_ms: u64,
 }
 
-/// A place for backups. Calls block.
+/// Storage for backups. All calls block.
 pub trait Vault: Send + Sync + std::fmt::Debug {
-    /// Writes an object, whole or not at all, and for good.
+    /// Writes an object atomically and durably.
     ///
     /// # Errors
-    /// [`BackupError::Target`].
+    /// Returns [`BackupError::Target`] if the write fails.
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError>;
 
-    /// An object's bytes; `None` when there is none of this name.
+    /// Reads an object. Returns `None` if it does not exist.
     ///
     /// # Errors
-    /// [`BackupError::Target`]; [`BackupError::Damaged`] when it is sealed and cannot be opened.
+    /// Returns [`BackupError::Target`] if the read fails, and [`BackupError::Damaged`] or [`BackupError::Key`] if it
+    /// cannot be decrypted.
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError>;
 
-    /// The objects whose names begin with this folder, in the order of their names.
+    /// Lists the objects under a directory, recursively and sorted by name.
     ///
     /// # Errors
-    /// [`BackupError::Target`].
+    /// Returns [`BackupError::Target`] if the listing fails.
     fn list(&self, folder: &str) -> Result<Vec<Listed>, BackupError>;
 
-    /// Removes an object. Fine when it is gone.
+    /// Removes an object. Succeeds if it does not exist.
     ///
     /// # Errors
-    /// [`BackupError::Target`].
+    /// Returns [`BackupError::Target`] if the removal fails.
     fn remove(&self, name: &str) -> Result<(), BackupError>;
 
-    /// Removes all objects whose names begin with this folder, and what else is left of them.
+    /// Removes all objects under a directory, including their temporary files.
     ///
     /// # Errors
-    /// [`BackupError::Target`], or a fault of the disk.
+    /// Returns [`BackupError::Target`] or an I/O error.
     fn discard(&self, folder: &str) -> Result<(), BackupError> {
         self.list(folder)?.iter().try_for_each(|listed| self.remove(&listed.name))
     }
 
-    /// Removes what writes that were broken off have left of objects which `is_old` approves by their names.
-    /// Returns how many. Most vaults leave nothing.
+    /// Removes the temporary files of interrupted writes to objects whose names satisfy `is_old`. Returns the number
+    /// removed. Most vaults have no such files.
     ///
     /// # Errors
-    /// [`BackupError::Target`], or a fault of the disk.
+    /// Returns [`BackupError::Target`] or an I/O error.
     fn sweep(&self, is_old: &dyn Fn(&str) -> bool) -> Result<usize, BackupError> {
         let _ = is_old;
         Ok(0)

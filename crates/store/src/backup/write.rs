@@ -1,9 +1,9 @@
-//! Writing a backup, from a node that goes on meanwhile.
+//! Writes an online backup from a running node.
 //!
-//! Everything is read from files and from the journal: neither the ledger nor its pages are touched. The
-//! image is the newest snapshot's file, which is opened first. Then the end is chosen, a point that is applied
-//! and so lies behind the image, however soon the next snapshot is made; what lies before it does not
-//! change any more. Whatever lies between the two comes as log.
+//! All data is read from files and from the journal; the ledger and its pages are not accessed. The newest snapshot
+//! file is opened first and becomes the image. Only then is the end chosen. The end is an applied position, so it is
+//! never before the image, however soon the next snapshot is taken, and the history up to it is immutable. The range
+//! between the image and the end is stored as log entries.
 
 use super::control::Control;
 use super::manifest::{ChainFacts, FORMAT, Holds, ImageFacts, Kind, Manifest, Mark, hex128, hex256};
@@ -19,19 +19,19 @@ use counterfoil_core::codec::{Decode as _, Encode as _, Reader};
 use counterfoil_core::event::Record;
 use counterfoil_core::types::{LogIndex, Sequence, Timestamp};
 
-/// The log, as a backup reads it.
+/// The interface through which a backup reads the log.
 pub trait LogSource: Send + Sync {
-    /// The last entry that is gone.
+    /// Returns the last purged entry.
     fn purged(&self) -> Option<Position>;
 
-    /// Committed entries from `from` on, up to `bytes_max` of content but at least one.
+    /// Returns committed entries starting at `from`, limited to `bytes_max` payload bytes but at least one.
     ///
     /// # Errors
-    /// When they cannot be read.
+    /// Returns an error if the entries cannot be read.
     fn read(&self, from: LogIndex, to_exclusive: LogIndex, bytes_max: usize) -> Result<Vec<Entry>, StoreError>;
 }
 
-/// A point that was applied, and the state there.
+/// An applied log position and the state at that position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Point {
     /// The last entry applied.
@@ -40,17 +40,17 @@ pub struct Point {
     pub sequence: Sequence,
     /// The digest of the state.
     pub digest: StateDigest,
-    /// The rules of the ledger.
+    /// The ledger's feature level.
     pub feature_level: u32,
 }
 
-/// What a backup is made from.
+/// The data sources of a backup.
 pub struct Origin<'a> {
     /// The cluster.
     pub cluster: ClusterId,
     /// This node.
     pub node: NodeId,
-    /// The newest snapshot there was before the end was chosen.
+    /// The newest snapshot that existed before the end was chosen.
     pub image: Option<&'a (SnapshotMeta, Outbox)>,
     /// The journal.
     pub journal: &'a JournalReader,
@@ -64,27 +64,28 @@ impl std::fmt::Debug for Origin<'_> {
     }
 }
 
-/// What backup is to be written.
+/// The specification of a backup to write.
 #[derive(Debug, Clone)]
 pub struct BackupSpec<'a> {
-    /// Its name, used by no other.
+    /// The unique backup id.
     pub id: String,
-    /// What it is to be.
+    /// The requested kind.
     pub kind: Kind,
-    /// The newest complete backup; every backup but the first takes its log up from there when it can.
+    /// The newest complete backup. If possible, the new backup's log starts where that backup ends.
     pub newest: Option<&'a Manifest>,
     /// The newest complete full backup.
     pub full: Option<&'a Manifest>,
-    /// Where it ends.
+    /// The point at which the backup ends.
     pub end: Point,
-    /// The time of day, in milliseconds since the Unix epoch.
+    /// Returns the wall-clock time in milliseconds since the Unix epoch.
     pub now_ms: fn() -> u64,
 }
 
-/// Writes a backup, the manifest last. What is returned is complete.
+/// Writes a backup, with the manifest last. The backup is complete on return.
 ///
 /// # Errors
-/// See [`BackupError`]. What was written is removed again; what cannot be is no backup, and is for [`abandon`] to remove.
+/// Returns a [`BackupError`] after removing the objects written so far. If that cleanup also fails, the leftovers must
+/// be removed later with [`abandon`].
 pub fn write(
     vault: &dyn Vault,
     origin: &Origin<'_>,
@@ -96,26 +97,27 @@ pub fn write(
     }
     for before in [order.newest, order.full].into_iter().flatten() {
         if before.end.next_index().0 > order.end.position.index.0 + 1 {
-            return Err(BackupError::NotCaughtUp { reason: format!("backup {} goes further", before.id) });
+            return Err(BackupError::NotCaughtUp { reason: format!("backup {} ends at a later log entry", before.id) });
         }
         check_history(origin, before)?;
     }
     let image = image(origin, order)?;
     let (manifest, image) = scope(origin, order, image)?;
     ship(vault, origin, order, control, (manifest, image)).inspect_err(|_| {
-        // The parts of a backup that did not fit would keep a smaller one from fitting.
+        // If the target ran out of space, the leftover parts would prevent even a smaller backup from fitting.
         if let Err(error) = abandon(vault, &order.id) {
-            tracing::warn!(%error, backup = order.id, "what was written of a backup that failed is not removed yet");
+            tracing::warn!(%error, backup = order.id, "failed to remove the objects of a failed backup");
         }
     })
 }
 
-/// Removes what there is of a backup that was not finished.
+/// Removes all objects of an unfinished backup.
 ///
 /// # Errors
-/// [`BackupError::Target`], or a fault of the disk.
+/// Returns [`BackupError::Target`] or an I/O error.
 pub fn abandon(vault: &dyn Vault, id: &str) -> Result<(), BackupError> {
-    // It may have been written although the answer was lost. Without its parts it would name a damaged backup.
+    // Remove the manifest first. Its write may have succeeded with the response lost, and without its parts it would
+    // describe a corrupt backup.
     vault.remove(&Manifest::object(id))?;
     vault.discard(&format!("{PARTS}/{id}"))
 }
@@ -128,7 +130,7 @@ fn ship(
     (mut manifest, image): (Manifest, Option<&Outbox>),
 ) -> Result<Manifest, BackupError> {
     let mut shipper = Shipper { vault, control, manifest: &mut manifest };
-    // First what may be gone by the time that a long journal is there.
+    // Upload the log first, because it may be purged while a long journal is uploaded.
     ship_log(&mut shipper, origin)?;
     if let Some(image) = image {
         ship_image(&mut shipper, image)?;
@@ -140,7 +142,7 @@ fn ship(
     Ok(manifest)
 }
 
-/// Whether a backup's journal is the beginning of this node's.
+/// Checks that an earlier backup's journal is a prefix of this node's journal.
 fn check_history(origin: &Origin<'_>, before: &Manifest) -> Result<(), BackupError> {
     let other = || BackupError::OtherHistory { id: before.id.clone() };
     if before.cluster() != Some(origin.cluster) {
@@ -151,13 +153,13 @@ fn check_history(origin: &Origin<'_>, before: &Manifest) -> Result<(), BackupErr
     let found = origin.journal.digest_at(sequence)?;
     let written = origin.journal.chain_before(Sequence(u64::MAX))?.map_or(Sequence(0), |(written, _)| written);
     if found.is_none() && written < sequence && Some(sequence) <= origin.journal.last() {
-        // It has the block, and not on disk yet.
+        // This node has the block, but has not written it to disk yet.
         return Err(BackupError::NotCaughtUp { reason: format!("backup {} ends in a later block", before.id) });
     }
     if found.is_none() || found != chain.digest() { Err(other()) } else { Ok(()) }
 }
 
-/// The time of an event; zero before the first.
+/// Returns the time of an event, or zero if there is no such event.
 fn time_of(journal: &JournalReader, sequence: Sequence) -> Result<Timestamp, BackupError> {
     Ok(journal.record_at(sequence)?.map_or(Timestamp(0), |record| record.stamp.time))
 }
@@ -167,11 +169,11 @@ fn mark(journal: &JournalReader, position: Option<Position>, sequence: Sequence)
     Ok(Mark { entry: position.map(Into::into), sequence: sequence.0, time })
 }
 
-/// What the manifest says of the snapshot, and the snapshot.
+/// Returns the manifest's description of the snapshot, and the open snapshot file.
 fn image<'a>(origin: &Origin<'a>, order: &BackupSpec<'_>) -> Result<Option<(ImageFacts, &'a Outbox)>, BackupError> {
     let Some((meta, outbox)) = origin.image else { return Ok(None) };
     if meta.position.index > order.end.position.index {
-        return Err(BackupError::NotCaughtUp { reason: format!("snapshot {} goes further", meta.id) });
+        return Err(BackupError::NotCaughtUp { reason: format!("snapshot {} is after the backup's end", meta.id) });
     }
     let checkpoint = &meta.checkpoint;
     let facts = ImageFacts {
@@ -183,7 +185,7 @@ fn image<'a>(origin: &Origin<'a>, order: &BackupSpec<'_>) -> Result<Option<(Imag
     Ok(Some((facts, outbox)))
 }
 
-/// What the backup will hold, by its kind and by what is still there.
+/// Determines the backup's contents from its kind and from the entries still in the log.
 fn scope<'a>(
     origin: &Origin<'_>,
     order: &BackupSpec<'_>,
@@ -204,13 +206,14 @@ fn scope<'a>(
         (Kind::Incremental, Some(newest)) => return Err(gone(&newest.end)),
     };
     let image = image.filter(|_| needs_image);
-    // Where the log has to begin at the latest.
+    // The latest point at which the backup's log may start.
     let needed = match (&image, base) {
         (Some((facts, _)), _) => facts.at,
         (None, Some(base)) => base.end,
         (None, None) => Mark::default(),
     };
-    // Where the newest backup ends, if the log still reaches it, so that no point in between is lost.
+    // Start at the end of the newest backup if the log still reaches it, so that every point in between stays
+    // restorable.
     let log_after = match order.newest.map(|newest| newest.end).filter(reached) {
         Some(end) if end.next_index() < needed.next_index() => end,
         _ => needed,
@@ -223,7 +226,7 @@ fn scope<'a>(
     let manifest = Manifest {
         format: FORMAT,
         id: order.id.clone(),
-        // Without anything to go on from, whatever was asked for is a full one.
+        // Without a parent, the backup is full regardless of the requested kind.
         kind: if base.is_none() { Kind::Full } else { order.kind },
         parent: base.map(|base| base.id.clone()),
         cluster: hex128(origin.cluster.0),
@@ -274,7 +277,7 @@ fn ship_journal(shipper: &mut Shipper<'_>, origin: &Origin<'_>) -> Result<(), Ba
             next = last.plus(1);
         }
         if next == behind {
-            return Err(StoreError::Malformed { reason: format!("event {next} is missing in the journal") }.into());
+            return Err(StoreError::Malformed { reason: format!("event {next} is missing from the journal") }.into());
         }
     }
     cutter.finish()?;
@@ -282,7 +285,7 @@ fn ship_journal(shipper: &mut Shipper<'_>, origin: &Origin<'_>) -> Result<(), Ba
     Ok(())
 }
 
-/// The journal's chain at the last written block that ends at or before `end`.
+/// Returns the journal's hash chain at the last written block that ends at or before `end`.
 fn chain(journal: &JournalReader, end: Sequence) -> Result<Option<ChainFacts>, BackupError> {
     let Some((sequence, digest)) = journal.chain_before(end)? else { return Ok(None) };
     Ok(Some(ChainFacts { sequence: sequence.0, digest: hex256(&digest) }))
@@ -296,7 +299,7 @@ fn ship_log(shipper: &mut Shipper<'_>, origin: &Origin<'_>) -> Result<(), Backup
     while next < end {
         let entries = origin.log.read(next, end, READ_BYTES)?;
         if entries.first().is_none_or(|first| first.position.index != next) {
-            // It was purged while it was read.
+            // The entry was purged during the backup.
             let have = origin.log.purged().map_or(LogIndex(0), |purged| LogIndex(purged.index.0 + 1));
             return Err(BackupError::LogGone { have, need: next });
         }

@@ -1,8 +1,8 @@
-//! Every decoder of what lies on a disk, as a function of bytes, for the fuzzers: see docs/internals/testing.md.
+//! Fuzz targets for every decoder of on-disk data. See docs/internals/testing.md.
 //!
-//! Checksums keep a fuzzer from what stands behind them. So each body decodes its bytes as they are, then
-//! makes the checksums fit ([`seals`]) and decodes them again. What can be decoded is also used, as a start
-//! of the node would.
+//! Checksums stop a fuzzer from reaching the code behind them. Each target therefore decodes its input twice:
+//! unchanged, and with the checksums recomputed ([`seals`]). Data that decodes is also used as it would be at node
+//! startup.
 
 mod seals;
 pub mod seeds;
@@ -23,14 +23,14 @@ use counterfoil_core::types::{AccountId, CommandId, LogIndex, Sequence};
 
 const FOLDER: &str = "/data";
 
-/// Bytes of entries or records that are read at once.
+/// The maximum number of entry or record bytes per read.
 const READ_BYTES: usize = 1 << 20;
 
 fn folder() -> &'static Path {
     Path::new(FOLDER)
 }
 
-/// Gives the bytes to `decode` as they are, and once more with checksums that fit.
+/// Passes the bytes to `decode` unchanged, and again with recomputed checksums.
 fn both(bytes: &[u8], seal: fn(&mut [u8]), decode: fn(&[u8])) {
     decode(bytes);
     let mut sealed = bytes.to_vec();
@@ -38,14 +38,14 @@ fn both(bytes: &[u8], seal: fn(&mut [u8]), decode: fn(&[u8])) {
     decode(&sealed);
 }
 
-/// A disk with one file.
+/// Returns a simulated disk with one file.
 fn disk_with(path: &Path, bytes: &[u8]) -> SimDisk {
     let disk = SimDisk::default();
     disk.put(path, bytes);
     disk
 }
 
-/// A segment of the log: opened, mended, and read to its end.
+/// Opens and recovers a log segment, then reads its entries.
 pub fn log_segment(bytes: &[u8]) {
     both(bytes, seals::log_segment, |bytes| {
         let sim = disk_with(&log::segment_path(folder(), 1), bytes);
@@ -57,15 +57,15 @@ pub fn log_segment(bytes: &[u8]) {
     });
 }
 
-/// Of so many records one is read by itself, too. More than that are unpacked together.
+/// One in this many records is also read individually. A section holds more records than this.
 const RECORDS_APART: usize = 16;
 
-/// A segment of the journal: verified, opened, and every record read, many at once and some by themselves.
+/// Verifies and opens a journal segment, then reads all records in batches and some individually.
 pub fn journal_segment(bytes: &[u8]) {
     both(bytes, seals::journal_segment, |bytes| journal_with(&journal::segment_path(folder(), 0), bytes));
 }
 
-/// The journal's tail file.
+/// Verifies, opens and reads a journal tail file.
 pub fn journal_tail(bytes: &[u8]) {
     both(bytes, seals::journal_tail, |bytes| journal_with(&journal::tail_path(folder(), 0), bytes));
 }
@@ -85,7 +85,7 @@ fn journal_with(path: &Path, bytes: &[u8]) {
     }
 }
 
-/// Journal records as a peer sends them.
+/// Appends journal records as if they came from a peer.
 pub fn shipped_records(bytes: &[u8]) {
     let options = JournalOptions { disk: SimDisk::default().disk(), cache_bytes: 0 };
     if let Ok(mut journal) = Journal::open_whole(folder(), options) {
@@ -93,7 +93,7 @@ pub fn shipped_records(bytes: &[u8]) {
     }
 }
 
-/// A snapshot file: read, verified, and made a ledger of.
+/// Loads and verifies a snapshot file, and builds a ledger from it.
 pub fn snapshot(bytes: &[u8]) {
     both(bytes, seals::chunked, |bytes| {
         let path = folder().join("one");
@@ -104,17 +104,17 @@ pub fn snapshot(bytes: &[u8]) {
     });
 }
 
-/// The manifest of a backup.
+/// Decodes a backup manifest.
 pub fn backup_manifest(bytes: &[u8]) {
     both(bytes, backup::seal_manifest, backup::manifest);
 }
 
-/// A part of a backup: the records or the entries in it.
+/// Reads the records or entries of a backup part.
 pub fn backup_part(bytes: &[u8]) {
     both(bytes, seals::chunked, backup::part);
 }
 
-/// Pages of the state, one behind the other: an image, and a ledger of it.
+/// Loads concatenated state pages into an image, and builds a ledger from it.
 pub fn state_pages(bytes: &[u8]) {
     both(bytes, seals::state_pages, |bytes| {
         let mut image = Image::default();
@@ -128,7 +128,7 @@ pub fn state_pages(bytes: &[u8]) {
     });
 }
 
-/// Cuts bytes into pages, each as long as the table that it names has them; the last may be a piece.
+/// Splits bytes into pages, using the page size of each page's table. The last page may be incomplete.
 fn split_pages(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     let mut rest = bytes;
     std::iter::from_fn(move || {
@@ -140,12 +140,12 @@ fn split_pages(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     })
 }
 
-/// The meta record of the state store.
+/// Decodes the state store's meta record.
 pub fn state_meta(bytes: &[u8]) {
     both(bytes, seals::state_meta, |bytes| drop(state::decode_meta(bytes)));
 }
 
-/// A run of the index: opened, verified, read both ways, and asked for a command and for histories.
+/// Opens and verifies an index run, scans it in both directions, and looks up a command and some histories.
 pub fn index_run(bytes: &[u8]) {
     both(bytes, seals::index_run, |bytes| {
         let name = seeds::RUN;
@@ -166,7 +166,7 @@ pub fn index_run(bytes: &[u8]) {
     });
 }
 
-/// The identity file.
+/// Decodes the identity file.
 pub fn identity(bytes: &[u8]) {
     both(bytes, seals::identity, |bytes| {
         let disk = disk_with(&folder().join(identity::FILE_NAME), bytes).disk();
@@ -174,7 +174,7 @@ pub fn identity(bytes: &[u8]) {
     });
 }
 
-/// The second copy of the vote.
+/// Decodes the second copy of the vote.
 pub fn vote_copy(bytes: &[u8]) {
     both(bytes, seals::vote_copy, |bytes| {
         let path = folder().join(vote::FILE_NAME);
@@ -182,7 +182,7 @@ pub fn vote_copy(bytes: &[u8]) {
     });
 }
 
-/// What a node notes of its repairs.
+/// Decodes the repair history.
 pub fn repair_book(bytes: &[u8]) {
     both(bytes, seals::identity, |bytes| {
         let disk = disk_with(&folder().join(repair::FILE_NAME), bytes).disk();
@@ -229,16 +229,16 @@ mod tests {
         }
     }
 
-    /// Every command and every event is there, so that nothing that can be decoded is left out.
+    /// The seeds must include every command and event type, so that the fuzzers cover every decoder.
     #[test]
     fn the_fuzzers_begin_with_every_command_and_every_event() {
         let commands = seeds::commands();
-        let bodies = commands.iter().map(|bytes| Command::from_bytes(bytes).expect("sound").body.to_bytes()[0]);
+        let bodies = commands.iter().map(|bytes| Command::from_bytes(bytes).expect("valid").body.to_bytes()[0]);
         let bodies: BTreeSet<u8> = bodies.collect();
         let decodes = |tag: u8| !matches!(Body::from_bytes(&[tag]), Err(DecodeError::UnknownTag("Body", _)));
         assert!(bodies.iter().copied().eq((0..=u8::MAX).filter(|tag| decodes(*tag))), "{bodies:?}");
         let records = seeds::records();
-        let records = records.iter().map(|bytes| Record::from_bytes(bytes).expect("sound"));
+        let records = records.iter().map(|bytes| Record::from_bytes(bytes).expect("valid"));
         let events = records.flat_map(|record| record.events).map(|event| event.body.to_bytes()[0]);
         let events: BTreeSet<u8> = events.collect();
         let decodes = |tag: u8| !matches!(EventBody::from_bytes(&[tag]), Err(DecodeError::UnknownTag("EventBody", _)));
@@ -262,7 +262,7 @@ mod tests {
         let (disk, path) = file(vote::FILE_NAME, seeds::vote_copies());
         assert!(vote::read(&disk, &path).expect("a vote").is_some());
         let (disk, _) = file(repair::FILE_NAME, seeds::repair_books());
-        assert!(repair::read(&disk, folder()).expect("a book").mark.is_some());
+        assert!(repair::read(&disk, folder()).expect("a repair history").mark.is_some());
         let disk = disk_with(&journal::segment_path(folder(), 0), &seeds::journal_segments()[0]).disk();
         let report = verify_journal(&disk, folder(), None).expect("a journal");
         assert!(report.blocks > 1 && !report.torn, "{report:?}");

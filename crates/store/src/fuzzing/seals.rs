@@ -1,7 +1,7 @@
-//! Makes the checksums and lengths of mutated bytes fit, as far as the bytes still have the shape.
+//! Recomputes the checksums and lengths in mutated input, as far as its structure can still be parsed.
 //!
-//! What is sound already stays as it is: a test holds each function to that, so that a change of a format is
-//! not forgotten here.
+//! Valid input must stay unchanged. A test checks this for each function, so that a format change cannot be missed
+//! here.
 
 use super::seeds;
 use crate::image::page_len;
@@ -22,7 +22,7 @@ fn put(bytes: &mut [u8], at: usize, word: u32) {
     }
 }
 
-/// Puts the checksum of the bytes from `from` to `to` at `at`.
+/// Writes the checksum of `bytes[from..to]` at offset `at`.
 fn seal(bytes: &mut [u8], at: usize, from: usize, to: usize) {
     if let Some(sealed) = bytes.get(from..to) {
         let checksum = crc32c::crc32c(sealed);
@@ -30,7 +30,7 @@ fn seal(bytes: &mut [u8], at: usize, from: usize, to: usize) {
     }
 }
 
-/// The first segment of a log: its size, its header, and every record that fits.
+/// Fixes the first segment of a log: its size, its header, and every record that fits.
 pub(super) fn log_segment(bytes: &mut [u8]) {
     const SIZE_AT: usize = 24;
     const CHECKSUM_AT: usize = SEGMENT_HEADER_BYTES - WORD;
@@ -52,7 +52,8 @@ pub(super) fn log_segment(bytes: &mut [u8]) {
     }
 }
 
-/// A segment of a journal: its header, and of every block that fits the sections, their table, all of it, and its header.
+/// Fixes a journal segment: its header and, for every block that fits, the sections, section table, body checksum and
+/// block header.
 pub(super) fn journal_segment(bytes: &mut [u8]) {
     const SEGMENT_HEADER: usize = 32;
     const BLOCK_HEADER: usize = 128;
@@ -72,7 +73,7 @@ pub(super) fn journal_segment(bytes: &mut [u8]) {
     }
 }
 
-/// The sections of a block from `begin` to `end`, and their table.
+/// Fixes the sections and section table of the block in `begin..end`.
 fn journal_sections(bytes: &mut [u8], begin: usize, end: usize, digest: &[u8]) {
     const COUNT_AT: usize = 4;
     const TABLE_HEADER: usize = 8;
@@ -93,14 +94,14 @@ fn journal_sections(bytes: &mut [u8], begin: usize, end: usize, digest: &[u8]) {
     }
 }
 
-/// A journal's tail: its length and its checksum.
+/// Fixes the length and checksum of a journal tail.
 pub(super) fn journal_tail(bytes: &mut [u8]) {
     let len = bytes.len();
     put(bytes, WORD, len as u32);
     seal(bytes, 0, WORD, len);
 }
 
-/// A snapshot or a part of a backup: its header, its chunks, and the digest at the end of them.
+/// Fixes a snapshot or backup part: its header, its chunks and the final digest.
 pub(super) fn chunked(bytes: &mut [u8]) {
     const HEADER_LEN_AT: usize = 8;
     const CHUNK: u8 = 1;
@@ -131,7 +132,7 @@ pub(super) fn chunked(bytes: &mut [u8]) {
     }
 }
 
-/// Pages of the state, one behind the other: the counts of their records, and their checksums.
+/// Fixes the record counts and checksums of concatenated state pages.
 pub(super) fn state_pages(bytes: &mut [u8]) {
     const OCCUPIED_AT: usize = 2;
     const CHECKSUM_AT: usize = 8;
@@ -148,14 +149,14 @@ pub(super) fn state_pages(bytes: &mut [u8]) {
     }
 }
 
-/// The state's meta record: its length and its checksum.
+/// Fixes the length and checksum of the state's meta record.
 pub(super) fn state_meta(bytes: &mut [u8]) {
     let Some(body_end) = bytes.len().checked_sub(WORD).filter(|end| *end >= WORD) else { return };
     put(bytes, 0, (body_end - WORD) as u32);
     seal(bytes, body_end, 0, body_end);
 }
 
-/// A run of an index: its footer, and as far as that can be read the blocks and the pages.
+/// Fixes an index run: its footer and, if that decodes, its blocks and pages.
 pub(super) fn index_run(bytes: &mut [u8]) {
     const TRAILER: usize = 24;
     const FOOTER_LEN_AT: usize = 8;
@@ -174,7 +175,7 @@ pub(super) fn index_run(bytes: &mut [u8]) {
     }
 }
 
-/// The two copies of a vote.
+/// Fixes both copies in a vote file.
 pub(super) fn vote_copy(bytes: &mut [u8]) {
     for copy in bytes.chunks_mut(4096) {
         let len = copy.get(8..12).map_or(0, |len| u32::from_le_bytes([len[0], len[1], len[2], len[3]]) as usize);
@@ -186,7 +187,7 @@ pub(super) fn vote_copy(bytes: &mut [u8]) {
     }
 }
 
-/// An identity file.
+/// Fixes the trailing checksum of an identity or repair history file.
 pub(super) fn identity(bytes: &mut [u8]) {
     if let Some(body_end) = bytes.len().checked_sub(WORD) {
         seal(bytes, body_end, 0, body_end);

@@ -1,4 +1,4 @@
-//! Sound files to begin with: those of a small ledger that lived a little.
+//! Seed inputs for the fuzzers: valid files from a small ledger after a short workload.
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -26,27 +26,27 @@ use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{LogIndex, Sequence, Stamp, Term, Timestamp};
 use counterfoil_core::{Decode as _, HashSeed, Ledger, MemoryHistory};
 
-/// Log entries of a life that makes small files.
+/// The number of log entries in the short workload, which produces small files.
 const ENTRIES: u64 = 60;
 
-/// Log entries of a life in which everything happens.
+/// The number of log entries in the long workload, which covers every command and event type.
 const ENTRIES_LONG: u64 = 1_500;
 
-/// After so many entries goods are found gone, in a life that is so long.
+/// The interval, in entries, between stock write-offs in the long workload.
 const GONE_EVERY: u64 = 100;
 
-/// Commands of each kind that are given, and records with an event of each kind.
+/// The number of seeds per command type and per event type.
 const OF_EACH_KIND: usize = 3;
 
-/// The last event that the run of the index is for.
+/// The name of the seed index run.
 pub const RUN: RunName = RunName { first: Sequence(1), last: Sequence(60), level: 0 };
 
-/// Records that fill no block.
+/// A number of records too small to fill a block.
 const TAIL_RECORDS: usize = 100;
 
 const SEGMENT_BYTES: u64 = 8192;
 
-/// A ledger after a few entries, with what it did.
+/// The result of running a workload on a ledger.
 struct Life {
     proposals: Vec<Vec<u8>>,
     records: Vec<Record>,
@@ -68,7 +68,7 @@ fn life_of(entries: u64) -> Life {
         let entry = workload.entry(index);
         position = entry.position;
         let mut proposal = match entry.payload() {
-            // In the end rights are asked for, which nobody has.
+            // The last entry enables access control, after which the anonymous caller has no permissions.
             _ if index == entries => Proposal::new(Timestamp(u64::MAX >> 1), access()),
             Payload::Commands(bytes) => match Proposal::from_bytes(bytes) {
                 Ok(proposal) => proposal,
@@ -76,7 +76,7 @@ fn life_of(entries: u64) -> Life {
             },
             _ => continue,
         };
-        // Half-way the cluster is upgraded, and does what it could not before.
+        // Halfway through, raise the feature level and use the new features.
         if index > entries / 2 && ledger.feature_level() < LEVEL_NEWEST {
             proposal.level = Some(LEVEL_NEWEST);
             proposal.commands.extend(fractions().into_iter().chain(stops()));
@@ -104,19 +104,19 @@ fn life_of(entries: u64) -> Life {
     Life { proposals, records, pages, checkpoint }
 }
 
-/// Encoded proposals.
+/// Returns encoded proposals.
 #[must_use]
 pub fn proposals() -> Vec<Vec<u8>> {
     life().proposals
 }
 
-/// Encoded records from the first one on.
+/// Returns encoded records, starting with the first.
 #[must_use]
 pub fn first_records() -> Vec<Vec<u8>> {
     life().records.iter().map(|record| record.view().to_bytes()).collect()
 }
 
-/// Commands, a few of each kind.
+/// Returns a few encoded commands of each type.
 #[must_use]
 pub fn commands() -> Vec<Vec<u8>> {
     let proposals = life_of(ENTRIES_LONG).proposals;
@@ -125,7 +125,7 @@ pub fn commands() -> Vec<Vec<u8>> {
     a_few_of_each(commands.map(|command| (command.body.to_bytes().first().copied(), command.to_bytes())))
 }
 
-/// Encoded records of the journal, a few of each kind of event.
+/// Returns a few encoded journal records for each event type.
 #[must_use]
 pub fn records() -> Vec<Vec<u8>> {
     let records = life_of(ENTRIES_LONG).records;
@@ -153,14 +153,14 @@ fn a_few_of_each(all: impl Iterator<Item = (Option<u8>, Vec<u8>)>) -> Vec<Vec<u8
     few
 }
 
-/// One segment of a log, with a record of each kind but the seal.
+/// Returns a log segment with a record of every type except the seal.
 #[must_use]
 pub fn log_segments() -> Vec<Vec<u8>> {
     let at = |index| Position { term: Term(1), index: LogIndex(index) };
     let record = |kind, position, payload| segment::Record { kind, position, synced_before: 0, payload };
     let head = record(Kind::Vote, Position::default(), b"a vote");
     let mut bytes = segment::encode_header(1, SEGMENT_BYTES, &[head]);
-    // The first proposal is a large one.
+    // Skip the first proposal, which is large.
     let proposals = proposals().split_off(1);
     let entry = |index: u64| record(Kind::Entry, at(index), proposals[index as usize % proposals.len()].as_slice());
     let records = [
@@ -187,7 +187,7 @@ pub fn log_segments() -> Vec<Vec<u8>> {
     vec![bytes]
 }
 
-/// A journal on a disk, with so many copies of a life's records that blocks are full.
+/// Writes a journal that repeats the workload's records often enough to fill blocks.
 fn journal() -> Result<SimDisk, StoreError> {
     const ROUNDS: usize = 8;
     let sim = SimDisk::default();
@@ -206,13 +206,13 @@ fn file_of(sim: Result<SimDisk, StoreError>, path: &Path) -> Vec<Vec<u8>> {
     sim.ok().and_then(|sim| sim.content(path)).into_iter().collect()
 }
 
-/// A segment of a journal.
+/// Returns a journal segment.
 #[must_use]
 pub fn journal_segments() -> Vec<Vec<u8>> {
     file_of(journal(), &journal::segment_path(folder(), 0))
 }
 
-/// A tail of a journal that has no full block yet.
+/// Returns the tail of a journal that has no full block yet.
 #[must_use]
 pub fn journal_tails() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
@@ -225,7 +225,7 @@ pub fn journal_tails() -> Vec<Vec<u8>> {
     written.map(|_| tails.into_iter().max_by_key(Vec::len)).ok().flatten().into_iter().collect()
 }
 
-/// Records as a peer sends them.
+/// Returns records encoded as a peer sends them.
 #[must_use]
 pub fn shipped_records() -> Vec<Vec<u8>> {
     let mut bytes = Vec::new();
@@ -236,7 +236,7 @@ pub fn shipped_records() -> Vec<Vec<u8>> {
     vec![bytes]
 }
 
-/// A snapshot file.
+/// Returns a snapshot file.
 #[must_use]
 pub fn snapshots() -> Vec<Vec<u8>> {
     let (sim, life, path) = (SimDisk::default(), life(), folder().join("one"));
@@ -245,7 +245,7 @@ pub fn snapshots() -> Vec<Vec<u8>> {
     file_of(written, &path)
 }
 
-/// The pages of a state, one behind the other.
+/// Returns the concatenated pages of a state.
 #[must_use]
 pub fn state_pages() -> Vec<Vec<u8>> {
     let mut bytes = Vec::new();
@@ -255,14 +255,14 @@ pub fn state_pages() -> Vec<Vec<u8>> {
     vec![bytes]
 }
 
-/// The meta record of a state.
+/// Returns a state's meta record.
 #[must_use]
 pub fn state_metas() -> Vec<Vec<u8>> {
     let run = |first, last| RunName { first: Sequence(first), last: Sequence(last), level: 1 };
     vec![state::encode_meta(&Meta::new(life().checkpoint, vec![run(1, 50), run(51, 70)]))]
 }
 
-/// A run of an index.
+/// Returns an index run.
 #[must_use]
 pub fn index_runs() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
@@ -279,7 +279,7 @@ pub fn index_runs() -> Vec<Vec<u8>> {
     file_of(written, &folder().join(name.file_name()))
 }
 
-/// The second copy of a vote.
+/// Returns a vote file.
 pub fn vote_copies() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
     let path = folder().join(vote::FILE_NAME);
@@ -292,7 +292,7 @@ pub fn vote_copies() -> Vec<Vec<u8>> {
     file_of(written, &path)
 }
 
-/// What is noted of a repair under way.
+/// Returns a repair history with a repair in progress.
 pub fn repair_books() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
     let damage = Damage {
@@ -308,7 +308,7 @@ pub fn repair_books() -> Vec<Vec<u8>> {
     file_of(begun, &folder().join(repair::FILE_NAME))
 }
 
-/// An identity file.
+/// Returns an identity file.
 #[must_use]
 pub fn identities() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();

@@ -1,7 +1,7 @@
-//! Reading the blocks of a run, entry by entry.
+//! Reads the blocks of a run, entry by entry.
 //!
-//! Where the blocks are is itself in the run's file, in pages of fences: a lookup reads the one that it needs, and of each
-//! page no more than a fence is in memory.
+//! The block locations (fence pointers) are stored in the run's file, in *fence pages*. A lookup reads only the fence
+//! page that it needs; memory holds just one fence per fence page.
 
 use super::footer::{Fence, Fences};
 use super::key::{ENTRY_BYTES_MAX, Entry};
@@ -10,45 +10,45 @@ use super::run::Run;
 use crate::StoreError;
 use counterfoil_core::codec::{Decode as _, DecodeError, Reader};
 
-/// Blocks whose fences make a page: some 2 KB, a small part of what a lookup reads anyway.
+/// The number of block fences per fence page. A page is about 2 KB, a small part of what a lookup reads anyway.
 pub const FENCES_PER_PAGE: usize = 64;
 
-/// Reads one block of a run after the other. Of no use after an error, and before the first was read.
+/// A reader of one block of a run at a time. Invalid before the first block is loaded and after an error.
 #[derive(Debug)]
 pub struct BlockReader {
     number: usize,
     /// The block's checksum and its entries.
     bytes: Vec<u8>,
-    /// Where in these the next entry stands.
+    /// The offset of the next entry in `bytes`.
     at: usize,
-    /// The entry before that, at least what the next one shares with it.
+    /// The previous entry, or at least the prefix that the next entry shares with it.
     entry: Entry,
-    /// The page of fences that was read last, with its number.
+    /// The number of the fence page that is loaded in `fences`.
     page: Option<usize>,
     fences: Fences,
 }
 
 impl BlockReader {
-    /// One that has read nothing.
+    /// Creates a reader with no block loaded.
     pub fn new() -> Self {
         Self { number: 0, bytes: Vec::new(), at: 0, entry: Entry::EMPTY, page: None, fences: Fences::default() }
     }
 
-    /// Reads the last block that begins at or below `bound`, or the first one. The first entry that is not below `bound`
-    /// stands there, or begins the next one.
+    /// Loads the last block whose fence key is at or below `bound`, or the first block if there is none. The first
+    /// entry at or above `bound` is in this block or at the start of the next.
     ///
     /// # Errors
-    /// When it cannot be read or is damaged.
+    /// Returns an error if the block is unreadable or corrupt.
     pub fn seek(&mut self, run: &Run, bound: &[u8]) -> Result<(), StoreError> {
         let page = run.fence_pages().count_upto(bound).saturating_sub(1);
         run.noting_damage(self.turn_to(run, page))?;
         self.load(run, page * FENCES_PER_PAGE + self.fences.count_upto(bound).saturating_sub(1))
     }
 
-    /// Reads the block with this number, which the run has.
+    /// Loads the block with this number, which must exist.
     ///
     /// # Errors
-    /// When it cannot be read or is damaged.
+    /// Returns an error if the block is unreadable or corrupt.
     pub fn load(&mut self, run: &Run, number: usize) -> Result<(), StoreError> {
         run.noting_damage(self.try_load(run, number))
     }
@@ -62,12 +62,12 @@ impl BlockReader {
             _ => None,
         };
         if !first.is_some_and(|first| first.starts_with(self.key())) {
-            return Err(self.damaged(run, "its first entry is another one"));
+            return Err(self.damaged(run, "the first entry does not match the fence key"));
         }
         Ok(())
     }
 
-    /// Reads a page of fences, unless it was the last one.
+    /// Loads a fence page unless it is already loaded.
     fn turn_to(&mut self, run: &Run, page: usize) -> Result<(), StoreError> {
         if self.page == Some(page) {
             return Ok(());
@@ -78,39 +78,44 @@ impl BlockReader {
         let fences = Fences::from_bytes(&self.bytes[CHECKSUM_BYTES..]).ok();
         let fits = |fences: &Fences| fences.len() == count && fences.key(0) == run.fence_pages().key(page);
         let Some(fences) = fences.filter(fits) else {
-            return Err(StoreError::corrupt(run.path(), place.offset, format!("page {page} of fences is another one")));
+            return Err(StoreError::corrupt(
+                run.path(),
+                place.offset,
+                format!("fence page {page} does not match the footer"),
+            ));
         };
         (self.page, self.fences) = (Some(page), fences);
         Ok(())
     }
 
-    /// The block's number among those of the run.
+    /// Returns the block's number within the run.
     #[must_use]
     pub fn number(&self) -> usize {
         self.number
     }
 
-    /// Where the block is.
+    /// Returns the block's location.
     #[must_use]
     pub fn fence(&self) -> Fence {
         self.fences.get(self.number % FENCES_PER_PAGE)
     }
 
-    /// What the block begins with, as far as that tells it from the entry before.
+    /// Returns the block's fence key: the shortest prefix of its first entry that distinguishes it from the previous
+    /// entry.
     #[must_use]
     pub fn key(&self) -> &[u8] {
         self.fences.key(self.number % FENCES_PER_PAGE)
     }
 
-    /// That the block is not what was written.
+    /// Creates a corruption error for this block.
     pub fn damaged(&self, run: &Run, reason: &str) -> StoreError {
         StoreError::corrupt(run.path(), self.fence().offset, format!("index block {}: {reason}", self.number))
     }
 
-    /// Goes on to the next entry; `false` when the block has no more.
+    /// Advances to the next entry. Returns `false` at the end of the block.
     ///
     /// # Errors
-    /// When the block is damaged.
+    /// Returns an error if the block is corrupt.
     #[inline]
     pub fn advance(&mut self, run: &Run) -> Result<bool, StoreError> {
         if self.at == self.bytes.len() {
@@ -123,25 +128,25 @@ impl BlockReader {
         Ok(true)
     }
 
-    /// The entry that was [gone on to](Self::advance).
+    /// Returns the entry that [`Self::advance`] last moved to.
     #[must_use]
     pub fn entry(&self) -> &Entry {
         &self.entry
     }
 
-    /// Passes over the block's first entries, as far as they are below `key`, without decoding them. Returns whether there
-    /// were any.
+    /// Skips the block's leading entries that are below `key`, without decoding them. Returns whether any were skipped.
     ///
-    /// Each entry says how many bytes it shares with the one before it. If it shares more than that one shares with the
-    /// key, it is as far below the key; if fewer, it is above. So most entries are told by this one number.
+    /// Each entry stores the length of the prefix that it shares with the previous entry. If that is longer than the
+    /// prefix that the previous entry shares with the key, the entry is also below the key; if it is shorter, the entry
+    /// is above the key. Most entries are therefore classified by this one number.
     pub fn pass_over(&mut self, key: &[u8]) -> bool {
-        // How many bytes the entry before shares with the key.
+        // The length of the prefix that the previous entry shares with the key.
         let mut with_key = 0;
         while let [shared, rest, behind @ ..] = &self.bytes[self.at..] {
             let (shared, key) = (usize::from(*shared), &key[with_key..]);
             let Some(rest) = behind.get(..usize::from(*rest)) else { break };
             let is_below = shared > with_key || shared == with_key && rest < key;
-            // What cannot be is not passed over: decoding it says so.
+            // Do not skip an invalid entry, so that decoding reports it.
             if !is_below || shared + rest.len() > ENTRY_BYTES_MAX {
                 break;
             }
@@ -150,7 +155,7 @@ impl BlockReader {
             }
             self.at += 2 + rest.len();
         }
-        // What the next entry shares with the one before, that one shares with the key.
+        // The prefix that the next entry takes from the previous one is also a prefix of the key.
         self.entry = Entry::of(&key[..with_key]);
         self.at > CHECKSUM_BYTES
     }
@@ -161,7 +166,7 @@ fn next_entry(input: &mut Reader<'_>, entry: &mut Entry) -> Result<(), DecodeErr
     let rest = usize::from(u8::decode(input)?);
     let rest = input.take(rest, "index entry")?;
     let before = entry.as_slice();
-    // So it is above the one before, and shares no more with it than it says.
+    // Require that the entry is above the previous one and that `shared` is the full common prefix.
     let goes_on_above = shared <= before.len() && before.get(shared) < rest.first();
     if !goes_on_above || shared + rest.len() > ENTRY_BYTES_MAX {
         return Err(DecodeError::NotCanonical("index entry"));

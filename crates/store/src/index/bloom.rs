@@ -1,25 +1,25 @@
-//! A filter over command keys: tells a fresh id from a used one without touching the disk.
+//! A Bloom filter over command keys, which recognizes most unused ids without a disk read.
 //!
-//! A split block Bloom filter: a key's eight bits stand in one block of 32 bytes, one in each of its
-//! words, so that a question costs one cache line (Putze, Sanders and Singler, "Cache-, hash- and
-//! space-efficient Bloom filters", 2007; the layout is Apache Parquet's).
+//! This is a split block Bloom filter: a key's eight bits are in one 32-byte block, one bit per word, so a probe
+//! touches one cache line (Putze, Sanders and Singler, "Cache-, hash- and space-efficient Bloom filters", 2007; the
+//! layout is Apache Parquet's).
 
-/// Bits per key. About one of a thousand fresh ids then costs a read.
+/// Bits per key, for a false positive rate of about 0.1%. Each false positive costs a read.
 const BITS_PER_KEY: usize = 16;
 
-/// Words of a block.
+/// The number of words in a block.
 const WORDS: usize = 8;
 
-/// What one key's bits stand in.
+/// A filter block, which holds all the bits of a key.
 pub type Block = [u32; WORDS];
 
-/// Bytes of a block.
+/// The size of a block in bytes.
 pub const BLOCK_BYTES: usize = size_of::<Block>();
 
-/// Keys for each block of a filter.
+/// The number of keys per block.
 pub const KEYS_PER_BLOCK: usize = BLOCK_BYTES * 8 / BITS_PER_KEY;
 
-/// Odd numbers that draw a bit of each word from one hash.
+/// Odd multipliers that derive one bit position per word from a single hash.
 const SALTS: [u32; WORDS] =
     [0x47b6_137b, 0x4497_4d91, 0x8824_ad5b, 0xa2b7_289d, 0x7054_95c7, 0x2df1_424b, 0x9efc_4947, 0x5c6b_fb31];
 
@@ -27,13 +27,13 @@ fn mask(hash: u64) -> Block {
     SALTS.map(|salt| 1 << ((hash as u32).wrapping_mul(salt) >> 27))
 }
 
-/// In which of so many blocks a hash has its bits.
+/// Returns the index of the block that holds the bits of `hash`.
 fn block_of(hash: u64, blocks: usize) -> usize {
-    // The upper half chooses the block, the lower one the bits in it.
+    // The upper 32 bits select the block; the lower 32 select the bits within it.
     (((hash >> 32) * blocks as u64) >> 32) as usize
 }
 
-/// Adds a key's hash to the filter of these blocks, of which there is one at least.
+/// Adds a key's hash to the filter. `blocks` must not be empty.
 pub fn insert(blocks: &mut [Block], hash: u64) {
     let place = block_of(hash, blocks.len());
     for (word, bit) in blocks[place].iter_mut().zip(mask(hash)) {
@@ -41,7 +41,7 @@ pub fn insert(blocks: &mut [Block], hash: u64) {
     }
 }
 
-/// Whether the key with this hash may have been added to these blocks: never "no" of one that was.
+/// Returns whether the filter may contain the key with this hash. There are no false negatives.
 #[must_use]
 pub fn may_contain(blocks: &[Block], hash: u64) -> bool {
     let block = &blocks[block_of(hash, blocks.len())];
@@ -60,6 +60,6 @@ mod tests {
         (0..10_000).for_each(|key| insert(&mut blocks, hash(key)));
         assert!((0..10_000).all(|key| may_contain(&blocks, hash(key))));
         let wrong = (10_000..110_000).filter(|key| may_contain(&blocks, hash(*key))).count();
-        assert!(wrong < 300, "{wrong} of 100,000 absent keys");
+        assert!(wrong < 300, "{wrong} false positives for 100,000 absent keys");
     }
 }

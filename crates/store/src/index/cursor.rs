@@ -1,29 +1,30 @@
-//! Reading the entries of one key in a run, from any of them on and both ways: what a lookup does.
+//! A bidirectional cursor over the entries of one key in a run, used for lookups.
 
 use super::block_reader::BlockReader;
 use super::key::Entry;
 use super::run::Run;
 use crate::StoreError;
 
-/// A place among the entries of a run that begin with a key. Of no use after an error.
+/// A position among the entries of a run that start with a given key. Invalid after an error.
 #[derive(Debug)]
 pub struct Cursor<'a> {
     run: &'a Run,
     key: &'a [u8],
     block: BlockReader,
-    /// Whether the block begins with entries that come before the key.
+    /// Whether the block starts with entries that are below the key.
     passed_over: bool,
-    /// The block's entries that were decoded.
+    /// The block's entries decoded so far.
     entries: Vec<Entry>,
-    /// How many of them stand before the cursor.
+    /// The number of decoded entries before the cursor.
     place: usize,
 }
 
 impl<'a> Cursor<'a> {
-    /// Before the first entry that is not below `bound`, which begins with `key` and is no longer than an entry.
+    /// Positions a cursor before the first entry at or above `bound`. `bound` must start with `key` and be no longer
+    /// than an entry.
     ///
     /// # Errors
-    /// When a block cannot be read or is damaged.
+    /// Returns an error if a block is unreadable or corrupt.
     pub fn seek(run: &'a Run, key: &'a [u8], bound: &[u8]) -> Result<Self, StoreError> {
         let block = BlockReader::new();
         let mut cursor = Self { run, key, block, passed_over: false, entries: Vec::new(), place: 0 };
@@ -38,10 +39,10 @@ impl<'a> Cursor<'a> {
         Ok(cursor)
     }
 
-    /// The entry behind the cursor, which moves behind it; `None` when it does not begin with the key.
+    /// Returns the entry after the cursor and moves past it, or returns `None` if the key has no more entries.
     ///
     /// # Errors
-    /// When a block cannot be read or is damaged.
+    /// Returns an error if a block is unreadable or corrupt.
     pub fn forward(&mut self) -> Result<Option<Entry>, StoreError> {
         loop {
             if let Some(entry) = self.peek()? {
@@ -58,10 +59,10 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// The entry before the cursor, which moves before it; `None` when it does not begin with the key.
+    /// Returns the entry before the cursor and moves back over it, or returns `None` if the key has no earlier entries.
     ///
     /// # Errors
-    /// When a block cannot be read or is damaged.
+    /// Returns an error if a block is unreadable or corrupt.
     pub fn backward(&mut self) -> Result<Option<Entry>, StoreError> {
         while self.place == 0 {
             let number = self.block.number();
@@ -78,7 +79,7 @@ impl<'a> Cursor<'a> {
         Ok(Some(self.entries[self.place]))
     }
 
-    /// The entry behind the cursor, if it stands in the same block.
+    /// Returns the entry after the cursor if it is in the same block.
     fn peek(&mut self) -> Result<Option<Entry>, StoreError> {
         if self.place == self.entries.len() && self.block.advance(self.run)? {
             self.entries.push(*self.block.entry());
@@ -86,7 +87,7 @@ impl<'a> Cursor<'a> {
         Ok(self.entries.get(self.place).copied())
     }
 
-    /// Goes to the first entry of the block that does not come before the key.
+    /// Moves to the block's first entry that is not below the key.
     fn begin_block(&mut self) {
         self.place = 0;
         self.entries.clear();
@@ -108,7 +109,7 @@ mod tests {
 
     #[test]
     fn a_run_is_read_both_ways() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (run, entries) = write(dir.path(), 5_000);
         let mut cursor = Cursor::seek(&run, &[], &[]).expect("readable");
         for entry in &entries {
@@ -123,12 +124,12 @@ mod tests {
 
     #[test]
     fn a_key_has_the_entries_that_begin_with_it() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (run, entries) = write(dir.path(), 5_000);
         for place in (0..entries.len()).step_by(97) {
             let entry = entries[place].as_slice();
             for len in 0..=entry.len() {
-                // One that is there, and one beside it that may not be.
+                // Try an existing key, and a neighbouring key that may not exist.
                 for change in [0, 1] {
                     let mut key = entry[..len].to_vec();
                     key.iter_mut().next_back().into_iter().for_each(|last| *last ^= change);
@@ -145,7 +146,7 @@ mod tests {
 
     #[test]
     fn a_bound_beside_the_beginning_of_a_block_is_sought_from_both_sides() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (run, entries) = write(dir.path(), 12_000);
         assert!(run.block_count() > FENCES_PER_PAGE, "{} blocks", run.block_count());
         let mut block = BlockReader::new();
@@ -153,8 +154,12 @@ mod tests {
             block.load(&run, place).expect("readable");
             let key = block.key();
             let first = entries.partition_point(|entry| entry.as_slice() < key);
-            let shared = entries[first - 1].shared_with_next(&entries[first]).expect("they ascend");
-            assert_eq!(key.len(), shared + 1, "block {place}: no more than tells it from the entry before");
+            let shared = entries[first - 1].shared_with_next(&entries[first]).expect("ascending entries");
+            assert_eq!(
+                key.len(),
+                shared + 1,
+                "block {place}: the fence key must be the shortest distinguishing prefix"
+            );
             let (before, behind) = (entries[first - 1].as_slice(), entries[first].as_slice());
             let above = [before, &[0]].concat();
             let bounds = [key, before, behind, &above, &key[..key.len() - 1], &behind[..behind.len() - 1]];

@@ -1,9 +1,9 @@
-//! The files of the index: written, merged and opened.
+//! Writes, merges and opens the index's run files.
 //!
-//! Runs follow each other without gaps from the first event on. Those of one level are merged into
-//! one of the next, a few entries at a time, so that the journal never waits for long: early where a fresh id has
-//! to ask many of them, late where ids rise with time and it asks none. Which runs count is
-//! written with the state; a file that is not named there is removed.
+//! The runs cover all events from the first one, without gaps. Runs of one level are merged into one run of the next
+//! level in small steps, so that journal writes never wait long. A level is merged early if a new id would have to
+//! probe many of its runs, and late if ids increase over time and a new id probes none. The list of live runs is stored
+//! with the state; any other file is removed.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -15,15 +15,15 @@ use super::{IndexWriter, Memtable, SharedParts, read, write};
 use crate::{Disk, StoreError};
 use counterfoil_core::types::Sequence;
 
-/// Runs of one level that span the ids of the newest one, itself included, at which the level is merged: so many
-/// filters a fresh id asks there.
+/// A level is merged when this many of its runs overlap the id range of its newest run, counting that run. This is the
+/// number of filters that a new id probes in the level.
 const ASKED_RUNS: usize = 8;
 
-/// Runs of one level at which it is merged in any case: so many of them a history may be spread over, and more only
-/// while a merge is on its way, which takes its time until there are [`BEHIND`] times as many.
+/// A level is always merged at this many runs, which bounds the number of runs that a history is spread over. The count
+/// is higher only during a merge, which is throttled until there are [`BEHIND`] times as many.
 const MERGE_RUNS: usize = 32;
 
-/// With so many times as many runs as a merge begins at, merging is behind.
+/// Merging is lagging when a level has this multiple of the run count that triggers a merge.
 const BEHIND: usize = 2;
 
 /// Writes the index's files, on the persister thread.
@@ -33,39 +33,40 @@ pub struct IndexFiles {
     folder: PathBuf,
     shared: SharedParts,
     merge: Option<Merge>,
-    /// Runs that were merged into others, whose files are still there.
+    /// Merged runs whose files have not yet been deleted.
     merged: Vec<Arc<Run>>,
 }
 
-/// Runs on their way into one.
+/// A merge in progress.
 #[derive(Debug)]
 struct Merge {
     inputs: Vec<Scan>,
-    /// Those that are not over, by the entry that comes next.
+    /// The inputs that are not exhausted, sorted by their next entry.
     waiting: Vec<Waiting>,
     writer: RunWriter,
 }
 
-/// An input of a merge whose turn will come.
+/// A merge input that has entries left.
 #[derive(Debug, Clone, Copy)]
 struct Waiting {
-    /// What its next entry [begins](super::key::Entry::beginning) with: a look at the inputs themselves is seldom needed.
+    /// The [prefix](super::key::Entry::beginning) of the input's next entry, which decides most comparisons without
+    /// accessing the input.
     beginning: u128,
     input: usize,
 }
 
 impl IndexFiles {
-    /// The files of the index that `writer` adds to, in `folder`.
+    /// Creates the file manager, in `folder`, for the index that `writer` updates.
     #[must_use]
     pub fn new(disk: &Disk, folder: &Path, writer: &IndexWriter) -> Self {
         let shared = Arc::clone(&writer.shared);
         Self { disk: disk.clone(), folder: folder.to_owned(), shared, merge: None, merged: Vec::new() }
     }
 
-    /// Writes a closed table as a run, which takes its place. Tables come in order.
+    /// Writes a frozen memtable as a run, which replaces it. Memtables must be passed in order.
     ///
     /// # Errors
-    /// When the file cannot be written.
+    /// Returns an error if the file cannot be written.
     pub fn write_table(&mut self, table: &Memtable) -> Result<(), StoreError> {
         let name = RunName { first: table.first(), last: table.last(), level: 0 };
         let mut writer = RunWriter::create(&self.disk, &self.folder, name)?;
@@ -79,10 +80,10 @@ impl IndexFiles {
         Ok(())
     }
 
-    /// Merges up to `entries_max` entries further. Returns whether there is more to merge.
+    /// Merges up to `entries_max` more entries. Returns whether there is more to merge.
     ///
     /// # Errors
-    /// When a file cannot be read or written, or is damaged.
+    /// Returns an error if I/O fails or a run is corrupt.
     pub fn merge_step(&mut self, entries_max: usize) -> Result<bool, StoreError> {
         self.remove_merged()?;
         if self.merge.is_none() {
@@ -100,7 +101,7 @@ impl IndexFiles {
         Ok(due(&read(&self.shared).runs, 1).is_some())
     }
 
-    /// Whether runs come faster than they are merged.
+    /// Returns whether runs are being created faster than they are merged.
     #[must_use]
     pub fn is_behind(&self) -> bool {
         due(&read(&self.shared).runs, BEHIND).is_some()
@@ -119,7 +120,7 @@ impl IndexFiles {
         Ok(())
     }
 
-    /// Removes the files of merged runs that nobody holds any more: neither a state that names them nor who reads.
+    /// Deletes the files of merged runs that are no longer referenced by a state or a reader.
     fn remove_merged(&mut self) -> Result<(), StoreError> {
         let free = self.merged.extract_if(.., |run| Arc::strong_count(run) == 1);
         for run in free {
@@ -129,7 +130,7 @@ impl IndexFiles {
     }
 }
 
-/// The runs of one level of which there are so many times as many as a merge begins at.
+/// Returns the runs of the first level that has reached `times` times a merge threshold.
 fn due(runs: &[Arc<Run>], times: usize) -> Option<&[Arc<Run>]> {
     runs.chunk_by(|a, b| a.name().level == b.name().level).find(|same| {
         let newest = same[same.len() - 1].ids();
@@ -149,7 +150,7 @@ impl Merge {
         Ok(merge)
     }
 
-    /// Returns whether entries are left.
+    /// Merges up to `entries_max` entries. Returns whether entries may be left.
     fn step(&mut self, entries_max: usize) -> Result<bool, StoreError> {
         let mut left = entries_max;
         while left > 0 {
@@ -157,7 +158,8 @@ impl Merge {
             let least = least.input;
             let bound = others.first().and_then(|second| self.inputs[second.input].next().copied());
             let input = &mut self.inputs[least];
-            // A history's entries of one run follow each other, and so do ids of one time.
+            // Copy consecutive entries from one input: a history's entries, and ids from the same period, tend to be in
+            // the same run.
             while let Some(entry) = input.next().filter(|entry| left > 0 && bound.is_none_or(|bound| **entry <= bound))
             {
                 self.writer.push(entry)?;
@@ -170,7 +172,7 @@ impl Merge {
         Ok(true)
     }
 
-    /// Puts an input among the others, unless it is over.
+    /// Inserts an input into `waiting` in sort order, unless it is exhausted.
     fn line_up(&mut self, input: usize) {
         if let Some(next) = self.inputs[input].next() {
             let beginning = next.beginning();
@@ -183,16 +185,16 @@ impl Merge {
     }
 }
 
-/// Opens the named runs, and removes every other file of the index.
+/// Opens the named runs and removes every other file in the index directory.
 ///
 /// # Errors
-/// When a run is missing or damaged, or they do not follow each other: the index has to be rebuilt.
+/// Returns an error if a run is missing or corrupt, or the runs are not contiguous. The index must then be rebuilt.
 pub fn open_runs(disk: &Disk, folder: &Path, names: &[RunName]) -> Result<Vec<Run>, StoreError> {
     let mut runs = Vec::with_capacity(names.len());
     let mut after = Sequence(0);
     for name in names {
         if name.first != after.plus(1) {
-            let reason = format!("index run {} does not follow {after}", name.file_name());
+            let reason = format!("index run {} does not start right after event {after}", name.file_name());
             return Err(StoreError::corrupt(folder, 0, reason));
         }
         runs.push(Run::open(disk, folder, *name)?);
@@ -212,11 +214,11 @@ fn remove_others(disk: &Disk, folder: &Path, names: &[RunName]) -> Result<(), St
     Ok(())
 }
 
-/// The runs in the folder that can still be used when the state does not say which: undamaged,
-/// without gaps from the first event on, and not beyond `upto`. All others are removed.
+/// Finds the usable runs when the state provides no valid list: the intact runs that are contiguous from the first
+/// event and end at or before `upto`. Removes all other files.
 ///
 /// # Errors
-/// When the folder cannot be read.
+/// Returns an error if I/O on the directory fails.
 pub fn salvage(disk: &Disk, folder: &Path, upto: Sequence) -> Result<Vec<Run>, StoreError> {
     let files = disk.list(folder)?;
     let names: Vec<RunName> = files.iter().filter_map(|file| RunName::from_file_name(file)).collect();
@@ -233,7 +235,7 @@ pub fn salvage(disk: &Disk, folder: &Path, upto: Sequence) -> Result<Vec<Run>, S
                     whole = Some(run);
                     break;
                 }
-                Err(error) if error.is_damage() => tracing::warn!(%error, "an index run is not used"),
+                Err(error) if error.is_damage() => tracing::warn!(%error, "skipping a corrupt index run"),
                 Err(error) => return Err(error),
             }
         }

@@ -1,10 +1,10 @@
-//! The filter of a run: one page for so many of its used commands, in the order of their keys.
+//! A run's partitioned Bloom filter: one page per fixed number of used commands, in key order.
 //!
-//! A key asks the one page that its place in that order names, so that ids that rise with time ask the page at
-//! the end of what rose before, whatever other ids there are: of old filters a page or two is in memory, however
-//! long the history. Ids drawn at random ask every page sooner or later. A page comes into memory when it is first
-//! asked, and is as long as the apply thread ever waits for the disk here. A page is written as soon as it has its
-//! commands, so that a merge holds one of them.
+//! A lookup probes only the page that covers its key. Ids that increase over time therefore probe the page at the end
+//! of their range, regardless of other ids, so only one or two pages of each old filter stay in memory however long the
+//! history is. Random ids eventually probe every page. A page is loaded on its first probe; that one read is the
+//! longest that the apply thread waits for the disk here. Each page is written as soon as it is full, so a merge holds
+//! only one in memory.
 
 use std::sync::OnceLock;
 
@@ -14,16 +14,16 @@ use super::piece::{self, CHECKSUM_BYTES, RunMark};
 use crate::StoreError;
 use crate::file::File;
 
-/// Blocks of a full page.
+/// The number of blocks in a full page.
 const PAGE_BLOCKS: usize = 128;
 
-/// Commands of a full page; the last page has what is left.
+/// The number of commands in a full page. The last page holds the remainder.
 pub const PAGE_KEYS: usize = PAGE_BLOCKS * KEYS_PER_BLOCK;
 
-/// Bytes of a full page in the file.
+/// The on-disk size of a full page in bytes.
 const PAGE_BYTES: usize = CHECKSUM_BYTES + PAGE_BLOCKS * BLOCK_BYTES;
 
-/// A page in memory, at a place where none of its blocks crosses a cache line.
+/// A page in memory, aligned so that no block crosses a cache line.
 #[derive(Debug)]
 #[repr(align(32))]
 struct Page([Block; PAGE_BLOCKS]);
@@ -31,7 +31,7 @@ struct Page([Block; PAGE_BLOCKS]);
 impl Page {
     const EMPTY: Self = Self([[0; BLOCK_BYTES / size_of::<u32>()]; PAGE_BLOCKS]);
 
-    /// Whether the key with this hash may be in the page, which has so many blocks.
+    /// Returns whether the page, which has `blocks` blocks, may contain the key with this hash.
     fn may_contain(&self, blocks: usize, hash: u64) -> bool {
         bloom::may_contain(&self.0[..blocks], hash)
     }
@@ -39,17 +39,17 @@ impl Page {
 
 type Slot = OnceLock<Box<Page>>;
 
-/// A filter in a file, and as much of it in memory as was asked.
+/// An on-disk filter whose pages are loaded on demand.
 #[derive(Debug)]
 pub struct Filter {
     run: RunMark,
-    /// Where each page is, and with which key its commands begin.
+    /// The location and first key of each page.
     pages: Fences,
-    /// Made by the first question.
+    /// The loaded pages. Allocated on the first probe.
     slots: OnceLock<Box<[Slot]>>,
 }
 
-/// How many blocks the page has that is so long; `None` when no page is.
+/// Returns the number of blocks in the page, or `None` if its length is invalid.
 fn blocks_of(page: Fence) -> Option<usize> {
     let bytes = (page.len as usize).checked_sub(CHECKSUM_BYTES)?;
     let blocks = bytes / BLOCK_BYTES;
@@ -57,7 +57,7 @@ fn blocks_of(page: Fence) -> Option<usize> {
 }
 
 impl Filter {
-    /// The filter of the run with these pages, which have to lie before `end`; nothing is read.
+    /// Creates a run's filter without reading it. Returns `None` if a page has an invalid length or extends past `end`.
     #[must_use]
     pub fn at(run: RunMark, pages: Fences, end: u64) -> Option<Self> {
         let mut places = (0..pages.len()).map(|number| pages.get(number));
@@ -66,16 +66,16 @@ impl Filter {
         sound.then(|| Self { run, pages, slots: OnceLock::new() })
     }
 
-    /// The page that would have the key, and how many blocks it has.
+    /// Returns the number and block count of the page that covers the key.
     fn page_for(&self, key: &[u8]) -> Option<(usize, usize)> {
         let number = self.pages.count_upto(key).checked_sub(1)?;
         Some((number, blocks_of(self.pages.get(number))?))
     }
 
-    /// Whether the key, which has this hash, may be in it. The first question to a page reads it.
+    /// Returns whether the filter may contain `key`, whose hash is `hash`. Loads the page on its first probe.
     ///
     /// # Errors
-    /// When the page cannot be read or is damaged.
+    /// Returns an error if the page is unreadable or corrupt.
     pub fn may_contain(&self, file: &File, key: &[u8], hash: u64) -> Result<bool, StoreError> {
         let Some((number, blocks)) = self.page_for(key) else { return Ok(false) };
         let slots = self.slots.get_or_init(|| (0..self.pages.len()).map(|_| Slot::new()).collect());
@@ -91,7 +91,7 @@ impl Filter {
     fn load<'a>(&self, file: &File, number: usize, slot: &'a Slot) -> Result<&'a Page, StoreError> {
         let mut page = Box::new(Page::EMPTY);
         self.read_page(file, number, &mut page)?;
-        // Nobody waits for another one's reading: of two that read a page at once one keeps it.
+        // Readers do not wait for each other's I/O. If two load the same page concurrently, one copy is kept.
         Ok(slot.get_or_init(|| page))
     }
 
@@ -101,7 +101,7 @@ impl Filter {
         let bytes = &mut bytes[..(len as usize).min(PAGE_BYTES)];
         file.read_exact_at(bytes, offset)?;
         let Some(body) = piece::open(bytes, self.run, offset) else {
-            let reason = format!("filter page {number}: checksum differs");
+            let reason = format!("filter page {number}: checksum mismatch");
             return Err(StoreError::corrupt(file.path(), offset, reason));
         };
         let (words, _) = body.as_chunks();
@@ -111,13 +111,13 @@ impl Filter {
         Ok(())
     }
 
-    /// Asks for every key of the run, in order; keeps nothing in memory.
+    /// Returns a prober for checking all of the run's keys in order. It does not cache pages.
     #[must_use]
     pub fn walk<'a>(&'a self, file: &'a File) -> Walk<'a> {
         Walk { filter: self, file, page: Box::new(Page::EMPTY), next: 0 }
     }
 
-    /// Which pages are in memory.
+    /// Returns the numbers of the pages in memory.
     #[cfg(test)]
     pub fn resident(&self) -> Vec<usize> {
         let slots = self.slots.get().map_or(&[][..], AsRef::as_ref);
@@ -125,21 +125,21 @@ impl Filter {
     }
 }
 
-/// Goes through a filter, one page after the other.
+/// Probes a filter sequentially, one page at a time.
 #[derive(Debug)]
 pub struct Walk<'a> {
     filter: &'a Filter,
     file: &'a File,
     page: Box<Page>,
-    /// The page behind the one that was read.
+    /// The number of the next page to read.
     next: usize,
 }
 
 impl Walk<'_> {
-    /// Whether the next key, which has this hash, is in the page that it would ask for.
+    /// Returns whether the next key, whose hash is `hash`, is in the page that a lookup would probe.
     ///
     /// # Errors
-    /// When the page cannot be read or is damaged.
+    /// Returns an error if the page is unreadable or corrupt.
     pub fn has(&mut self, key: &[u8], hash: u64) -> Result<bool, StoreError> {
         let Some((number, blocks)) = self.filter.page_for(key) else { return Ok(false) };
         if number == self.next {
@@ -149,15 +149,15 @@ impl Walk<'_> {
         Ok(number + 1 == self.next && self.page.may_contain(blocks, hash))
     }
 
-    /// Whether every page was asked.
+    /// Returns whether every page has been probed.
     #[must_use]
     pub fn is_over(&self) -> bool {
         self.next == self.filter.pages.len()
     }
 }
 
-/// The page with these hashes, one to [`PAGE_KEYS`], appended to `out`; it will lie at `offset` in the run's file. Returns
-/// its length.
+/// Appends a page of 1 to [`PAGE_KEYS`] hashes to `out`, to be written at `offset` in the run's file. Returns its
+/// length.
 pub fn encode_page(hashes: &[u64], run: RunMark, offset: u64, out: &mut Vec<u8>) -> u32 {
     let mut page = Page::EMPTY;
     let blocks = &mut page.0[..hashes.len().div_ceil(KEYS_PER_BLOCK)];
@@ -185,7 +185,7 @@ mod tests {
         hash64(&key.to_be_bytes())
     }
 
-    /// A filter of these keys, which ascend, in a file behind what else may stand there.
+    /// Writes a filter of the ascending `keys` to a file, after some unrelated bytes.
     fn written(folder: &Path, keys: &[u64]) -> (Filter, File) {
         let (mut bytes, mut pages) = (vec![0xab; OFFSET as usize], Fences::default());
         for keys in keys.chunks(PAGE_KEYS) {
@@ -193,9 +193,9 @@ mod tests {
             let len = encode_page(&hashes, RUN, offset, &mut bytes);
             pages.push(offset, len, &keys[0].to_be_bytes());
         }
-        let file = Disk::real().open(&folder.join("filter"), Access::Create).expect("made");
+        let file = Disk::real().open(&folder.join("filter"), Access::Create).expect("created");
         file.write_at(&bytes, 0).expect("written");
-        (Filter::at(RUN, pages, bytes.len() as u64).expect("it lies there"), file)
+        (Filter::at(RUN, pages, bytes.len() as u64).expect("valid pages"), file)
     }
 
     fn asks(filter: &Filter, file: &File, key: u64) -> Result<bool, StoreError> {
@@ -204,12 +204,12 @@ mod tests {
 
     #[test]
     fn a_page_is_in_memory_once_it_was_asked() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let keys: Vec<u64> = (1..=10_000).map(|key| key * 10).collect();
         let (filter, file) = written(dir.path(), &keys);
         assert_eq!((filter.pages.len(), PAGE_KEYS), (5, 2_048));
-        assert!(!asks(&filter, &file, 9).expect("no page can have it"));
-        assert!(filter.slots.get().is_none(), "not even the table of pages");
+        assert!(!asks(&filter, &file, 9).expect("no page covers the key"));
+        assert!(filter.slots.get().is_none(), "the page table must not be allocated yet");
         let begin = |page: usize| keys[page * PAGE_KEYS];
         for (key, pages) in [
             (begin(1), &[1][..]),
@@ -223,39 +223,39 @@ mod tests {
             assert!(found || !keys.contains(&key), "key {key}");
             assert_eq!(filter.resident(), pages, "after key {key}");
         }
-        file.set_len(OFFSET).expect("cut");
-        assert!(asks(&filter, &file, 10).expect("it is not read again"));
+        file.set_len(OFFSET).expect("truncated");
+        assert!(asks(&filter, &file, 10).expect("the page is cached"));
         assert!(asks(&filter, &file, begin(3)).is_err());
     }
 
     #[test]
     fn ids_that_rise_ask_one_page_although_others_lie_above_them() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let keys: Vec<u64> = (1..=9_000).chain((1..=4_000).map(|key| key << 32)).collect();
         let (filter, file) = written(dir.path(), &keys);
         let wrong = (9_001..20_000).filter(|key| asks(&filter, &file, *key).expect("readable")).count();
-        assert!(wrong < 100, "{wrong} of 11,000 fresh keys");
+        assert!(wrong < 100, "{wrong} false positives for 11,000 new keys");
         assert_eq!(filter.resident(), [9_000 / PAGE_KEYS]);
     }
 
     #[test]
     fn a_page_that_is_not_the_one_written_is_an_error_and_stays_one() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let keys: Vec<u64> = (0..5_000).collect();
         let (filter, file) = written(dir.path(), &keys);
         let mut pages = vec![0; 2 * PAGE_BYTES];
         file.read_exact_at(&mut pages, OFFSET).expect("readable");
         pages.rotate_left(PAGE_BYTES);
-        file.write_at(&pages, OFFSET).expect("the first two changed places");
+        file.write_at(&pages, OFFSET).expect("swap the first two pages");
         for _ in 0..2 {
             for (key, offset) in [(1, OFFSET), (PAGE_KEYS as u64, OFFSET + PAGE_BYTES as u64)] {
-                let error = asks(&filter, &file, key).expect_err("another page");
+                let error = asks(&filter, &file, key).expect_err("misplaced page");
                 assert!(matches!(error, StoreError::Corrupt { .. }), "{error}");
                 assert!(error.to_string().contains(&format!("at byte {offset}")), "{error}");
             }
         }
         assert!(filter.walk(&file).has(&keys[0].to_be_bytes(), hash(0)).is_err());
-        assert!(asks(&filter, &file, 4_999).expect("the third is sound"));
+        assert!(asks(&filter, &file, 4_999).expect("the third page is intact"));
         assert_eq!(filter.resident(), [2]);
     }
 
@@ -267,7 +267,7 @@ mod tests {
             Filter::at(RUN, pages, 10_000).is_some()
         };
         assert!(at(100, 4 + 32) && at(10_000 - PAGE_BYTES as u64, PAGE_BYTES as u32));
-        assert!(!at(10_000 - PAGE_BYTES as u64 + 1, PAGE_BYTES as u32), "it ends behind the end");
+        assert!(!at(10_000 - PAGE_BYTES as u64 + 1, PAGE_BYTES as u32), "the page extends past the end");
         assert!(!at(100, 4) && !at(100, 0) && !at(100, 4 + 31) && !at(100, PAGE_BYTES as u32 + 32));
         assert!(!at(u64::MAX, 4 + 32));
         assert!(Filter::at(RUN, Fences::default(), 8).is_some(), "a run may have no command");
@@ -275,7 +275,7 @@ mod tests {
 
     #[test]
     fn a_walk_wants_every_key_in_order_and_every_page() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let keys: Vec<u64> = (1..=5_000).collect();
         let (filter, file) = written(dir.path(), &keys);
         let mut walk = filter.walk(&file);
@@ -284,10 +284,10 @@ mod tests {
             assert!(walk.has(&key.to_be_bytes(), hash(*key)).expect("readable"), "key {key}");
         }
         assert!(walk.is_over());
-        assert!(!walk.has(&1_u64.to_be_bytes(), hash(1)).expect("readable"), "a page that was left behind");
+        assert!(!walk.has(&1_u64.to_be_bytes(), hash(1)).expect("readable"), "the walk is past that page");
         let mut walk = filter.walk(&file);
         let last = walk.has(&5_000_u64.to_be_bytes(), hash(5_000));
-        assert!(!last.expect("readable") && !walk.is_over(), "pages were left out");
+        assert!(!last.expect("readable") && !walk.is_over(), "pages were skipped");
         assert!(filter.resident().is_empty());
     }
 
@@ -300,7 +300,7 @@ mod tests {
             step in 1..u64::MAX / 20_000,
             asked in prop::collection::vec(any::<u64>(), 500),
         ) {
-            let dir = tempfile::tempdir().expect("a folder");
+            let dir = tempfile::tempdir().expect("temp dir");
             let keys: Vec<u64> = (1..=count).map(|key| key * step).collect();
             let (filter, file) = written(dir.path(), &keys);
             for key in &keys {
@@ -308,7 +308,7 @@ mod tests {
             }
             let wrong = asked.iter().filter(|key| keys.binary_search(key).is_err());
             let wrong = wrong.filter(|key| asks(&filter, &file, **key).expect("readable")).count();
-            prop_assert!(wrong < 25, "{} of 500 absent keys", wrong);
+            prop_assert!(wrong < 25, "{} false positives for 500 absent keys", wrong);
         }
     }
 }

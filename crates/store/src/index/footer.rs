@@ -1,52 +1,52 @@
-//! The footer of a run: what is known of it without its blocks, and kept in memory.
+//! The footer of a run: the metadata that is kept in memory.
 
 use super::key::IdSpans;
 use super::run::RunName;
 use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader};
 
-/// Where a [piece](super::piece) is.
+/// A fence pointer: the location of a [piece](super::piece).
 #[derive(Debug, Clone, Copy)]
 pub struct Fence {
-    /// Where it begins in the file.
+    /// The offset in the file.
     pub offset: u64,
-    /// Its bytes, checksum included.
+    /// The length in bytes, including the checksum.
     pub len: u32,
     key_start: u32,
 }
 
-/// Where blocks of a run are, or pages, and with which key each begins: as much of its first entry as tells it from the
-/// entry before. What is below a key is found before its block, if anywhere.
+/// The locations and fence keys of a sequence of blocks or pages. A fence key is the shortest prefix of the first entry
+/// that distinguishes it from the previous entry. Any entry below a fence key is in an earlier block.
 #[derive(Debug, Default)]
 pub struct Fences {
     fences: Vec<Fence>,
-    /// All keys, one behind the other.
+    /// All fence keys, concatenated.
     keys: Vec<u8>,
 }
 
 impl Fences {
-    /// Adds the block or page behind the others.
+    /// Appends the fence of the next block or page.
     pub fn push(&mut self, offset: u64, len: u32, key: &[u8]) {
         self.fences.push(Fence { offset, len, key_start: self.keys.len() as u32 });
         self.keys.extend_from_slice(key);
     }
 
-    /// How many there are.
+    /// Returns the number of fences.
     pub fn len(&self) -> usize {
         self.fences.len()
     }
 
-    /// Where this one is.
+    /// Returns the fence at this index.
     pub fn get(&self, place: usize) -> Fence {
         self.fences[place]
     }
 
-    /// What this one begins with.
+    /// Returns the fence key at this index.
     pub fn key(&self, place: usize) -> &[u8] {
         let end = self.fences.get(place + 1).map_or(self.keys.len(), |next| next.key_start as usize);
         &self.keys[self.fences[place].key_start as usize..end]
     }
 
-    /// How many begin at or below `bound`.
+    /// Returns the number of fence keys at or below `bound`.
     pub fn count_upto(&self, bound: &[u8]) -> usize {
         let (mut low, mut high) = (0, self.fences.len());
         while low < high {
@@ -60,13 +60,13 @@ impl Fences {
         low
     }
 
-    /// Forgets them.
+    /// Removes all fences.
     pub fn clear(&mut self) {
         self.fences.clear();
         self.keys.clear();
     }
 
-    /// Appends its bytes.
+    /// Appends the encoding to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
         (self.fences.len() as u32).encode(out);
         for (place, fence) in self.fences.iter().enumerate() {
@@ -77,10 +77,10 @@ impl Fences {
         self.keys.encode(out);
     }
 
-    /// Reads them back, when they are all that there is.
+    /// Decodes fences that occupy all of `bytes`.
     ///
     /// # Errors
-    /// When the bytes are something else.
+    /// Returns an error if the encoding is invalid or has trailing bytes.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut input = Reader::new(bytes);
         let fences = Self::decode(&mut input)?;
@@ -96,39 +96,39 @@ impl Fences {
             let (offset, len) = (u64::decode(input)?, u32::decode(input)?);
             fences.push(Fence { offset, len, key_start });
             let key_len = u32::from(u8::decode(input)?);
-            key_start = key_start.checked_add(key_len).ok_or(DecodeError::Truncated("keys of fences"))?;
+            key_start = key_start.checked_add(key_len).ok_or(DecodeError::Truncated("fence keys"))?;
         }
         let keys: Vec<u8> = Vec::decode(input)?;
         if keys.len() != key_start as usize {
-            return Err(DecodeError::Truncated("keys of fences"));
+            return Err(DecodeError::Truncated("fence keys"));
         }
         Ok(Self { fences, keys })
     }
 }
 
-/// What is known of a run without its blocks.
+/// The metadata of a run.
 #[derive(Debug)]
 pub struct Footer {
-    /// Which events it indexes.
+    /// The range of events that the run indexes, and its level.
     pub name: RunName,
-    /// How many entries it has.
+    /// The number of entries.
     pub entries: u64,
-    /// How many of them are used commands.
+    /// The number of entries that are used commands.
     pub commands: u64,
     /// The last entry.
     pub last: Vec<u8>,
-    /// How many blocks it has.
+    /// The number of blocks.
     pub blocks: u64,
-    /// Where the pages are that say where its blocks are.
+    /// The locations of the fence pages, which in turn locate the blocks.
     pub fence_pages: Fences,
-    /// Between which ids those of its commands lie.
+    /// The ranges of the run's command ids.
     pub ids: IdSpans,
-    /// Where the pages of its filter are.
+    /// The locations of the filter pages.
     pub filter_pages: Fences,
 }
 
 impl Footer {
-    /// Where every piece of the run is, and how long, as far as its file can be read.
+    /// Returns the offset and length of every piece of the run that can be located in `file`.
     #[cfg(any(test, feature = "testing"))]
     pub fn pieces(&self, file: &[u8]) -> Vec<(u64, u32)> {
         let read = |page: &Fence| {
@@ -142,7 +142,7 @@ impl Footer {
         blocks.chain(pages).map(|fence| (fence.offset, fence.len)).collect()
     }
 
-    /// Its bytes.
+    /// Encodes the footer.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut out = Vec::new();
@@ -157,10 +157,10 @@ impl Footer {
         out
     }
 
-    /// Reads it back.
+    /// Decodes a footer.
     ///
     /// # Errors
-    /// When the bytes are no footer.
+    /// Returns an error if the encoding is invalid.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut input = Reader::new(bytes);
         let footer = Self {

@@ -1,8 +1,8 @@
-//! The entries of the index: one order of bytes for everything that is looked up.
+//! The encoding of index entries, which puts all lookups in one byte order.
 //!
-//! An entry is `key ‖ sequence (8, big-endian)`, and for a used command `‖ fingerprint (8, little-
-//! endian)`. A key is a kind byte and fixed-width big-endian fields, so that entries of one key
-//! stand together, in the order of their sequences. A kind's number is part of the file format.
+//! An entry is `key ‖ sequence (8, big-endian)`, followed for a used command by `fingerprint (8, little-endian)`. A key
+//! is a kind byte and fixed-width big-endian fields, so the entries of one key are adjacent and sorted by sequence. The
+//! kind numbers are part of the file format.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
@@ -16,31 +16,31 @@ use counterfoil_core::types::{
     AccountId, AssetId, Code, CommandId, MarketId, OrderId, PlantId, PrincipalId, PurchaseId, Sequence, WorkOrderId,
 };
 
-/// The longest entry: a used command.
+/// The size of the longest entry, a used command.
 pub const ENTRY_BYTES_MAX: usize = KEY_BYTES_MAX + SEQUENCE_BYTES + FINGERPRINT_BYTES;
 
-/// The longest key: a command's.
+/// The size of the longest key, a command key.
 pub const KEY_BYTES_MAX: usize = 25;
 
-/// Bytes of the sequence behind a key.
+/// The size of the sequence that follows a key.
 pub const SEQUENCE_BYTES: usize = 8;
 
-/// Bytes of the fingerprint behind a used command's sequence.
+/// The size of the fingerprint that follows a used command's sequence.
 pub const FINGERPRINT_BYTES: usize = 8;
 
 /// Kinds below this are used commands; the kind is the scope's number.
 const HISTORY_KINDS: u8 = 10;
 
-/// A list of events that can be paged through.
+/// Identifies a history: a list of events that can be paged through.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum HistoryKey {
-    /// Every [`POSTINGS_APART`]th posting of this account's balance of this asset: from there, and from the last
-    /// one, each posting leads to the one before.
+    /// Every [`POSTINGS_APART`]th posting to this account's balance of this asset. Each posting links to the previous
+    /// one, so the others are reached from these or from the latest posting.
     PostingMarks(AccountId, AssetId),
     /// The events that accepted this account's orders; their sequences are the order ids.
     OrdersOf(AccountId),
-    /// The events of an order that later commands caused: trades, changes, its end. Its acceptance is the event that
-    /// its id names, and what followed at once stands in the same record.
+    /// The events of an order that later commands caused: trades, changes and its closing. The order id is the sequence
+    /// of the acceptance event, and that event's record also holds the immediate results.
     ChangesOf(OrderId),
     /// The trades in a market.
     TradesIn(MarketId),
@@ -48,26 +48,27 @@ pub enum HistoryKey {
     TradesOf(AccountId),
     /// The event that ended this pending transfer: a post, a void or its expiry.
     EndOf(CommandId),
-    /// Every event of a work order: creation, work, end.
+    /// Every event of a work order: creation, progress and closing.
     WorkOrder(WorkOrderId),
-    /// The events that moved units of this lot, and few of other lots.
+    /// The events that moved units of this lot. May include a few events of other lots, through hash collisions.
     Lot(AssetId, LotDigest),
     /// The events that created this plant's work orders; their sequences are the work orders' ids.
     WorkOrdersOf(PlantId),
-    /// Who changed rights and reference data, who was refused, and what nodes have told of callers.
+    /// The audit trail: changes to permissions and reference data, denied requests, and audit entries that nodes added
+    /// about callers.
     AuditTrail,
-    /// The events that say what is left of this transfer after a reversal.
+    /// The reversals of this transfer, which record the remaining reversible amount.
     ReversalsOf(CommandId),
-    /// The event that ordered this purchase of a supplier.
+    /// The event that placed this purchase order with a supplier.
     OrderingOf(PurchaseId),
 }
 
-/// How many postings of a balance one entry of the index stands for. Whoever looks for a posting in the middle of a
-/// history reads so many at most to find it, and who asks for all balances of an account does so for each.
+/// The number of a balance's postings per index entry. Seeking into the middle of a history reads at most this many
+/// postings, for each balance that the query covers.
 pub const POSTINGS_APART: u64 = 8;
 
-/// A lot number as the index knows it, since a key is shorter than a lot number. Two numbers of one
-/// digest stand in one list: who reads it looks at the events themselves.
+/// The hash of a lot number, used because a lot number does not fit in a key. Lots with the same hash share one
+/// history, so readers must filter the events.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LotDigest(u64);
 
@@ -98,7 +99,7 @@ impl KeyBytes {
         self
     }
 
-    /// The bytes.
+    /// Returns the key's bytes.
     #[must_use]
     pub fn as_slice(&self) -> &[u8] {
         &self.bytes[..usize::from(self.len)]
@@ -106,7 +107,8 @@ impl KeyBytes {
 }
 
 impl From<&CommandKey> for KeyBytes {
-    /// The id before the account: ids that rise with time then rise through a run, whichever accounts send them.
+    /// Puts the id before the account, so that ids that increase over time also increase through a run, whichever
+    /// accounts send them.
     fn from(key: &CommandKey) -> Self {
         Self::new(key.scope.number()).with(&key.id.0.to_be_bytes()).with(&key.account.0.to_be_bytes())
     }
@@ -133,11 +135,11 @@ impl From<HistoryKey> for KeyBytes {
     }
 }
 
-/// The key of a history in words, which sort as its entries do.
+/// A history key as 64-bit words, which sort in the same order as its entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct HistoryWords([u64; HISTORY_WORDS]);
 
-/// No key of a history is longer, with its length behind it.
+/// The number of words needed for the longest history key plus its length byte.
 const HISTORY_WORDS: usize = 3;
 
 const HISTORY_BYTES: usize = HISTORY_WORDS * size_of::<u64>();
@@ -146,7 +148,7 @@ impl From<HistoryKey> for HistoryWords {
     #[inline]
     fn from(key: HistoryKey) -> Self {
         let KeyBytes { mut bytes, len } = KeyBytes::from(key);
-        debug_assert!(usize::from(len) < HISTORY_BYTES, "the words hold the key");
+        debug_assert!(usize::from(len) < HISTORY_BYTES, "the key must fit in the words");
         bytes[HISTORY_BYTES - 1] = len;
         let (words, _) = bytes.as_chunks();
         Self(std::array::from_fn(|place| u64::from_be_bytes(words[place])))
@@ -154,21 +156,22 @@ impl From<HistoryKey> for HistoryWords {
 }
 
 impl HistoryWords {
-    /// One byte that few other histories have too.
+    /// Returns a one-byte hash of the key.
     #[inline]
     pub fn tag(self) -> u8 {
-        // Multiplied by 2^64 / φ, the upper bits depend on all (Knuth, The Art of Computer Programming 6.4).
+        // After multiplying by 2^64 / φ, the upper bits depend on all input bits (Knuth, The Art of Computer
+        // Programming 6.4).
         let mixed = self.0.iter().fold(0, |mixed: u64, word| (mixed ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15));
         (mixed >> (u64::BITS - u8::BITS)) as u8
     }
 
-    /// Its first twelve bytes, as a number.
+    /// Returns the first 12 bytes as a number.
     pub fn beginning(self) -> u128 {
         let [first, second, _] = self.0;
         u128::from(first) << u32::BITS | u128::from(second >> u32::BITS)
     }
 
-    /// The history's entry of the event with this sequence.
+    /// Returns this history's entry for the event at `sequence`.
     pub fn entry(self, sequence: Sequence) -> Entry {
         let mut key = KeyBytes { bytes: [0; KEY_BYTES_MAX], len: 0 };
         let (words, _) = key.bytes.as_chunks_mut();
@@ -178,7 +181,7 @@ impl HistoryWords {
     }
 }
 
-/// A command's key as it is asked of many runs: what they need of it is made once.
+/// A command key with its encoding and hash precomputed, for probing many runs.
 #[derive(Debug, Clone, Copy)]
 pub struct Sought {
     bytes: KeyBytes,
@@ -193,27 +196,27 @@ impl From<&CommandKey> for Sought {
 }
 
 impl Sought {
-    /// Its bytes.
+    /// Returns the encoded key.
     #[must_use]
     pub fn bytes(&self) -> &[u8] {
         self.bytes.as_slice()
     }
 
-    /// What a filter knows it by: see [`hash_of`].
+    /// Returns the key's filter hash. See [`hash_of`].
     #[must_use]
     pub fn hash(&self) -> u64 {
         self.hash
     }
 }
 
-/// What a filter knows a command's key by.
+/// Returns the hash by which filters identify an encoded command key.
 #[must_use]
 pub fn hash_of(command_key: &[u8]) -> u64 {
     hash64(command_key)
 }
 
 record! {
-    /// The ids between two.
+    /// An inclusive range of ids.
     #[derive(Copy)]
     struct Span {
         least: CommandId,
@@ -221,8 +224,8 @@ record! {
     }
 }
 
-/// Per scope the least and the greatest id. Where clients choose ids that rise with time, a fresh
-/// one is above all of them in every part of the index but the newest, which then need not be asked.
+/// The smallest and largest command id in each scope. If clients use ids that increase over time, a new id is above the
+/// range of every part of the index except the newest, so those parts need not be probed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct IdSpans {
     spans: [Option<Span>; Scope::ALL.len()],
@@ -233,14 +236,14 @@ impl IdSpans {
         usize::from(scope.number()) - 1
     }
 
-    /// Takes a key in.
+    /// Extends the ranges to include an id.
     pub fn add(&mut self, scope: Scope, id: CommandId) {
         let span = &mut self.spans[Self::place(scope)];
         let Span { least, greatest } = span.unwrap_or(Span { least: id, greatest: id });
         *span = Some(Span { least: least.min(id), greatest: greatest.max(id) });
     }
 
-    /// Takes all in that the other ones span.
+    /// Extends the ranges to include those of `other`.
     pub fn widen(&mut self, other: &Self) {
         for (span, other) in self.spans.iter_mut().zip(&other.spans) {
             *span = match (*span, *other) {
@@ -252,14 +255,14 @@ impl IdSpans {
         }
     }
 
-    /// Whether an id can lie within both.
+    /// Returns whether the ranges overlap in any scope.
     #[must_use]
     pub fn overlap(&self, other: &Self) -> bool {
         let mut both = self.spans.iter().zip(&other.spans).filter_map(|(one, other)| one.zip(*other));
         both.any(|(one, other)| one.least <= other.greatest && other.least <= one.greatest)
     }
 
-    /// Takes the key in that these bytes are.
+    /// Extends the ranges to include an encoded command key.
     pub fn add_bytes(&mut self, command_key: &[u8]) {
         let (scope, rest) = command_key.split_at(1);
         let id = rest.first_chunk().map(|id| CommandId(u128::from_be_bytes(*id)));
@@ -268,13 +271,13 @@ impl IdSpans {
         }
     }
 
-    /// Whether the key lies within.
+    /// Returns whether the key's id is within the range of its scope.
     #[must_use]
     pub fn span(&self, key: &CommandKey) -> bool {
         self.spans[Self::place(key.scope)].is_some_and(|span| span.least <= key.id && key.id <= span.greatest)
     }
 
-    /// Whether the key that these bytes are lies within.
+    /// Returns whether an encoded command key's id is within the range of its scope.
     #[must_use]
     pub fn span_bytes(&self, command_key: &[u8]) -> bool {
         let mut wider = self.clone();
@@ -282,15 +285,15 @@ impl IdSpans {
         wider == *self
     }
 
-    /// Appends their bytes.
+    /// Appends the encoding to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
         self.spans.iter().for_each(|span| span.encode(out));
     }
 
-    /// Reads them back.
+    /// Decodes the ranges.
     ///
     /// # Errors
-    /// When the bytes are not those of spans.
+    /// Returns an error if the encoding is invalid.
     pub fn decode(input: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let mut spans = Self::default();
         for span in &mut spans.spans {
@@ -300,9 +303,9 @@ impl IdSpans {
     }
 }
 
-/// One entry as it stands in a run: its bytes, zeroes behind them, and last how many they are. So entries compare word by
-/// word: merging does that more than anything else. Of two that differ in their lengths alone the longer has zeroes where
-/// the other ends: it comes later.
+/// An entry of a run, held in memory as its bytes, zero padding and a final length byte. This lets entries be compared
+/// word by word, which is the dominant cost of merging. If two padded entries differ only in length, the longer one
+/// ends in zeroes and sorts later.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Entry {
     bytes: [u8; ENTRY_BYTES],
@@ -322,14 +325,14 @@ impl PartialOrd for Entry {
     }
 }
 
-/// Bytes of an entry in memory: whole words.
+/// The in-memory size of an entry, rounded up to whole words.
 const ENTRY_BYTES: usize = (ENTRY_BYTES_MAX + 1).next_multiple_of(size_of::<u64>());
 
-/// Where an entry's length stands.
+/// The offset of an entry's length byte.
 const LEN_AT: usize = ENTRY_BYTES - 1;
 
 impl Entry {
-    /// A used command.
+    /// Creates the entry for a used command.
     #[must_use]
     pub fn used(key: &CommandKey, used: Used) -> Self {
         let mut entry = Self::event(&KeyBytes::from(key), used.sequence);
@@ -337,7 +340,7 @@ impl Entry {
         entry
     }
 
-    /// An event of a history.
+    /// Creates the entry for an event of a history.
     #[must_use]
     pub fn event(key: &KeyBytes, sequence: Sequence) -> Self {
         let mut entry = Self::EMPTY;
@@ -347,7 +350,7 @@ impl Entry {
         entry
     }
 
-    /// These bytes and no more, of which there are at most [`ENTRY_BYTES_MAX`]: a bound, or how an entry begins.
+    /// Creates an entry from at most [`ENTRY_BYTES_MAX`] raw bytes, for use as a bound or a prefix.
     pub(super) fn of(bytes: &[u8]) -> Self {
         let mut entry = Self::EMPTY;
         entry.extend(bytes);
@@ -360,8 +363,8 @@ impl Entry {
         self.bytes[LEN_AT] = (len + more.len()) as u8;
     }
 
-    /// Makes it the entry that begins with its first `shared` bytes, of which there are so many, and goes on with
-    /// `rest`; there are at most [`ENTRY_BYTES_MAX`] in all.
+    /// Keeps the first `shared` bytes, which must exist, and replaces the remainder with `rest`. The total must not
+    /// exceed [`ENTRY_BYTES_MAX`].
     pub(super) fn go_on(&mut self, shared: usize, rest: &[u8]) {
         let (before, len) = (self.len(), shared + rest.len());
         self.bytes[shared..len].copy_from_slice(rest);
@@ -371,20 +374,20 @@ impl Entry {
         self.bytes[LEN_AT] = len as u8;
     }
 
-    /// No bytes at all: what comes before every entry.
+    /// The empty entry, which sorts before all others.
     pub(super) const EMPTY: Self = Self { bytes: [0; ENTRY_BYTES] };
 
     fn len(&self) -> usize {
         usize::from(self.bytes[LEN_AT])
     }
 
-    /// The bytes.
+    /// Returns the entry's bytes.
     #[must_use]
     pub fn as_slice(&self) -> &[u8] {
         &self.bytes[..self.len()]
     }
 
-    /// Its first sixteen bytes, as a number: most entries differ in these.
+    /// Returns the first 16 bytes as a number. Most entries differ within this prefix.
     pub(super) fn beginning(&self) -> u128 {
         u128::from_be_bytes(std::array::from_fn(|place| self.bytes[place]))
     }
@@ -394,7 +397,7 @@ impl Entry {
         words.iter().map(|word| u64::from_be_bytes(*word))
     }
 
-    /// How many bytes it begins with that the next entry of a run begins with, too; `None` unless `next` is greater.
+    /// Returns the length of the prefix shared with `next`, or `None` unless `next` is greater.
     #[inline]
     pub(super) fn shared_with_next(&self, next: &Self) -> Option<usize> {
         let mut words = self.words().zip(next.words()).enumerate();
@@ -404,14 +407,14 @@ impl Entry {
     }
 }
 
-/// The bytes of the entry that are its key, when they are a used command's.
+/// Returns the entry's key if the entry is a used command.
 #[must_use]
 pub fn command_key_of(entry: &[u8]) -> Option<&[u8]> {
     let is_command = entry.len() == ENTRY_BYTES_MAX && entry[0] < HISTORY_KINDS;
     is_command.then(|| &entry[..KEY_BYTES_MAX])
 }
 
-/// The sequence and fingerprint of an entry that begins with this command's key.
+/// Returns the entry's sequence and fingerprint if the entry is a used command.
 #[must_use]
 pub fn used_of(entry: &[u8]) -> Option<Used> {
     command_key_of(entry)?;
@@ -422,14 +425,15 @@ pub fn used_of(entry: &[u8]) -> Option<Used> {
     })
 }
 
-/// The sequence of an entry of this history, or `None` when it belongs to another key.
+/// Returns the entry's sequence, or `None` if the entry does not belong to the history `key`.
 #[must_use]
 pub fn sequence_of(entry: &[u8], key: &KeyBytes) -> Option<Sequence> {
     let rest = entry.strip_prefix(key.as_slice())?;
     Some(Sequence(u64::from_be_bytes(rest.try_into().ok()?)))
 }
 
-/// Whether the audit trail has an event of somebody's. Before callers had names there was none.
+/// Returns whether an event caused by principal `by` belongs in the audit trail. Reference data changes without a
+/// principal, from before callers were identified, do not.
 fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
     match body {
         EventBody::RoleSet(_)
@@ -461,13 +465,13 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
     }
 }
 
-/// Names every history that an event of the record belongs to.
+/// Calls `note` for each event of the record and each history that the event belongs to.
 pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey, Sequence)) {
     let by = record.origin.map(|origin| origin.by).unwrap_or_default();
     for (sequence, body, postings) in record.events() {
         let marks = || postings.iter().filter(|posting| posting.number.is_multiple_of(POSTINGS_APART));
         for (place, posting) in marks().enumerate() {
-            // A run holds no entry twice, and an event may change one balance many times.
+            // An event may change one balance many times, but a run must not contain duplicate entries.
             let same = |other: &Posting| (other.account, other.asset) == (posting.account, posting.asset);
             if !marks().take(place).any(same) {
                 note(HistoryKey::PostingMarks(posting.account, posting.asset), sequence);

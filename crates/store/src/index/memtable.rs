@@ -1,8 +1,8 @@
-//! The newest part of the index: in memory, until it becomes a run.
+//! The memtable: the newest part of the index, held in memory until it is written as a run.
 //!
-//! Rows are only ever added, one behind the other: what a command costs is then mostly writing in order, and a table is
-//! given back in a few large pieces. Used commands are asked for by every command, and found through a small table of
-//! their places. Histories are asked for by people: who does looks through the tags of all events.
+//! Rows are append-only, so a command costs mostly sequential writes, and a memtable is freed as a few large
+//! allocations. Every command looks up used commands, so those have a compact hash index. Histories serve interactive
+//! queries, which scan the one-byte tags of all events.
 
 use std::hash::{BuildHasher as _, RandomState};
 
@@ -23,26 +23,26 @@ struct Command {
 #[derive(Debug, Clone, Copy)]
 struct Event {
     history: HistoryWords,
-    /// Counted from the table's first sequence.
+    /// The event's sequence, relative to the memtable's first sequence.
     offset: u32,
 }
 
-/// Entries of the events from `first` to `last`.
+/// The index entries for the events from `first` to `last`.
 #[derive(Debug)]
 pub struct Memtable {
     first: Sequence,
     last: Sequence,
     commands: Vec<Command>,
-    /// Where the command with a key stands among these.
+    /// Maps a command key to its index in `commands`.
     places: Index,
     ids: IdSpans,
     events: Vec<Event>,
-    /// Of each event its history's.
+    /// The history tag of each event.
     tags: Vec<u8>,
 }
 
 impl Memtable {
-    /// Empty, for the events behind `after`.
+    /// Creates an empty memtable for the events after `after`.
     #[must_use]
     pub fn new(after: Sequence) -> Self {
         Self {
@@ -56,7 +56,7 @@ impl Memtable {
         }
     }
 
-    /// The one that follows it, with room for as many rows of each kind and some more.
+    /// Creates the next memtable, with slightly more capacity than this one used.
     #[must_use]
     pub fn successor(&self) -> Self {
         let room = |rows: usize| rows + rows / 8;
@@ -68,31 +68,31 @@ impl Memtable {
         }
     }
 
-    /// The first sequence it is for.
+    /// Returns the first sequence covered.
     #[must_use]
     pub fn first(&self) -> Sequence {
         self.first
     }
 
-    /// The last sequence it has; one less than the first when it is empty.
+    /// Returns the last sequence covered, which is one less than the first if the memtable is empty.
     #[must_use]
     pub fn last(&self) -> Sequence {
         self.last
     }
 
-    /// How many entries it has.
+    /// Returns the number of entries.
     #[must_use]
     pub fn len(&self) -> usize {
         self.commands.len() + self.events.len()
     }
 
-    /// Whether it has none.
+    /// Returns whether there are no entries.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Adds the entries of these records, the next ones in sequence.
+    /// Adds the entries for these records, which must be the next in sequence.
     pub fn note<'a>(&mut self, records: impl Iterator<Item = RecordView<'a>> + Clone) {
         for record in records.clone() {
             if let Some(origin) = record.origin {
@@ -103,10 +103,11 @@ impl Memtable {
         self.note_histories(records);
     }
 
-    /// Adds the histories of these records, the next ones in sequence, whose commands are noted.
+    /// Adds only the history entries for these records, which must be the next in sequence. Their commands must already
+    /// have been added.
     pub fn note_histories<'a>(&mut self, records: impl Iterator<Item = RecordView<'a>>) {
         for record in records {
-            debug_assert_eq!(record.sequence, self.last.plus(1), "records come in sequence");
+            debug_assert_eq!(record.sequence, self.last.plus(1), "records must arrive in sequence");
             for_each_history(record, |key, sequence| self.note_event(key, sequence));
             self.last = record.last_sequence();
         }
@@ -115,22 +116,23 @@ impl Memtable {
     #[inline]
     fn note_event(&mut self, key: HistoryKey, sequence: Sequence) {
         let history = HistoryWords::from(key);
-        let offset = u32::try_from(sequence.0 - self.first.0).expect("a table is closed long before");
+        let offset = u32::try_from(sequence.0 - self.first.0).expect("a memtable is frozen long before this overflows");
         self.events.push(Event { history, offset });
         self.tags.push(history.tag());
     }
 
     /// Adds a used command.
     pub fn note_command(&mut self, key: CommandKey, used: Used) {
-        let place = Slot::try_from(self.commands.len()).expect("a table is closed long before");
-        // Field by field: a copy of the whole key reads its padding, too, and waits for bytes just written in other pieces.
+        let place = Slot::try_from(self.commands.len()).expect("a memtable is frozen long before this overflows");
+        // Copy field by field. Copying the whole key also reads its padding and stalls on store forwarding from the
+        // narrower writes just made.
         let CommandKey { scope, account, id } = key;
         self.commands.push(Command { key: CommandKey { scope, account, id }, used });
         self.places.insert(key, place);
         self.ids.add(key.scope, key.id);
     }
 
-    /// The command that has this key.
+    /// Returns the used command with this key.
     #[must_use]
     pub fn find(&self, key: &CommandKey) -> Option<Used> {
         if !self.ids.span(key) {
@@ -140,12 +142,12 @@ impl Memtable {
         Some(self.commands[place as usize].used)
     }
 
-    /// Asks the memory for where this key stands, or will stand.
+    /// Prefetches the hash index slot for this key.
     pub fn prefetch(&self, key: &CommandKey) {
         self.places.prefetch(*key);
     }
 
-    /// The events of a history, the last one first.
+    /// Returns the events of a history, newest first.
     pub fn history_backward(&self, key: HistoryKey) -> impl Iterator<Item = Sequence> {
         let history = HistoryWords::from(key);
         memchr::memrchr_iter(history.tag(), &self.tags)
@@ -154,14 +156,14 @@ impl Memtable {
             .map(|event| self.first.plus(event.offset.into()))
     }
 
-    /// Gives every entry to `take`, in the order of a run.
+    /// Passes every entry to `take`, in the sort order of a run.
     ///
     /// # Errors
-    /// The first that `take` returns.
+    /// Returns the first error from `take`.
     pub fn for_each_sorted<E>(&self, mut take: impl FnMut(&Entry) -> Result<(), E>) -> Result<(), E> {
         let command = |place: &Slot| &self.commands[*place as usize];
         let mut places: Vec<Slot> = (0..self.commands.len() as Slot).collect();
-        // Ids that rise with time are nearly sorted, which this sort makes use of.
+        // Ids that increase over time are nearly sorted, which this sort algorithm exploits.
         places.sort_by_key(|place| {
             let CommandKey { scope, id, account } = command(place).key;
             (scope, id, account)
@@ -175,20 +177,21 @@ impl Memtable {
         Ok(())
     }
 
-    /// How many used commands it has.
+    /// Returns the number of used commands.
     #[must_use]
     pub fn command_count(&self) -> usize {
         self.commands.len()
     }
 }
 
-/// The events by history, those of one history as they came. One number for each is sorted in less than half the time
-/// that the histories' words take: their first bytes tell most apart, and those that they do not are sorted once more.
+/// Sorts events by history, preserving the order within each history. Sorting one integer per event takes less than
+/// half the time of sorting the full keys. The key prefix separates most histories, and groups with equal prefixes are
+/// sorted again.
 fn sorted(events: &[Event]) -> Vec<Event> {
     let numbered = events.iter().zip(0_u128..);
     let mut ranks: Vec<u128> = numbered.map(|(event, place)| event.history.beginning() << Slot::BITS | place).collect();
     ranks.sort_unstable();
-    // Another thread wrote them: in a loop that only reads, one does not wait for the other.
+    // Another thread wrote the events, so expect cache misses. In a loop that only gathers them, the misses overlap.
     let mut sorted: Vec<Event> = ranks.into_iter().map(|rank| events[rank as Slot as usize]).collect();
     for alike in sorted.chunk_by_mut(|one, next| one.history.beginning() == next.history.beginning()) {
         alike.sort_by_key(|event| event.history);
@@ -196,7 +199,7 @@ fn sorted(events: &[Event]) -> Vec<Event> {
     sorted
 }
 
-/// Clients choose ids, and do not know this.
+/// Returns a random seed, so that clients cannot choose ids that collide.
 fn random_seed() -> HashSeed {
     let random = RandomState::new();
     HashSeed(random.hash_one(0), random.hash_one(1))
@@ -237,7 +240,7 @@ mod tests {
             accounts.flat_map(move |account| (1..40).map(move |id| CommandKey { scope, account, id: CommandId(id) }))
         });
         let used = |number| Used { fingerprint: number, sequence: Sequence(number + 1) };
-        // Every other one.
+        // Add every second key.
         (0..).zip(keys.clone()).step_by(2).for_each(|(number, key)| table.note_command(key, used(number)));
         for (number, key) in (0..).zip(keys) {
             assert_eq!(table.find(&key), (number % 2 == 0).then(|| used(number)), "{key:?}");

@@ -1,9 +1,9 @@
-//! The index: which commands were ever used, and where in the journal to look.
+//! The index: the set of used command ids, and the journal locations of each history's events.
 //!
-//! All of it follows from the journal and can be rebuilt from it. New entries stand in memory
-//! ([`memtable`]); full tables become immutable sorted files ([`run`]), which are merged as they grow
-//! ([`files`]). One [`IndexWriter`] on the apply thread adds, one [`IndexFiles`] on the persister
-//! thread writes files, any number of [`IndexReader`]s read.
+//! The index is derived from the journal and can be rebuilt from it. It is a log-structured merge tree: new entries go
+//! to a [`memtable`], full memtables become immutable sorted files ([`run`]), and runs are merged as they accumulate
+//! ([`files`]). One [`IndexWriter`] on the apply thread adds entries, one [`IndexFiles`] on the persister thread writes
+//! files, and any number of [`IndexReader`]s read.
 
 mod block_reader;
 mod bloom;
@@ -40,14 +40,14 @@ use counterfoil_core::event::{Effects, RecordView};
 use counterfoil_core::types::Sequence;
 use counterfoil_core::{History, Used};
 
-/// Entries at which the table in memory is closed and written as a run: some 10 MB. Larger ones are merged less often,
-/// but what is looked up in them is farther from the processor; see docs/reference/performance.md.
+/// The number of entries (about 10 MB) at which the memtable is frozen and written as a run. Larger memtables need
+/// fewer merges, but their lookups miss the CPU cache more often; see docs/reference/performance.md.
 pub const MEMTABLE_ENTRIES: usize = 100_000;
 
-/// Closed tables not written yet at which the apply thread waits for the persister.
+/// The number of unwritten frozen memtables at which the apply thread waits for the persister.
 pub const FROZEN_TABLES_MAX: usize = 4;
 
-/// Which way a history is read.
+/// The direction in which a history is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Direction {
     /// From old to new.
@@ -60,21 +60,21 @@ pub enum Direction {
 #[derive(Debug)]
 struct Parts {
     active: Memtable,
-    /// Closed tables, oldest first.
+    /// Frozen memtables, oldest first.
     frozen: Vec<Arc<Memtable>>,
     /// Runs, oldest first.
     runs: Runs,
-    /// The ids of all runs: a fresh one that lies above them needs to ask none.
+    /// The id ranges of all runs combined. An id outside them needs no run lookup.
     run_ids: IdSpans,
 }
 
-/// The runs at one moment, oldest first. As long as somebody has them, their files stay.
+/// A snapshot of the list of runs, oldest first. Their files are not deleted while a reference exists.
 pub type Runs = Arc<Vec<Arc<Run>>>;
 
 type SharedParts = Arc<RwLock<Parts>>;
 
-// A panic while the lock is held ends the process in release builds. In tests, where it does not, a proposal that was
-// being applied may have left commands without their histories: the engine is gone then, and no one goes on with them.
+// Lock poisoning is ignored. In release builds a panic aborts the process. In tests, a panic in the middle of a
+// proposal may leave commands without their history entries, but the engine is then dropped and never uses them.
 fn read(shared: &SharedParts) -> RwLockReadGuard<'_, Parts> {
     shared.read().unwrap_or_else(PoisonError::into_inner)
 }
@@ -104,9 +104,9 @@ impl Parts {
     }
 }
 
-/// The newest first: what is asked for again is mostly what was asked for lately.
+/// Searches the runs newest first, because most retries are of recent commands.
 fn find_in_runs(runs: &[Arc<Run>], key: &CommandKey) -> Result<Option<Used>, StoreError> {
-    // A fresh id of a client whose ids rise lies in the span of no run, and needs no more than that.
+    // Hash lazily: with increasing ids, a new id is outside the range of every run and needs no hash.
     let sought = LazyCell::new(|| Sought::from(key));
     for run in runs.iter().rev().filter(|run| run.spans(key)) {
         if let Some(used) = run.find(&sought)? {
@@ -116,19 +116,19 @@ fn find_in_runs(runs: &[Arc<Run>], key: &CommandKey) -> Result<Option<Used>, Sto
     Ok(None)
 }
 
-/// Reads the index, on any thread. A cheap handle.
+/// A handle for reading the index from any thread. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct IndexReader {
     shared: SharedParts,
 }
 
 impl IndexReader {
-    /// The command that has this key.
+    /// Returns the used command with this key.
     ///
     /// # Errors
-    /// When a file cannot be read or is damaged.
+    /// Returns an error if a run is unreadable or corrupt.
     pub fn find(&self, key: &CommandKey) -> Result<Option<Used>, StoreError> {
-        // A reader does not wait for the disk with the lock in hand; the apply thread does, when a proposal asks runs.
+        // Readers release the lock before disk I/O. Only the apply thread holds it while searching runs.
         let runs = {
             let parts = read(&self.shared);
             match parts.find_in_memory(key) {
@@ -139,11 +139,10 @@ impl IndexReader {
         find_in_runs(&runs, key)
     }
 
-    /// Up to `limit` events of a history, from the event `from` on, itself included, in the order of
-    /// the direction.
+    /// Returns up to `limit` events of a history in the given direction, starting at `from` inclusive.
     ///
     /// # Errors
-    /// When a file cannot be read or is damaged.
+    /// Returns an error if a run is unreadable or corrupt.
     pub fn scan(
         &self,
         key: HistoryKey,
@@ -156,7 +155,7 @@ impl IndexReader {
             let parts = read(&self.shared);
             let mut newest = Vec::new();
             let tables = parts.frozen.iter().map(Arc::as_ref).chain(std::iter::once(&parts.active));
-            // In the order of the direction, so that what is enough comes first.
+            // Visit the memtables in scan order, so that the loop can stop at the limit.
             let mut tables: Vec<&Memtable> = tables.collect();
             if !forward {
                 tables.reverse();
@@ -194,7 +193,7 @@ impl IndexReader {
     }
 }
 
-/// Adds the run's events of the history to `found`, until there are `limit`.
+/// Appends the run's events for the history to `found`, until `found` has `limit` events.
 fn scan_run(
     run: &Run,
     key: HistoryKey,
@@ -224,7 +223,7 @@ fn scan_run(
     Ok(())
 }
 
-/// Adds to the index, on the apply thread.
+/// Adds entries to the index, on the apply thread.
 #[derive(Debug)]
 pub struct IndexWriter {
     shared: SharedParts,
@@ -232,8 +231,8 @@ pub struct IndexWriter {
 }
 
 impl IndexWriter {
-    /// An index of these runs, oldest first and without gaps; new entries follow them. A table in
-    /// memory is closed at `table_entries`.
+    /// Creates an index from `runs`, which must be contiguous and oldest first. New entries follow them. A memtable is
+    /// frozen at `table_entries` entries.
     #[must_use]
     pub fn new(runs: Vec<Run>, table_entries: usize) -> Self {
         let last = runs.last().map_or(Sequence(0), |run| run.name().last);
@@ -247,38 +246,37 @@ impl IndexWriter {
         Self { shared: Arc::new(RwLock::new(parts)), table_entries }
     }
 
-    /// What reads it.
+    /// Returns a reader handle.
     #[must_use]
     pub fn reader(&self) -> IndexReader {
         IndexReader { shared: Arc::clone(&self.shared) }
     }
 
-    /// The last event that is indexed.
+    /// Returns the last indexed event.
     #[must_use]
     pub fn last(&self) -> Sequence {
         read(&self.shared).active.last()
     }
 
-    /// The runs that count now.
+    /// Returns the live runs.
     #[must_use]
     pub fn runs(&self) -> Runs {
         Arc::clone(&read(&self.shared).runs)
     }
 
-    /// How many closed tables wait to be written.
+    /// Returns the number of frozen memtables waiting to be written.
     #[must_use]
     pub fn frozen_count(&self) -> usize {
         read(&self.shared).frozen.len()
     }
 
-    /// What the ledger asks while it applies one proposal, and where it puts the commands it carried out. Their
-    /// records are to follow by [`Past::note`]. Who reads the index meanwhile waits.
+    /// Locks the index for applying one proposal. The ledger uses the guard to look up and record commands; their
+    /// records must then be passed to [`Past::note`]. Readers block in the meantime.
     pub fn past(&mut self) -> Past<'_> {
         Past { parts: write(&self.shared), table_entries: self.table_entries, fault: OnceCell::new() }
     }
 
-    /// Adds the entries of one record. Returns the table that became full by it, if one did: to be given to
-    /// [`IndexFiles::write_table`].
+    /// Adds the entries for one record. If this fills the memtable, returns it for [`IndexFiles::write_table`].
     pub fn note_record(&mut self, record: RecordView<'_>) -> Option<Arc<Memtable>> {
         let mut parts = write(&self.shared);
         parts.active.note(std::iter::once(record));
@@ -298,7 +296,7 @@ impl Parts {
     }
 }
 
-/// The index as the ledger asks it while it applies one proposal.
+/// The locked index, as the ledger uses it while applying one proposal.
 #[derive(Debug)]
 pub struct Past<'a> {
     parts: RwLockWriteGuard<'a, Parts>,
@@ -307,15 +305,15 @@ pub struct Past<'a> {
 }
 
 impl Past<'_> {
-    /// Whether all that was asked was answered rightly: else nothing of the proposal counts, and the node must stop.
+    /// Checks that no lookup failed. After a failure the proposal's results are invalid, and the node must stop.
     ///
     /// # Errors
-    /// The first error that made an answer wrong.
+    /// Returns the first lookup error.
     pub fn check(&mut self) -> Result<(), StoreError> {
         self.fault.take().map_or(Ok(()), Err)
     }
 
-    /// What was found. An error is kept for [`Self::check`], since the ledger knows of none.
+    /// Unwraps a lookup result. An error is saved for [`Self::check`], because the ledger's interface is infallible.
     pub(crate) fn found<T>(&self, result: Result<Option<T>, StoreError>) -> Option<T> {
         result.unwrap_or_else(|error| {
             self.fault.get_or_init(|| error);
@@ -323,7 +321,7 @@ impl Past<'_> {
         })
     }
 
-    /// The last event of a history before this proposal.
+    /// Returns the last event of a history before this proposal.
     pub(crate) fn last_of(&self, key: HistoryKey) -> Option<Sequence> {
         let mut tables = std::iter::once(&self.parts.active).chain(self.parts.frozen.iter().rev().map(Arc::as_ref));
         let mut last = Vec::from_iter(tables.find_map(|table| table.history_backward(key).next()));
@@ -332,8 +330,8 @@ impl Past<'_> {
         self.found(scanned.map(|()| last.pop()))
     }
 
-    /// Adds the histories of what the proposal did; its commands stand here since they were remembered. Returns the
-    /// table that became full by it, if one did: to be given to [`IndexFiles::write_table`].
+    /// Adds the history entries for the proposal's effects; `remember` has already added its commands. If this fills
+    /// the memtable, returns it for [`IndexFiles::write_table`].
     pub fn note(mut self, effects: &Effects) -> Option<Arc<Memtable>> {
         self.parts.active.note_histories(effects.records());
         self.parts.freeze_at(self.table_entries)
@@ -371,7 +369,7 @@ mod tests {
         CommandKey { scope: Scope::Transfer, account: AccountId(0), id: CommandId(u128::from(number) << 64 | 5) }
     }
 
-    /// A transfer from account `number % 7 + 1` to account 9.
+    /// Returns a transfer from account `number % 7 + 1` to account 9.
     fn record(number: u64) -> Record {
         let debit = AccountId(number % 7 + 1);
         let transfer = Transfer {
@@ -390,7 +388,7 @@ mod tests {
             hold: Amount(0),
             posted: Amount(0),
             reserved: Amount(0),
-            // Each has an entry of its own.
+            // Give every posting its own index entry.
             number: POSTINGS_APART,
             back: 0,
         };
@@ -404,7 +402,7 @@ mod tests {
         }
     }
 
-    /// 4,000 records in tables of 300 entries, the older ones merged.
+    /// Indexes 4,000 records in memtables of 300 entries, merging the older runs.
     fn filled(folder: &std::path::Path) -> (IndexWriter, IndexFiles) {
         let mut writer = IndexWriter::new(Vec::new(), 300);
         let mut files = IndexFiles::new(&Disk::real(), folder, &writer);
@@ -450,7 +448,7 @@ mod tests {
 
     #[test]
     fn what_was_noted_is_found_in_memory_in_runs_and_after_merges() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (writer, mut files) = filled(dir.path());
         let names = names(&writer);
         assert!(names.iter().any(|name| name.level > 0), "{names:?}");
@@ -458,7 +456,7 @@ mod tests {
         check(&writer.reader(), 4_000);
         files.merge_step(1).expect("removed");
 
-        let runs = files::open_runs(&Disk::real(), dir.path(), &names).expect("whole");
+        let runs = files::open_runs(&Disk::real(), dir.path(), &names).expect("intact");
         let mut reopened = IndexWriter::new(runs, 300);
         for number in reopened.last().0 + 1..=4_000 {
             reopened.note_record(record(number).view());
@@ -469,18 +467,18 @@ mod tests {
     #[test]
     fn runs_are_merged_early_where_a_fresh_id_has_to_ask_them() {
         let levels = |id: fn(u64) -> u128, tables: u64| {
-            let dir = tempfile::tempdir().expect("a folder");
+            let dir = tempfile::tempdir().expect("temp dir");
             let mut writer = IndexWriter::new(Vec::new(), 300);
             let mut files = IndexFiles::new(&Disk::real(), dir.path(), &writer);
             for number in 1..=tables * 100 {
                 let mut record = record(number);
-                record.origin.as_mut().expect("a command's").key.id = CommandId(id(number));
+                record.origin.as_mut().expect("the record has a command").key.id = CommandId(id(number));
                 add(&mut writer, &mut files, &record);
             }
             names(&writer).iter().map(|name| name.level).collect::<Vec<u8>>()
         };
         let rising = |number| u128::from(number);
-        // Each run has some of the last one's.
+        // Each run's id range overlaps that of the previous run.
         let anyhow = |number| u128::from(number % 100) << 64 | u128::from(number);
         assert_eq!(levels(anyhow, 7), [0; 7]);
         assert_eq!(levels(anyhow, 8), [1]);
@@ -490,7 +488,7 @@ mod tests {
 
     #[test]
     fn merged_runs_keep_their_files_as_long_as_somebody_has_them() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let mut writer = IndexWriter::new(Vec::new(), 300);
         let mut files = IndexFiles::new(&Disk::real(), dir.path(), &writer);
         fill(&mut writer, &mut files, 1..=300);
@@ -508,7 +506,7 @@ mod tests {
     #[test]
     fn a_lost_run_cuts_what_is_salvaged() {
         let chain = |upto, harm: fn(&std::path::Path, &[RunName])| {
-            let dir = tempfile::tempdir().expect("a folder");
+            let dir = tempfile::tempdir().expect("temp dir");
             let (writer, mut files) = filled(dir.path());
             files.merge_step(1).expect("removed");
             let names = names(&writer);
@@ -537,14 +535,14 @@ mod tests {
         let used = Used { fingerprint: 3, sequence: Sequence(1) };
         past.remember(key(1), used);
         assert_eq!(past.find(&key(1)), Some(used));
-        past.check().expect("no fault");
+        past.check().expect("no error");
         assert!(past.note(&Effects::default()).is_none());
-        assert_eq!(writer.reader().find(&key(1)).expect("readable"), Some(used), "and after it");
+        assert_eq!(writer.reader().find(&key(1)).expect("readable"), Some(used), "still found after the proposal");
     }
 
     #[test]
     fn a_damaged_run_is_a_fault_and_not_an_answer() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (mut writer, _) = filled(dir.path());
         let path = dir.path().join(names(&writer)[0].file_name());
         let mut bytes = std::fs::read(&path).expect("readable");
@@ -554,6 +552,6 @@ mod tests {
         let wrong = (1..=20).filter(|number| past.find(&key(*number)).is_none()).count();
         assert!(wrong > 0);
         assert!(past.check().is_err());
-        assert!(!path.exists(), "the next start does not take it for whole");
+        assert!(!path.exists(), "the next startup must not use the corrupt run");
     }
 }

@@ -1,18 +1,20 @@
-//! A block of a run, a page of its fences or of its filter: bytes behind a checksum (CRC32C, u32) of their run, of
-//! their place in its file and of themselves. Without run and place, one that the disk takes for another would do: it
-//! would answer that a used id is fresh.
+//! A *piece* is a checksummed unit of a run file: a block, a fence page or a filter page.
+//!
+//! It starts with a CRC32C (u32) over the run's name, the piece's offset and its body. Without the name and offset, a
+//! misdirected read or write would pass the check and could report a used id as unused.
 
-/// Bytes of the checksum.
+/// The size of the checksum in bytes.
 pub const CHECKSUM_BYTES: usize = size_of::<u32>();
 
-/// What the checksums of a run's pieces begin with: [`RunName::mark`](super::run::RunName::mark).
+/// The checksum seed for a run's pieces: [`RunName::mark`](super::run::RunName::mark).
 pub type RunMark = u32;
 
 fn checksum(body: &[u8], run: RunMark, offset: u64) -> [u8; CHECKSUM_BYTES] {
     crc32c::crc32c_append(crc32c::crc32c_append(run, &offset.to_le_bytes()), body).to_le_bytes()
 }
 
-/// Appends a piece that will lie at `offset` in its file: what `write` appends, behind the checksum. Returns its length.
+/// Appends a piece to be written at `offset` in its file: the checksum, then the body that `write` appends. Returns the
+/// piece's length.
 pub fn append(out: &mut Vec<u8>, run: RunMark, offset: u64, write: impl FnOnce(&mut Vec<u8>)) -> u32 {
     let start = out.len();
     out.extend_from_slice(&[0; CHECKSUM_BYTES]);
@@ -21,14 +23,14 @@ pub fn append(out: &mut Vec<u8>, run: RunMark, offset: u64, write: impl FnOnce(&
     (out.len() - start) as u32
 }
 
-/// Puts the checksum in front of the piece, which begins at `offset` in its file and has room for it.
+/// Writes the checksum into the first bytes of `piece`, which starts at `offset` in its file.
 pub fn seal(piece: &mut [u8], run: RunMark, offset: u64) {
     if let Some((place, body)) = piece.split_first_chunk_mut() {
         *place = checksum(body, run, offset);
     }
 }
 
-/// What stands behind the checksum; `None` when it is not what was sealed for this place.
+/// Returns the piece's body, or `None` if the checksum does not match for this run and offset.
 pub fn open(piece: &[u8], run: RunMark, offset: u64) -> Option<&[u8]> {
     let (found, body) = piece.split_first_chunk()?;
     (*found == checksum(body, run, offset)).then_some(body)

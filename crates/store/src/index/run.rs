@@ -2,16 +2,17 @@
 //!
 //! ```text
 //! magic (8)
-//! block: CRC32C u32, entries: shared u8, rest u8, rest bytes …                  (repeated)
-//! page of fences: CRC32C u32, of up to 64 blocks the place and how each begins  (behind them)
-//! page of the filter: CRC32C u32, up to 128 blocks of 32 bytes                  (between blocks)
-//! footer: name, counts, last entry, spans of ids, of each page of fences and of the filter the place and how it begins
+//! block: CRC32C u32, entries: shared u8, rest u8, rest bytes …           (repeated)
+//! fence page: CRC32C u32, location and fence key of up to 64 blocks      (after those blocks)
+//! filter page: CRC32C u32, up to 128 filter blocks of 32 bytes           (between blocks)
+//! footer: name, counts, last entry, id ranges, location and fence key of each fence page and filter page
 //! trailer: footer offset u64, footer length u32, CRC32C of the footer u32, magic (8)
 //! ```
 //!
-//! Entries are sorted, and each says how many of its first bytes are those of the one before in its block: all that
-//! are, which a lookup relies on ([`block_reader`](super::block_reader)). What is kept in memory is the footer, and those
-//! pages of the [`filter`](super::filter) that were asked before. What a checksum covers says [`piece`](super::piece).
+//! Entries are sorted and prefix-compressed: `shared` is the length of the prefix shared with the previous entry in the
+//! block. It is always the longest such prefix, which lookups rely on ([`block_reader`](super::block_reader)). Only the
+//! footer and the [`filter`](super::filter) pages probed so far are kept in memory. [`piece`](super::piece) describes
+//! the checksums.
 
 use std::path::Path;
 
@@ -30,41 +31,42 @@ use counterfoil_core::types::Sequence;
 
 pub(super) const MAGIC: &[u8; 8] = b"CFINDEX6";
 
-/// No piece is longer than this; a longer one is damage, not a reason to allocate.
+/// The maximum piece length. A larger length is treated as corruption instead of being allocated.
 const PIECE_BYTES_MAX: usize = 64 * 1024;
 
 const TRAILER_BYTES: usize = 24;
 
-/// The ending of a run's file in which damage was found.
+/// The extension given to a run file that was found to be corrupt.
 const DAMAGED: &str = "damaged";
 
 record! {
-    /// Which events a run indexes, and how often it was merged: names its file.
+    /// A run's event range and merge level, which determine its file name.
     #[derive(Copy, PartialOrd, Ord, Hash)]
     pub struct RunName {
-        /// The first sequence it is for.
+        /// The first sequence covered.
         pub first: Sequence,
-        /// The last sequence it is for.
+        /// The last sequence covered.
         pub last: Sequence,
-        /// Zero when it came from memory; one more than the runs it was merged from.
+        /// Zero for a flushed memtable; otherwise one more than the level of the merged runs.
         pub level: u8,
     }
 }
 
 impl RunName {
-    /// The file's name.
+    /// Returns the file name.
     #[must_use]
     pub fn file_name(&self) -> String {
         format!("{:020}-{:020}-{}.run", self.first, self.last, self.level)
     }
 
-    /// What tells the pieces of its file from those of other runs: see [`piece`](super::piece).
+    /// Returns the checksum seed that distinguishes this run's pieces from those of other runs. See
+    /// [`piece`](super::piece).
     #[must_use]
     pub fn mark(&self) -> RunMark {
         crc32c::crc32c(&self.to_bytes())
     }
 
-    /// The run that has this file name.
+    /// Parses a run's file name.
     #[must_use]
     pub fn from_file_name(name: &str) -> Option<Self> {
         let mut parts = name.strip_suffix(".run")?.split('-');
@@ -85,7 +87,7 @@ pub struct Run {
     mark: RunMark,
     file: File,
     blocks: usize,
-    /// Where the pages of fences are, and how the first block of each begins.
+    /// The location of each fence page, and the fence key of its first block.
     fence_pages: Fences,
     last: Vec<u8>,
     entries: u64,
@@ -96,10 +98,10 @@ pub struct Run {
 }
 
 impl Run {
-    /// Opens the run and reads what is kept in memory of it: of its filter nothing yet.
+    /// Opens the run and loads its footer. Filter pages are loaded later, on demand.
     ///
     /// # Errors
-    /// When the file cannot be read or its footer is not what was written.
+    /// Returns an error if the file is unreadable or its footer is corrupt.
     pub fn open(disk: &Disk, folder: &Path, name: RunName) -> Result<Self, StoreError> {
         let path = folder.join(name.file_name());
         let file = disk.open(&path, Access::Read)?;
@@ -114,23 +116,23 @@ impl Run {
         let footer_len = u32::from_le_bytes(trailer[8..12].try_into().unwrap_or_default());
         let checksum = u32::from_le_bytes(trailer[12..16].try_into().unwrap_or_default());
         if &trailer[16..] != MAGIC || footer_at.checked_add(u64::from(footer_len)) != Some(trailer_at) {
-            return Err(damaged(trailer_at, "not the end of an index run".to_owned()));
+            return Err(damaged(trailer_at, "invalid index run trailer".to_owned()));
         }
         let mut footer = vec![0; footer_len as usize];
         file.read_exact_at(&mut footer, footer_at)?;
         if crc32c::crc32c(&footer) != checksum {
-            return Err(damaged(footer_at, "footer checksum differs".to_owned()));
+            return Err(damaged(footer_at, "footer checksum mismatch".to_owned()));
         }
         let footer = Footer::decode(&footer).map_err(|e| damaged(footer_at, format!("footer: {e}")))?;
         if footer.name != name {
-            return Err(damaged(footer_at, format!("the footer is that of {}", footer.name.file_name())));
+            return Err(damaged(footer_at, format!("the footer belongs to run {}", footer.name.file_name())));
         }
         let Footer { blocks, fence_pages, last, entries, commands, ids, filter_pages, .. } = footer;
         if (blocks as usize).div_ceil(FENCES_PER_PAGE) != fence_pages.len() {
-            return Err(damaged(footer_at, format!("{blocks} blocks on {} pages of fences", fence_pages.len())));
+            return Err(damaged(footer_at, format!("{blocks} blocks do not match {} fence pages", fence_pages.len())));
         }
         let Some(filter) = Filter::at(name.mark(), filter_pages, footer_at) else {
-            return Err(damaged(footer_at, "a page of the filter lies where none can".to_owned()));
+            return Err(damaged(footer_at, "invalid filter page location".to_owned()));
         };
         Ok(Self {
             disk: disk.clone(),
@@ -148,53 +150,53 @@ impl Run {
         })
     }
 
-    /// Which events it indexes.
+    /// Returns the run's event range and level.
     #[must_use]
     pub fn name(&self) -> RunName {
         self.name
     }
 
-    /// Its file.
+    /// Returns the file's path.
     #[must_use]
     pub fn path(&self) -> &Path {
         self.file.path()
     }
 
-    /// How many entries it has.
+    /// Returns the number of entries.
     #[must_use]
     pub fn entry_count(&self) -> u64 {
         self.entries
     }
 
-    /// How many of its entries are used commands.
+    /// Returns the number of entries that are used commands.
     #[must_use]
     pub fn command_count(&self) -> u64 {
         self.commands
     }
 
-    /// Bytes of its file.
+    /// Returns the file size in bytes.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// Between which ids those of its commands lie.
+    /// Returns the ranges of the run's command ids.
     #[must_use]
     pub fn ids(&self) -> &IdSpans {
         &self.ids
     }
 
-    /// Whether the key lies between the ids that it has.
+    /// Returns whether the key is within the run's id ranges.
     #[must_use]
     pub fn spans(&self, key: &CommandKey) -> bool {
         self.ids.span(key)
     }
 
-    /// The used command with this key. Fresh keys are answered from memory, nearly always, once the pages
-    /// of the filter are there that they ask.
+    /// Returns the used command with this key. Once the relevant filter page is loaded, an unused key almost never
+    /// needs a disk read.
     ///
     /// # Errors
-    /// When a block or a page of the filter cannot be read or is damaged.
+    /// Returns an error if a block or filter page is unreadable or corrupt.
     pub fn find(&self, sought: &Sought) -> Result<Option<Used>, StoreError> {
         if !self.noting_damage(self.filter.may_contain(&self.file, sought.bytes(), sought.hash()))? {
             return Ok(None);
@@ -203,7 +205,7 @@ impl Run {
         Ok(entry.and_then(|entry| used_of(entry.as_slice())))
     }
 
-    /// Sets the run aside when it is damaged.
+    /// Quarantines the run if `result` is a corruption error.
     #[inline]
     pub(super) fn noting_damage<T>(&self, result: Result<T, StoreError>) -> Result<T, StoreError> {
         if let Err(StoreError::Corrupt { .. }) = &result {
@@ -214,53 +216,55 @@ impl Run {
 
     #[cold]
     fn set_aside(&self) {
-        // The node stops now. The next start misses the file, and rebuilds it from the journal;
-        // if the renaming fails too, the next lookup finds the same damage again.
+        // The node is about to stop. The next startup finds the file missing and rebuilds it from the journal. If the
+        // rename fails, the next lookup detects the same corruption again.
         let _ = self.disk.rename(self.path(), &self.path().with_extension(DAMAGED));
     }
 
-    /// How many blocks it has.
+    /// Returns the number of blocks.
     pub(super) fn block_count(&self) -> usize {
         self.blocks
     }
 
-    /// Where the pages are that say where its blocks are, and how the first block of each begins.
+    /// Returns the location of each fence page, and the fence key of its first block.
     pub(super) fn fence_pages(&self) -> &Fences {
         &self.fence_pages
     }
 
-    /// Reads a block or a page of fences, its checksum in front.
+    /// Reads and verifies a block or fence page. `bytes` includes the leading checksum.
     pub(super) fn read_piece(&self, place: Fence, bytes: &mut Vec<u8>) -> Result<(), StoreError> {
         let damaged = |reason: &str| Err(StoreError::corrupt(self.path(), place.offset, reason));
         if !(CHECKSUM_BYTES + 1..=PIECE_BYTES_MAX).contains(&(place.len as usize)) {
-            return damaged("a piece of an impossible length");
+            return damaged("invalid block or page length");
         }
         bytes.resize(place.len as usize, 0);
         self.file.read_exact_at(bytes, place.offset)?;
         if piece::open(bytes, self.mark, place.offset).is_none() {
-            return damaged("the piece's checksum differs");
+            return damaged("block or page checksum mismatch");
         }
         Ok(())
     }
 
-    /// Reads every block and the whole filter, of which a page is in memory at a time.
+    /// Verifies every block and the whole filter, holding one filter page in memory at a time.
     ///
     /// # Errors
-    /// The first block or page that cannot be read or is damaged, or a count that differs.
+    /// Returns an error at the first unreadable or corrupt block or page, or if a count differs from the footer.
     pub fn verify(&self) -> Result<(), StoreError> {
         let mut filter = self.filter.walk(&self.file);
         let (mut entries, mut commands, mut block, mut last) = (0, 0, BlockReader::new(), None::<Entry>);
         for number in 0..self.blocks {
             block.load(self, number)?;
-            // The first entry begins with the key.
+            // `load` has checked that the block's first entry starts with the fence key.
             if last.is_some_and(|last| block.key() <= last.as_slice()) {
-                return Err(block.damaged(self, "it is out of order"));
+                return Err(block.damaged(self, "the block is out of order"));
             }
             while block.advance(self)? {
                 entries += 1;
                 let Some(key) = command_key_of(block.entry().as_slice()) else { continue };
                 if !self.noting_damage(filter.has(key, hash_of(key)))? || !self.ids.span_bytes(key) {
-                    return Err(block.damaged(self, &format!("filter or spans lack its command {key:02x?}")));
+                    return Err(
+                        block.damaged(self, &format!("command {key:02x?} is missing from the filter or id ranges"))
+                    );
                 }
                 commands += 1;
             }
@@ -268,7 +272,7 @@ impl Run {
         }
         let counted = (entries, commands) == (self.entries, self.commands) && filter.is_over();
         if !counted || last.as_ref().map_or(&[][..], Entry::as_slice) != self.last {
-            let reason = format!("{entries} entries, {commands} of them commands: its footer, or filter, has others");
+            let reason = format!("the run's {entries} entries ({commands} commands) do not match its footer or filter");
             return Err(StoreError::corrupt(self.path(), 0, reason));
         }
         Ok(())
@@ -310,11 +314,11 @@ pub(super) mod tests {
 
     #[test]
     fn what_was_written_is_found_and_read() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (run, entries) = write(dir.path(), 5_000);
         assert!(run.block_count() > 10, "several blocks: {}", run.block_count());
         assert_eq!((run.entry_count(), run.command_count()), (10_000, 5_000));
-        run.verify().expect("undamaged");
+        run.verify().expect("intact");
         for number in 1..=5_000 {
             let (key, used) = command(number);
             assert_eq!(run.find(&Sought::from(&key)).expect("readable"), Some(used), "{number}");
@@ -331,7 +335,7 @@ pub(super) mod tests {
 
     #[test]
     fn a_command_that_cannot_be_is_a_fault_and_not_an_answer() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (run, _) = write(dir.path(), 60);
         let good = std::fs::read(run.path()).expect("readable");
         let mut block = BlockReader::new();
@@ -341,21 +345,24 @@ pub(super) mod tests {
         for _ in 1..60 {
             at += 2 + usize::from(good[at + 1]);
             let mut bad = good.clone();
-            // It says that it shares more than it does, and the checksum fits.
+            // Overstate the shared prefix length, with a valid checksum.
             bad[at] += 1;
             piece::seal(&mut bad[offset as usize..][..len as usize], run.mark, offset);
             std::fs::write(run.path(), &bad).expect("written");
             let run = Run::open(&Disk::real(), dir.path(), run.name()).expect("opened");
             let found = (1..=60).map(|number| run.find(&Sought::from(&command(number).0)));
             let (found, damaged): (Vec<_>, Vec<_>) = found.partition(Result::is_ok);
-            assert!(found.iter().all(|used| matches!(used, Ok(Some(_)))), "byte {at}: a used one is taken for fresh");
+            assert!(
+                found.iter().all(|used| matches!(used, Ok(Some(_)))),
+                "byte {at}: a used id was reported as unused"
+            );
             assert!(!damaged.is_empty(), "byte {at}");
         }
     }
 
     #[test]
     fn every_flipped_bit_is_found() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (run, _) = write(dir.path(), 2_100);
         let good = std::fs::read(run.path()).expect("readable");
         for at in (0..good.len()).step_by(97) {
@@ -363,29 +370,29 @@ pub(super) mod tests {
             bad[at] ^= 1 << (at % 8);
             std::fs::write(run.path(), &bad).expect("written");
             let checked = Run::open(&Disk::real(), dir.path(), run.name()).and_then(|run| run.verify());
-            // The file's first bytes are not read: it has the same at its end.
+            // The leading magic number is never read; the trailer has a copy.
             assert!(checked.is_err() || at < MAGIC.len(), "byte {at}");
         }
         for cut in (0..good.len()).step_by(997) {
             std::fs::write(run.path(), &good[..cut]).expect("written");
-            assert!(Run::open(&Disk::real(), dir.path(), run.name()).is_err(), "cut at {cut}");
+            assert!(Run::open(&Disk::real(), dir.path(), run.name()).is_err(), "truncated at {cut}");
         }
     }
 
     #[test]
     fn a_footer_that_names_other_pages_is_found() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (run, _) = write(dir.path(), 2_100);
         let good = std::fs::read(run.path()).expect("readable");
         let trailer = good.len() - TRAILER_BYTES;
         let footer_at = u64::from_le_bytes(good[trailer..trailer + 8].try_into().expect("eight bytes")) as usize;
-        // Checksums fit, as if it had been written so.
+        // Modify the footer but keep its checksum valid.
         let verify = |change: &dyn Fn(&mut Footer)| {
-            let mut footer = Footer::decode(&good[footer_at..trailer]).expect("its footer");
+            let mut footer = Footer::decode(&good[footer_at..trailer]).expect("valid footer");
             change(&mut footer);
             let mut bytes = good[..footer_at].to_vec();
             append_end(&footer, footer_at as u64, &mut bytes);
-            // One that is damaged is set aside.
+            // Write the file each time, because a corrupt run is renamed.
             std::fs::write(dir.path().join(run.name().file_name()), bytes).expect("written");
             Run::open(&Disk::real(), dir.path(), run.name()).and_then(|run| run.verify())
         };
@@ -396,32 +403,32 @@ pub(super) mod tests {
                 pages.push(old.get(*place).offset, old.get(*place).len, key);
             }
         };
-        verify(&|footer| only(&mut footer.filter_pages, &[(0, None), (1, None)])).expect("the same again");
-        verify(&|footer| only(&mut footer.fence_pages, &[(0, None)])).expect("the same again");
+        verify(&|footer| only(&mut footer.filter_pages, &[(0, None), (1, None)])).expect("unchanged footer");
+        verify(&|footer| only(&mut footer.fence_pages, &[(0, None)])).expect("unchanged footer");
         let damaged = |change: &dyn Fn(&mut Footer), what: &str| {
             let error = verify(change).expect_err(what);
             assert!(matches!(error, StoreError::Corrupt { .. }), "{what}: {error}");
         };
-        damaged(&|footer| footer.commands -= 1, "another count");
-        damaged(&|footer| footer.blocks -= 1, "a block that is not read");
-        damaged(&|footer| footer.blocks += 1, "a block that is not there");
-        damaged(&|footer| only(&mut footer.fence_pages, &[]), "blocks of which nobody knows where they are");
-        damaged(&|footer| only(&mut footer.fence_pages, &[(0, Some(0xff))]), "a key that seeks them behind their page");
-        damaged(&|footer| footer.fence_pages = std::mem::take(&mut footer.filter_pages), "pages of another kind");
+        damaged(&|footer| footer.commands -= 1, "wrong command count");
+        damaged(&|footer| footer.blocks -= 1, "block count too low");
+        damaged(&|footer| footer.blocks += 1, "block count too high");
+        damaged(&|footer| only(&mut footer.fence_pages, &[]), "no fence pages");
+        damaged(&|footer| only(&mut footer.fence_pages, &[(0, Some(0xff))]), "fence key above the page's blocks");
+        damaged(&|footer| footer.fence_pages = std::mem::take(&mut footer.filter_pages), "filter pages as fence pages");
         let others: [&[_]; 4] = [&[], &[(0, None)], &[(1, None)], &[(0, None), (1, None), (1, Some(0xff))]];
         for other in others {
             let change = |footer: &mut Footer| only(&mut footer.filter_pages, other);
-            damaged(&change, "a key asks the wrong page of the filter, or a page is asked by none");
+            damaged(&change, "a key probes the wrong filter page, or a page is never probed");
         }
     }
 
     #[test]
     fn a_filter_is_in_memory_as_far_as_it_was_asked() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (run, _) = write(dir.path(), 9_000);
-        run.verify().expect("undamaged");
+        run.verify().expect("intact");
         Cursor::seek(&run, &[], &[]).expect("readable");
-        assert!(run.filter.resident().is_empty(), "writing, opening, verifying and reading leave none of it");
+        assert!(run.filter.resident().is_empty(), "only a lookup may load a filter page");
         let (key, used) = command(1);
         assert_eq!(run.find(&Sought::from(&key)).expect("readable"), Some(used));
         assert_eq!(run.filter.resident().len(), 1);
@@ -434,7 +441,7 @@ pub(super) mod tests {
 
     #[test]
     fn a_damaged_page_of_the_filter_is_a_fault_and_not_an_answer() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let (run, _) = write(dir.path(), 100);
         let path = run.path().to_owned();
         let mut bytes = std::fs::read(&path).expect("readable");
@@ -444,11 +451,11 @@ pub(super) mod tests {
         bytes[filter + 40..filter + 80].fill(0);
         std::fs::write(&path, &bytes).expect("written");
         for number in [1, 101] {
-            let error = run.find(&Sought::from(&command(number).0)).expect_err("it may be there or not");
-            let place = format!("{} is damaged at byte {filter}", path.display());
+            let error = run.find(&Sought::from(&command(number).0)).expect_err("the filter page is corrupt");
+            let place = format!("{} is corrupt at byte {filter}", path.display());
             assert!(error.to_string().contains(&place), "{error}");
         }
-        assert!(!path.exists(), "the next start does not take it for whole");
+        assert!(!path.exists(), "the next startup must not use the corrupt run");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Writing a run; the format stands with its reader, in [`run`](super::run).
+//! Writes a run. The format is documented in [`run`](super::run).
 
 use std::path::{Path, PathBuf};
 
@@ -12,24 +12,24 @@ use crate::file::{Access, File};
 use crate::{Disk, StoreError};
 use counterfoil_core::codec::Encode as _;
 
-/// Raw bytes at which a block is closed.
+/// The size in bytes at which a block is closed.
 const BLOCK_BYTES: usize = 8 * 1024;
 
-/// The same in runs that came from merges. Nearly all blocks are theirs: fences take half as much, and
-/// few lookups reach them.
+/// The block size for merged runs. They hold nearly all blocks but receive few lookups, so doubling the size halves the
+/// space for fences at little cost.
 const OLD_BLOCK_BYTES: usize = 2 * BLOCK_BYTES;
 
-/// The ending of a run's file until it is whole.
+/// The extension of a run file that is not yet complete.
 const UNFINISHED: &str = "unfinished";
 
-/// Bytes written at once.
+/// The size of the write buffer in bytes.
 const WRITE_BYTES: usize = 256 << 10;
 
-/// Bytes written at which the file is synced before it is whole. A long merge would be synced in one go
-/// otherwise: the log's syncs wait for the disk meanwhile, and what the persister is to write piles up in memory.
+/// The number of bytes between intermediate fsyncs. One large fsync at the end of a long merge would delay the log's
+/// fsyncs and let the persister's backlog grow in memory.
 const SYNC_BYTES: u64 = 16 << 20;
 
-/// Writes a run, entry by entry; it has its name only when it is whole and synced.
+/// Writes a run entry by entry. The file gets its final name only after it is complete and fsynced.
 #[derive(Debug)]
 pub struct RunWriter {
     disk: Disk,
@@ -42,28 +42,28 @@ pub struct RunWriter {
     synced: u64,
     block_bytes: usize,
     block: Vec<u8>,
-    /// What the block begins with, as its fence has it.
+    /// The fence key of the current block.
     block_key: Vec<u8>,
     before: Entry,
     entries: u64,
     commands: u64,
     blocks: u64,
-    /// Of the blocks that are to stand in the next page of fences.
+    /// The fences for the next fence page.
     fences: Fences,
     fence_pages: Fences,
     ids: IdSpans,
     filter_pages: Fences,
-    /// Of the commands that are to stand in the next page of the filter.
+    /// The command hashes for the next filter page.
     hashes: Vec<u64>,
-    /// What they begin with, as the page's fence has it.
+    /// The fence key of the next filter page.
     filter_key: Vec<u8>,
 }
 
 impl RunWriter {
-    /// Begins a run.
+    /// Starts a run.
     ///
     /// # Errors
-    /// When the file cannot be made.
+    /// Returns an error if the file cannot be created.
     pub fn create(disk: &Disk, folder: &Path, name: RunName) -> Result<Self, StoreError> {
         let file = disk.open(&folder.join(name.file_name()).with_extension(UNFINISHED), Access::Create)?;
         let block_bytes = if name.level == 0 { BLOCK_BYTES } else { OLD_BLOCK_BYTES };
@@ -95,12 +95,12 @@ impl RunWriter {
     /// Adds the next entry.
     ///
     /// # Errors
-    /// When the file cannot be written.
+    /// Returns an error if the file cannot be written.
     ///
     /// # Panics
-    /// When the entry is not above the one before.
+    /// Panics if the entry is not greater than the previous one.
     pub fn push(&mut self, entry: &Entry) -> Result<(), StoreError> {
-        let mut shared = self.before.shared_with_next(entry).expect("entries of a run ascend");
+        let mut shared = self.before.shared_with_next(entry).expect("the entries of a run must be ascending");
         if self.block.len() >= self.block_bytes {
             self.close_block()?;
         }
@@ -119,7 +119,7 @@ impl RunWriter {
         Ok(())
     }
 
-    /// Takes a command into the filter; `differing` is as much of it as tells it from the one before.
+    /// Adds a command to the filter. `differing` is the shortest prefix that distinguishes it from the previous entry.
     fn push_command(&mut self, key: &[u8], differing: &[u8]) {
         if self.hashes.len() == PAGE_KEYS {
             self.close_filter_page();
@@ -183,22 +183,22 @@ impl RunWriter {
     fn sync(&mut self) -> Result<(), StoreError> {
         self.file.sync()?;
         self.synced = self.written;
-        // A run of the first level is read again soon, by the merge that ends it.
+        // Keep level 0 runs in the page cache, because a merge will read them again soon.
         if self.name.level > 0 {
             self.file.evict();
         }
         Ok(())
     }
 
-    /// Where the next byte will stand.
+    /// Returns the file offset of the next byte.
     fn end(&self) -> u64 {
         self.written + self.buffer.len() as u64
     }
 
-    /// Writes the rest, syncs the file and its folder, names it, and opens it for reading.
+    /// Writes the remaining data, fsyncs the file, renames it, fsyncs the directory, and opens the run for reading.
     ///
     /// # Errors
-    /// When the file cannot be written, synced or read back.
+    /// Returns an error if the file cannot be written, fsynced or reopened.
     pub fn finish(mut self) -> Result<Run, StoreError> {
         self.close_block()?;
         self.close_filter_page();
@@ -222,7 +222,7 @@ impl RunWriter {
     }
 }
 
-/// Appends the footer, which will lie at `offset` in the run's file, and the trailer.
+/// Appends the footer, to be written at `offset` in the run's file, and the trailer.
 pub(super) fn append_end(footer: &Footer, offset: u64, out: &mut Vec<u8>) {
     let footer = footer.encode();
     out.extend_from_slice(&footer);

@@ -1,4 +1,4 @@
-//! Reading a run once, from one end to the other: what a merge does.
+//! A sequential scan of a whole run, used by merges.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use super::key::Entry;
 use super::run::Run;
 use crate::StoreError;
 
-/// Reads a run from its first entry to its last, once: of a block no more is decoded than the entry that comes next.
+/// Reads a run once from first entry to last, decoding one entry at a time.
 #[derive(Debug)]
 pub struct Scan {
     run: Arc<Run>,
@@ -16,32 +16,32 @@ pub struct Scan {
 }
 
 impl Scan {
-    /// At the first entry.
+    /// Starts a scan at the first entry.
     ///
     /// # Errors
-    /// When the block cannot be read or is damaged.
+    /// Returns an error if the first block is unreadable or corrupt.
     pub fn start(run: Arc<Run>) -> Result<Self, StoreError> {
         let mut scan = Self { run, block: BlockReader::new(), is_over: false };
         scan.begin_block(0)?;
         Ok(scan)
     }
 
-    /// The run, which was read.
+    /// Ends the scan and returns the run.
     #[must_use]
     pub fn into_run(self) -> Arc<Run> {
         self.run
     }
 
-    /// The next entry; `None` behind the last one.
+    /// Returns the next entry without consuming it, or `None` at the end.
     #[must_use]
     pub fn next(&self) -> Option<&Entry> {
         (!self.is_over).then(|| self.block.entry())
     }
 
-    /// Goes on to the entry behind the next one.
+    /// Consumes the entry that [`Self::next`] returns.
     ///
     /// # Errors
-    /// When a block cannot be read or is damaged.
+    /// Returns an error if a block is unreadable or corrupt.
     pub fn advance(&mut self) -> Result<(), StoreError> {
         if self.is_over || self.block.advance(&self.run)? { Ok(()) } else { self.begin_block(self.block.number() + 1) }
     }

@@ -1,9 +1,10 @@
-//! A block of records: as it is in memory, and as it stands in a segment.
+//! Journal blocks, in memory and on disk.
 //!
-//! Raw, a block is its records, each behind its length. It is closed by the record with which it
-//! reaches [`BLOCK_RAW_BYTES`], whenever that comes, so every node cuts the same blocks. On disk it is
-//! a header and the [packed](super::packed) raw bytes; the header carries the digest of the block before and its
-//! own, over that one and the raw bytes: a chain that does not depend on how they are packed.
+//! A raw block is a sequence of length-prefixed records. It ends with the record that makes it reach
+//! [`BLOCK_RAW_BYTES`], regardless of timing, so block boundaries are the same on every node. On disk, a block is a
+//! header followed by the [packed](super::packed) raw bytes. The header holds the previous block's digest and this
+//! block's digest, which covers the previous digest and the raw bytes. The hash chain is therefore independent of the
+//! packing.
 
 use std::path::Path;
 
@@ -14,24 +15,24 @@ use counterfoil_core::codec::{Decode, DecodeError, Encode, Reader, record};
 use counterfoil_core::event::{Record, RecordHead, RecordView};
 use counterfoil_core::types::{Sequence, Timestamp};
 
-/// Raw bytes at which a block is closed.
+/// The raw size in bytes at which a block is closed.
 pub(super) const BLOCK_RAW_BYTES: usize = 64 << 10;
-/// No block is larger: the last record of a block may be a large one.
+/// The maximum raw size of a block, which allows for a large last record.
 pub(super) const BLOCK_RAW_BYTES_MAX: usize = 256 << 20;
 /// Size of a block's header, in bytes.
 pub(super) const BLOCK_HEADER_BYTES: usize = 128;
-/// Room is made for records of at least so many bytes: a transfer's has 101.
+/// The record size assumed when preallocating, in bytes. A transfer's record has 101.
 const RECORD_BYTES_USUAL: usize = 64;
 /// Size of the length before each record, in bytes.
 const LENGTH_BYTES: usize = 4;
 
 const MAGIC: u32 = u32::from_le_bytes(*b"CFJ5");
 
-/// Where a record begins.
+/// The start of a record.
 #[derive(Debug, Clone, Copy)]
 struct Start {
     sequence: Sequence,
-    /// Of its length, in the raw bytes.
+    /// The offset of the record's length prefix in the raw bytes.
     offset: u32,
 }
 
@@ -46,7 +47,7 @@ pub(super) struct Block {
 }
 
 impl Block {
-    /// An empty block with room for a usual one.
+    /// Creates an empty block with capacity for a typical full block.
     pub(super) fn with_room() -> Self {
         let raw = Vec::with_capacity(BLOCK_RAW_BYTES + BLOCK_RAW_BYTES / 8);
         Self { raw, starts: Vec::with_capacity(BLOCK_RAW_BYTES / RECORD_BYTES_USUAL), ..Self::default() }
@@ -56,17 +57,17 @@ impl Block {
         self.starts.is_empty()
     }
 
-    /// Whether the next record belongs to the next block.
+    /// Returns whether the block is full, so that the next record starts a new block.
     pub(super) fn is_full(&self) -> bool {
         self.raw.len() >= BLOCK_RAW_BYTES
     }
 
-    /// The sequence of its first event; zero when it is empty.
+    /// Returns the sequence of the first event, or zero if the block is empty.
     pub(super) fn first(&self) -> Sequence {
         self.starts.first().map_or(Sequence(0), |start| start.sequence)
     }
 
-    /// The sequence of its last event; zero when it is empty.
+    /// Returns the sequence of the last event, or zero if the block is empty.
     pub(super) fn last(&self) -> Sequence {
         self.last
     }
@@ -87,7 +88,7 @@ impl Block {
         self.starts.len()
     }
 
-    /// Adds a record, which follows the last one.
+    /// Appends a record, which must follow the last one.
     pub(super) fn push(&mut self, record: RecordView<'_>) {
         let offset = self.raw.len();
         self.raw.extend_from_slice(&[0; LENGTH_BYTES]);
@@ -97,7 +98,7 @@ impl Block {
         self.note(offset, record.sequence, record.last_sequence(), record.stamp.time);
     }
 
-    /// Adds an encoded record, which follows the last one.
+    /// Appends an encoded record, which must follow the last one.
     fn push_encoded(&mut self, head: &RecordHead, record: &[u8]) {
         let offset = self.raw.len();
         self.raw.extend_from_slice(&(record.len() as u32).to_le_bytes());
@@ -114,10 +115,10 @@ impl Block {
         self.last_time = time;
     }
 
-    /// The block with these raw bytes, whose first event must be `first`.
+    /// Parses a raw block whose first event must be `first`.
     ///
     /// # Errors
-    /// Where in the bytes something is wrong, and what.
+    /// Returns the offset and a description of the first invalid record.
     pub(super) fn parse(raw: Vec<u8>, first: Sequence) -> Result<Self, (usize, String)> {
         let mut block = Self { starts: Vec::with_capacity(raw.len() / RECORD_BYTES_USUAL), ..Self::default() };
         let mut expected = first;
@@ -126,7 +127,7 @@ impl Block {
             let (record, end) = frame(&raw, offset).map_err(|reason| (offset, reason))?;
             let head = RecordHead::read(record).map_err(|error| (offset, error.to_string()))?;
             if head.sequence != expected {
-                return Err((offset, format!("record {} stands where {expected} must", head.sequence)));
+                return Err((offset, format!("found record {}, expected {expected}", head.sequence)));
             }
             block.note(offset, head.sequence, head.last_sequence(), head.stamp.time);
             expected = head.last_sequence().plus(1);
@@ -136,39 +137,39 @@ impl Block {
         Ok(block)
     }
 
-    /// The encoded record at this place.
+    /// Returns the encoded record at this index.
     pub(super) fn encoded(&self, place: usize) -> &[u8] {
         &self.raw[self.raw_range(place)][LENGTH_BYTES..]
     }
 
-    /// Where in the raw bytes the record at this place stands, with its length.
+    /// Returns the raw byte range of the record at this index, including its length prefix.
     pub(super) fn raw_range(&self, place: usize) -> std::ops::Range<usize> {
         let end = self.starts.get(place + 1).map_or(self.raw.len(), |next| next.offset as usize);
         self.starts[place].offset as usize..end
     }
 
-    /// The sequence of the first event of the record at this place.
+    /// Returns the sequence of the first event of the record at this index.
     pub(super) fn first_of(&self, place: usize) -> Sequence {
         self.starts[place].sequence
     }
 
-    /// Whether a record with this first event stands there in the raw bytes.
+    /// Returns whether a record whose first event is `first` starts at this raw offset.
     fn begins_at(&self, offset: usize, first: Sequence) -> bool {
         let place = self.starts.partition_point(|start| start.sequence < first);
         self.starts.get(place).is_some_and(|start| (start.sequence, start.offset as usize) == (first, offset))
     }
 
-    /// The sequence of the last event of the record at this place.
+    /// Returns the sequence of the last event of the record at this index.
     pub(super) fn last_of(&self, place: usize) -> Sequence {
         self.starts.get(place + 1).map_or(self.last, |next| Sequence(next.sequence.0 - 1))
     }
 
-    /// The record at this place.
+    /// Decodes the record at this index.
     pub(super) fn record(&self, place: usize) -> Result<Record, DecodeError> {
         Record::from_bytes(self.encoded(place))
     }
 
-    /// The place of the record that holds this event, `None` when it is in another block.
+    /// Returns the index of the record that contains this event, or `None` if the event is in another block.
     pub(super) fn place_of(&self, sequence: Sequence) -> Option<usize> {
         if sequence > self.last {
             return None;
@@ -176,7 +177,7 @@ impl Block {
         self.starts.partition_point(|start| start.sequence <= sequence).checked_sub(1)
     }
 
-    /// The last event at or before this time.
+    /// Returns the last event at or before this time.
     pub(super) fn last_at(&self, time: Timestamp) -> Result<Option<Sequence>, DecodeError> {
         let mut found = None;
         for place in 0..self.starts.len() {
@@ -189,12 +190,12 @@ impl Block {
         Ok(found)
     }
 
-    /// The records from the one that holds `from`, as many as fit `bytes_max` but at least one.
+    /// Copies the records starting with the one that contains `from`: as many as fit in `bytes_max`, but at least one.
     pub(super) fn part(&self, from: Sequence, bytes_max: usize) -> Option<Self> {
         let first = self.place_of(from)?;
         let begin = self.starts[first].offset as usize;
         let limit = begin.saturating_add(bytes_max);
-        // A record ends where the next begins, so one fewer than those that begin within the limit fit.
+        // A record ends where the next starts, so all but the last of the records that start within the limit fit.
         let fitting = match self.raw.len() <= limit {
             true => self.starts.len(),
             false => self.starts.partition_point(|start| start.offset as usize <= limit) - 1,
@@ -214,7 +215,7 @@ impl Block {
         })
     }
 
-    /// The records up to the last that ends at or before `keep`.
+    /// Copies the records that end at or before `keep`.
     pub(super) fn up_to(&self, keep: Sequence) -> Self {
         let mut kept = Self::default();
         for place in 0..self.starts.len() {
@@ -234,11 +235,10 @@ fn frame(raw: &[u8], offset: usize) -> Result<(&[u8], usize), String> {
     Ok((record, offset + LENGTH_BYTES + len))
 }
 
-/// Splits records that a peer sent, each behind its length; checks that they can be read whole and
-/// follow each other from `expected` on.
+/// Decodes length-prefixed records from a peer, and checks that they are contiguous starting at `expected`.
 ///
 /// # Errors
-/// [`StoreError::Malformed`], [`StoreError::RecordOutOfOrder`].
+/// Returns [`StoreError::Malformed`] or [`StoreError::RecordOutOfOrder`].
 pub(super) fn split_shipped(bytes: &[u8], mut expected: Sequence) -> Result<Vec<Record>, StoreError> {
     let mut records = Vec::new();
     let mut offset = 0;
@@ -257,7 +257,7 @@ pub(super) fn split_shipped(bytes: &[u8], mut expected: Sequence) -> Result<Vec<
 }
 
 record! {
-    /// What the header of a block on disk says.
+    /// The on-disk header of a block.
     pub(super) struct BlockHeader {
         /// Checksum of the packed bytes.
         pub stored_checksum: u32,
@@ -265,31 +265,31 @@ record! {
         pub stored_len: u32,
         /// Length of the raw bytes.
         pub raw_len: u32,
-        /// How many records it holds.
+        /// The number of records.
         pub records: u32,
-        /// Its first event.
+        /// The first event.
         pub first: Sequence,
-        /// Its last event.
+        /// The last event.
         pub last: Sequence,
-        /// The time of its first record.
+        /// The time of the first record.
         pub first_time: Timestamp,
-        /// The time of its last record.
+        /// The time of the last record.
         pub last_time: Timestamp,
-        /// Its number: 0, 1, 2 …
+        /// The block number, starting at 0.
         pub number: u64,
-        /// The chain's digest before it.
+        /// The hash chain's digest before this block.
         pub previous: BlockDigest,
-        /// The chain's digest with it.
+        /// The hash chain's digest including this block.
         pub digest: BlockDigest,
     }
 }
 
-/// Whether a block header stands anywhere in these bytes, whatever stands before it.
+/// Returns whether a valid block header occurs at any offset in `bytes`.
 pub(super) fn any_header_in(bytes: &[u8]) -> bool {
     bytes.windows(BLOCK_HEADER_BYTES).any(|window| BlockHeader::read(window).is_ok())
 }
 
-/// The chain's digest with a block of these raw bytes behind one of this digest.
+/// Extends the hash chain from `previous` with a block's raw bytes, and returns the new digest.
 pub(super) fn chain(previous: &BlockDigest, raw: &[u8]) -> BlockDigest {
     let mut hasher = blake3::Hasher::new();
     hasher.update(previous);
@@ -298,7 +298,7 @@ pub(super) fn chain(previous: &BlockDigest, raw: &[u8]) -> BlockDigest {
 }
 
 impl BlockHeader {
-    /// The header's bytes, [`BLOCK_HEADER_BYTES`] of them, with their checksum.
+    /// Encodes the header with its magic number and checksum, in [`BLOCK_HEADER_BYTES`] bytes.
     pub(super) fn sealed(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(BLOCK_HEADER_BYTES);
         MAGIC.encode(&mut bytes);
@@ -309,19 +309,19 @@ impl BlockHeader {
         bytes
     }
 
-    /// Reads a header.
+    /// Decodes and validates a header.
     ///
     /// # Errors
-    /// What keeps the bytes from being one.
+    /// Returns the reason why the bytes are not a valid header.
     pub(super) fn read(bytes: &[u8]) -> Result<Self, String> {
         let mut input = Reader::new(bytes);
         let magic = u32::decode(&mut input).map_err(|error| error.to_string())?;
         let checksum = u32::decode(&mut input).map_err(|error| error.to_string())?;
         if magic != MAGIC {
-            return Err("no block begins here".to_owned());
+            return Err("no block header at this offset".to_owned());
         }
         if crc32c::crc32c(input.remaining()) != checksum {
-            return Err("the checksum of the block header does not match".to_owned());
+            return Err("block header checksum mismatch".to_owned());
         }
         let header = Self::from_bytes(input.remaining()).map_err(|error| error.to_string())?;
         if header.raw_len as usize > BLOCK_RAW_BYTES_MAX
@@ -329,52 +329,53 @@ impl BlockHeader {
             || header.first > header.last
             || header.last == Sequence(u64::MAX)
         {
-            return Err("the block header makes no sense".to_owned());
+            return Err("invalid lengths or sequences in the block header".to_owned());
         }
         Ok(header)
     }
 
-    /// Length of the whole block on disk, in bytes.
+    /// Returns the on-disk size of the whole block in bytes.
     pub(super) fn disk_bytes(&self) -> u64 {
         BLOCK_HEADER_BYTES as u64 + u64::from(self.stored_len)
     }
 
-    /// The block with this header and these packed bytes, which stand at `offset` of the file.
+    /// Verifies and unpacks the packed bytes of this block. `path` and `offset` locate the block in errors.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`].
+    /// Returns [`StoreError::Corrupt`] if a check fails.
     pub(super) fn unpack(&self, path: &Path, offset: u64, stored: &[u8]) -> Result<Block, StoreError> {
         self.try_unpack(stored).map_err(|reason| self.corrupt(path, offset, reason))
     }
 
     fn try_unpack(&self, stored: &[u8]) -> Result<Block, String> {
         if crc32c::crc32c(stored) != self.stored_checksum {
-            return Err("the checksum does not match".to_owned());
+            return Err("checksum mismatch".to_owned());
         }
         let table = self.table(stored)?;
         let block = self.parse(table.unpack(stored)?, self.first, self.last)?;
         if block.record_count() != self.records as usize {
-            return Err(format!("it has {} records", block.record_count()));
+            return Err(format!("found {} records, which does not match the header", block.record_count()));
         }
         match table.starts().find(|(at, first)| !block.begins_at(*at, *first)) {
-            Some((at, first)) => Err(format!("no record of event {first} stands at raw byte {at}")),
+            Some((at, first)) => Err(format!("no record for event {first} starts at raw byte {at}")),
             None => Ok(block),
         }
     }
 
-    /// Where the section of an event stands, by the bytes behind the header, which are as many as a table may have or all.
+    /// Locates the section that contains `event`. `bytes` starts after the header and must cover the maximum table size
+    /// or the whole block.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`].
+    /// Returns [`StoreError::Corrupt`] if a check fails.
     pub(super) fn find(&self, path: &Path, offset: u64, bytes: &[u8], event: Sequence) -> Result<Found, StoreError> {
         let found = self.table(bytes).and_then(|table| table.find(event));
         found.map_err(|reason| self.corrupt(path, offset, reason))
     }
 
-    /// The records of a section with these stored bytes.
+    /// Verifies and unpacks the stored bytes of one section.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`].
+    /// Returns [`StoreError::Corrupt`] if a check fails.
     pub(super) fn unpack_section(
         &self,
         path: &Path,
@@ -397,7 +398,7 @@ impl BlockHeader {
         let block = Block::parse(raw, first).map_err(|(at, reason)| format!("raw byte {at}: {reason}"))?;
         match block.last() == last {
             true => Ok(block),
-            false => Err(format!("it ends with event {}, not {last}", block.last())),
+            false => Err(format!("the last event is {}, expected {last}", block.last())),
         }
     }
 

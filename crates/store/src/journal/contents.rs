@@ -1,9 +1,9 @@
-//! The contents of a full segment: where its blocks are, so that neither a start reads the header of every block of a
-//! long history, nor anyone keeps in memory where each is.
+//! The block index (`.contents` file) of a full segment. With it, startup need not read every block header of a long
+//! history, and block locations need not stay in memory.
 //!
-//! A file of its own beside the segment, written when that is full: a summary, which is all that a start reads, and the
-//! places. It follows from the segment: one that is missing, damaged, or not that of the segment as it stands is as good
-//! as none. The headers are read then, and it is written anew.
+//! The file is written next to the segment when the segment becomes full. It holds a summary, which is all that startup
+//! reads, and the block locations. It is derived data: if it is missing, corrupt or does not match the segment, the
+//! block headers are scanned and the file is rewritten.
 
 use std::path::{Path, PathBuf};
 
@@ -20,39 +20,39 @@ use counterfoil_core::types::Sequence;
 const MAGIC: [u8; 8] = *b"CFOILJC2";
 
 record! {
-    /// What a start has to know of a full segment.
+    /// The facts about a full segment that startup needs.
     struct Summary {
         magic: [u8; 8],
         /// The number of the segment.
         segment: u64,
-        /// The chain's digest before its first block, and with its last one.
+        /// The hash chain's digest before the first block. `digest` is the digest including the last block.
         previous: BlockDigest,
         digest: BlockDigest,
-        /// Its last event.
+        /// The last event.
         last: Sequence,
         first_block: BlockPlace,
         last_block: BlockPlace,
-        /// CRC32C of where its blocks are, which stands behind this.
+        /// The CRC32C of the block locations, which follow the summary.
         places_checksum: u32,
     }
 }
 
-/// Bytes of a summary and its checksum.
+/// The size of a summary and its checksum, in bytes.
 const HEAD_BYTES: usize = size_of::<u32>() + Summary::BYTES_MIN;
 
-/// Bytes of it all.
+/// The size of the whole file in bytes.
 const BYTES: usize = HEAD_BYTES + size_of::<u32>() + BLOCKS_PER_SEGMENT as usize * BlockPlace::BYTES_MIN;
 
-/// The file beside this segment.
+/// Returns the path of the segment's block index.
 pub(super) fn path(segment: &Path) -> PathBuf {
     segment.with_extension("contents")
 }
 
-/// Writes the contents of the full segment, whose blocks are at these places. Nothing is synced: what a crash leaves of
-/// it is none. Neither is it a fault when it cannot be written: the headers say the same.
+/// Writes the block index of a full segment. The file is not fsynced, because a torn index is detected and rebuilt. A
+/// failed write is only logged, because the block headers hold the same information.
 ///
 /// # Errors
-/// When the segment cannot be read.
+/// Returns an error if the segment cannot be read.
 pub(super) fn write(disk: &Disk, segment: &File, number: u64, blocks: Vec<BlockPlace>) -> Result<(), StoreError> {
     let (Some(first_block), Some(last_block)) = (blocks.first().copied(), blocks.last().copied()) else {
         return Ok(());
@@ -77,12 +77,13 @@ pub(super) fn write(disk: &Disk, segment: &File, number: u64, blocks: Vec<BlockP
     let bytes = [&crc32c::crc32c(&summary).to_le_bytes(), &summary[..], &places].concat();
     let written = disk.open(&path(segment.path()), Access::Create).and_then(|file| file.write_at(&bytes, 0));
     if let Err(error) = written {
-        tracing::warn!(%error, "where the blocks of a segment are is not written beside it");
+        tracing::warn!(%error, "failed to write the journal segment's block index");
     }
     Ok(())
 }
 
-/// The first `len` bytes of the segment's contents; fewer when there are fewer, none when they cannot be read.
+/// Reads up to `len` bytes from the start of the segment's block index. Returns no bytes if it is missing or
+/// unreadable.
 fn load(disk: &Disk, segment: &Path, len: usize) -> Vec<u8> {
     let path = path(segment);
     let read = || -> Result<Vec<u8>, StoreError> {
@@ -95,12 +96,12 @@ fn load(disk: &Disk, segment: &Path, len: usize) -> Vec<u8> {
         Ok(bytes)
     };
     read().unwrap_or_else(|error| {
-        tracing::warn!(%error, "where the blocks of a segment are is read from the segment");
+        tracing::warn!(%error, "failed to read the block index; scanning the segment instead");
         Vec::new()
     })
 }
 
-/// The summary, when it is that of the segment as it stands.
+/// Returns the summary if it is valid and matches the segment's current content.
 fn summary_of(bytes: &[u8], segment: &File, number: u64) -> Result<Option<Summary>, StoreError> {
     let Some((checksum, summary)) = bytes.get(..HEAD_BYTES).and_then(<[u8]>::split_first_chunk) else {
         return Ok(None);
@@ -119,11 +120,11 @@ fn summary_of(bytes: &[u8], segment: &File, number: u64) -> Result<Option<Summar
     Ok((last == expected && scan::is_segment(segment, number)?).then_some(summary))
 }
 
-/// Moves the cursor behind the full segment that goes on there, and returns its first block; `None` when its contents are
-/// not known, or it does not end by `limit`.
+/// Uses the block index to advance the cursor past the full segment that starts at the cursor, and returns the
+/// segment's first block. Returns `None` if there is no matching index or the segment ends after `limit`.
 ///
 /// # Errors
-/// When the segment cannot be read.
+/// Returns an error if the segment cannot be read.
 pub(super) fn pass(
     disk: &Disk,
     dir: &Path,
@@ -145,10 +146,10 @@ pub(super) fn pass(
     Ok(Some(first_block))
 }
 
-/// Where the blocks of a full segment are. Contents that are missing or damaged are written anew.
+/// Returns the block locations of a full segment. Rebuilds a missing or corrupt block index.
 ///
 /// # Errors
-/// When the segment cannot be read, or is damaged where its contents are, too.
+/// Returns an error if the segment cannot be read, or if both the segment and its block index are corrupt.
 pub(super) fn read(disk: &Disk, segment: &File, number: u64) -> Result<Vec<BlockPlace>, StoreError> {
     let bytes = load(disk, segment.path(), BYTES);
     if let Some(summary) = summary_of(&bytes, segment, number)?
@@ -164,7 +165,7 @@ pub(super) fn read(disk: &Disk, segment: &File, number: u64) -> Result<Vec<Block
     Ok(blocks)
 }
 
-/// Whether the blocks are as many as a full segment has, one behind the other. A checksum is no proof of who wrote them.
+/// Returns whether the blocks are contiguous and exactly fill the segment. A valid checksum does not prove that.
 fn fill(blocks: &[BlockPlace], summary: &Summary) -> bool {
     let follows = |pair: &[BlockPlace]| {
         pair[0].offset.checked_add(pair[0].len.into()) == Some(pair[1].offset) && pair[0].first < pair[1].first
@@ -194,7 +195,7 @@ fn read_headers(disk: &Disk, segment: &File, number: u64) -> Result<Vec<BlockPla
         Some(damage) => Err(damage.into_error()),
         None if blocks.len() as u64 == BLOCKS_PER_SEGMENT => Ok(blocks),
         None => {
-            let reason = format!("the segment was full, and ends before block {}", end.number);
+            let reason = format!("the segment should be full, but ends before block {}", end.number);
             Err(StoreError::corrupt(segment.path(), end.offset, reason))
         }
     }
@@ -213,77 +214,74 @@ mod tests {
         Journal::open(Path::new(DIR), JournalOptions { disk: sim.disk(), cache_bytes: 0 }, keep)
     }
 
-    /// A journal of one full segment and a bit of the next, closed: its disk, its last event, and the last of the segment.
+    /// Writes and closes a journal slightly longer than one segment. Returns its disk, its last event, and the last
+    /// event of the first segment.
     fn written() -> (SimDisk, Sequence, Sequence) {
         let sim = SimDisk::default();
         let journal = long(Path::new(DIR), JournalOptions { disk: sim.disk(), cache_bytes: 0 }, BLOCKS_PER_SEGMENT + 3);
-        let cursor = passed(&sim).expect("its contents are known");
+        let cursor = passed(&sim).expect("the block index exists");
         assert_eq!((cursor.number, blocks(&sim).len() as u64), (BLOCKS_PER_SEGMENT, BLOCKS_PER_SEGMENT));
         assert_eq!(journal.reader().digest_at(cursor.last).expect("readable"), Some(cursor.digest));
         (sim, journal.last_sequence(), cursor.last)
     }
 
-    /// Behind the first segment, when its contents are known.
+    /// Returns the cursor after the first segment, if that segment has a valid block index.
     fn passed(sim: &SimDisk) -> Option<Cursor> {
         let mut cursor = Cursor::default();
         let first = pass(&sim.disk(), Path::new(DIR), 0, Sequence(u64::MAX), &mut cursor).expect("readable");
         first.map(|_| cursor)
     }
 
-    /// Where the blocks of the first segment are.
+    /// Returns the block locations of the first segment.
     fn blocks(sim: &SimDisk) -> Vec<BlockPlace> {
         let path = files::segment_path(Path::new(DIR), 0);
-        read(&sim.disk(), &sim.disk().open(&path, Access::Read).expect("there"), 0).expect("readable")
+        read(&sim.disk(), &sim.disk().open(&path, Access::Read).expect("exists"), 0).expect("readable")
     }
 
     #[test]
     fn a_start_does_not_read_the_headers_of_a_full_segment() {
         let (sim, last, _) = written();
         let segment = files::segment_path(Path::new(DIR), 0);
-        let mut bytes = sim.content(&segment).expect("there");
+        let mut bytes = sim.content(&segment).expect("exists");
         let blocks = blocks(&sim);
         bytes[blocks[500].offset as usize + 20] ^= 1;
         sim.put(&segment, &bytes);
-        let journal = reopen(&sim, last).expect("what is damaged is not looked at");
+        let journal = reopen(&sim, last).expect("startup does not read the corrupt header");
         assert_eq!(journal.last_sequence(), last);
-        assert!(journal.reader().record_at(blocks[499].first).expect("whole").is_some());
-        let found = journal.reader().record_at(blocks[500].first).expect_err("damaged");
+        assert!(journal.reader().record_at(blocks[499].first).expect("intact").is_some());
+        let found = journal.reader().record_at(blocks[500].first).expect_err("corrupt block");
         assert!(found.is_damage(), "{found}");
         assert!(verify_journal(&sim.disk(), Path::new(DIR), None).is_err());
         drop(journal);
         sim.disk().remove_file(&path(&files::segment_path(Path::new(DIR), 0))).expect("removed");
-        assert!(reopen(&sim, last).expect_err("it looks at all headers").is_damage());
+        assert!(reopen(&sim, last).expect_err("without the index, startup reads all headers").is_damage());
     }
 
     #[test]
     fn contents_that_are_damaged_are_written_anew() {
         let (sim, last, _) = written();
         let contents = path(&files::segment_path(Path::new(DIR), 0));
-        let good = sim.content(&contents).expect("there");
+        let good = sim.content(&contents).expect("exists");
         let places = blocks(&sim);
         for at in (0..HEAD_BYTES).step_by(13).chain((HEAD_BYTES..good.len()).step_by(3_001)) {
             let mut flipped = good.clone();
             flipped[at] ^= 1 << (at % 8);
             for bad in [&flipped, &good[..at]] {
                 sim.put(&contents, bad);
-                assert_eq!(
-                    passed(&sim).is_some(),
-                    at >= HEAD_BYTES,
-                    "byte {at}: a start reads no more than the summary"
-                );
+                assert_eq!(passed(&sim).is_some(), at >= HEAD_BYTES, "byte {at}: startup must read only the summary");
                 assert!(blocks(&sim) == places, "byte {at}");
                 assert!(sim.content(&contents).as_ref() == Some(&good), "byte {at}");
             }
         }
         sim.disk().remove_file(&contents).expect("removed");
-        assert_eq!(reopen(&sim, last).expect("opens without").last_sequence(), last);
-        assert!(sim.content(&contents) == Some(good), "the start has written it");
+        assert_eq!(reopen(&sim, last).expect("opens without the index").last_sequence(), last);
+        assert!(sim.content(&contents) == Some(good), "startup must rewrite the index");
     }
 
     #[test]
     fn contents_with_good_checksums_and_impossible_places_are_written_anew() {
         let (sim, _, _) = written();
-        let segment = sim.disk().open(&files::segment_path(Path::new(DIR), 0), Access::Read).expect("there");
+        let segment = sim.disk().open(&files::segment_path(Path::new(DIR), 0), Access::Read).expect("exists");
         let places = blocks(&sim);
         let forge: [fn(&mut Vec<BlockPlace>); 4] = [
             |places| places[500].len = 3,
@@ -303,20 +301,20 @@ mod tests {
     fn contents_that_are_not_those_of_the_segment_are_none() {
         let (sim, _, full) = written();
         let segment = files::segment_path(Path::new(DIR), 0);
-        let good = sim.content(&segment).expect("there");
-        let last_block = blocks(&sim).last().expect("it is full").offset as usize;
+        let good = sim.content(&segment).expect("exists");
+        let last_block = blocks(&sim).last().expect("the segment is full").offset as usize;
         let pass = |limit, cursor: &mut Cursor| {
             pass(&sim.disk(), Path::new(DIR), 0, limit, cursor).expect("readable").is_some()
         };
         assert!(pass(full, &mut Cursor::default()));
-        assert!(!pass(Sequence(full.0 - 1), &mut Cursor::default()), "it goes on behind what is kept");
-        assert!(!pass(full, &mut Cursor { digest: [1; 32], ..Cursor::default() }), "behind another history");
+        assert!(!pass(Sequence(full.0 - 1), &mut Cursor::default()), "the segment ends after the limit");
+        assert!(!pass(full, &mut Cursor { digest: [1; 32], ..Cursor::default() }), "the previous digest differs");
         sim.put(&segment, &good[..good.len() - 1]);
-        assert!(passed(&sim).is_none(), "a segment of another length");
+        assert!(passed(&sim).is_none(), "the segment's length differs");
         let mut bad = good.clone();
         bad[last_block..].fill(0);
         sim.put(&segment, &bad);
-        assert!(passed(&sim).is_none(), "a segment with another end");
+        assert!(passed(&sim).is_none(), "the segment's last block differs");
         sim.put(&segment, &good);
         assert!(passed(&sim).is_some());
     }
@@ -325,11 +323,11 @@ mod tests {
     fn a_segment_that_is_cut_has_no_contents_until_it_is_full_again() {
         let (sim, last, full) = written();
         let contents = path(&files::segment_path(Path::new(DIR), 0));
-        let written = sim.content(&contents).expect("there");
+        let written = sim.content(&contents).expect("exists");
         let inside = Sequence(blocks(&sim)[1_000].first.0 - 1);
-        drop(reopen(&sim, full).expect("cut behind the segment"));
+        drop(reopen(&sim, full).expect("truncate after the segment"));
         assert_eq!(sim.content(&contents), Some(written.clone()));
-        drop(reopen(&sim, inside).expect("cut into the segment"));
+        drop(reopen(&sim, inside).expect("truncate inside the segment"));
         assert_eq!(sim.content(&contents), None);
         let mut journal = reopen(&sim, inside).expect("opens");
         let (other, _, _) = self::written();
@@ -339,6 +337,6 @@ mod tests {
             journal.append_encoded(&bytes).expect("appended");
             journal.flusher().sync(journal.last_sequence()).expect("synced");
         }
-        assert_eq!(sim.content(&contents), Some(written), "as on every node");
+        assert_eq!(sim.content(&contents), Some(written), "the index must be deterministic");
     }
 }

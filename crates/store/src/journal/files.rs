@@ -1,4 +1,4 @@
-//! The journal's files: segments of blocks, and two tails in turn for the block that is not full.
+//! The journal's files: segments of full blocks, and two tail files, written alternately, for the open block.
 
 use std::path::{Path, PathBuf};
 
@@ -8,11 +8,11 @@ use crate::StoreError;
 use counterfoil_core::codec::{Decode, Encode, Reader, record};
 use counterfoil_core::types::Sequence;
 
-/// Blocks in a segment file.
+/// The number of blocks in a full segment.
 pub(super) const BLOCKS_PER_SEGMENT: u64 = 1024;
 /// Size of a segment's header, in bytes.
 pub(super) const SEGMENT_HEADER_BYTES: usize = 32;
-/// The format of the journal's files.
+/// The format version of the journal's files.
 const FORMAT_VERSION: u32 = 5;
 const SEGMENT_MAGIC: [u8; 8] = *b"CFOILJNL";
 const TAIL_MAGIC: [u8; 8] = *b"CFOILJTL";
@@ -22,12 +22,12 @@ pub(crate) fn segment_path(dir: &Path, number: u64) -> PathBuf {
     dir.join(format!("{number:08}{SEGMENT_SUFFIX}"))
 }
 
-/// The number of the segment with this name.
+/// Parses a segment number from a file name.
 pub(super) fn segment_number(name: &str) -> Option<u64> {
     name.strip_suffix(SEGMENT_SUFFIX)?.parse().ok()
 }
 
-/// The tail file of this place, 0 or 1.
+/// Returns the path of tail file 0 or 1.
 pub(crate) fn tail_path(dir: &Path, place: u64) -> PathBuf {
     dir.join(format!("tail.{place}"))
 }
@@ -41,7 +41,7 @@ record! {
     }
 }
 
-/// The header of a segment.
+/// Encodes the header of a segment.
 pub(super) fn encode_segment_header(number: u64) -> Vec<u8> {
     let header = SegmentHeader { magic: SEGMENT_MAGIC, version: FORMAT_VERSION, unused: 0, number };
     let mut bytes = header.to_bytes();
@@ -53,17 +53,17 @@ pub(super) fn encode_segment_header(number: u64) -> Vec<u8> {
 /// Checks the header of a segment.
 ///
 /// # Errors
-/// [`StoreError::Corrupt`], [`StoreError::NewerFormat`], [`StoreError::OlderFormat`].
+/// Returns [`StoreError::Corrupt`], [`StoreError::NewerFormat`] or [`StoreError::OlderFormat`].
 pub(super) fn check_segment_header(path: &Path, bytes: &[u8], number: u64) -> Result<(), StoreError> {
     let corrupt = |reason: &str| StoreError::corrupt(path, 0, reason);
     let (body, checksum) = bytes.split_at(bytes.len().saturating_sub(4));
     if bytes.len() != SEGMENT_HEADER_BYTES || crc32c::crc32c(body).to_le_bytes() != checksum {
-        return Err(corrupt("the checksum of the segment header does not match"));
+        return Err(corrupt("segment header checksum mismatch"));
     }
     let header = SegmentHeader::from_bytes(body).map_err(|error| corrupt(&error.to_string()))?;
     check_version(path, header.version)?;
     if header.magic != SEGMENT_MAGIC || header.number != number {
-        return Err(corrupt("the segment header names another file"));
+        return Err(corrupt("the segment header belongs to another file"));
     }
     Ok(())
 }
@@ -89,20 +89,20 @@ record! {
     }
 }
 
-/// The block that is not full, as a tail file holds it.
+/// The content of a tail file: the open block.
 #[derive(Debug)]
 pub(super) struct Tail {
-    /// Counts the tails written; the higher one is the newer one.
+    /// A counter that increases with every tail write, identifying the newer file.
     pub write: u64,
     /// The number that the block will have.
     pub block: u64,
-    /// The chain's digest before it.
+    /// The hash chain's digest before the block.
     pub previous: BlockDigest,
-    /// Its records so far.
+    /// The block's records so far.
     pub records: Block,
 }
 
-/// A tail file: checksum and length, header, raw records.
+/// Encodes a tail file: checksum, length, header and raw records.
 pub(super) fn encode_tail(write: u64, block: u64, previous: &BlockDigest, records: &Block) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(records.raw().len() + 128);
     0_u32.encode(&mut bytes);
@@ -118,10 +118,10 @@ pub(super) fn encode_tail(write: u64, block: u64, previous: &BlockDigest, record
     bytes
 }
 
-/// Reads a tail file; `None` when it was never written.
+/// Decodes a tail file. Returns `None` if it has never been written.
 ///
 /// # Errors
-/// [`StoreError::Corrupt`], [`StoreError::NewerFormat`], [`StoreError::OlderFormat`]. A write that was torn looks corrupt too.
+/// Returns [`StoreError::Corrupt`] (also for a torn write), [`StoreError::NewerFormat`] or [`StoreError::OlderFormat`].
 pub(super) fn decode_tail(path: &Path, bytes: &[u8]) -> Result<Option<Tail>, StoreError> {
     let corrupt = |offset: usize, reason: &str| StoreError::corrupt(path, offset as u64, reason);
     if bytes.is_empty() {
@@ -131,15 +131,15 @@ pub(super) fn decode_tail(path: &Path, bytes: &[u8]) -> Result<Option<Tail>, Sto
     let sealed = u32::decode(&mut input).and_then(|checksum| Ok((checksum, u32::decode(&mut input)?)));
     let (checksum, len) = sealed.map_err(|error| corrupt(0, &error.to_string()))?;
     let whole = bytes.get(..len as usize).filter(|whole| whole.len() > 8);
-    let whole = whole.ok_or_else(|| corrupt(0, "its length is wrong"))?;
+    let whole = whole.ok_or_else(|| corrupt(0, "invalid length"))?;
     if crc32c::crc32c(&whole[4..]) != checksum {
-        return Err(corrupt(0, "the checksum does not match"));
+        return Err(corrupt(0, "checksum mismatch"));
     }
     let mut input = Reader::new(&whole[8..]);
     let header = TailHeader::decode(&mut input).map_err(|error| corrupt(8, &error.to_string()))?;
     check_version(path, header.version)?;
     if header.magic != TAIL_MAGIC {
-        return Err(corrupt(8, "this is no journal tail"));
+        return Err(corrupt(8, "not a journal tail file"));
     }
     let raw = input.remaining().to_vec();
     let start = whole.len() - raw.len();

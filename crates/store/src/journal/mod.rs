@@ -1,17 +1,17 @@
-//! Every record of the core for ever: hash-chained, packed blocks, the same bytes on every node.
+//! The journal: the permanent history of all records, in hash-chained, packed blocks that are identical on every node.
 //!
-//! [`Journal::append`] only encodes into the open block in memory, since it runs on the apply
-//! thread. [`JournalFlusher`] packs and writes full blocks on another one; what is not a full
-//! block yet goes to a tail file at each sync. [`JournalReader`] sees all of it at once.
+//! [`Journal::append`] runs on the apply thread, so it only encodes into the open block in memory. [`JournalFlusher`]
+//! packs and writes full blocks on another thread, and at each sync writes the open block to a tail file.
+//! [`JournalReader`] sees a record as soon as it is appended.
 //!
-//! The journal lies behind the state, not before it: a start names the sequence that the state has
-//! reached, and everything behind it is cut, whole or torn. So there is no guessing about torn tails:
-//! what is needed is there and whole, or the start fails.
+//! The journal is fsynced before the state that refers to it, but the state decides where the journal ends: startup
+//! passes the state's sequence, and everything after it is truncated, whether intact or torn. Recovery therefore never
+//! guesses about torn tails. Either the required records are intact, or opening fails.
 //!
-//! `block` is a block's bytes, `packed` those on disk, `places` says where they are, `contents` where those of a
-//! full segment are, `files` are the files', `shared` what is in memory, `output` the
-//! writing, `scan` the walk over the files, `recovery` the opening, `mend` what becomes of damaged blocks, `reader` and
-//! `verify` say themselves.
+//! `block` defines a block's bytes, `packed` their on-disk form, and `files` the file formats. `places` tracks block
+//! locations, and `contents` stores them for full segments. `shared` holds the in-memory state. `output` writes,
+//! `reader` reads, `scan` iterates over the files, `recovery` opens the journal, `repair` fixes corrupt blocks, and
+//! `verify` checks everything.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -43,15 +43,15 @@ pub use repair::{DamagedBlock, damaged_blocks, mend, suspected_damage};
 use shared::JournalInner;
 pub use verify::{JournalReport, verify_journal};
 
-/// A blake3 digest of a block and all before it.
+/// A BLAKE3 digest of a block and all earlier blocks.
 pub type BlockDigest = [u8; 32];
 
-/// How the journal behaves. What it writes does not depend on any of it.
+/// Journal configuration. No option affects the bytes written.
 #[derive(Debug, Clone)]
 pub struct JournalOptions {
-    /// Memory for blocks that were read, in bytes.
+    /// The size of the block cache in bytes.
     pub cache_bytes: usize,
-    /// Where it lies.
+    /// The disk that stores the journal.
     pub disk: Disk,
 }
 
@@ -61,7 +61,7 @@ impl Default for JournalOptions {
     }
 }
 
-/// The journal's one writer.
+/// The journal's single writer.
 #[derive(Debug)]
 pub struct Journal {
     shared: Arc<JournalInner>,
@@ -69,7 +69,7 @@ pub struct Journal {
     reader: JournalReader,
 }
 
-/// Brings appended records to disk, on a thread of its own.
+/// A handle for writing appended records to disk from a background thread.
 #[derive(Debug, Clone)]
 pub struct JournalFlusher {
     shared: Arc<JournalInner>,
@@ -77,22 +77,20 @@ pub struct JournalFlusher {
 }
 
 impl Journal {
-    /// Opens the journal in `dir`, creating it if there is none, and cuts everything behind `keep`,
-    /// the sequence of the last event to be kept.
+    /// Opens the journal in `dir`, creating it if needed, and truncates everything after the event `keep`.
     ///
     /// # Errors
-    /// [`StoreError::JournalShort`] when it ends before `keep`, or has no record that ends there;
-    /// [`StoreError::Corrupt`] when it does because of damage; [`StoreError::Locked`]; I/O.
+    /// Returns [`StoreError::JournalShort`] if the journal ends before `keep` or no record ends exactly there, or
+    /// [`StoreError::Corrupt`] if corruption is the cause. Also returns [`StoreError::Locked`] or an I/O error.
     pub fn open(dir: &Path, options: JournalOptions, keep: Sequence) -> Result<Self, StoreError> {
         Self::recover(dir, &options, recovery::Keep::UpTo(keep))
     }
 
-    /// Opens the journal in `dir`, creating it if there is none, and keeps all that is whole from its
-    /// beginning on. For a journal that is known to lie behind the state, and is then filled up from a
-    /// peer with [`Journal::append_encoded`].
+    /// Opens the journal in `dir`, creating it if needed, and keeps its longest intact prefix. Use this for a journal
+    /// that is known to lag the state and will be filled from a peer with [`Journal::append_encoded`].
     ///
     /// # Errors
-    /// [`StoreError::Locked`]; I/O.
+    /// Returns [`StoreError::Locked`] or an I/O error.
     pub fn open_whole(dir: &Path, options: JournalOptions) -> Result<Self, StoreError> {
         Self::recover(dir, &options, recovery::Keep::AllWhole)
     }
@@ -116,27 +114,27 @@ impl Journal {
         Self { shared, output, reader }
     }
 
-    /// Appends the next record: in memory, for the flusher to write.
+    /// Appends the next record in memory. The flusher writes it later.
     ///
     /// # Panics
-    /// When it does not follow the last one.
+    /// Panics if the record does not directly follow the last one.
     pub fn append(&mut self, record: RecordView<'_>) {
         self.shared.lock().push(record);
     }
 
-    /// Appends records, the next ones in sequence, as [`Self::append`].
+    /// Appends several records, like [`Self::append`].
     ///
     /// # Panics
-    /// When one does not follow the last one.
+    /// Panics if a record does not directly follow the previous one.
     pub fn append_all<'a>(&mut self, records: impl Iterator<Item = RecordView<'a>>) {
         let mut inner = self.shared.lock();
         records.for_each(|record| inner.push(record));
     }
 
-    /// Appends records as [`JournalReader::read_encoded`] gave them on another node. Returns the last sequence.
+    /// Appends records that [`JournalReader::read_encoded`] returned on another node. Returns the last sequence.
     ///
     /// # Errors
-    /// [`StoreError::Malformed`] or [`StoreError::RecordOutOfOrder`]; nothing is appended then.
+    /// Returns [`StoreError::Malformed`] or [`StoreError::RecordOutOfOrder`] without appending anything.
     pub fn append_encoded(&mut self, bytes: &[u8]) -> Result<Sequence, StoreError> {
         let records = block::split_shipped(bytes, self.last_sequence().plus(1))?;
         let mut inner = self.shared.lock();
@@ -146,31 +144,31 @@ impl Journal {
         Ok(inner.last())
     }
 
-    /// The last event's sequence; zero when there is none.
+    /// Returns the sequence of the last event, or zero if there is none.
     #[must_use]
     pub fn last_sequence(&self) -> Sequence {
         self.shared.lock().last()
     }
 
-    /// The last sequence of the last full block written, and the digest of the chain there.
+    /// Returns the last sequence of the last written block, and the hash chain's digest at that block.
     #[must_use]
     pub fn head(&self) -> (Sequence, BlockDigest) {
         self.shared.lock().head()
     }
 
-    /// Bytes appended in full blocks that the flusher has not written yet.
+    /// Returns the size in bytes of the full blocks that the flusher has not yet written.
     #[must_use]
     pub fn backlog_bytes(&self) -> usize {
         self.shared.lock().backlog_bytes()
     }
 
-    /// What brings the records to disk.
+    /// Returns a handle for writing records to disk.
     #[must_use]
     pub fn flusher(&self) -> JournalFlusher {
         JournalFlusher { shared: Arc::clone(&self.shared), output: Arc::clone(&self.output) }
     }
 
-    /// What reads them.
+    /// Returns a reader handle.
     #[must_use]
     pub fn reader(&self) -> JournalReader {
         self.reader.clone()
@@ -178,23 +176,24 @@ impl Journal {
 }
 
 impl JournalFlusher {
-    /// Packs and writes the full blocks that are waiting, without a sync.
+    /// Packs and writes the pending full blocks. Does not guarantee that they are durable.
     ///
     /// # Errors
-    /// I/O, final: every later call fails too.
+    /// Returns an error if I/O fails. The error is fatal: every later call also fails.
     pub fn write_out(&self) -> Result<(), StoreError> {
         self.output.write_out(&self.shared)
     }
 
-    /// On return everything up to `upto` is on disk for good; what is returned is up to where it is.
+    /// Makes all events up to `upto` durable. Returns the last durable sequence, which may be later.
     ///
     /// # Errors
-    /// I/O, final: every later call fails too. [`StoreError::JournalShort`] when `upto` was never appended.
+    /// Returns [`StoreError::JournalShort`] if `upto` has not been appended. An I/O error is fatal: every later call
+    /// also fails.
     pub fn sync(&self, upto: Sequence) -> Result<Sequence, StoreError> {
         self.output.sync(&self.shared, upto)
     }
 
-    /// Bytes appended in full blocks that are not written yet.
+    /// Returns the size in bytes of the full blocks that are not yet written.
     #[must_use]
     pub fn backlog_bytes(&self) -> usize {
         self.shared.lock().backlog_bytes()

@@ -1,4 +1,4 @@
-//! Bringing the journal to disk: full blocks into segments, the open block into a tail file.
+//! Writes the journal to disk: full blocks to segments, and the open block to a tail file.
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
@@ -16,38 +16,38 @@ use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::Sequence;
 use counterfoil_machine as machine;
 
-/// Bytes of blocks that are written before they are synced, at most: a large sync keeps those of the log waiting.
+/// The number of unsynced bytes that triggers an fsync. A large fsync would delay the log's fsyncs.
 const UNSYNCED_BYTES_MAX: u64 = 2 << 20;
 
-/// Bytes of blocks at which they begin to go to the disk.
+/// The number of bytes between writeback hints to the kernel.
 const WRITE_OUT_BYTES: u64 = 256 << 10;
 
-/// Full segments of which the system may keep what it will in memory: the newest postings are those most asked for.
+/// The number of recent full segments left in the page cache. The newest postings are read most often.
 const SEGMENTS_CACHED: u64 = 4;
 
-/// The flushers' side of the journal; one at a time.
+/// The write side of the journal, used by one flusher at a time.
 #[derive(Debug)]
 pub(super) struct Output {
     state: Mutex<OutputState>,
 }
 
-/// Where the next block goes.
+/// The write position and sync status of the journal's files.
 pub(super) struct OutputState {
     pub disk: Disk,
     pub dir: PathBuf,
-    /// The segment being filled; `None` when the next block begins a new one.
+    /// The active segment, or `None` if the next block starts a new one.
     pub segment: Option<File>,
-    /// The end of what is written in it.
+    /// The end offset of the data written to the active segment.
     pub offset: u64,
     /// The number of the next block.
     pub number: u64,
-    /// The chain's digest before it.
+    /// The hash chain's digest before the next block.
     pub digest: BlockDigest,
     /// Both tail files.
     pub tails: [File; 2],
-    /// The number of the next tail written.
+    /// The counter value for the next tail write.
     pub tail_write: u64,
-    /// Everything up to here is on disk for good.
+    /// The last durable event.
     pub synced: Sequence,
     /// Segments that were filled since the last sync.
     pub unsynced: Vec<File>,
@@ -65,13 +65,13 @@ impl std::fmt::Debug for OutputState {
     }
 }
 
-/// What a sync still has to do for the open block.
+/// The work that remains for a sync after the pending blocks are written.
 enum Rest {
-    /// Full blocks came meanwhile.
+    /// More blocks became full in the meantime and must be written.
     MoreBlocks,
-    /// Nothing: all that was asked for is in written blocks.
+    /// None: the written blocks contain all requested events.
     Nothing,
-    /// These records go to a tail file.
+    /// These records must be written to a tail file.
     Tail(Block),
 }
 
@@ -92,7 +92,7 @@ impl Output {
         self.guarded(shared, |state| state.sync(shared, upto))
     }
 
-    /// Does it, unless the journal has failed; a failure is for good.
+    /// Runs `work` unless the journal has already failed. A failure is permanent.
     fn guarded<T>(
         &self,
         shared: &JournalInner,
@@ -116,7 +116,7 @@ impl OutputState {
             let Some(block) = shared.lock().pending.front().map(Arc::clone) else { return Ok(()) };
             let place = self.write_block(&block)?;
             let filled = shared.lock().places.filled_by(place);
-            // The segment that was filled is the last one that is to be synced.
+            // The segment that just became full is the last one in `unsynced`.
             if let (Some(blocks), Some(segment)) = (filled, self.unsynced.last()) {
                 contents::write(&self.disk, segment, self.number / BLOCKS_PER_SEGMENT - 1, blocks)?;
             }
@@ -179,7 +179,7 @@ impl OutputState {
         Ok(BlockPlace::of(&header, offset))
     }
 
-    /// Drops the newest segment from the page cache that is to be there no longer. What hinders that is no fault.
+    /// Evicts the segment that has just left the cached window from the page cache. Errors are ignored.
     fn evict_old(&self) {
         let old = (self.number / BLOCKS_PER_SEGMENT).checked_sub(1 + SEGMENTS_CACHED);
         let old = old.map(|old| self.disk.open(&files::segment_path(&self.dir, old), Access::Read));
@@ -188,7 +188,7 @@ impl OutputState {
         }
     }
 
-    /// Where the next block goes in the segment, which is created when it is the first.
+    /// Returns the offset for the next block, creating a new segment if needed.
     fn offset_in_segment(&mut self) -> Result<u64, StoreError> {
         if self.segment.is_some() {
             return Ok(self.offset);
@@ -213,7 +213,8 @@ impl OutputState {
                 rest => break rest,
             }
         };
-        // The blocks are durable before a tail is overwritten that may hold the beginning of one of them.
+        // Fsync the blocks first: the tail file about to be overwritten may hold the only durable copy of their first
+        // records.
         self.sync_blocks()?;
         self.synced = self.synced.max(shared.lock().written);
         if let Rest::Tail(records) = rest {
@@ -242,7 +243,7 @@ impl OutputState {
         Ok(())
     }
 
-    /// Writes the open block into the older of the tail files.
+    /// Writes the open block to the older tail file and fsyncs it.
     pub(super) fn write_tail(&mut self, records: &Block) -> Result<(), StoreError> {
         let file = &self.tails[(self.tail_write % 2) as usize];
         let bytes = files::encode_tail(self.tail_write, self.number, &self.digest, records);

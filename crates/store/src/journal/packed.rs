@@ -1,15 +1,15 @@
-//! The packed form of a block: sections that are read and unpacked one by one.
+//! The packed form of a block: sections that can be read and unpacked independently.
 //!
 //! ```text
-//! CRC32C u32 of the block's digest and of what follows in the table, count u32
-//! per section: first event u64, raw length u32, packed length u32, CRC32C of the packed bytes u32
-//! the sections
-//! per record of a section: length of the prefix shared with the record before u8, length of the rest (dense), the rest
+//! table: CRC32C u32 (of the block's digest and the rest of the table), section count u32
+//!   per section: first event u64, raw length u32, packed length u32, CRC32C of the packed bytes u32
+//! sections
+//!   per record: length of the prefix shared with the previous record u8, suffix length (varint), suffix
 //! ```
 //!
-//! The last postings of one account stand in as many blocks as there are postings: whoever looks for an event reads
-//! and unpacks [`SECTION_RAW_BYTES`], not the whole block around it. Prefix compression costs
-//! next to nothing, and every node packs all that it applies, on the cores that apply it.
+//! An account's recent postings are typically each in a different block, so a point lookup reads and unpacks only about
+//! [`SECTION_RAW_BYTES`] instead of the whole block. Prefix compression is used because it is nearly free: every node
+//! packs everything that it applies, on the same cores.
 
 use std::ops::Range;
 
@@ -19,25 +19,25 @@ use counterfoil_core::codec::dense::{DenseOutput, DenseReader};
 use counterfoil_core::codec::{Decode, DecodeError, Encode as _, Input as _, Output as _, Reader, record};
 use counterfoil_core::types::Sequence;
 
-/// Raw bytes at which a section is closed.
+/// The raw size in bytes at which a section is closed.
 pub(super) const SECTION_RAW_BYTES: usize = 4 << 10;
 
-/// A block is full with so many of them.
+/// The maximum number of sections in a block.
 pub(super) const SECTIONS_MAX: usize = BLOCK_RAW_BYTES / SECTION_RAW_BYTES;
 
-/// No table is longer.
+/// The maximum size of a section table in bytes.
 pub(super) const TABLE_BYTES_MAX: usize = table_bytes(SECTIONS_MAX);
 
-/// Length of a table of so many sections.
+/// Returns the size in bytes of a table with this many sections.
 const fn table_bytes(sections: usize) -> usize {
     2 * u32::BYTES_MIN + sections * Section::BYTES_MIN
 }
 
 record! {
-    /// A section, as the table names it.
+    /// An entry of the section table.
     #[derive(Copy)]
     pub(super) struct Section {
-        /// Its first event.
+        /// The section's first event.
         pub first: Sequence,
         raw_len: u32,
         stored_len: u32,
@@ -45,7 +45,7 @@ record! {
     }
 }
 
-/// Packs the block with this digest, behind what is in `out`. The same records give the same bytes on all nodes.
+/// Appends the packed form of the block, whose digest is `digest`, to `out`. The output is deterministic.
 pub(super) fn pack(block: &Block, digest: &BlockDigest, out: &mut Vec<u8>) {
     let begin = out.len();
     let cuts = cut(block);
@@ -66,7 +66,7 @@ pub(super) fn pack(block: &Block, digest: &BlockDigest, out: &mut Vec<u8>) {
     rest.copy_from_slice(&table);
 }
 
-/// The places of the records of each section.
+/// Returns the range of record indexes for each section.
 fn cut(block: &Block) -> Vec<Range<usize>> {
     let mut sections = Vec::with_capacity(SECTIONS_MAX);
     let mut begun = 0;
@@ -93,71 +93,73 @@ fn pack_section(block: &Block, places: Range<usize>, out: &mut Vec<u8>) {
     }
 }
 
-/// How many bytes both begin with.
+/// Returns the length of the common prefix.
 fn shared_prefix(one: &[u8], other: &[u8]) -> usize {
     let ((words, _), (other_words, _)) = (one.as_chunks::<8>(), other.as_chunks::<8>());
     let alike = 8 * words.iter().zip(other_words).take_while(|(word, other)| word == other).count();
     alike + one[alike..].iter().zip(&other[alike..]).take_while(|(byte, other)| byte == other).count()
 }
 
-/// Without the digest the table of another block would do, which stood there before.
+/// Computes a table's checksum. Including the digest rejects a stale table from a block previously at this offset.
 fn checksum_of(table: &[u8], digest: &BlockDigest) -> u32 {
     crc32c::crc32c_append(crc32c::crc32c(digest), table)
 }
 
-/// The table of a packed block.
+/// The section table of a packed block.
 #[derive(Debug)]
 pub(super) struct Table {
     sections: Vec<Section>,
 }
 
-/// Where the section of an event stands.
+/// The location of the section that contains an event.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Found {
     /// The section.
     pub section: Section,
-    /// Where it begins in the packed block.
+    /// The section's offset in the packed block.
     pub at: usize,
-    /// The first event behind it, if there is one in the block.
+    /// The first event of the next section, if any.
     pub next: Option<Sequence>,
 }
 
 impl Found {
-    /// How many bytes it takes.
+    /// Returns the section's packed size in bytes.
     pub(super) fn stored_len(&self) -> usize {
         self.section.stored_len as usize
     }
 }
 
 impl Table {
-    /// Reads the table at the beginning of the packed block with this digest, of `stored_len` bytes, `raw_len` when it
-    /// is unpacked.
+    /// Decodes the table at the start of a packed block, and checks it against the block's digest, packed length and
+    /// raw length.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// Returns a description of the failed check.
     pub(super) fn read(bytes: &[u8], digest: &BlockDigest, stored_len: usize, raw_len: usize) -> Result<Self, String> {
         let mut input = Reader::new(bytes);
         let mut number = || u32::decode(&mut input).map_err(|error| error.to_string());
         let (checksum, count) = (number()?, number()? as usize);
         let len = table_bytes(count.min(SECTIONS_MAX));
         let table = bytes.get(u32::BYTES_MIN..len).filter(|_| count <= SECTIONS_MAX);
-        let table = table.ok_or_else(|| format!("a table of {count} sections"))?;
+        let table = table.ok_or_else(|| format!("invalid section count {count}"))?;
         if checksum_of(table, digest) != checksum {
-            return Err("the checksum of the table of sections does not match".to_owned());
+            return Err("section table checksum mismatch".to_owned());
         }
         let sections = Vec::<Section>::from_bytes(table).map_err(|error| error.to_string())?;
         if !sections.is_sorted_by(|a, b| a.first < b.first) {
-            return Err("its sections are out of order".to_owned());
+            return Err("the sections are out of order".to_owned());
         }
         let sum = |len: fn(&Section) -> u32| sections.iter().map(|section| len(section) as usize).sum::<usize>();
         let (packed, raw) = (len + sum(|section| section.stored_len), sum(|section| section.raw_len));
         if (packed, raw) != (stored_len, raw_len) {
-            return Err(format!("its sections are {packed} bytes of {raw}, not {stored_len} of {raw_len}"));
+            return Err(format!(
+                "the sections total {packed} packed and {raw} raw bytes, expected {stored_len} and {raw_len}"
+            ));
         }
         Ok(Self { sections })
     }
 
-    /// Where in the raw bytes each section begins, and with which event.
+    /// Returns the raw offset and first event of each section.
     pub(super) fn starts(&self) -> impl Iterator<Item = (usize, Sequence)> + '_ {
         self.sections.iter().scan(0, |at, section| {
             let begin = *at;
@@ -166,10 +168,10 @@ impl Table {
         })
     }
 
-    /// The raw bytes of a whole packed block.
+    /// Unpacks a whole block into its raw bytes.
     ///
     /// # Errors
-    /// What is wrong with a section.
+    /// Returns a description of the first invalid section.
     pub(super) fn unpack(&self, stored: &[u8]) -> Result<Vec<u8>, String> {
         let mut raw = Vec::new();
         let mut at = table_bytes(self.sections.len());
@@ -181,10 +183,10 @@ impl Table {
         Ok(raw)
     }
 
-    /// Where the section stands that holds an event of the block.
+    /// Locates the section that contains an event of the block.
     ///
     /// # Errors
-    /// That there is none.
+    /// Returns an error if no section contains the event.
     pub(super) fn find(&self, event: Sequence) -> Result<Found, String> {
         let behind = self.sections.partition_point(|section| section.first <= event);
         let Some((section, before)) = self.sections[..behind].split_last() else {
@@ -197,32 +199,33 @@ impl Table {
 }
 
 impl Section {
-    /// Appends the raw bytes of the section that has these stored ones.
+    /// Verifies and unpacks this section's stored bytes, appending the result to `raw`.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// Returns a description of the failed check.
     pub(super) fn unpack(&self, stored: &[u8], raw: &mut Vec<u8>) -> Result<(), String> {
         let failed = |reason: String| format!("the section of event {}: {reason}", self.first);
         if crc32c::crc32c(stored) != self.checksum {
-            return Err(failed("the checksum does not match".to_owned()));
+            return Err(failed("checksum mismatch".to_owned()));
         }
         let begin = raw.len();
         raw.reserve(stored.len());
         let mut input = DenseReader::new(stored);
         let mut before = begin..begin;
-        // A length that lies makes no room for more than the records take.
+        // The buffer grows only with the actual records, so a false `raw_len` cannot cause a large allocation.
         while input.room_for(1) > 0 && raw.len() - begin < self.raw_len as usize {
             before = unpack_record(&mut input, before, raw).map_err(|error| failed(error.to_string()))?;
         }
         let raw_len = raw.len() - begin;
         if input.room_for(1) > 0 || raw_len != self.raw_len as usize {
-            return Err(failed(format!("{raw_len} raw bytes, not {}", self.raw_len)));
+            return Err(failed(format!("{raw_len} raw bytes, expected {}", self.raw_len)));
         }
         Ok(())
     }
 }
 
-/// Appends the next record to `raw`, behind its length; `before` is where that before it stands. Returns where it stands.
+/// Unpacks the next record and appends it to `raw` with a length prefix. `before` is the previous record's range in
+/// `raw`. Returns the new record's range.
 fn unpack_record(
     input: &mut DenseReader<'_>,
     before: Range<usize>,
@@ -232,7 +235,7 @@ fn unpack_record(
     let count = u32::decode(input)? as usize;
     let rest = input.take(count, "a packed record")?;
     if shared > before.len() {
-        return Err(DecodeError::Truncated("the record before"));
+        return Err(DecodeError::Truncated("the previous record"));
     }
     raw.extend_from_slice(&((shared + count) as u32).to_le_bytes());
     let start = raw.len();
@@ -247,7 +250,7 @@ mod tests {
     use crate::journal::tests::record;
     use counterfoil_core::codec::dense;
 
-    /// A full block of records with one to three events each.
+    /// Returns a full block of records with one to three events each.
     fn block() -> Block {
         let mut block = Block::default();
         while !block.is_full() {
@@ -265,32 +268,32 @@ mod tests {
     }
 
     fn table_of(bytes: &[u8], block: &Block) -> Table {
-        Table::read(bytes, &DIGEST, bytes.len(), block.raw().len()).expect("whole")
+        Table::read(bytes, &DIGEST, bytes.len(), block.raw().len()).expect("intact")
     }
 
     #[test]
     fn a_block_comes_back_whole_and_around_each_event() {
         let block = block();
         let bytes = pack(&block);
-        let table = Table::read(&bytes[..TABLE_BYTES_MAX], &DIGEST, bytes.len(), block.raw().len()).expect("whole");
+        let table = Table::read(&bytes[..TABLE_BYTES_MAX], &DIGEST, bytes.len(), block.raw().len()).expect("intact");
         assert!(table.sections.len() > SECTIONS_MAX / 2, "several sections: {}", table.sections.len());
-        assert_eq!(table.unpack(&bytes).expect("whole"), block.raw());
+        assert_eq!(table.unpack(&bytes).expect("intact"), block.raw());
         for event in 1..=block.last().0 {
-            let found = table.find(Sequence(event)).expect("an event of it");
+            let found = table.find(Sequence(event)).expect("the block contains the event");
             let mut raw = Vec::new();
-            found.section.unpack(&bytes[found.at..][..found.stored_len()], &mut raw).expect("whole");
+            found.section.unpack(&bytes[found.at..][..found.stored_len()], &mut raw).expect("intact");
             let part = Block::parse(raw, found.section.first).expect("records");
             assert!(part.first().0 <= event && event <= part.last().0, "{event}");
             assert_eq!(found.next.unwrap_or(block.last().plus(1)), part.last().plus(1));
             let (mine, whole) = (part.place_of(Sequence(event)), block.place_of(Sequence(event)));
-            assert_eq!(part.encoded(mine.expect("in it")), block.encoded(whole.expect("in it")));
+            assert_eq!(part.encoded(mine.expect("in the block")), block.encoded(whole.expect("in the block")));
         }
         assert!(table.find(Sequence(0)).is_err());
     }
 
     #[test]
     fn no_block_has_more_sections_than_its_table_has_room_for() {
-        // Records just as long as a section, then one that is longer than a block.
+        // Use records exactly as long as a section, then one that is longer than a block.
         let posting = (1..).find_map(|sequence| record(sequence).postings.pop()).expect("some record has one");
         let posting_len = dense::to_dense(&posting).len();
         let mut block = Block::default();
@@ -305,7 +308,7 @@ mod tests {
             block.push(long.view());
         }
         let bytes = pack(&block);
-        assert_eq!(table_of(&bytes, &block).unpack(&bytes).expect("whole"), block.raw());
+        assert_eq!(table_of(&bytes, &block).unpack(&bytes).expect("intact"), block.raw());
     }
 
     #[test]
@@ -315,7 +318,7 @@ mod tests {
         assert!(Table::read(&bytes, &[8; 32], bytes.len(), block.raw().len()).is_err());
     }
 
-    /// A damaged block is mended from another node's records only where they are packed to the bytes that stood there.
+    /// The packing must never change: block repair requires a peer's records to pack to exactly the original bytes.
     #[test]
     fn a_block_is_packed_as_ever() {
         assert_eq!(crc32c::crc32c(&pack(&block())), 0x4023_9d59);
@@ -327,7 +330,7 @@ mod tests {
         assert_eq!(table_of(&bytes, &Block::default()).unpack(&bytes), Ok(Vec::new()));
     }
 
-    /// A table, with the checksum that belongs to it, before some bytes.
+    /// Encodes a table with a valid checksum, followed by `stored`.
     fn packed(sections: &Vec<Section>, stored: &[u8]) -> Vec<u8> {
         let table = sections.to_bytes();
         [&checksum_of(&table, &DIGEST).to_bytes()[..], &table, stored].concat()
@@ -338,10 +341,10 @@ mod tests {
         const RECORD: &[u8] = b"\x00\x02ab";
         let section =
             |raw_len, stored_len| Section { first: Sequence(1), raw_len, stored_len, checksum: crc32c::crc32c(RECORD) };
-        // A record of two bytes, and nothing behind it.
+        // A single record of two bytes.
         let bytes = packed(&vec![section(256 << 20, 4)], RECORD);
-        let table = Table::read(&bytes, &DIGEST, bytes.len(), 256 << 20).expect("the sums are right");
-        assert_eq!(table.unpack(&bytes), Err("the section of event 1: 6 raw bytes, not 268435456".to_owned()));
+        let table = Table::read(&bytes, &DIGEST, bytes.len(), 256 << 20).expect("the totals match");
+        assert_eq!(table.unpack(&bytes), Err("the section of event 1: 6 raw bytes, expected 268435456".to_owned()));
         for (sections, raw_len) in [
             (vec![section(9, 5)], 9),
             (vec![section(9, 3)], 9),
@@ -359,10 +362,10 @@ mod tests {
     #[test]
     fn a_section_whose_records_lie_is_refused() {
         for (stored, raw_len) in [
-            // A prefix of a record that is not there, and one that is longer than the record before.
+            // A shared prefix without a previous record, and one longer than the previous record.
             (&b"\x01\x01a"[..], 6),
             (b"\x00\x01a\x02\x00", 11),
-            // A record that is cut, and bytes behind the last one.
+            // A truncated record, and trailing bytes.
             (b"\x00\x05a", 9),
             (b"\x00\x01a\x00", 5),
         ] {

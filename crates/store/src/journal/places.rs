@@ -1,4 +1,5 @@
-//! Where the written blocks are: of the newest segment in memory, of each full one in its [`contents`](super::contents).
+//! The locations of written blocks: in memory for the newest segment, and in the [`contents`](super::contents) file for
+//! each full segment.
 
 use super::block::BlockHeader;
 use super::files::BLOCKS_PER_SEGMENT;
@@ -6,7 +7,7 @@ use counterfoil_core::codec::record;
 use counterfoil_core::types::{Sequence, Timestamp};
 
 record! {
-    /// Where a written block is. Its number says in which segment.
+    /// The location of a written block within its segment. The block number determines the segment.
     #[derive(Copy, Default)]
     pub(super) struct BlockPlace {
         pub first: Sequence,
@@ -18,32 +19,32 @@ record! {
 }
 
 impl BlockPlace {
-    /// Where the block with this header is, when that stands at `offset`.
+    /// Returns the location of the block whose header is at `offset`.
     pub(super) fn of(header: &BlockHeader, offset: u64) -> Self {
         Self { first: header.first, first_time: header.first_time, offset, len: header.disk_bytes() as u32 }
     }
 }
 
-/// What is in memory of where the blocks are.
+/// The block locations held in memory.
 #[derive(Debug, Default)]
 pub(super) struct Places {
     /// The first block of each full segment.
     full: Vec<BlockPlace>,
-    /// The blocks behind those.
+    /// The blocks after the last full segment.
     rest: Vec<BlockPlace>,
 }
 
-/// How far it is known where a block is.
+/// The result of an in-memory block lookup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Known {
-    /// The block with this number is here.
+    /// The block's number and location.
     Block(u64, BlockPlace),
-    /// In the full segment with this number.
+    /// The block is in the full segment with this number.
     Segment(u64),
 }
 
 impl Places {
-    /// Adds a full segment, by its first block.
+    /// Adds a full segment, given its first block.
     pub(super) fn push_segment(&mut self, first: BlockPlace) {
         self.full.push(first);
     }
@@ -57,14 +58,14 @@ impl Places {
         }
     }
 
-    /// All blocks of the segment that the next block fills; `None` when it does not fill one. Their places are to be written
-    /// before it is [added](Self::push): a reader would look for them in the headers.
+    /// If `next` fills its segment, returns all of that segment's blocks. Write them to the block index before
+    /// [adding](Self::push) `next`, or a reader would fall back to scanning the headers.
     pub(super) fn filled_by(&self, next: BlockPlace) -> Option<Vec<BlockPlace>> {
         let fills = self.rest.len() as u64 + 1 == BLOCKS_PER_SEGMENT;
         fills.then(|| [&self.rest[..], &[next]].concat())
     }
 
-    /// The last block that has `begun`, as all before it have.
+    /// Finds the last block that satisfies `begun`, which must hold for a prefix of the blocks.
     pub(super) fn last_begun(&self, begun: impl Fn(&BlockPlace) -> bool) -> Option<Known> {
         if let Some(index) = last_begun(&self.rest, &begun) {
             let number = self.full.len() as u64 * BLOCKS_PER_SEGMENT + index as u64;
@@ -74,7 +75,7 @@ impl Places {
     }
 }
 
-/// Which is the last one that has `begun`, as all before it have.
+/// Returns the index of the last block that satisfies `begun`, which must hold for a prefix of the blocks.
 pub(super) fn last_begun(blocks: &[BlockPlace], begun: impl Fn(&BlockPlace) -> bool) -> Option<usize> {
     blocks.partition_point(begun).checked_sub(1)
 }

@@ -1,4 +1,4 @@
-//! Reading the journal: by sequence, in pages, as bytes for a peer, by time.
+//! Reads the journal by sequence, in pages, by time, or encoded for a peer.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use counterfoil_core::codec::DecodeError;
 use counterfoil_core::event::Record;
 use counterfoil_core::types::{Sequence, Timestamp};
 
-/// Reads the journal, also what is not on disk yet. A cheap handle.
+/// A handle for reading the journal, including records not yet on disk. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct JournalReader {
     shared: Arc<JournalInner>,
@@ -28,32 +28,33 @@ impl JournalReader {
         Self { shared }
     }
 
-    /// The first event's sequence, `None` when the journal is empty.
+    /// Returns the sequence of the first event, or `None` if the journal is empty.
     #[must_use]
     pub fn first(&self) -> Option<Sequence> {
         self.shared.lock().first()
     }
 
-    /// The last event's sequence, `None` when the journal is empty.
+    /// Returns the sequence of the last event, or `None` if the journal is empty.
     #[must_use]
     pub fn last(&self) -> Option<Sequence> {
         let inner = self.shared.lock();
         inner.first().map(|_| inner.last())
     }
 
-    /// The record that holds this event, `None` when there is no such event.
+    /// Returns the record that contains this event, or `None` if there is no such event.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`] where a block is not what was written; I/O.
+    /// Returns [`StoreError::Corrupt`] if a block is corrupt, or an I/O error.
     pub fn record_at(&self, sequence: Sequence) -> Result<Option<Record>, StoreError> {
         Ok(self.read(sequence, 1, 0)?.pop())
     }
 
-    /// Records in order, from the one that holds the event `from`: at most `records_max`, and as many as
-    /// fit `bytes_max` of encoding but at least one. Empty when `from` is not there yet.
+    /// Returns records in order, starting with the one that contains `from`. The result is limited to `records_max`
+    /// records and to `bytes_max` encoded bytes, which the first record may exceed. It is empty if `from` does not
+    /// exist yet.
     ///
     /// # Errors
-    /// As [`JournalReader::record_at`].
+    /// Same as [`JournalReader::record_at`].
     pub fn read(&self, from: Sequence, records_max: usize, bytes_max: usize) -> Result<Vec<Record>, StoreError> {
         let mut records = Vec::new();
         if records_max == 0 {
@@ -66,12 +67,12 @@ impl JournalReader {
         Ok(records)
     }
 
-    /// The encoded records from the one that holds `from` to the one that holds `to`, as many as fit
-    /// `bytes_max` but at least one, for [`Journal::append_encoded`](super::Journal::append_encoded).
-    /// Empty when `from` is not there yet.
+    /// Returns the encoded records that contain the events `from` to `to` inclusive, for
+    /// [`Journal::append_encoded`](super::Journal::append_encoded). The result is limited to `bytes_max`, which the
+    /// first record may exceed. It is empty if `from` does not exist yet.
     ///
     /// # Errors
-    /// As [`JournalReader::record_at`].
+    /// Same as [`JournalReader::record_at`].
     pub fn read_encoded(&self, from: Sequence, to: Sequence, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
         let mut bytes = Vec::new();
         if from > to {
@@ -86,7 +87,8 @@ impl JournalReader {
         Ok(bytes)
     }
 
-    /// Shows records one by one, as many as fit `bytes_max` but at least one, until `take` says no.
+    /// Passes records to `take` until it returns false or `bytes_max` is reached. The first record may exceed the
+    /// limit.
     fn visit(
         &self,
         from: Sequence,
@@ -117,7 +119,8 @@ impl JournalReader {
         Ok(())
     }
 
-    /// Bytes that passed their checksum and are no record: written wrong, or by a newer version.
+    /// Creates the error for a record that has a valid checksum but does not decode, because it was written incorrectly
+    /// or by a newer version.
     fn undecodable(&self, block: &Block, place: usize, error: DecodeError) -> StoreError {
         let sequence = block.last_of(place);
         let (path, offset) = match self.place_of(sequence) {
@@ -129,7 +132,7 @@ impl JournalReader {
         StoreError::corrupt(&path, offset, format!("the record of event {sequence}: {error}"))
     }
 
-    /// The block that holds an event; a part of it when `bytes_max` asks for no more, or when it is the open one.
+    /// Returns the block that contains an event. Returns only part of it if `bytes_max` is small or the block is open.
     fn block_of(&self, event: Sequence, bytes_max: usize) -> Result<Option<Arc<Block>>, StoreError> {
         if let Some(block) = self.shared.lock().in_memory(event, bytes_max) {
             return Ok(Some(block));
@@ -152,20 +155,21 @@ impl JournalReader {
         }
     }
 
-    /// The written block that holds an event, or the section of it; `None` when none does.
+    /// Reads the written block, or only the section, that contains an event. Returns `None` if there is none.
     fn read_written(&self, event: Sequence, part_will_do: bool) -> Result<Option<Block>, StoreError> {
         let Some((number, place)) = self.place_of(event)? else { return Ok(None) };
         let read = if part_will_do { self.read_section(number, place, event) } else { self.read_block(number, place) };
         read.map(Some)
     }
 
-    /// Where the written block is that holds an event, and its number.
+    /// Returns the number and location of the written block that contains an event.
     fn place_of(&self, event: Sequence) -> Result<Option<(u64, BlockPlace)>, StoreError> {
         let is_written = event <= self.shared.lock().written;
         if is_written { self.last_begun(|block| block.first <= event) } else { Ok(None) }
     }
 
-    /// Where the last written block is that has `begun`, as all before it have, and its number.
+    /// Returns the number and location of the last written block that satisfies `begun`, which must hold for a prefix
+    /// of the blocks.
     fn last_begun(&self, begun: impl Fn(&BlockPlace) -> bool) -> Result<Option<(u64, BlockPlace)>, StoreError> {
         let known = self.shared.lock().places.last_begun(&begun);
         Ok(match known {
@@ -187,7 +191,7 @@ impl JournalReader {
         read_header(file.path(), header, number, place)?.unpack(file.path(), place.offset, stored)
     }
 
-    /// Of a block the section that holds the event.
+    /// Reads only the section of a block that contains the event.
     fn read_section(&self, number: u64, place: BlockPlace, event: Sequence) -> Result<Block, StoreError> {
         let file = self.segment(number / BLOCKS_PER_SEGMENT)?;
         let mut head = [0; BLOCK_HEADER_BYTES + TABLE_BYTES_MAX];
@@ -201,7 +205,7 @@ impl JournalReader {
         header.unpack_section(file.path(), place.offset, &found, &stored)
     }
 
-    /// The segment's file; those read last stay open.
+    /// Returns the segment's file. Recently used files stay open.
     fn segment(&self, number: u64) -> Result<Arc<File>, StoreError> {
         if let Some(file) = self.shared.lock_files().get(number) {
             return Ok(file);
@@ -212,7 +216,7 @@ impl JournalReader {
         Ok(file)
     }
 
-    /// Where the blocks of a full segment are; those asked last stay in memory.
+    /// Returns the block locations of a full segment. Recently used segments are cached.
     fn blocks_of(&self, segment: u64) -> Result<Arc<Vec<BlockPlace>>, StoreError> {
         if let Some(blocks) = self.shared.lock_contents().get(segment) {
             return Ok(blocks);
@@ -223,15 +227,15 @@ impl JournalReader {
         Ok(blocks)
     }
 
-    /// The last event at or before this time, `None` when all are later.
+    /// Returns the last event at or before this time, or `None` if all events are later.
     ///
     /// # Errors
-    /// As [`JournalReader::record_at`].
+    /// Same as [`JournalReader::record_at`].
     pub fn sequence_at_time(&self, time: Timestamp) -> Result<Option<Sequence>, StoreError> {
         let inner = self.shared.lock();
         let in_memory = inner.pending.iter().map(|block| (block.first_time(), block.first()));
         let open = (!inner.open.is_empty()).then(|| (inner.open.first_time(), inner.open.first()));
-        // Time never runs backwards from record to record.
+        // Record timestamps never decrease.
         let begun = in_memory.chain(open).take_while(|(first_time, _)| *first_time <= time).last();
         drop(inner);
         let first = match begun {
@@ -245,28 +249,28 @@ impl JournalReader {
         block.last_at(time).map_err(|error| self.undecodable(&block, 0, error))
     }
 
-    /// The last event of the last written full block that ends at or before `end`, and the digest of the
-    /// chain there.
+    /// Finds the last written block that ends at or before `end`. Returns its last event and the hash chain's digest
+    /// there.
     ///
     /// # Errors
-    /// As [`JournalReader::record_at`].
+    /// Same as [`JournalReader::record_at`].
     pub fn chain_before(&self, end: Sequence) -> Result<Option<(Sequence, BlockDigest)>, StoreError> {
         let written = self.shared.lock().written;
         let last = if end >= written {
             written
         } else {
-            // The block behind the last one that ends by then begins right behind that.
+            // Find the block that contains `end + 1`. The wanted block ends just before that block starts.
             let behind = self.last_begun(|block| block.first <= end.plus(1))?;
             behind.map_or(Sequence(0), |(_, block)| Sequence(block.first.0 - 1))
         };
         Ok(self.digest_at(last)?.map(|digest| (last, digest)))
     }
 
-    /// The digest of the chain at the full block that ends with this event; `None` when no full block
-    /// that has been written does.
+    /// Returns the hash chain's digest at the written block that ends with this event, or `None` if there is no such
+    /// block.
     ///
     /// # Errors
-    /// As [`JournalReader::record_at`].
+    /// Same as [`JournalReader::record_at`].
     pub fn digest_at(&self, sequence: Sequence) -> Result<Option<BlockDigest>, StoreError> {
         let inner = self.shared.lock();
         if sequence == inner.written {
@@ -283,12 +287,12 @@ impl JournalReader {
     }
 }
 
-/// The header of a block, which has to be the one that stands at this place.
+/// Decodes a block header and checks that it matches the expected number and location.
 fn read_header(path: &Path, bytes: &[u8], number: u64, place: BlockPlace) -> Result<BlockHeader, StoreError> {
     let corrupt = |reason: String| StoreError::corrupt(path, place.offset, format!("block {number}: {reason}"));
     let header = BlockHeader::read(bytes).map_err(corrupt)?;
     if header.number != number || header.first != place.first || header.disk_bytes() != u64::from(place.len) {
-        return Err(corrupt("another block is here".to_owned()));
+        return Err(corrupt("the header belongs to another block".to_owned()));
     }
     Ok(header)
 }

@@ -1,4 +1,4 @@
-//! Opening the journal: what is kept, what is cut, what is refused.
+//! Journal recovery: finds the records to keep, truncates the rest, and fails if required records are missing.
 
 use std::path::Path;
 
@@ -13,12 +13,12 @@ use crate::StoreError;
 use crate::file::{Access, Disk, File};
 use counterfoil_core::types::Sequence;
 
-/// How much of the journal is kept.
+/// The part of the journal to keep.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Keep {
-    /// Up to this event, which must be there.
+    /// Everything up to this event, which must be present.
     UpTo(Sequence),
-    /// All that is whole, from the beginning on.
+    /// The longest intact prefix.
     AllWhole,
 }
 
@@ -31,13 +31,13 @@ impl Keep {
     }
 }
 
-/// A journal that is fit to go on.
+/// A recovered journal, ready for appends.
 pub(super) struct Recovered {
     pub inner: JournalState,
     pub output: OutputState,
 }
 
-/// Opens the journal's files, and cuts what is not kept.
+/// Opens the journal's files and truncates everything that is not kept.
 pub(super) fn recover(disk: &Disk, dir: &Path, keep: Keep) -> Result<Recovered, StoreError> {
     let numbers = scan::segments(disk, dir)?;
     let mut found = find_blocks(disk, dir, &numbers, keep)?;
@@ -68,20 +68,20 @@ pub(super) fn recover(disk: &Disk, dir: &Path, keep: Keep) -> Result<Recovered, 
         new_names: false,
         unsynced_bytes: 0,
     };
-    // Durable before the block is cut that it may come from; also an empty one, which ends what an
-    // older tail says.
+    // Make the tail durable before truncating the block that its records may come from. Write it even if it is empty,
+    // to supersede the older tail.
     output.write_tail(&open)?;
     output.segment = cut(disk, dir, &numbers, &cursor)?;
     Ok(Recovered { inner, output })
 }
 
-/// What the segments hold.
+/// The result of scanning the segments.
 struct Found {
     cursor: Cursor,
     places: Places,
-    /// The records of the block that reaches behind what is kept.
+    /// The records of the block that extends past the truncation point.
     boundary: Option<Block>,
-    /// What the search came upon; it matters when something is missing.
+    /// Corruption found during the scan. It is reported only if required records are missing.
     damage: Vec<Damage>,
 }
 
@@ -142,10 +142,10 @@ fn open_tails(disk: &Disk, dir: &Path) -> Result<[File; 2], StoreError> {
     Ok(tails)
 }
 
-/// The newest whole tail if it goes on where the blocks end, and the number of the next tail.
+/// Returns the newest intact tail, if it continues from the last block, and the counter for the next tail write.
 ///
-/// The newest one alone counts: the other one is older, or held what a later start has cut. One that
-/// cannot be read is noted, since a crash tears the one that was being written.
+/// Only the newest tail is used: the other is stale, or holds records that a later startup truncated. An unreadable
+/// tail is recorded but is not an error by itself, because a crash can tear the tail being written.
 fn read_tails(tails: &[File; 2], found: &mut Found) -> Result<(Option<Tail>, u64), StoreError> {
     let mut newest: Option<Tail> = None;
     for file in tails {
@@ -161,7 +161,7 @@ fn read_tails(tails: &[File; 2], found: &mut Found) -> Result<(Option<Tail>, u64
     Ok((newest.filter(|tail| tail.block == cursor.number && tail.previous == cursor.digest), next))
 }
 
-/// The records behind the last whole block that are kept: of the sources the one that holds most.
+/// Returns the records to keep after the last full block, from the boundary block or the tail, whichever has more.
 fn choose_open(found: &mut Found, tail: Option<Tail>, limit: Sequence) -> Block {
     let sources = found.boundary.take().into_iter().chain(tail.map(|tail| tail.records));
     let expected = found.cursor.last.plus(1);
@@ -187,7 +187,7 @@ fn check_kept(dir: &Path, found: &Found, open: &Block, keep: Keep) -> Result<(),
     }
 }
 
-/// Cuts the segments at the cursor, newest first. Returns the segment that goes on there, if one does.
+/// Truncates the segments at the cursor, newest first. Returns the partially filled last segment, if any.
 fn cut(disk: &Disk, dir: &Path, numbers: &[u64], cursor: &Cursor) -> Result<Option<File>, StoreError> {
     let inside = !cursor.number.is_multiple_of(BLOCKS_PER_SEGMENT);
     for &number in numbers.iter().rev() {
@@ -202,7 +202,7 @@ fn cut(disk: &Disk, dir: &Path, numbers: &[u64], cursor: &Cursor) -> Result<Opti
             disk.sync_folder(dir)?;
         }
     }
-    // What is kept may have been in the page cache only.
+    // The retained data may so far exist only in the page cache.
     for &number in numbers.iter().filter(|&&number| number < cursor.segment()) {
         disk.open(&files::segment_path(dir, number), Access::Write)?.sync()?;
     }

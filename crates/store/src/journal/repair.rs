@@ -1,11 +1,12 @@
-//! Damage inside blocks: found, remembered over a restart, and made good from another node's records.
+//! Detects corrupt journal blocks, remembers them across a restart, and repairs them from another node's records.
 //!
-//! A start looks at the headers of segments whose contents are not known, and at nothing behind them: a flipped bit in
-//! an old block shows when the block is read. Then the node stops, and what it found is noted, so that the next start looks at all blocks.
+//! Startup reads the block headers of segments that have no block index, but not the bodies of old blocks, so a flipped
+//! bit in an old block is detected only when the block is read. The node then writes a marker file and stops, and the
+//! next startup verifies all blocks.
 //!
-//! The journal is the same on every node. A block whose header is whole says what its records have to add up
-//! to, by the digest of the chain: when another node's records do, they are those that were lost, whoever sent
-//! them. Blocks are cut and packed alike by every node, so that they fit the place, too.
+//! The journal is identical on every node. If a block's header is intact, its digest authenticates the records:
+//! replacement records that match the digest are the lost ones, whichever node sent them. Block boundaries and packing
+//! are deterministic, so the repaired block also fits exactly in place.
 
 use std::path::{Path, PathBuf};
 
@@ -15,25 +16,25 @@ use crate::StoreError;
 use crate::file::{Access, Disk};
 use counterfoil_core::types::Sequence;
 
-/// The file that says that a block was found damaged.
+/// The marker file that records that a corrupt block was found.
 const SUSPECT: &str = "SUSPECT";
 
-/// Notes for the next start that a block was found damaged, if that is not noted yet. Most readers stop the node then,
-/// whatever becomes of the note.
+/// Writes the marker for the next startup, unless it exists. Most callers then stop the node, whether or not the write
+/// succeeded.
 pub(super) fn note_suspect(disk: &Disk, dir: &Path, error: &StoreError) {
     let note = dir.join(SUSPECT);
     if disk.exists(&note).unwrap_or(false) {
         return;
     }
     if let Err(error) = disk.replace_file(&note, error.to_string().as_bytes()) {
-        tracing::warn!(%error, "what is damaged is not noted for the next start");
+        tracing::warn!(%error, "failed to record the journal corruption for the next startup");
     }
 }
 
-/// Looks at every block if one was found damaged by the run before. Returns what is wrong, if it still is.
+/// Verifies every block if the previous run found a corrupt one. Returns the corruption if it is still present.
 ///
 /// # Errors
-/// I/O.
+/// Returns an error if I/O fails.
 pub fn suspected_damage(disk: &Disk, dir: &Path) -> Result<Option<StoreError>, StoreError> {
     let note = dir.join(SUSPECT);
     if !disk.exists(&note)? {
@@ -43,7 +44,7 @@ pub fn suspected_damage(disk: &Disk, dir: &Path) -> Result<Option<StoreError>, S
         Err(error @ StoreError::Corrupt { .. }) => Ok(Some(error)),
         Err(error) => Err(error),
         Ok(_) => {
-            tracing::info!("the journal is whole, although a block was found damaged before");
+            tracing::info!("the journal is intact, although a corrupt block was reported earlier");
             disk.remove_file(&note)?;
             disk.sync_folder(dir)?;
             Ok(None)
@@ -51,7 +52,7 @@ pub fn suspected_damage(disk: &Disk, dir: &Path) -> Result<Option<StoreError>, S
     }
 }
 
-/// A block whose header is whole, and nothing behind it.
+/// A block with an intact header and a corrupt body.
 #[derive(Debug, Clone)]
 pub struct DamagedBlock {
     path: PathBuf,
@@ -62,23 +63,23 @@ pub struct DamagedBlock {
 
 impl std::fmt::Display for DamagedBlock {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} is damaged at byte {}: {}", self.path.display(), self.offset, self.reason)
+        write!(f, "{} is corrupt at byte {}: {}", self.path.display(), self.offset, self.reason)
     }
 }
 
 impl DamagedBlock {
-    /// Its first and last event.
+    /// Returns the block's first and last event.
     #[must_use]
     pub fn events(&self) -> (Sequence, Sequence) {
         (self.header.first, self.header.last)
     }
 }
 
-/// The damaged blocks of a journal of which all headers are whole. `None` when not all are, or when what stands
-/// behind a header cannot be read: those it takes more to make good.
+/// Returns the blocks with corrupt bodies. Returns `None` if the chain of headers is broken anywhere except at a torn
+/// end, because block repair cannot fix that.
 ///
 /// # Errors
-/// I/O.
+/// Returns an error if I/O fails.
 pub fn damaged_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<DamagedBlock>>, StoreError> {
     let mut found = Vec::new();
     let numbers = scan::segments(disk, dir)?;
@@ -87,7 +88,7 @@ pub fn damaged_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<DamagedBlock
         let whole = scan::read_block(&visited).and_then(|block| {
             match block::chain(&header.previous, block.raw()) == header.digest {
                 true => Ok(()),
-                false => Err(StoreError::corrupt(path, visited.offset, "its digest does not match")),
+                false => Err(StoreError::corrupt(path, visited.offset, "block digest mismatch")),
             }
         });
         match whole {
@@ -101,32 +102,32 @@ pub fn damaged_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<DamagedBlock
     })?;
     let is_whole = match damage {
         None => true,
-        // What a crash left there is cut by the start.
+        // A torn end left by a crash is harmless, because startup truncates it.
         Some(damage) => scan::is_torn_end(disk, dir, &damage)?,
     };
     Ok(is_whole.then_some(found))
 }
 
-/// Writes a damaged block again, from its records as [`JournalReader::read_encoded`](super::JournalReader::read_encoded)
-/// gave them on another node.
+/// Rewrites and fsyncs a corrupt block, using the records that
+/// [`JournalReader::read_encoded`](super::JournalReader::read_encoded) returned on another node.
 ///
 /// # Errors
-/// [`StoreError::Malformed`] or [`StoreError::RecordOutOfOrder`] when they are not the block's; nothing is written
-/// then. I/O.
+/// Returns [`StoreError::Malformed`] or [`StoreError::RecordOutOfOrder`], without writing anything, if the records are
+/// not the block's. Also returns I/O errors.
 pub fn mend(disk: &Disk, block: &DamagedBlock, records: &[u8]) -> Result<(), StoreError> {
     let DamagedBlock { path, offset, header, .. } = block;
     let mut whole = Block::default();
     for record in &block::split_shipped(records, header.first)? {
         whole.push(record.view());
     }
-    let malformed = |reason: &str| StoreError::Malformed { reason: format!("of block {}: {reason}", header.number) };
+    let malformed = |reason: &str| StoreError::Malformed { reason: format!("block {}: {reason}", header.number) };
     if whole.last() != header.last || block::chain(&header.previous, whole.raw()) != header.digest {
-        return Err(malformed("they are not the records that the block was made of"));
+        return Err(malformed("the records do not match the block's digest"));
     }
     let mut stored = Vec::with_capacity(header.stored_len as usize);
     packed::pack(&whole, &header.digest, &mut stored);
     if stored.len() as u64 != u64::from(header.stored_len) || crc32c::crc32c(&stored) != header.stored_checksum {
-        return Err(malformed("they are packed to other bytes than those that stood there"));
+        return Err(malformed("the records do not pack to the block's original bytes"));
     }
     let file = disk.open(path, Access::Write)?;
     file.write_at(&stored, offset + BLOCK_HEADER_BYTES as u64)?;
@@ -143,7 +144,7 @@ mod tests {
 
     const DIR: &str = "/journal";
 
-    /// A journal of several blocks, and the disk it lies on.
+    /// Returns a journal of several blocks, and its disk.
     fn written() -> (SimDisk, Journal) {
         let sim = SimDisk::default();
         let options = JournalOptions { disk: sim.disk(), cache_bytes: 0 };
@@ -151,7 +152,7 @@ mod tests {
         let records = seeds::records();
         let mut sequence = Sequence(1);
         for number in 0..4_000 {
-            let mut record = Record::from_bytes(&records[number % records.len()]).expect("sound");
+            let mut record = Record::from_bytes(&records[number % records.len()]).expect("valid");
             record.sequence = sequence;
             sequence = record.view().last_sequence().plus(1);
             journal.append(record.view());
@@ -178,17 +179,17 @@ mod tests {
             damaged_blocks(&disk, Path::new(DIR)).expect("readable").is_some()
         };
         let mut places = (good.len() / 2..good.len()).step_by(BLOCK_HEADER_BYTES).map(spoiled);
-        let bad = places.find(spares_headers).expect("not all of it is headers");
-        let blocks = damaged_blocks(&disk, Path::new(DIR)).expect("readable").expect("headers are whole");
+        let bad = places.find(spares_headers).expect("some offset is outside the headers");
+        let blocks = damaged_blocks(&disk, Path::new(DIR)).expect("readable").expect("the headers are intact");
         assert_eq!(blocks.len(), 2, "{blocks:?}");
         sim.put(&path, &[&bad[..], &[7; 300]].concat());
-        let with_torn_end = damaged_blocks(&disk, Path::new(DIR)).expect("readable").expect("a crash tears the end");
+        let with_torn_end = damaged_blocks(&disk, Path::new(DIR)).expect("readable").expect("a torn end is tolerated");
         assert_eq!(with_torn_end.len(), 2, "{with_torn_end:?}");
         sim.put(&path, &bad);
         assert!(blocks[0].to_string().contains("at byte 32"), "{}", blocks[0]);
         let records = |block: &DamagedBlock| {
             let (first, last) = block.events();
-            // From memory and cache, as another node would read it.
+            // Read from the intact file, as another node would.
             sim.put(&path, &good);
             let records = other.reader().read_encoded(first, last, usize::MAX).expect("read");
             sim.put(&path, &bad);
@@ -202,11 +203,11 @@ mod tests {
             .expect("a record");
         forged.stamp.time.0 += 1;
         let forged = [&one[..4], &forged.view().to_bytes(), &one[4 + forged.view().to_bytes().len()..]].concat();
-        assert!(mend(&disk, &blocks[0], &forged).is_err(), "another history");
-        assert_eq!(sim.content(&path).expect("there"), bad, "nothing was written");
-        mend(&disk, &blocks[0], &one).expect("mended");
-        mend(&disk, &blocks[1], &two).expect("mended");
-        assert!(sim.content(&path).expect("there") == good, "byte for byte");
+        assert!(mend(&disk, &blocks[0], &forged).is_err(), "records of another history must be rejected");
+        assert_eq!(sim.content(&path).expect("exists"), bad, "nothing was written");
+        mend(&disk, &blocks[0], &one).expect("repaired");
+        mend(&disk, &blocks[1], &two).expect("repaired");
+        assert!(sim.content(&path).expect("exists") == good, "the repaired file must be byte-identical");
     }
 
     #[test]
@@ -220,18 +221,18 @@ mod tests {
         bad[400] ^= 8;
         sim.put(&path, &bad);
         drop(journal);
-        assert!(suspected_damage(&disk, dir).expect("readable").is_none(), "nobody looked at it yet");
+        assert!(suspected_damage(&disk, dir).expect("readable").is_none(), "the block has not been read yet");
         let journal = Journal::open_whole(dir, JournalOptions { disk: disk.clone(), cache_bytes: 0 });
         drop(journal);
         sim.put(&path, &good);
         let journal = Journal::open_whole(dir, JournalOptions { disk: disk.clone(), cache_bytes: 0 }).expect("opens");
         sim.put(&path, &bad);
-        journal.reader().read(Sequence(1), 1, 0).expect_err("it is damaged");
+        journal.reader().read(Sequence(1), 1, 0).expect_err("corrupt block");
         drop(journal);
         assert!(matches!(suspected_damage(&disk, dir), Ok(Some(StoreError::Corrupt { .. }))));
         sim.put(&path, &good);
         for _ in 0..2 {
-            assert!(suspected_damage(&disk, dir).expect("readable").is_none(), "it is whole again");
+            assert!(suspected_damage(&disk, dir).expect("readable").is_none(), "the journal is intact again");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The walk over the journal's files, block header by block header.
+//! Scans the journal's segments, one block header at a time.
 
 use std::path::{Path, PathBuf};
 
@@ -9,16 +9,16 @@ use crate::StoreError;
 use crate::file::{Access, Disk, File};
 use counterfoil_core::types::Sequence;
 
-/// Where the walk is, or ended.
+/// The position of a scan.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Cursor {
     /// The number of the next block.
     pub number: u64,
-    /// Its offset in its segment.
+    /// The next block's offset in its segment.
     pub offset: u64,
-    /// The chain's digest before it.
+    /// The hash chain's digest before the next block.
     pub digest: BlockDigest,
-    /// The last event before it.
+    /// The last event before the next block.
     pub last: Sequence,
 }
 
@@ -28,7 +28,7 @@ impl Cursor {
     }
 }
 
-/// Why the walk ended before the files did.
+/// The invalid data that stopped a scan before the end of the files.
 #[derive(Debug, Clone)]
 pub(super) struct Damage {
     pub path: PathBuf,
@@ -42,31 +42,31 @@ impl Damage {
     }
 }
 
-/// A block that the walk came to.
+/// A block reached by a scan.
 pub(super) struct Visited<'a> {
     pub file: &'a File,
     pub offset: u64,
     pub header: BlockHeader,
 }
 
-/// Whether to go on.
+/// A visitor's decision whether to continue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Go {
-    /// To the next block.
+    /// Continue with the next block.
     On,
-    /// The walk ends before this block.
+    /// Stop before this block.
     Stop,
 }
 
-/// The numbers of the segments in the folder, in order.
+/// Returns the segment numbers in the directory, in ascending order.
 pub(super) fn segments(disk: &Disk, dir: &Path) -> Result<Vec<u64>, StoreError> {
     let mut numbers: Vec<u64> = disk.list(dir)?.iter().filter_map(|name| files::segment_number(name)).collect();
     numbers.sort_unstable();
     Ok(numbers)
 }
 
-/// Walks over the blocks as far as they are whole and follow each other. Returns where it ended, and
-/// why, when there are bytes behind.
+/// Visits blocks as long as their headers are valid and contiguous. Returns the end position and, if invalid data
+/// stopped the scan, its description.
 pub(super) fn walk(
     disk: &Disk,
     dir: &Path,
@@ -76,7 +76,7 @@ pub(super) fn walk(
     walk_from(Cursor::default(), disk, dir, numbers, visit)
 }
 
-/// The same from the beginning of a segment on, the first one of those numbers.
+/// Like [`walk`], but starts at `cursor`, which must be at the start of the first segment in `numbers`.
 pub(super) fn walk_from(
     mut cursor: Cursor,
     disk: &Disk,
@@ -88,7 +88,7 @@ pub(super) fn walk_from(
         let path = files::segment_path(dir, number);
         let damaged = |offset, reason: String| Some(Damage { path: path.clone(), offset, reason });
         if cursor.segment() != number || !cursor.number.is_multiple_of(BLOCKS_PER_SEGMENT) {
-            let reason = format!("the journal before it ends at event {}", cursor.last);
+            let reason = format!("there is a gap before this segment: the journal ends at event {}", cursor.last);
             return Ok((cursor, damaged(0, reason)));
         }
         cursor.offset = 0;
@@ -122,7 +122,7 @@ pub(super) fn walk_from(
         }
         if cursor.offset < len {
             let offset = cursor.offset;
-            return Ok((cursor, damaged(offset, "bytes behind the last block of the segment".to_owned())));
+            return Ok((cursor, damaged(offset, "trailing bytes after the segment's last block".to_owned())));
         }
     }
     Ok((cursor, None))
@@ -134,7 +134,7 @@ fn check_segment(file: &File, number: u64) -> Result<(), StoreError> {
     files::check_segment_header(file.path(), &bytes[..count], number)
 }
 
-/// Whether the file begins as the segment with this number does.
+/// Returns whether the file has a valid header for this segment number.
 pub(super) fn is_segment(file: &File, number: u64) -> Result<bool, StoreError> {
     match check_segment(file, number) {
         Ok(()) => Ok(true),
@@ -143,7 +143,7 @@ pub(super) fn is_segment(file: &File, number: u64) -> Result<bool, StoreError> {
     }
 }
 
-/// The header that stands there; the inner error is why none does.
+/// Reads the block header at `offset`. The inner error describes why there is no valid header.
 pub(super) fn header_at(file: &File, offset: u64) -> Result<Result<BlockHeader, String>, StoreError> {
     let mut bytes = [0; BLOCK_HEADER_BYTES];
     match file.read_exact_at(&mut bytes, offset) {
@@ -153,18 +153,19 @@ pub(super) fn header_at(file: &File, offset: u64) -> Result<Result<BlockHeader, 
     }
 }
 
-/// The header at the cursor if it goes on from there; the inner error is why it does not.
+/// Reads the block header at the cursor and checks that it continues the journal. The inner error describes a failed
+/// check.
 fn read_header(file: &File, len: u64, cursor: &Cursor) -> Result<Result<BlockHeader, String>, StoreError> {
     let header = match header_at(file, cursor.offset)? {
         Ok(header) => header,
         Err(reason) => return Ok(Err(reason)),
     };
     if header.number != cursor.number || header.first != cursor.last.plus(1) {
-        let reason = format!("block {} with event {} does not follow", header.number, header.first);
+        let reason = format!("block {} starting at event {} is out of order", header.number, header.first);
         return Ok(Err(reason));
     }
     if header.previous != cursor.digest {
-        return Ok(Err(format!("block {} follows another block than the one before it", header.number)));
+        return Ok(Err(format!("block {} does not continue the hash chain", header.number)));
     }
     if cursor.offset + header.disk_bytes() > len {
         return Ok(Err(format!("the file ends inside block {}", header.number)));
@@ -172,8 +173,8 @@ fn read_header(file: &File, len: u64, cursor: &Cursor) -> Result<Result<BlockHea
     Ok(Ok(header))
 }
 
-/// Whether nothing follows from here on that has to be kept: at the end of the last segment, without the header of a block.
-/// So a crash leaves what was being written.
+/// Returns whether the invalid data looks like a write torn by a crash, which is safe to discard: it is in the last
+/// segment, and there is no valid block header at or after it.
 pub(super) fn is_torn_end(disk: &Disk, dir: &Path, at: &Damage) -> Result<bool, StoreError> {
     let last = segments(disk, dir)?.pop().map(|last| files::segment_path(dir, last));
     if last.as_ref() != Some(&at.path) {

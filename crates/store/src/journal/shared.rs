@@ -1,5 +1,4 @@
-//! What the writer, the flusher and the readers share: where blocks are, those that are not written yet, and what was read
-//! last.
+//! State shared by the journal's writer, flusher and readers: block locations, unwritten blocks, and read caches.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
@@ -14,21 +13,21 @@ use crate::file::{Disk, File, FolderLock};
 use counterfoil_core::event::RecordView;
 use counterfoil_core::types::Sequence;
 
-/// What is under the lock.
+/// The state protected by the lock.
 #[derive(Debug, Default)]
 pub(super) struct JournalState {
-    /// Where the written blocks are.
+    /// The locations of the written blocks.
     pub places: Places,
     /// The last event of the last written block.
     pub written: Sequence,
-    /// The chain's digest there.
+    /// The hash chain's digest at the last written block.
     pub digest: BlockDigest,
     /// Full blocks that are not written yet.
     pub pending: VecDeque<Arc<Block>>,
     pub pending_bytes: usize,
-    /// The block that is not full yet.
+    /// The open block, which is still being filled.
     pub open: Block,
-    /// The fault that ended the journal.
+    /// The error that stopped the journal.
     pub ended: Option<StoreError>,
 }
 
@@ -52,10 +51,10 @@ impl JournalState {
         self.pending_bytes
     }
 
-    /// Adds a record; closes the block that it fills.
+    /// Appends a record, and closes the open block if it becomes full.
     pub(super) fn push(&mut self, record: RecordView<'_>) {
         let expected = self.last().plus(1);
-        assert_eq!(record.sequence, expected, "journal records follow each other");
+        assert_eq!(record.sequence, expected, "journal records must be contiguous");
         self.open.push(record);
         if self.open.is_full() {
             let full = std::mem::replace(&mut self.open, Block::with_room());
@@ -64,8 +63,8 @@ impl JournalState {
         }
     }
 
-    /// The block that holds an event, `None` when it is not in memory. Of the open one a part, from the event on and of about
-    /// `bytes_max`.
+    /// Returns the unwritten block that contains an event, if any. For the open block, returns a copy of about
+    /// `bytes_max` bytes starting at the event's record.
     pub(super) fn in_memory(&self, event: Sequence, bytes_max: usize) -> Option<Arc<Block>> {
         if event <= self.written || event > self.last() {
             return None;
@@ -124,13 +123,13 @@ impl JournalInner {
     }
 }
 
-/// Segments that stay open for their readers.
+/// The number of segment files kept open for readers.
 const OPEN_FILES_MAX: usize = 32;
 
-/// Segments of which it stays in memory where their blocks are: 8 MiB.
+/// The number of segments whose block locations are cached (8 MiB in total).
 const CONTENTS_MAX: usize = 256;
 
-/// What was read last of segments, by their numbers, least recently used first.
+/// An LRU cache keyed by segment number, least recently used first.
 #[derive(Debug)]
 pub(super) struct Recent<T> {
     kept: VecDeque<(u64, Arc<T>)>,
@@ -142,7 +141,7 @@ impl<T> Recent<T> {
         Self { kept: VecDeque::new(), max }
     }
 
-    /// That of the segment with this number.
+    /// Returns the cached value for this segment.
     pub(super) fn get(&mut self, number: u64) -> Option<Arc<T>> {
         let at = self.kept.iter().rposition(|(kept, _)| *kept == number)?;
         let hit = self.kept.remove(at)?;
@@ -160,18 +159,18 @@ impl<T> Recent<T> {
     }
 }
 
-/// The blocks, whole or in parts, that were read or written last.
+/// An LRU cache of recently read or written blocks, whole or partial.
 #[derive(Debug)]
 pub(super) struct BlockCache {
     blocks: BTreeMap<CacheKey, Cached>,
-    /// By the time of their last use.
+    /// The keys, ordered by time of last use.
     used: BTreeMap<u64, CacheKey>,
     clock: u64,
     bytes: usize,
     bytes_max: usize,
 }
 
-/// The first event, and whether it is but a part of a block.
+/// The block's first event, and whether the cached block is partial.
 type CacheKey = (Sequence, bool);
 
 #[derive(Debug)]
@@ -185,9 +184,9 @@ impl BlockCache {
         Self { blocks: BTreeMap::new(), used: BTreeMap::new(), clock: 0, bytes: 0, bytes_max }
     }
 
-    /// The block that holds this event; a part of it, when that will do.
+    /// Returns the cached block that contains this event. Returns a partial block only if `part_will_do` is set.
     pub(super) fn get(&mut self, event: Sequence, part_will_do: bool) -> Option<Arc<Block>> {
-        // Between the event and the beginning of its block begin no more than the block's sections.
+        // Only the block's own sections can start between the block's start and the event, which bounds the search.
         let near = self.blocks.range_mut(..=(event, true)).rev().take(SECTIONS_MAX + 1);
         let mut fitting =
             near.filter(|((_, is_part), cached)| event <= cached.block.last() && (part_will_do || !is_part));
@@ -200,7 +199,7 @@ impl BlockCache {
     }
 
     pub(super) fn put(&mut self, block: Arc<Block>, is_part: bool) {
-        // It would drive all others out, and then itself.
+        // An oversized block would evict all others and then itself.
         if block.raw().len() > self.bytes_max {
             return;
         }
@@ -250,11 +249,11 @@ mod tests {
         let mut cache = BlockCache::new(whole.raw().len() + early.raw().len() + late.raw().len());
         cache.put(Arc::clone(&early), true);
         assert!(cache.get(early.last(), true).is_some());
-        assert!(cache.get(early.last(), false).is_none(), "a part is not the block");
+        assert!(cache.get(early.last(), false).is_none(), "a partial block must not be returned as a whole one");
         assert!(cache.get(early.last().plus(1), true).is_none());
         cache.put(Arc::clone(&whole), false);
         for event in [Sequence(1), early.last().plus(1), whole.last()] {
-            let found = cache.get(event, false).expect("it is there");
+            let found = cache.get(event, false).expect("cached");
             assert!(Arc::ptr_eq(&found, &whole));
             assert!(cache.get(event, true).is_some());
         }
@@ -262,11 +261,11 @@ mod tests {
         assert!(Arc::ptr_eq(&cache.get(late.last(), true).expect("the newest"), &late));
         assert!(cache.get(Sequence(1), true).is_some(), "there is room for all three");
 
-        let used_least = cache.used.values().next().copied().expect("three");
+        let used_least = cache.used.values().next().copied().expect("three blocks");
         cache.put(block(late.last().0 + 1, late.last().0 + 9), true);
         assert!(!cache.blocks.contains_key(&used_least));
         cache.put(Arc::clone(&late), true);
         let held: usize = cache.blocks.values().map(|cached| cached.block.raw().len()).sum();
-        assert_eq!((cache.bytes, cache.used.len()), (held, cache.blocks.len()), "put twice, held once");
+        assert_eq!((cache.bytes, cache.used.len()), (held, cache.blocks.len()), "a block put twice counts once");
     }
 }

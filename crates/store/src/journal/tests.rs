@@ -1,4 +1,5 @@
-//! The journal as its users see it: across restarts, cuts, power cuts, damage; the same bytes everywhere.
+//! Tests of the journal's public API: restarts, truncation, power failures, corruption, and identical bytes on every
+//! node.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -16,7 +17,8 @@ use counterfoil_rng::Rng;
 
 const SECOND: u64 = 1_000_000_000;
 
-/// The record that begins with this event: a function of the sequence, so that any mix-up shows.
+/// Returns the record that starts at this event. Its content is derived from the sequence, so that mix-ups are
+/// detected.
 pub(super) fn record(sequence: u64) -> Record {
     let mut random = Rng::new(sequence);
     let events = 1 + random.below(3);
@@ -54,7 +56,7 @@ pub(super) fn record(sequence: u64) -> Record {
     }
 }
 
-/// The first `count` records.
+/// Returns the first `count` records.
 fn records(count: usize) -> Vec<Record> {
     let mut next = 1;
     let one = |_| {
@@ -89,7 +91,7 @@ fn contents(dir: &Path) -> BTreeMap<String, Vec<u8>> {
     files.map(|path| (name(&path), fs::read(&path).expect("read"))).collect()
 }
 
-/// A journal of so many records, synced and closed.
+/// Writes the records to a new journal, then syncs and closes it.
 fn filled(dir: &Path, records: &[Record]) {
     let mut journal = open(dir, Sequence(0)).expect("opens");
     append(&mut journal, records);
@@ -98,7 +100,7 @@ fn filled(dir: &Path, records: &[Record]) {
 
 #[test]
 fn records_are_readable_at_once_and_after_a_restart() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let records = records(3000);
     let mut journal = open(dir.path(), Sequence(0)).expect("opens");
     let reader = journal.reader();
@@ -130,14 +132,14 @@ fn records_are_readable_at_once_and_after_a_restart() {
     assert_eq!(journal.last_sequence(), last);
     assert_eq!(journal.head(), head);
     assert_eq!(all(&journal).expect("read"), records);
-    let report = verify_journal(&Disk::real(), dir.path(), None).expect("whole");
+    let report = verify_journal(&Disk::real(), dir.path(), None).expect("intact");
     assert_eq!((report.last, report.records, report.digest), (last, 3000, head.1));
     assert!(!report.torn);
 }
 
 #[test]
 fn a_journal_of_an_older_version_is_refused_and_left_as_it_is() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let records = records(1500);
     filled(dir.path(), &records);
     let path = segment_path(dir.path(), 0);
@@ -154,14 +156,14 @@ fn a_journal_of_an_older_version_is_refused_and_left_as_it_is() {
         verify_journal(&Disk::real(), dir.path(), None).map(drop),
     ] {
         assert!(opened.as_ref().is_err_and(refused), "{opened:?}");
-        assert!(!opened.expect_err("refused").is_damage());
+        assert!(!opened.expect_err("rejected").is_damage());
     }
     assert!(fs::read(&path).expect("readable") == bytes);
 }
 
 #[test]
 fn pages_times_and_digests() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let records = records(2000);
     filled(dir.path(), &records[..1500]);
     let mut journal = Journal::open(
@@ -199,7 +201,7 @@ fn pages_times_and_digests() {
 
 #[test]
 fn of_records_of_one_time_in_several_blocks_the_last_is_found() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut records = records(6000);
     for (record, place) in records.iter_mut().zip(0..) {
         record.stamp.time = Timestamp((1 + place / 2000) * SECOND);
@@ -215,9 +217,9 @@ fn of_records_of_one_time_in_several_blocks_the_last_is_found() {
 #[test]
 fn every_node_writes_the_same_bytes_whenever_it_syncs_or_restarts() {
     let records = records(4000);
-    let calm = tempfile::tempdir().expect("a folder");
+    let calm = tempfile::tempdir().expect("temp dir");
     filled(calm.path(), &records);
-    let busy = tempfile::tempdir().expect("a folder");
+    let busy = tempfile::tempdir().expect("temp dir");
     let mut random = Rng::new(5);
     let mut done = 0;
     while done < records.len() {
@@ -229,12 +231,12 @@ fn every_node_writes_the_same_bytes_whenever_it_syncs_or_restarts() {
             1 => drop(journal.flusher().sync(last_of(&records[..done + 1])).expect("synced")),
             _ => {}
         }
-        // A crash may lose what was not synced; the rest is cut back to what the state had reached.
+        // A crash may lose unsynced records. The rest is truncated to the state's sequence.
         let kept = done + random.below(count as u64 + 1) as usize;
         journal.flusher().sync(last_of(&records[..kept])).expect("synced");
         done = kept.max(done);
     }
-    let shipped = tempfile::tempdir().expect("a folder");
+    let shipped = tempfile::tempdir().expect("temp dir");
     let mut receiver = open(shipped.path(), Sequence(0)).expect("opens");
     let sender = open(calm.path(), last_of(&records)).expect("opens").reader();
     let last = last_of(&records);
@@ -247,13 +249,13 @@ fn every_node_writes_the_same_bytes_whenever_it_syncs_or_restarts() {
         contents(dir).into_iter().filter(|(name, _)| name.ends_with(".journal")).collect()
     };
     assert!(!segments(calm.path()).is_empty());
-    assert!(segments(calm.path()) == segments(busy.path()), "the busy one differs");
-    assert!(segments(calm.path()) == segments(shipped.path()), "the shipped one differs");
+    assert!(segments(calm.path()) == segments(busy.path()), "the restarted journal differs");
+    assert!(segments(calm.path()) == segments(shipped.path()), "the replicated journal differs");
 }
 
 #[test]
 fn shipped_records_must_follow_and_be_whole() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let records = records(50);
     filled(dir.path(), &records);
     let sender = open(dir.path(), last_of(&records)).expect("opens").reader();
@@ -261,7 +263,7 @@ fn shipped_records_must_follow_and_be_whole() {
     assert!(sender.read_encoded(last_of(&records).plus(1), Sequence(u64::MAX), 100).expect("read").is_empty());
     let until = sender.read_encoded(Sequence(1), records[10].sequence, usize::MAX).expect("read");
     let one = sender.read_encoded(Sequence(1), Sequence(u64::MAX), 0).expect("read");
-    let other = tempfile::tempdir().expect("a folder");
+    let other = tempfile::tempdir().expect("temp dir");
     let mut receiver = open(other.path(), Sequence(0)).expect("opens");
     for cut in [1, 3, 4, 30, bytes.len() - 1] {
         assert!(matches!(receiver.append_encoded(&bytes[..cut]), Err(StoreError::Malformed { .. })), "cut {cut}");
@@ -277,7 +279,7 @@ fn shipped_records_must_follow_and_be_whole() {
 
 #[test]
 fn a_start_cuts_what_is_behind_the_state_and_refuses_what_is_missing() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let records = records(2000);
     filled(dir.path(), &records);
     let mut kept = records.len();
@@ -301,7 +303,7 @@ fn a_start_cuts_what_is_behind_the_state_and_refuses_what_is_missing() {
 
 #[test]
 fn a_last_block_that_was_half_written_is_no_damage_when_the_state_does_not_need_it() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     filled(dir.path(), &records(1200));
     let path = segment_path(dir.path(), 0);
     let mut bytes = fs::read(&path).expect("written");
@@ -313,7 +315,7 @@ fn a_last_block_that_was_half_written_is_no_damage_when_the_state_does_not_need_
     assert!(report.torn && report.blocks > 0, "{report:?}");
     assert!(verify(Some(report.last)).is_ok_and(|again| again == report));
     assert!(verify(Some(report.last.plus(1))).is_err());
-    let journal = open(dir.path(), report.last).expect("a start cuts it");
+    let journal = open(dir.path(), report.last).expect("startup truncates the torn block");
     assert_eq!(journal.last_sequence(), report.last);
     drop(journal);
     assert!(verify(None).is_ok_and(|report| !report.torn));
@@ -321,10 +323,11 @@ fn a_last_block_that_was_half_written_is_no_damage_when_the_state_does_not_need_
 
 #[test]
 fn a_keep_inside_a_record_is_refused() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let records = records(100);
     filled(dir.path(), &records);
-    let long = records.iter().find(|record| record.events.len() > 1 && record.sequence > Sequence(1)).expect("one");
+    let long =
+        records.iter().find(|record| record.events.len() > 1 && record.sequence > Sequence(1)).expect("a record");
     let short = open(dir.path(), long.sequence).err();
     let Some(StoreError::JournalShort { have, .. }) = short else { panic!("{short:?}") };
     assert_eq!(have.plus(1), long.sequence);
@@ -332,7 +335,7 @@ fn a_keep_inside_a_record_is_refused() {
 
 #[test]
 fn a_whole_journal_is_opened_without_knowing_its_end() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let records = records(1500);
     filled(dir.path(), &records);
     let journal = Journal::open_whole(dir.path(), JournalOptions::default()).expect("opens");
@@ -342,7 +345,7 @@ fn a_whole_journal_is_opened_without_knowing_its_end() {
 
 #[test]
 fn a_large_record_is_a_block_of_its_own_making() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut large = record(1);
     let one = large.events[0].clone();
     large.postings.clear();
@@ -359,7 +362,7 @@ fn a_large_record_is_a_block_of_its_own_making() {
     assert_eq!(journal.reader().record_at(Sequence(50_001)).expect("read"), Some(after));
 }
 
-/// A new journal in the folder, of so many blocks, synced: one posting-heavy record fills a block.
+/// Creates and syncs a journal of `blocks` blocks, each filled by one record with many postings.
 pub(super) fn long(dir: &Path, options: JournalOptions, blocks: u64) -> Journal {
     let mut journal = Journal::open(dir, options, Sequence(0)).expect("opens");
     let posting = Posting {
@@ -395,16 +398,16 @@ fn many_blocks_make_more_than_one_segment() {
     let head = journal.head();
     assert_eq!(head.0, last);
     drop(journal);
-    let report = verify_journal(&sim.disk(), dir, None).expect("whole");
+    let report = verify_journal(&sim.disk(), dir, None).expect("intact");
     assert_eq!((report.segments, report.blocks, report.digest), (2, files::BLOCKS_PER_SEGMENT + 3, head.1));
     let journal = Journal::open(dir, options.clone(), last).expect("opens");
     assert_eq!(journal.head(), head);
-    let early = journal.reader().record_at(Sequence(5)).expect("read").expect("there");
+    let early = journal.reader().record_at(Sequence(5)).expect("read").expect("exists");
     drop(journal);
-    // Back into the first segment.
+    // Truncate back into the first segment.
     let journal = Journal::open(dir, options, early.view().last_sequence()).expect("opens");
     assert_eq!(journal.last_sequence(), early.view().last_sequence());
-    assert_eq!(verify_journal(&sim.disk(), dir, None).expect("whole").segments, 1);
+    assert_eq!(verify_journal(&sim.disk(), dir, None).expect("intact").segments, 1);
 }
 
 #[test]
@@ -437,7 +440,7 @@ fn what_was_synced_survives_a_power_cut_at_any_operation() {
                 appended = more;
                 let upto = appended - random.below((appended - synced) as u64 + 1) as usize;
                 if journal.flusher().sync(last_of(&records[..upto])).is_err() {
-                    assert!(journal.flusher().write_out().is_err(), "a fault is final");
+                    assert!(journal.flusher().write_out().is_err(), "a failure must be permanent");
                     break;
                 }
                 synced = upto;
@@ -450,9 +453,9 @@ fn what_was_synced_survives_a_power_cut_at_any_operation() {
     }
 }
 
-/// Damages each file in turn; what opens must hold the same records, or say where the damage is.
+/// Corrupts each file in turn. The journal must either return the same records or report the corrupt file.
 fn damage(change: impl Fn(&mut Vec<u8>, &mut Rng)) {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let records = records(1200);
     filled(dir.path(), &records);
     let whole = contents(dir.path());
@@ -461,7 +464,7 @@ fn damage(change: impl Fn(&mut Vec<u8>, &mut Rng)) {
     let mut found = 0;
     for round in 0..names.len() * 110 {
         let name = names[round % names.len()];
-        let damaged = tempfile::tempdir().expect("a folder");
+        let damaged = tempfile::tempdir().expect("temp dir");
         for (other, bytes) in &whole {
             let mut bytes = bytes.clone();
             if other == name {
@@ -473,13 +476,13 @@ fn damage(change: impl Fn(&mut Vec<u8>, &mut Rng)) {
         match open(damaged.path(), last_of(&records)).and_then(|journal| all(&journal)) {
             Ok(read) => {
                 assert_eq!(read, records, "{name}");
-                // What is read from a block passed its checksum; a header's fields are all checked.
+                // Block bodies are checksummed, and all header fields are checked.
                 assert!(verified.is_ok() || verified.is_err_and(|error| error.to_string().contains(name.as_str())));
             }
             Err(StoreError::Corrupt { path, .. }) => {
-                assert!(path.ends_with(name), "{name} is damaged, {} reported", path.display());
+                assert!(path.ends_with(name), "{name} is corrupt, but {} was reported", path.display());
                 let known = verified.map_or(true, |report| report.torn || report.last < last_of(&records));
-                assert!(known, "verify overlooked {name}");
+                assert!(known, "verification missed the corruption in {name}");
                 found += 1;
             }
             Err(StoreError::JournalShort { have, .. }) => {

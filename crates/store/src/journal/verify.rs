@@ -1,4 +1,4 @@
-//! Checking a whole journal, offline.
+//! Offline verification of a whole journal.
 
 use std::path::Path;
 
@@ -10,32 +10,32 @@ use crate::StoreError;
 use crate::file::Disk;
 use counterfoil_core::types::Sequence;
 
-/// What [`verify_journal`] found.
+/// The result of [`verify_journal`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JournalReport {
-    /// Segment files.
+    /// The number of segment files.
     pub segments: u64,
-    /// Full blocks.
+    /// The number of full blocks.
     pub blocks: u64,
-    /// Records, those of the unfinished block included.
+    /// The number of records, including those of the open block.
     pub records: u64,
-    /// The last event's sequence; zero when there is none.
+    /// The sequence of the last event, or zero if there is none.
     pub last: Sequence,
     /// The digest of the last full block.
     pub digest: BlockDigest,
-    /// Whether something stands behind all this, as a crash leaves it; the next start cuts it.
+    /// Whether invalid data follows the last event, as a crash can leave it. The next startup truncates it.
     pub torn: bool,
 }
 
-/// Checks every block of the journal in `dir`: length, checksum, chain, records, numbering. The
-/// records of the unfinished block count as far as a tail file holds them.
+/// Verifies every block of the journal in `dir`: length, checksum, hash chain, records and numbering. The open block's
+/// records are counted as far as a tail file holds them.
 ///
-/// Bytes at the very end that are no block are reported, not refused: whether a crash left them or
-/// something is missing, only the state can say, by the sequence it has reached. When that is known to be `needed`,
-/// nothing behind it is refused: a power cut may leave a block of which only the header was written.
+/// Trailing bytes that are not a block are reported as torn, not as an error, because only the state's sequence can
+/// show whether a crash left them or data is missing. If that sequence is given as `needed`, nothing after it causes an
+/// error: a power failure can leave a block with only its header written.
 ///
 /// # Errors
-/// [`StoreError::Corrupt`] at the first thing that is wrong; I/O.
+/// Returns [`StoreError::Corrupt`] at the first failed check, or an I/O error.
 pub fn verify_journal(disk: &Disk, dir: &Path, needed: Option<Sequence>) -> Result<JournalReport, StoreError> {
     let numbers = scan::segments(disk, dir)?;
     let (mut records, mut damaged) = (0, None);
@@ -70,13 +70,13 @@ pub fn verify_journal(disk: &Disk, dir: &Path, needed: Option<Sequence>) -> Resu
     }
 }
 
-/// Checks what stands behind a block's header. Returns how many records that is.
+/// Verifies a block's body. Returns its number of records.
 fn check_block(visited: &Visited<'_>) -> Result<u64, StoreError> {
     let Visited { file, offset, header } = visited;
     let corrupt = |reason: String| StoreError::corrupt(file.path(), *offset, reason);
     let block = scan::read_block(visited)?;
     if block::chain(&header.previous, block.raw()) != header.digest {
-        return Err(corrupt(format!("block {}: its digest does not match", header.number)));
+        return Err(corrupt(format!("block {}: digest mismatch", header.number)));
     }
     for place in 0..block.record_count() {
         block.record(place).map_err(|error| corrupt(format!("record {place} of the block: {error}")))?;
@@ -84,7 +84,7 @@ fn check_block(visited: &Visited<'_>) -> Result<u64, StoreError> {
     Ok(block.record_count() as u64)
 }
 
-/// Counts the records of the tail that goes on where the blocks end.
+/// Adds the records of the tail that continues from the last block to the report.
 fn add_tail(disk: &Disk, dir: &Path, report: &mut JournalReport) -> Result<(), StoreError> {
     let blocks_end = report.last;
     let mut count = 0;

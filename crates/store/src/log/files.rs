@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 const SEGMENT: &str = "log";
 const SPARE: &str = "spare";
-/// What a file is called until it is whole.
+/// The extension of a file that is not yet complete.
 pub(super) const UNFINISHED: &str = "unfinished";
 
 pub(crate) fn segment_path(dir: &Path, generation: u64) -> PathBuf {
@@ -15,7 +15,7 @@ pub(super) fn spare_path(dir: &Path, number: u64) -> PathBuf {
     dir.join(format!("{number:016}.{SPARE}"))
 }
 
-/// What a name in the log's folder means.
+/// The type of a file in the log directory, parsed from its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Name {
     Segment(u64),

@@ -1,13 +1,12 @@
-//! The replicated log and the vote: one stream of records in segment files, written by one thread.
+//! The write-ahead log: Raft entries and the vote, stored as one stream of records in segment files.
 //!
-//! Whatever is asked of a [`Log`] changes its view in memory at once and is queued; the log thread
-//! ([`LogWriter::run`]) takes all that is queued, writes it as one group, syncs once, and then calls
-//! back in order. Vote, truncation and purge are records in the same stream, so that their order
-//! among the entries is the order on disk. A failed write or sync ends the log for good.
+//! Each operation on a [`Log`] updates the in-memory view immediately and is queued. The log thread
+//! ([`LogWriter::run`]) uses group commit: it writes the queued operations as one group, fsyncs once, and then runs
+//! their callbacks in order. Votes, truncations and purges are records in the same stream, so they keep their order
+//! relative to the entries on disk. A failed write or fsync stops the log permanently.
 //!
-//! `view` is what is known in memory, `shared` the queue, `writer` the log thread, `spares` the
-//! making of segments ahead of their use, `read` the way back from disk, `recovery` the opening.
-//! The bytes of segments and records are those of [`segment`](crate::segment).
+//! `view` holds the in-memory state, `shared` the queue, and `writer` the log thread. `spares` preallocates segments,
+//! `read` loads entries from disk, and `recovery` opens the log. [`segment`](crate::segment) defines the file format.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -39,46 +38,47 @@ use shared::{Ask, LogInner};
 pub use sync_times::SyncTimes;
 pub use writer::LogWriter;
 
-/// Called once what was asked is on disk, or has failed for good. Runs on the log thread: be brief.
+/// A callback that runs when an operation is durable or has failed permanently. It must be quick: it runs on the log
+/// thread, or on the calling thread if the operation is rejected before being queued.
 pub type Done = Box<dyn FnOnce(Result<(), StoreError>) + Send>;
 
-/// One entry of the log; its bytes mean nothing to the store.
+/// A log entry. Its bytes are opaque to the store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogEntry {
-    /// Where it stands.
+    /// The entry's term and index.
     pub position: Position,
-    /// What it holds.
+    /// The payload.
     pub bytes: Bytes,
 }
 
-/// What the log holds.
+/// The range of entries in the log.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct LogBounds {
     /// The last entry that was purged.
     pub purged: Option<Position>,
-    /// The last entry; the last purged one if there is none.
+    /// The last entry, or the last purged entry if the log is empty.
     pub last: Option<Position>,
 }
 
-/// How the log behaves.
+/// Log configuration.
 #[derive(Debug, Clone)]
 pub struct LogOptions {
-    /// Size of a segment file, in bytes. An entry must fit one.
+    /// The size of a segment file in bytes. An entry must fit in one segment.
     pub segment_bytes: u64,
-    /// Memory for recent entries, in bytes of content.
+    /// The size of the cache of recent entries, in payload bytes.
     pub cache_bytes: usize,
-    /// Content queued for the log thread, in bytes, above which the log [is full](Log::is_full).
+    /// The number of queued payload bytes above which the log [is full](Log::is_full).
     pub queue_bytes_max: usize,
-    /// Most content written and synced as one group, in bytes.
+    /// The payload size in bytes at which a group is closed, written and fsynced.
     pub group_bytes_max: usize,
-    /// Purged segments kept for use again; the others are deleted. As many as a snapshot frees at once: the log of
-    /// a busy node then goes on in segments that it had, and none is filled with zeroes first.
+    /// The number of purged segments kept for reuse; the rest are deleted. This should match the number that one
+    /// snapshot frees, so that a busy node recycles segments and never has to zero-fill a new one.
     pub spares_max: usize,
-    /// Whether a log may be created where there is none.
+    /// Whether to create the log if it does not exist.
     pub create: bool,
-    /// Where the vote is kept a second time, if it is.
+    /// The location of the vote's second copy, if any.
     pub vote_copy: Option<VoteCopy>,
-    /// Where it lies.
+    /// The disk that stores the log.
     pub disk: Disk,
 }
 
@@ -97,10 +97,10 @@ impl Default for LogOptions {
     }
 }
 
-/// Smaller segments would have no room for marks and entries.
+/// The minimum segment size. A smaller segment would have no room for both the metadata records and entries.
 pub const SEGMENT_BYTES_MIN: u64 = 16 << 10;
 
-/// A handle to the log. When the last one is dropped, the log thread writes what is queued and ends.
+/// A handle to the log. When the last handle is dropped, the log thread drains the queue and exits.
 #[derive(Debug, Clone)]
 pub struct Log {
     handle: Arc<Handle>,
@@ -124,14 +124,14 @@ fn fits(bytes: usize, max: u64) -> Result<(), StoreError> {
 impl Log {
     /// Opens the log in `dir`, creating it if there is none and [`LogOptions::create`] allows it.
     ///
-    /// A torn tail that was never acknowledged is cut.
+    /// Discards a torn tail, which was never acknowledged.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`] or [`StoreError::Missing`] where the files are not what was synced, also
-    /// when the vote's second copy is newer than the log's; [`StoreError::Locked`]; I/O.
+    /// Returns [`StoreError::Corrupt`] or [`StoreError::Missing`] if fsynced data is corrupt or missing, including when
+    /// the vote's second copy is newer than the vote in the log. Also returns [`StoreError::Locked`] or an I/O error.
     ///
     /// # Panics
-    /// When [`LogOptions::segment_bytes`] is out of its bounds or not a multiple of 4 KiB.
+    /// Panics if [`LogOptions::segment_bytes`] is out of range or not a multiple of 4 KiB.
     pub fn open(dir: &Path, options: LogOptions) -> Result<(Self, LogWriter), StoreError> {
         let size = options.segment_bytes;
         assert!((SEGMENT_BYTES_MIN..=SEGMENT_BYTES_MAX).contains(&size) && size.is_multiple_of(4096));
@@ -140,10 +140,10 @@ impl Log {
         Ok((Self { handle, entry_bytes_max: writer::entry_bytes_max(size), segment_bytes: size }, writer))
     }
 
-    /// Makes a log in the empty folder `dir` that holds nothing but a vote. On return it is on disk.
+    /// Creates a log that contains only a vote in the empty directory `dir`. The log is durable on return.
     ///
     /// # Errors
-    /// I/O.
+    /// Returns an error if I/O fails.
     pub fn create_with_vote(disk: &Disk, dir: &Path, segment_bytes: u64, vote: &[u8]) -> Result<(), StoreError> {
         disk.create_folder(dir)?;
         recovery::create_first(disk, dir, segment_bytes, 1, Some(vote))
@@ -153,25 +153,25 @@ impl Log {
         &self.handle.0
     }
 
-    /// What the log holds, counting what is still queued.
+    /// Returns the range of entries in the log, including queued operations.
     #[must_use]
     pub fn bounds(&self) -> LogBounds {
         self.shared().lock().view.bounds()
     }
 
-    /// The last vote saved.
+    /// Returns the last vote saved.
     #[must_use]
     pub fn vote(&self) -> Option<Bytes> {
         self.shared().lock().view.vote.clone()
     }
 
-    /// The last commit mark saved; after a crash it can be an older one.
+    /// Returns the last commit mark saved. After a crash this may be an older mark.
     #[must_use]
     pub fn committed(&self) -> Option<Bytes> {
         self.shared().lock().view.committed.clone()
     }
 
-    /// Saves the vote, at most [`MARK_BYTES_MAX`] long.
+    /// Saves the vote, which may be at most [`MARK_BYTES_MAX`] bytes long.
     pub fn save_vote(&self, vote: Bytes, done: Done) {
         self.shared().enqueue(done, |view| {
             fits(vote.len(), MARK_BYTES_MAX as u64)?;
@@ -180,8 +180,8 @@ impl Log {
         });
     }
 
-    /// Saves the commit mark, at most [`MARK_BYTES_MAX`] long, with the next group, without a sync of
-    /// its own. A longer one, or one for a log that has ended, is not saved.
+    /// Saves the commit mark with the next group, without an fsync of its own. Does nothing if the mark is longer than
+    /// [`MARK_BYTES_MAX`] or the log has stopped.
     pub fn save_committed(&self, committed: Bytes) {
         let mut inner = self.shared().lock();
         if inner.ended.is_none() && committed.len() <= MARK_BYTES_MAX {
@@ -190,46 +190,47 @@ impl Log {
         }
     }
 
-    /// The syncs so far.
+    /// Returns fsync statistics.
     #[must_use]
     pub fn sync_times(&self) -> SyncTimes {
         self.shared().syncs.times()
     }
 
-    /// How long the sync that runs now has been running.
+    /// Returns the elapsed time of the fsync in progress, if any.
     #[must_use]
     pub fn sync_running(&self) -> Option<Duration> {
         self.shared().syncs.running()
     }
 
-    /// Where it lies.
+    /// Returns the log directory.
     #[must_use]
     pub fn folder(&self) -> &Path {
         &self.shared().dir
     }
 
-    /// How much disk the segments in use take, in bytes.
+    /// Returns the disk space used by segments, excluding spares, in bytes.
     #[must_use]
     pub fn disk_bytes(&self) -> u64 {
         self.shared().lock().view.segments.len() as u64 * self.segment_bytes
     }
 
-    /// The largest content of an entry, in bytes.
+    /// Returns the maximum payload size of an entry in bytes.
     #[must_use]
     pub fn entry_bytes_max(&self) -> u64 {
         self.entry_bytes_max
     }
 
-    /// Whether more than [`LogOptions::queue_bytes_max`] are queued. Who brings entries in waits or is refused then;
-    /// the log itself takes whatever comes, since openraft stands still, heartbeats and all, for as long as an append does.
+    /// Returns whether more than [`LogOptions::queue_bytes_max`] bytes are queued. Producers of entries must then wait
+    /// or be rejected. The log itself applies no backpressure, because a blocked append stalls openraft, including its
+    /// heartbeats.
     #[must_use]
     pub fn is_full(&self) -> bool {
         self.shared().is_full()
     }
 
-    /// Appends entries that follow the last one. They can be read at once. Never waits.
+    /// Appends entries after the last one. They are readable immediately. Never blocks.
     ///
-    /// Entries that do not follow, or one that is too large, are refused; the log goes on.
+    /// If the entries are not contiguous or one is too large, the append fails but the log remains usable.
     pub fn append(&self, entries: Vec<LogEntry>, done: Done) {
         let max = self.entry_bytes_max;
         self.shared().enqueue(done, |view| {
@@ -239,7 +240,7 @@ impl Log {
         });
     }
 
-    /// Removes all entries behind `last`; all that are not purged when `None`.
+    /// Removes all entries after `last`, or all unpurged entries if `last` is `None`.
     pub fn truncate_after(&self, last: Option<Position>, done: Done) {
         self.shared().enqueue(done, |view| {
             view.truncate_after(last);
@@ -247,7 +248,7 @@ impl Log {
         });
     }
 
-    /// Removes all entries up to `position`, which may lie behind the last one (after a snapshot).
+    /// Removes all entries up to and including `position`, which may be past the last entry (after a snapshot).
     pub fn purge_to(&self, position: Position, done: Done) {
         self.shared().enqueue(done, |view| {
             view.purge_to(position);
@@ -255,10 +256,11 @@ impl Log {
         });
     }
 
-    /// The entries from `from` on that the log still holds, up to `bytes_max` of content but at least one.
+    /// Returns the entries in `from..to_exclusive` that are still in the log, limited to `bytes_max` payload bytes. The
+    /// first entry is returned even if it exceeds the limit.
     ///
     /// # Errors
-    /// [`StoreError::Corrupt`] where an entry is not what was written; I/O; the error that ended the log.
+    /// Returns [`StoreError::Corrupt`] if an entry is corrupt, an I/O error, or the error that stopped the log.
     pub fn read(&self, from: LogIndex, to_exclusive: LogIndex, bytes_max: usize) -> Result<Vec<LogEntry>, StoreError> {
         let inner = self.shared().lock();
         if let Some(error) = &inner.ended {
@@ -269,10 +271,10 @@ impl Log {
         read::load(found)
     }
 
-    /// The position of the entry with this index: also of the last purged one. `None` when there is none.
+    /// Returns the position of the entry at `index`, which may be the last purged entry, or `None` if there is none.
     ///
     /// # Errors
-    /// The error that ended the log.
+    /// Returns the error that stopped the log.
     pub fn position_of(&self, index: LogIndex) -> Result<Option<Position>, StoreError> {
         let inner = self.shared().lock();
         match &inner.ended {
@@ -281,7 +283,7 @@ impl Log {
         }
     }
 
-    /// Ends the log thread once it has written what is queued. Later calls fail with [`StoreError::Closed`].
+    /// Stops the log thread after it drains the queue. Later calls fail with [`StoreError::Closed`].
     pub fn close(&self) {
         self.shared().close();
     }

@@ -1,4 +1,4 @@
-//! Reading entries that left memory.
+//! Reads entries that are no longer cached.
 
 use std::sync::Arc;
 
@@ -9,10 +9,10 @@ use super::view::{Found, OnDisk};
 use crate::StoreError;
 use crate::segment::{Kind, decode_record, record_bytes};
 
-/// Entries whose records are so close are read in one go, with what lies between them.
+/// Records separated by at most this many bytes are fetched with a single read, including the gap.
 const GAP_BYTES_MAX: usize = 4096;
 
-/// Entries next to each other in one segment.
+/// Adjacent entries in one segment.
 struct Run {
     entries: Vec<OnDisk>,
     end: usize,
@@ -24,7 +24,7 @@ impl Run {
         Self { entries: vec![entry], end }
     }
 
-    /// Takes the entry in, or gives it back when it stands elsewhere.
+    /// Adds the entry to the run, or returns it if it is not adjacent.
     fn extend(&mut self, entry: OnDisk) -> Option<OnDisk> {
         let start = entry.offset as usize;
         let near = start >= self.end && start - self.end <= GAP_BYTES_MAX;
@@ -51,19 +51,19 @@ impl Run {
     }
 }
 
-/// The content of the record if it is the entry that was written there.
+/// Verifies that the record is the expected entry, and returns its payload.
 fn check<'a>(entry: &OnDisk, bytes: &'a [u8]) -> Result<&'a [u8], StoreError> {
     let segment = &entry.segment;
     let corrupt = |reason: String| StoreError::corrupt(segment.file.path(), u64::from(entry.offset), reason);
     let record = decode_record(bytes, segment.generation, u64::from(entry.offset))
         .map_err(|reason| corrupt(format!("entry {}: {reason}", entry.position)))?;
     if record.kind != Kind::Entry || record.position != entry.position || record.payload.len() != entry.len as usize {
-        return Err(corrupt(format!("entry {} was written here, {} is found", entry.position, record.position)));
+        return Err(corrupt(format!("expected entry {}, found {}", entry.position, record.position)));
     }
     Ok(record.payload)
 }
 
-/// Reads what is not in memory.
+/// Returns the entries, reading the uncached ones from disk.
 pub(super) fn load(found: Vec<Found>) -> Result<Vec<LogEntry>, StoreError> {
     let mut out = Vec::with_capacity(found.len());
     let mut run: Option<Run> = None;

@@ -1,4 +1,4 @@
-//! Opening the log: what is read back, what is cut, what is refused.
+//! Log recovery: replays the segments, discards a torn tail, and detects corruption.
 
 use std::collections::VecDeque;
 use std::path::Path;
@@ -17,24 +17,24 @@ use crate::vote::VoteFile;
 use crate::{Position, StoreError};
 use counterfoil_core::types::LogIndex;
 
-/// A segment that has been read, with what was found in it.
+/// The result of scanning a segment.
 struct Scanned {
     segment: Arc<Segment>,
     bytes: Vec<u8>,
     heads_end: u64,
     index_max: Option<LogIndex>,
-    /// The end of the valid records, a mark not counted.
+    /// The end offset of the valid records, excluding a trailing `Mark` record.
     tail: u64,
     /// Whether the valid records end with a seal.
     sealed: bool,
     /// Whether the segment has been written to after its creation.
     used: bool,
-    /// Whether a mark says that nothing follows.
+    /// Whether a `Mark` record confirms that the log ends here.
     rests: bool,
-    /// Where the last group begins.
+    /// The start offset of the last group.
     group: u64,
     leftovers: Leftovers,
-    /// Why the record at the tail is none.
+    /// The reason why the scan stopped at `tail`.
     end_reason: &'static str,
 }
 
@@ -56,7 +56,10 @@ pub(super) fn open(dir: &Path, options: LogOptions) -> Result<LogWriter, StoreEr
     let mut next_spare = spare_numbers.last().map_or(1, |number| number + 1);
     if generations.is_empty() {
         if !options.create {
-            return Err(StoreError::Missing { path: dir.to_owned(), reason: "the log of a node that was in use" });
+            return Err(StoreError::Missing {
+                path: dir.to_owned(),
+                reason: "this node has run before and must have a log",
+            });
         }
         create_first(&disk, dir, options.segment_bytes, next_spare, None)?;
         generations.push(1);
@@ -86,7 +89,7 @@ pub(super) fn open(dir: &Path, options: LogOptions) -> Result<LogWriter, StoreEr
     Ok(LogWriter { shared, options, spares, segments, tail, marks, marks_due: true, vote_file, buffer })
 }
 
-/// Makes the first segment, with a vote at its head if there is one.
+/// Creates the first segment, with the vote, if any, as a head record.
 pub(super) fn create_first(
     disk: &Disk,
     dir: &Path,
@@ -100,7 +103,7 @@ pub(super) fn create_first(
     spares::begin(disk, &spare, 1, segment_bytes, &marks.records())
 }
 
-/// The spares of the right size; the others are deleted.
+/// Returns the spares that have the right size and deletes the others.
 fn whole_spares(
     disk: &Disk,
     dir: &Path,
@@ -119,8 +122,8 @@ fn whole_spares(
     Ok(whole)
 }
 
-/// Makes a spare again of a segment that was begun ahead and not used: the space that it reserves stays reserved. One that
-/// the disk does not give back whole is deleted.
+/// Turns a prepared but unused segment back into a spare, so that its disk space stays reserved. Deletes the segment
+/// instead if it has the wrong size or cannot be read in full. Returns whether it was kept.
 fn take_back(disk: &Disk, unused: &Path, spare: &Path, segment_bytes: u64) -> Result<bool, StoreError> {
     let is_whole = match disk.open(unused, Access::Read)?.read_all() {
         Ok(bytes) => bytes.len() as u64 == segment_bytes,
@@ -146,17 +149,18 @@ fn scan_all(
         let path = files::segment_path(dir, generation);
         if at > 0 && generations[at - 1] + 1 != generation {
             let missing = files::segment_path(dir, generation - 1);
-            return Err(StoreError::Missing { path: missing, reason: "a segment behind it is there" });
+            return Err(StoreError::Missing { path: missing, reason: "a later segment exists" });
         }
         let scanned = scan(disk.open(&path, Access::Write)?, generation, replay)?;
         let last = at + 1 == generations.len();
         if scanned.sealed && last {
             let missing = files::segment_path(dir, generation + 1);
-            return Err(StoreError::Missing { path: missing, reason: "the segment before it ends with a seal" });
+            return Err(StoreError::Missing { path: missing, reason: "the previous segment is sealed" });
         }
         if scanned.sealed {
             if at + 2 == generations.len() {
-                // The process may have ended between the seal and its sync, and with it all that the log has since.
+                // The process may have exited between writing the seal and fsyncing it. Losing the seal later would
+                // lose everything appended after it.
                 write_group_again(&scanned)?;
                 scanned.segment.file.sync()?;
             }
@@ -173,7 +177,7 @@ fn scan_all(
     Err(StoreError::Missing { path: dir.to_owned(), reason: "the log has no segment" })
 }
 
-/// A segment without a seal must be the last, but for a successor that was begun ahead and never used.
+/// Checks that an unsealed segment is the last one, except for a single prepared but unused successor.
 fn check_unused_successor(
     disk: &Disk,
     dir: &Path,
@@ -185,18 +189,18 @@ fn check_unused_successor(
     let unused = count == 2
         && match disk.open(&path, Access::Read).and_then(|file| scan(file, generation + 1, &mut Replay::default())) {
             Ok(successor) => !successor.used,
-            // Nothing of the log is in it: the first record there would have followed a seal.
+            // The successor holds no log data: its first record would have been written after a seal.
             Err(error) if error.is_damage() && unsealed.rests => true,
             Err(error) => return Err(error),
         };
     if !unused {
-        let reason = format!("{}, and the log goes on in the next segment", unsealed.end_reason);
+        let reason = format!("{}, but the log continues in the next segment", unsealed.end_reason);
         return Err(StoreError::corrupt(unsealed.segment.file.path(), unsealed.tail, reason));
     }
     Ok(())
 }
 
-/// Reads a segment and replays its records up to the first that is none.
+/// Reads a segment and replays its records up to the first invalid one.
 fn scan(file: File, generation: u64, replay: &mut Replay) -> Result<Scanned, StoreError> {
     let bytes = file.read_all()?;
     let segment::Header { heads_end, durable } = segment::check_header(file.path(), &bytes, generation)?;
@@ -218,11 +222,11 @@ fn scan(file: File, generation: u64, replay: &mut Replay) -> Result<Scanned, Sto
         let at = scanned.tail;
         let record = match segment::decode_record(&scanned.bytes[at as usize..], generation, at) {
             Ok(record) if at >= heads_end && record.synced_before < heads_end => {
-                scanned.end_reason = "a head record behind the heads";
+                scanned.end_reason = "head record outside the segment's head area";
                 break;
             }
             Ok(record) if record.synced_before > at => {
-                scanned.end_reason = "a record that knows more as durable than was written before it";
+                scanned.end_reason = "the record's durable offset is past its own offset";
                 break;
             }
             Ok(record) => record,
@@ -256,7 +260,7 @@ fn scan(file: File, generation: u64, replay: &mut Replay) -> Result<Scanned, Sto
     if !scanned.sealed {
         scanned.leftovers = segment::find_leftovers(&scanned.bytes, generation, scanned.tail);
         if scanned.leftovers.synced.max(durable) > scanned.tail {
-            let reason = format!("{}, and it is known as durable", scanned.end_reason);
+            let reason = format!("{}, in data that was already fsynced", scanned.end_reason);
             return Err(corrupt(&scanned.segment, scanned.tail, reason));
         }
     }
@@ -267,19 +271,19 @@ fn corrupt(segment: &Segment, offset: u64, reason: impl Into<String>) -> StoreEr
     StoreError::corrupt(segment.file.path(), offset, reason)
 }
 
-/// Writes a segment's last group again, before it is synced. It may be in the page cache only, and marked clean by a sync
-/// that failed before the crash: written again, it is really written.
+/// Rewrites a segment's last group before the caller fsyncs it. A failed fsync before the crash may have left the group
+/// only in the page cache, marked clean. Rewriting dirties the pages so that they reach the disk.
 fn write_group_again(scanned: &Scanned) -> Result<(), StoreError> {
     let group = &scanned.bytes[scanned.group as usize..scanned.tail as usize];
     if group.is_empty() { Ok(()) } else { scanned.segment.file.write_at(group, scanned.group) }
 }
 
-/// Makes the last segment fit to go on: what is kept is durable, what is cut is gone for good.
+/// Prepares the last segment for appends: makes the valid records durable and durably erases the torn tail.
 fn repair_tail(scanned: &Scanned) -> Result<Tail, StoreError> {
     let file = &scanned.segment.file;
     write_group_again(scanned)?;
     if scanned.leftovers.end > scanned.tail {
-        // A whole record of the torn group must not come back when the log grows up to it.
+        // Zero the torn group, or one of its intact records could reappear when the log grows up to it.
         file.write_at(&vec![0; (scanned.leftovers.end - scanned.tail) as usize], scanned.tail)?;
     }
     file.sync()?;
@@ -297,7 +301,7 @@ fn repair_tail(scanned: &Scanned) -> Result<Tail, StoreError> {
     Ok(Tail { offset: scanned.tail, synced: scanned.tail })
 }
 
-/// What the records add up to.
+/// The state rebuilt by replaying records.
 #[derive(Default)]
 struct Replay {
     view: View,
@@ -310,7 +314,7 @@ impl Replay {
     fn take(&mut self, record: &Record<'_>, generation: u64, offset: u64) -> Result<(), String> {
         let position = record.position;
         if position.index == LogIndex(u64::MAX) {
-            return Err("no entry has the last index of all".to_owned());
+            return Err("the log index is out of range".to_owned());
         }
         match record.kind {
             Kind::Entry => {
@@ -318,7 +322,7 @@ impl Replay {
                 if let Some(expected) = self.expected
                     && expected != index
                 {
-                    return Err(format!("entry {index} stands where {expected} must"));
+                    return Err(format!("found entry {index}, expected {expected}"));
                 }
                 self.expected = Some(index + 1);
                 let place = Place { generation, offset: offset as u32 };
@@ -344,7 +348,7 @@ impl Replay {
         Ok(())
     }
 
-    /// Refuses a log whose beginning is gone.
+    /// Returns an error if the first segments of the log are missing.
     fn check_complete(&self, dir: &Path, first_generation: u64) -> Result<(), StoreError> {
         let complete = match (self.marks.purged, self.view.first()) {
             (None, _) => first_generation == 1,
@@ -355,6 +359,6 @@ impl Replay {
             return Ok(());
         }
         let path = files::segment_path(dir, first_generation - 1);
-        Err(StoreError::Missing { path, reason: "the log does not begin behind its last purged entry" })
+        Err(StoreError::Missing { path, reason: "the log does not start right after its last purged entry" })
     }
 }

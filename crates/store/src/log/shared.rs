@@ -1,4 +1,4 @@
-//! What the handles and the log thread share: the view and the queue, under one short lock.
+//! State shared by the log handles and the log thread: the view and the queue, under one briefly held lock.
 
 use std::collections::VecDeque;
 use std::mem;
@@ -14,7 +14,7 @@ use crate::file::FolderLock;
 use crate::{Position, StoreError};
 use counterfoil_machine::Signal;
 
-/// What the log thread is asked to write.
+/// An operation for the log thread to write.
 pub(super) enum Ask {
     Append { entries: Vec<LogEntry>, first_serial: u64 },
     Vote(Bytes),
@@ -22,14 +22,14 @@ pub(super) enum Ask {
     Purge(Position),
 }
 
-/// Something to write, and whom to tell.
+/// An operation and its completion callback.
 pub(super) struct Job {
     pub ask: Ask,
     pub done: Done,
 }
 
 impl Job {
-    /// Its content in bytes; what a record takes besides does not count.
+    /// Returns the payload size in bytes, excluding record overhead.
     fn bytes(&self) -> usize {
         match &self.ask {
             Ask::Append { entries, .. } => entries.iter().map(|entry| entry.bytes.len()).sum(),
@@ -39,20 +39,20 @@ impl Job {
     }
 }
 
-/// What is under the lock.
+/// The state protected by the lock.
 pub(super) struct LogState {
     pub view: View,
     pub queue: VecDeque<Job>,
     pub queue_bytes: usize,
-    /// A commit mark that waits for the next group.
+    /// A commit mark to write with the next group.
     pub committed: Option<Bytes>,
-    /// Why nothing is accepted any more: a fault, or [`StoreError::Closed`].
+    /// The reason why the log has stopped accepting operations: a failure, or [`StoreError::Closed`].
     pub ended: Option<StoreError>,
 }
 
 pub(super) struct LogInner {
     inner: Mutex<LogState>,
-    /// There is work, or the end.
+    /// Signalled when work is queued or the log stops.
     work: Signal,
     pub queue_bytes_max: usize,
     pub dir: PathBuf,
@@ -66,11 +66,11 @@ impl std::fmt::Debug for LogInner {
     }
 }
 
-/// What the log thread does next.
+/// The next group for the log thread.
 pub(super) struct Work {
     pub jobs: Vec<Job>,
     pub committed: Option<Bytes>,
-    /// Nothing will follow.
+    /// Whether this is the final group.
     pub last: bool,
 }
 
@@ -88,17 +88,17 @@ impl LogInner {
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, LogState> {
-        // A panic in here would have been in the view's own bookkeeping; the process is ending then.
+        // Only a bug in the view's bookkeeping can poison the lock, and the process is then exiting anyway.
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether more is queued than is to be. What comes all the same is queued: whoever asks for it must not wait here.
+    /// Returns whether the queue is over its limit. Operations are still accepted, because callers must not block here.
     pub(super) fn is_full(&self) -> bool {
         let inner = self.lock();
         inner.ended.is_none() && inner.queue_bytes > self.queue_bytes_max
     }
 
-    /// Changes the view and queues the job for it, or calls the job off with the error. Never waits.
+    /// Applies `change` to the view and queues the resulting operation, or calls `done` with the error. Never blocks.
     pub(super) fn enqueue(&self, done: Done, change: impl FnOnce(&mut View) -> Result<Ask, StoreError>) {
         let mut inner = self.lock();
         let accepted = match &inner.ended {
@@ -120,10 +120,10 @@ impl LogInner {
         }
     }
 
-    /// Waits for work; takes as many jobs as make a group.
+    /// Waits for work and dequeues one group of jobs.
     ///
     /// # Errors
-    /// The fault that ended the log.
+    /// Returns the error that stopped the log.
     pub(super) fn next_work(&self, group_bytes_max: usize) -> Result<Work, StoreError> {
         let mut inner = self.lock();
         while inner.queue.is_empty() && inner.ended.is_none() {
@@ -144,12 +144,12 @@ impl LogInner {
         }
         inner.queue_bytes -= bytes;
         let last = inner.queue.is_empty() && inner.ended.is_some();
-        // The mark can name the last entry that is queued: it comes with that one, not before.
+        // The commit mark may refer to the last queued entry, so it must not be written before that entry.
         let committed = if inner.queue.is_empty() { inner.committed.take() } else { None };
         Ok(Work { jobs, committed, last })
     }
 
-    /// Whether nothing is queued; takes a commit mark that waits.
+    /// Returns whether the queue is empty and, if so, takes the pending commit mark.
     pub(super) fn is_idle(&self) -> (bool, Option<Bytes>) {
         let mut inner = self.lock();
         let idle = inner.queue.is_empty();
@@ -157,7 +157,7 @@ impl LogInner {
         (idle, committed)
     }
 
-    /// Accepts nothing more; what is queued is still written.
+    /// Stops accepting operations. Queued operations are still written.
     pub(super) fn close(&self) {
         let mut inner = self.lock();
         if inner.ended.is_none() {
@@ -167,7 +167,7 @@ impl LogInner {
         self.work.notify();
     }
 
-    /// Ends the log for good: everyone who waits and everyone who comes gets the error.
+    /// Stops the log permanently. All queued and future operations fail with `error`.
     pub(super) fn fail(&self, error: &StoreError) {
         let mut inner = self.lock();
         inner.ended = Some(error.clone());

@@ -1,7 +1,8 @@
-//! Segments that wait for their use: made of written zeroes, or purged ones. A thread beside the log thread
-//! makes them, so that the log thread finds one ready; that is also how space is reserved ahead. Well before the
-//! log needs its next segment, that thread makes it of a spare: the header, the name and their syncs take several
-//! times as long as a group of entries does.
+//! Spare segments: zero-filled or recycled files that are ready for use.
+//!
+//! A background thread creates spares so that the log thread does not wait for one. This also reserves disk space in
+//! advance. The same thread turns a spare into the next segment well before the log needs it, because writing the
+//! header, renaming the file and fsyncing both takes several times as long as committing a group of entries.
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
@@ -16,53 +17,53 @@ use crate::file::{Access, Disk};
 use crate::segment::{self, Record};
 use counterfoil_machine::{self as machine, Instant};
 
-/// How much is written and synced at once when a file is filled with zeroes, in bytes. While a disk takes a
-/// whole segment in, the log's own small syncs wait for it, and with them whoever wants an answer.
+/// The number of bytes written and fsynced at a time when zero-filling. Flushing a whole segment at once would delay
+/// the log's own small fsyncs, and with them the responses to clients.
 const ZERO_CHUNK_BYTES: usize = 512 << 10;
 
-/// For so many times as long as a chunk took, the disk is left to others before the next one, but no longer than
-/// [`REST_MAX`]: the log may come to wait for the spare meanwhile.
+/// After each chunk, zero-filling pauses for this multiple of the chunk's duration to leave the disk to other writers.
+/// The pause is capped at [`REST_MAX`], because the log may start waiting for the spare in the meantime.
 const ZERO_REST: u32 = 2;
 const REST_MAX: Duration = Duration::from_millis(50);
 
-/// What the spare thread is asked.
+/// A task for the spare thread.
 pub(super) enum Task {
-    /// Make a spare of zeroes.
+    /// Create a zero-filled spare.
     Make { path: PathBuf },
-    /// Make a spare of a purged segment.
+    /// Turn a purged segment into a spare.
     Recycle { from: PathBuf, path: PathBuf },
-    /// Delete a purged segment, or a spare too many.
+    /// Delete a purged segment or a surplus spare.
     Delete { path: PathBuf },
-    /// Make the segment of this generation of a spare.
+    /// Turn a spare into the segment of this generation.
     Begin { spare: PathBuf, generation: u64 },
 }
 
-/// What the spare thread answers. A deletion that succeeds is not answered.
+/// The result of a task. A successful deletion has no result.
 pub(super) enum Answer {
     /// A spare is ready.
     Ready(PathBuf),
-    /// A spare could not be made; nothing of the log was in it.
+    /// A spare could not be created. No log data is affected.
     NotMade(StoreError),
-    /// The next segment is there.
+    /// The next segment is ready.
     Begun,
-    /// A segment could not be begun, renamed or deleted.
+    /// A segment could not be initialized, renamed or deleted.
     Broken(StoreError),
 }
 
-/// Does what the log thread asks for.
+/// Executes tasks for the log thread.
 pub(super) struct Helper {
     pub disk: Disk,
     pub segment_bytes: u64,
-    /// Whether the log thread waits.
+    /// Whether the log thread is waiting for a result.
     pub awaited: Arc<AtomicBool>,
 }
 
 impl Helper {
-    /// The body of the spare thread: does tasks in order until there can be no more.
+    /// The spare thread's main loop. Runs tasks in order until the channel closes.
     pub fn serve(&self, tasks: &Receiver<Task>, answers: &Sender<Answer>) {
         while let Ok(task) = machine::receive(tasks) {
             if let Some(answer) = self.run_task(task) {
-                // The log thread may have ended; what it asked for before is done all the same.
+                // The log thread may have exited. Its queued tasks are still executed.
                 let _ = answers.send(answer);
             }
         }
@@ -74,7 +75,8 @@ impl Helper {
             Task::Make { path } => match make(disk, &path, bytes, |took| self.rest_after(took)) {
                 Ok(()) => Answer::Ready(path),
                 Err(error) => {
-                    // Else a full disk stays so by what could not be finished. It is gone at the next start at the latest.
+                    // Free the partial file, or a full disk would stay full. If this fails, the next startup removes
+                    // it.
                     let _ = disk.remove_file(&path.with_extension(files::UNFINISHED));
                     Answer::NotMade(error)
                 }
@@ -102,7 +104,7 @@ impl Helper {
     }
 }
 
-/// Deletes a file for good, so that segments leave in the order in which they were purged.
+/// Deletes a file durably, so that segments disappear in the order in which they were purged.
 pub(super) fn delete(disk: &Disk, path: &Path) -> Result<(), StoreError> {
     disk.remove_file(path)?;
     disk.sync_folder(folder_of(path))
@@ -112,8 +114,8 @@ fn folder_of(path: &Path) -> &Path {
     path.parent().unwrap_or(Path::new("."))
 }
 
-/// Makes a spare: really written zeroes, since blocks that are only allocated are slow to sync. `rest` is told
-/// how long each chunk took.
+/// Creates a spare by writing zeroes, because blocks that are only allocated are slow to fsync. Calls `rest` with the
+/// duration of each chunk.
 pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, rest: impl Fn(Duration)) -> Result<(), StoreError> {
     debug_assert!(segment_bytes <= segment::SEGMENT_BYTES_MAX);
     let unfinished = path.with_extension(files::UNFINISHED);
@@ -131,7 +133,7 @@ pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, rest: impl Fn(D
     disk.rename(&unfinished, path)
 }
 
-/// Makes a segment of a spare: its header and heads first, then its name, each durable before what follows.
+/// Turns a spare into a segment: writes and fsyncs the header and head records, then durably renames the file.
 pub(super) fn begin(
     disk: &Disk,
     spare: &Path,
@@ -146,7 +148,7 @@ pub(super) fn begin(
     disk.rename(spare, &files::segment_path(folder_of(spare), generation))
 }
 
-/// The segment that follows the one in use.
+/// The status of the segment after the active one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Next {
     NotAsked,
@@ -154,24 +156,24 @@ enum Next {
     There,
 }
 
-/// The log thread's side.
+/// The log thread's pool of spares.
 pub(super) struct Spares {
     dir: PathBuf,
     ready: VecDeque<PathBuf>,
     next_number: u64,
     max: usize,
-    /// Spares asked for and not answered yet.
+    /// The number of spares requested but not yet reported.
     coming: usize,
     next: Next,
     awaited: Arc<AtomicBool>,
     link: Option<Link>,
 }
 
-/// Who does the tasks.
+/// The executor of tasks.
 enum Link {
     /// The spare thread.
     Thread { tasks: Sender<Task>, answers: Receiver<Answer> },
-    /// The log thread itself, at once: for tests that want everything in one order.
+    /// The log thread itself, synchronously. For tests that need a deterministic order.
     #[cfg(test)]
     Here { helper: Helper, answers: VecDeque<Answer> },
 }
@@ -188,7 +190,7 @@ impl Link {
         }
     }
 
-    /// The next answer; waits for it.
+    /// Waits for the next result.
     fn receive(&mut self) -> Result<Answer, StoreError> {
         match self {
             Self::Thread { answers, .. } => machine::receive(answers).map_err(|_| StoreError::Closed),
@@ -197,7 +199,7 @@ impl Link {
         }
     }
 
-    /// An answer that is there.
+    /// Returns the next result if one is available.
     fn try_receive(&mut self) -> Option<Answer> {
         match self {
             Self::Thread { answers, .. } => answers.try_recv().ok(),
@@ -212,21 +214,21 @@ impl Spares {
         Self { dir, ready, next_number, max, coming: 0, next: Next::NotAsked, awaited: Arc::default(), link: None }
     }
 
-    /// Who is to do what these spares ask for.
+    /// Creates the executor for this pool's tasks.
     pub(super) fn helper(&self, disk: &Disk, segment_bytes: u64) -> Helper {
         Helper { disk: disk.clone(), segment_bytes, awaited: Arc::clone(&self.awaited) }
     }
 
-    /// Connects the spare thread, and asks for a spare if there is none.
+    /// Connects the spare thread and requests a spare if there is none.
     ///
     /// # Errors
-    /// That of the spare thread.
+    /// Returns [`StoreError::Closed`] if the spare thread has exited.
     pub(super) fn start(&mut self, tasks: Sender<Task>, answers: Receiver<Answer>) -> Result<(), StoreError> {
         self.link = Some(Link::Thread { tasks, answers });
         self.top_up()
     }
 
-    /// As [`Self::start`], without a thread. Once is enough.
+    /// Like [`Self::start`], but runs tasks on the calling thread. Only the first call is needed.
     #[cfg(test)]
     pub(super) fn start_here(&mut self, disk: &Disk, segment_bytes: u64) -> Result<(), StoreError> {
         if self.link.is_none() {
@@ -235,7 +237,7 @@ impl Spares {
         self.top_up()
     }
 
-    /// Lets the spare thread end once it has done what it was asked.
+    /// Lets the spare thread exit after it finishes its queued tasks.
     pub(super) fn stop(&mut self) {
         self.awaited.store(true, Ordering::Relaxed);
         self.link = None;
@@ -259,10 +261,10 @@ impl Spares {
         Ok(())
     }
 
-    /// Has the segment of this generation made, the one behind that in use, if a spare is ready for it.
+    /// Starts preparing the segment `generation`, the successor of the active one, if a spare is ready.
     ///
     /// # Errors
-    /// That of the spare thread.
+    /// Returns any error from the spare thread.
     pub(super) fn begin_ahead(&mut self, generation: u64) -> Result<(), StoreError> {
         self.collect()?;
         if self.next == Next::NotAsked
@@ -275,13 +277,14 @@ impl Spares {
         Ok(())
     }
 
-    /// Returns when the segment of this generation is there, the one behind that in use: at once when it was begun ahead.
+    /// Waits until the segment `generation`, the successor of the active one, exists. Returns immediately if it was
+    /// prepared in advance.
     ///
-    /// A spare that could not be made is tried once more when it is needed, since space may have
-    /// been freed meanwhile: nothing of the log was in it.
+    /// If creating a spare fails, retries once, because space may have been freed. This is safe because a spare holds
+    /// no log data.
     ///
     /// # Errors
-    /// Why no spare can be made; [`StoreError::Full`] above all.
+    /// Returns an error if no spare can be created, typically [`StoreError::Full`].
     pub(super) fn begin(&mut self, generation: u64) -> Result<(), StoreError> {
         let mut tries = 0;
         loop {
@@ -300,7 +303,7 @@ impl Spares {
         }
     }
 
-    /// Waits for an answer; gives back why a spare was not made.
+    /// Waits for a result. Returns `Some(error)` if a spare could not be created.
     fn wait(&mut self) -> Result<Option<StoreError>, StoreError> {
         self.awaited.store(true, Ordering::Relaxed);
         let answer = self.link.as_mut().ok_or(StoreError::Closed)?.receive();
@@ -315,7 +318,7 @@ impl Spares {
         Ok(())
     }
 
-    /// Counts an answer; gives back why a spare was not made.
+    /// Processes a result. Returns `Some(error)` if a spare could not be created.
     fn note(&mut self, answer: Answer) -> Result<Option<StoreError>, StoreError> {
         match answer {
             Answer::Ready(path) => {
@@ -335,11 +338,11 @@ impl Spares {
         }
     }
 
-    /// Gives a purged segment back: kept for use again, or deleted. It must be `whole` to be kept:
-    /// of the right size, and with no reader left.
+    /// Recycles or deletes a purged segment. It is recycled only if `whole` is set, meaning that it has the right size
+    /// and no remaining readers.
     ///
     /// # Errors
-    /// That of the spare thread.
+    /// Returns any error from the spare thread.
     pub(super) fn give_back(&mut self, from: PathBuf, whole: bool) -> Result<(), StoreError> {
         self.collect()?;
         if !whole || self.ready.len() + self.coming >= self.max {

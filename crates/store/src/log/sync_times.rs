@@ -1,22 +1,22 @@
-//! How long the log's syncs take, for those who watch the disk.
+//! The latency of the log's fsyncs, for disk monitoring.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// The syncs of the log since it was opened.
+/// Fsync statistics since the log was opened.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct SyncTimes {
-    /// How many.
+    /// The number of fsyncs.
     pub count: u64,
-    /// The longest.
+    /// The longest duration.
     pub max: Duration,
-    /// All of them.
+    /// The total duration.
     pub total: Duration,
 }
 
-/// Times syncs, one at a time.
+/// Times fsyncs, one at a time.
 #[derive(Debug, Default)]
 pub(super) struct SyncClock {
     inner: Mutex<(Option<Instant>, SyncTimes)>,
@@ -27,7 +27,7 @@ impl SyncClock {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Times what `sync` does.
+    /// Runs `sync` and records its duration.
     pub fn time<T>(&self, sync: impl FnOnce() -> T) -> T {
         let started = Instant::now();
         self.lock().0 = Some(started);
@@ -44,7 +44,7 @@ impl SyncClock {
         self.lock().1
     }
 
-    /// How long the sync that runs now has been running.
+    /// Returns the elapsed time of the fsync in progress, if any.
     pub fn running(&self) -> Option<Duration> {
         self.lock().0.map(|started| started.elapsed())
     }

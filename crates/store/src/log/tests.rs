@@ -1,4 +1,4 @@
-//! The log as its users see it: across restarts, power cuts, full and failing disks, damage.
+//! Tests of the log's public API: restarts, power failures, full and failing disks, and corruption.
 
 use std::fs;
 use std::path::PathBuf;
@@ -20,7 +20,7 @@ fn at(term: u64, index: u64) -> Position {
     Position { term: Term(term), index: LogIndex(index) }
 }
 
-/// An entry whose content is a function of its position, so that any mix-up shows.
+/// Returns an entry whose payload is derived from its position, so that mix-ups are detected.
 fn entry(term: u64, index: u64) -> LogEntry {
     let mut random = Rng::new(term << 32 | index);
     let len = random.below(900) as usize;
@@ -35,7 +35,7 @@ fn options() -> LogOptions {
     LogOptions { segment_bytes: SEGMENT_BYTES, cache_bytes: 0, spares_max: 2, ..LogOptions::default() }
 }
 
-/// A log with its thread.
+/// A log and its writer thread.
 struct Running {
     log: Log,
     thread: JoinHandle<Result<(), StoreError>>,
@@ -45,7 +45,7 @@ type Acknowledged = mpsc::Receiver<Result<(), StoreError>>;
 
 fn ticket() -> (Done, Acknowledged) {
     let (tell, told) = mpsc::channel();
-    // Who does not wait does not listen.
+    // The caller may have dropped the receiver.
     (Box::new(move |result| drop(tell.send(result))), told)
 }
 
@@ -62,7 +62,7 @@ impl Running {
     fn wait(&self, ask: impl FnOnce(&Log, Done)) -> Result<(), StoreError> {
         let (done, told) = ticket();
         ask(&self.log, done);
-        told.recv().expect("every call is answered")
+        told.recv().expect("every callback runs")
     }
 
     fn append(&self, entries: Vec<LogEntry>) {
@@ -100,7 +100,7 @@ fn files(dir: &Path, suffix: &str) -> Vec<PathBuf> {
 
 #[test]
 fn a_full_log_says_so_and_holds_up_nobody() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let bytes: usize = entries(1, 0..10).iter().map(|entry| entry.bytes.len()).sum();
     let (log, mut writer) = Log::open(dir.path(), LogOptions { queue_bytes_max: bytes, ..options() }).expect("opens");
     let append = |range| {
@@ -108,7 +108,7 @@ fn a_full_log_says_so_and_holds_up_nobody() {
         log.append(entries(1, range), done);
         told
     };
-    // Nobody writes: whoever waited here would do so for ever.
+    // No writer is running, so a blocking append would hang here.
     let first = append(0..10);
     assert!(!log.is_full());
     let second = append(10..20);
@@ -118,13 +118,13 @@ fn a_full_log_says_so_and_holds_up_nobody() {
         writer.step().expect("written");
     }
     for told in [first, second, third] {
-        told.recv().expect("answered").expect("appended");
+        told.recv().expect("responded").expect("appended");
     }
 }
 
 #[test]
 fn what_was_saved_is_there_after_a_restart() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     assert_eq!(running.log.bounds(), LogBounds::default());
     running.vote(b"vote 1");
@@ -136,23 +136,23 @@ fn what_was_saved_is_there_after_a_restart() {
     running.vote(b"vote 2");
     let expected: Vec<_> = entries(1, 3..7).into_iter().chain(entries(2, 7..20)).collect();
     assert_eq!(running.all(), expected);
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
     for _ in 0..2 {
         let running = Running::open(dir.path());
         assert_eq!(running.all(), expected);
         assert_eq!(running.log.bounds(), LogBounds { purged: Some(at(1, 2)), last: Some(at(2, 19)) });
         assert_eq!(running.log.vote().as_deref(), Some(&b"vote 2"[..]));
         assert_eq!(running.log.committed().as_deref(), Some(&b"committed 5"[..]));
-        assert_eq!(running.log.position_of(LogIndex(2)).expect("known"), Some(at(1, 2)));
-        assert_eq!(running.log.position_of(LogIndex(7)).expect("known"), Some(at(2, 7)));
-        assert_eq!(running.log.position_of(LogIndex(20)).expect("known"), None);
-        running.stop().expect("a clean end");
+        assert_eq!(running.log.position_of(LogIndex(2)).expect("readable"), Some(at(1, 2)));
+        assert_eq!(running.log.position_of(LogIndex(7)).expect("readable"), Some(at(2, 7)));
+        assert_eq!(running.log.position_of(LogIndex(20)).expect("readable"), None);
+        running.stop().expect("clean shutdown");
     }
 }
 
 #[test]
 fn a_commit_mark_is_not_written_before_the_entries_that_it_counts() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let options = LogOptions { group_bytes_max: 1, ..options() };
     let (log, mut writer) = Log::open(dir.path(), options.clone()).expect("opens");
     for index in 1..=3 {
@@ -161,11 +161,11 @@ fn a_commit_mark_is_not_written_before_the_entries_that_it_counts() {
     log.save_committed(Bytes::from_static(b"three"));
     writer.step().expect("one group");
     drop((log, writer));
-    let (log, mut writer) = Log::open(dir.path(), options.clone()).expect("opens as a crash left it");
+    let (log, mut writer) = Log::open(dir.path(), options.clone()).expect("reopen after a crash");
     assert_eq!((log.bounds().last, log.committed()), (Some(at(1, 1)), None));
     log.save_committed(Bytes::from_static(b"one"));
     log.append(vec![entry(1, 2)], ticket().0);
-    writer.step().expect("the other");
+    writer.step().expect("second group");
     drop((log, writer));
     let (log, _writer) = Log::open(dir.path(), options).expect("opens");
     assert_eq!((log.bounds().last, log.committed()), (Some(at(1, 2)), Some(Bytes::from_static(b"one"))));
@@ -173,7 +173,7 @@ fn a_commit_mark_is_not_written_before_the_entries_that_it_counts() {
 
 #[test]
 fn a_read_is_the_same_from_memory_and_from_disk() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let cached = LogOptions { cache_bytes: 20_000, ..options() };
     let running = Running::try_open(dir.path(), cached).expect("opens");
     for start in (1..301).step_by(20) {
@@ -187,27 +187,27 @@ fn a_read_is_the_same_from_memory_and_from_disk() {
     let bounded = running.log.read(LogIndex(5), LogIndex(300), 2_000).expect("read");
     assert!(bounded.len() > 1 && bounded.iter().map(|entry| entry.bytes.len()).sum::<usize>() <= 2_000);
     assert_eq!(running.log.read(LogIndex(5), LogIndex(300), 0).expect("read"), entries(3, 5..6));
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
 }
 
 #[test]
 fn entries_are_readable_before_they_are_on_disk() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let (log, writer) = Log::open(dir.path(), options()).expect("opens");
     let (done, told) = ticket();
     log.append(entries(1, 0..5), done);
     assert_eq!(log.read(LogIndex(0), LogIndex(9), usize::MAX).expect("read"), entries(1, 0..5));
-    assert!(told.try_recv().is_err(), "nobody has written it yet");
+    assert!(told.try_recv().is_err(), "the entries must not be acknowledged before they are written");
     let thread = std::thread::spawn(move || writer.run());
-    told.recv().expect("told").expect("on disk");
+    told.recv().expect("received").expect("on disk");
     log.close();
-    thread.join().expect("no panic").expect("a clean end");
+    thread.join().expect("no panic").expect("clean shutdown");
     assert!(matches!(log.read(LogIndex(0), LogIndex(9), 1), Err(StoreError::Closed)));
 }
 
 #[test]
 fn the_vote_outlives_its_segment_and_segments_are_used_again() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     running.vote(b"the vote");
     running.log.save_committed(Bytes::from_static(b"the mark"));
@@ -215,7 +215,7 @@ fn the_vote_outlives_its_segment_and_segments_are_used_again() {
         running.append(entries(1, round * 50..(round + 1) * 50));
         running.purge(at(1, round * 50 + 40));
     }
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
     let kept = files(dir.path(), "log");
     assert!(kept.len() <= 3, "{kept:?}");
     assert!(!kept[0].ends_with("0000000000000001.log"));
@@ -225,18 +225,18 @@ fn the_vote_outlives_its_segment_and_segments_are_used_again() {
     assert_eq!(running.log.committed().as_deref(), Some(&b"the mark"[..]));
     assert_eq!(running.log.bounds(), LogBounds { purged: Some(at(1, 1990)), last: Some(at(1, 1999)) });
     assert_eq!(running.all(), entries(1, 1991..2000));
-    // After a snapshot of others: a purge behind the end.
+    // Purge past the end, as after installing a snapshot.
     running.purge(at(7, 5000));
     running.append(entries(7, 5001..5005));
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
     let running = Running::open(dir.path());
     assert_eq!(running.all(), entries(7, 5001..5005));
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
 }
 
 #[test]
 fn what_does_not_fit_is_refused_and_the_log_goes_on() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     running.append(entries(1, 0..5));
     let gap = running.wait(|log, done| log.append(entries(1, 6..8), done));
@@ -247,20 +247,20 @@ fn what_does_not_fit_is_refused_and_the_log_goes_on() {
     assert!(matches!(too_large, Err(StoreError::TooLarge { .. })), "{too_large:?}");
     running.append(large(max));
     assert_eq!(running.log.bounds().last, Some(at(1, 5)));
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
     let running = Running::open(dir.path());
     assert_eq!(running.all().last(), large(max).last());
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
 }
 
 #[test]
 fn a_folder_in_use_and_a_log_that_must_be_there() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let missing = Running::try_open(dir.path(), LogOptions { create: false, ..options() });
     assert!(matches!(missing.err(), Some(StoreError::Missing { .. })));
     let running = Running::open(dir.path());
     assert!(matches!(Log::open(dir.path(), options()).err(), Some(StoreError::Locked { .. })));
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
 }
 
 #[test]
@@ -273,7 +273,7 @@ fn a_disk_error_is_final_and_everyone_is_told() {
         sim.fail_after(0, kind);
         let (done, told) = ticket();
         running.log.append(entries(1, 5..6), done);
-        assert!(told.recv().expect("told").is_err());
+        assert!(told.recv().expect("received").is_err());
         let later = running.wait(|log, done| log.save_vote(Bytes::new(), done));
         assert!(later.is_err() && running.log.read(LogIndex(0), LogIndex(1), 1).is_err());
         let end = running.stop();
@@ -290,7 +290,7 @@ fn a_full_disk_leaves_the_space_that_was_reserved() {
     let open = || Running::try_open(Path::new("/log"), LogOptions { disk: sim.disk(), ..options() });
     let running = open().expect("opens");
     running.append(entries(1, 0..1));
-    // Room for the segment in use and the spare, no more.
+    // Leave room for only the active segment and one spare.
     sim.limit(Some(2 * SEGMENT_BYTES as usize));
     let mut next = 1;
     let end = loop {
@@ -307,12 +307,12 @@ fn a_full_disk_leaves_the_space_that_was_reserved() {
     sim.limit(None);
     let running = open().expect("opens");
     assert_eq!(running.all(), entries(1, 0..next));
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
 }
 
-/// A copy of a folder, to be damaged.
+/// Copies a directory so that the copy can be corrupted.
 fn copy(from: &Path) -> tempfile::TempDir {
-    let to = tempfile::tempdir().expect("a folder");
+    let to = tempfile::tempdir().expect("temp dir");
     for entry in fs::read_dir(from).expect("listed") {
         let path = entry.expect("an entry").path();
         fs::copy(&path, to.path().join(path.file_name().expect("a name"))).expect("copied");
@@ -320,7 +320,7 @@ fn copy(from: &Path) -> tempfile::TempDir {
     to
 }
 
-/// What the log shows of itself.
+/// The observable state of a log.
 #[derive(Debug, PartialEq)]
 struct Shown {
     bounds: LogBounds,
@@ -334,7 +334,7 @@ fn show(dir: &Path) -> Result<Shown, StoreError> {
     Ok(Shown { bounds: log.bounds(), vote: log.vote(), entries })
 }
 
-/// A log of a few segments, stopped cleanly.
+/// Writes a log of a few segments and closes it cleanly.
 fn filled(dir: &Path) {
     let running = Running::open(dir);
     running.vote(b"a vote");
@@ -343,15 +343,15 @@ fn filled(dir: &Path) {
     }
     running.purge(at(2, 60));
     running.truncate(Some(at(2, 140)));
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
     assert!(files(dir, "log").len() >= 3);
 }
 
 #[test]
 fn a_flipped_bit_anywhere_is_found_or_meaningless() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     filled(dir.path());
-    let whole = show(dir.path()).expect("whole");
+    let whole = show(dir.path()).expect("intact");
     let mut random = Rng::new(1);
     let segments = files(dir.path(), "log");
     let mut found = 0;
@@ -366,7 +366,7 @@ fn a_flipped_bit_anywhere_is_found_or_meaningless() {
             Ok(shown) => assert_eq!(shown, whole, "byte {place} of {}", path.display()),
             Err(StoreError::Corrupt { path: named, offset, .. }) => {
                 assert_eq!(named, path);
-                assert!(offset as usize <= place, "damage at {place}, reported at {offset}");
+                assert!(offset as usize <= place, "corruption at {place} was reported at {offset}");
                 found += 1;
             }
             Err(error) => panic!("{error}"),
@@ -377,23 +377,23 @@ fn a_flipped_bit_anywhere_is_found_or_meaningless() {
 
 #[test]
 fn a_cut_or_missing_segment_is_found() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     filled(dir.path());
-    let whole = show(dir.path()).expect("whole");
+    let whole = show(dir.path()).expect("intact");
     let mut random = Rng::new(2);
     let segments = files(dir.path(), "log");
-    // The newest one may have been begun ahead: then nothing is in it yet.
-    let newest = segments.last().expect("there are some");
+    // The newest segment may have been prepared in advance and still be empty.
+    let newest = segments.last().expect("not empty");
     for round in 0..120 {
         let damaged = copy(dir.path());
         let segment = &segments[round % segments.len()];
         let path = damaged.path().join(segment.file_name().expect("a name"));
         let cut = random.below(SEGMENT_BYTES);
-        fs::OpenOptions::new().write(true).open(&path).expect("opens").set_len(cut).expect("cut");
+        fs::OpenOptions::new().write(true).open(&path).expect("opens").set_len(cut).expect("truncated");
         match show(damaged.path()) {
             Err(StoreError::Corrupt { path: named, .. }) => assert_eq!(named, path),
-            Ok(shown) if segment == newest => assert!(shown == whole, "cut at {cut}: something is missing"),
-            other => panic!("{} cut at {cut}: {:?}", segment.display(), other.map(|shown| shown.bounds)),
+            Ok(shown) if segment == newest => assert!(shown == whole, "truncated at {cut}: data was lost"),
+            other => panic!("{} truncated at {cut}: {:?}", segment.display(), other.map(|shown| shown.bounds)),
         }
     }
     for segment in &segments {
@@ -401,7 +401,7 @@ fn a_cut_or_missing_segment_is_found() {
         fs::remove_file(damaged.path().join(segment.file_name().expect("a name"))).expect("removed");
         match show(damaged.path()) {
             Err(StoreError::Missing { .. }) => {}
-            Ok(shown) if segment == newest => assert!(shown == whole, "something is missing"),
+            Ok(shown) if segment == newest => assert!(shown == whole, "data was lost"),
             other => panic!("without {}: {:?}", segment.display(), other.map(|shown| shown.bounds)),
         }
     }
@@ -409,7 +409,7 @@ fn a_cut_or_missing_segment_is_found() {
 
 #[test]
 fn a_segment_that_was_begun_ahead_costs_nothing() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let (log, mut writer) = Log::open(dir.path(), options()).expect("opens");
     let mut next = 0;
     while files(dir.path(), "log").len() == 1 {
@@ -421,9 +421,9 @@ fn a_segment_that_was_begun_ahead_costs_nothing() {
     let spares = files(dir.path(), "spare").len();
     type Change = fn(&mut Vec<u8>);
     let cases: [(&str, Change); 4] = [
-        ("whole", |_| ()),
-        ("a damaged header", |bytes| bytes[20] ^= 1),
-        ("cut", |bytes| bytes.truncate(5000)),
+        ("intact", |_| ()),
+        ("corrupt header", |bytes| bytes[20] ^= 1),
+        ("truncated", |bytes| bytes.truncate(5000)),
         ("zeroes", |bytes| bytes.fill(0)),
     ];
     for (case, change) in cases {
@@ -432,7 +432,7 @@ fn a_segment_that_was_begun_ahead_costs_nothing() {
         let mut bytes = fs::read(&begun).expect("read");
         change(&mut bytes);
         fs::write(&begun, &bytes).expect("written");
-        // As `verify` looks at it.
+        // Open it read-only, as `verify` does.
         let dry = LogOptions { disk: dry_run(&Disk::real()), ..options() };
         assert!(Log::open(copied.path(), dry).is_ok(), "{case}");
         assert_eq!(show(copied.path()).expect(case).entries, entries(1, 0..next), "{case}");
@@ -444,7 +444,7 @@ fn a_segment_that_was_begun_ahead_costs_nothing() {
 
 #[test]
 fn a_damaged_entry_is_not_served() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     running.append(entries(1, 0..60));
     running.append(entries(1, 60..61));
@@ -461,7 +461,7 @@ fn a_damaged_entry_is_not_served() {
 
 #[test]
 fn readers_are_not_disturbed_by_segments_that_are_used_again() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     let reading = running.log.clone();
     let reader = std::thread::spawn(move || {
@@ -490,7 +490,7 @@ fn readers_are_not_disturbed_by_segments_that_are_used_again() {
     }
     running.log.close();
     assert!(reader.join().expect("no panic") > 0);
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
 }
 
 #[test]
@@ -500,9 +500,9 @@ fn a_torn_group_is_cut_and_does_not_come_back() {
     let running = open();
     running.append(entries(1, 0..3));
     running.append(entries(1, 3..5));
-    running.stop().expect("a clean end");
-    // As if the process had died: the last group loses its first sector, and neither the mark behind it nor the
-    // word of it in the header was ever written.
+    running.stop().expect("clean shutdown");
+    // Simulate a crash: the last group loses its first sector, and neither the mark after it nor the durable offset in
+    // the header was written.
     let path = files::segment_path(Path::new("/log"), 1);
     let file = sim.disk().open(&path, crate::file::Access::Write).expect("opens");
     file.write_at(&crate::segment::encode_header(1, SEGMENT_BYTES, &[]), 0).expect("written");
@@ -513,8 +513,8 @@ fn a_torn_group_is_cut_and_does_not_come_back() {
     file.sync().expect("synced");
     let running = open();
     assert_eq!(running.all(), entries(1, 0..3));
-    // One as long as the lost one, so that the log ends where the other begins; the power goes before
-    // anything is written behind it.
+    // Append an entry as long as the lost one, so that the log ends where the torn group's second entry starts. Then
+    // fail before anything is written after it.
     sim.fail_after(2, std::io::ErrorKind::Other);
     let other = LogEntry { position: at(2, 3), bytes: Bytes::from(vec![9; entry(1, 3).bytes.len()]) };
     running.append(vec![other.clone()]);
@@ -523,16 +523,16 @@ fn a_torn_group_is_cut_and_does_not_come_back() {
     let running = open();
     assert_eq!(running.all().len(), 4, "the torn group's second entry is not part of the log");
     assert_eq!(running.all().last(), Some(&other));
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
 }
 
 #[test]
 fn a_page_that_holds_the_last_group_and_its_mark_is_missed() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     running.append(entries(1, 0..10));
     running.append(entries(1, 10..11));
-    running.stop().expect("a clean end");
+    running.stop().expect("clean shutdown");
     let path = files(dir.path(), "log").remove(0);
     let mut bytes = fs::read(&path).expect("read");
     let len = |index| record_bytes(entry(1, index).bytes.len());

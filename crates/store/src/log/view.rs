@@ -1,7 +1,7 @@
-//! What the log holds, in memory: where each entry is, and the recent ones themselves.
+//! The in-memory view of the log: the location of every entry, and a cache of recent entries.
 //!
-//! It changes as soon as something is asked of the log; the log thread only fills in where things
-//! came to stand. It holds no lock and touches no file.
+//! The view changes as soon as an operation is submitted; the log thread later fills in the on-disk locations. This
+//! module does no locking and no I/O.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -13,29 +13,29 @@ use crate::segment::Segment;
 use crate::{Position, StoreError};
 use counterfoil_core::types::{LogIndex, Term};
 
-/// Where an entry stands on disk.
+/// The on-disk location of an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Place {
     /// The segment.
     pub generation: u64,
-    /// The record's offset in it.
+    /// The record's offset in the segment.
     pub offset: u32,
 }
 
-/// What is known of one entry.
+/// The metadata of one entry.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Slot {
-    /// Its term.
+    /// The entry's term.
     pub term: Term,
-    /// Length of its content in bytes.
+    /// The payload length in bytes.
     pub len: u32,
-    /// Where it stands; `None` until it is written.
+    /// The on-disk location, or `None` until the entry is written.
     pub place: Option<Place>,
-    /// Tells it from an entry of the same index that was truncated.
+    /// Distinguishes this entry from a truncated entry with the same index.
     pub serial: u64,
 }
 
-/// An entry that is on disk but not in memory any more.
+/// An entry that is on disk and no longer cached.
 #[derive(Debug, Clone)]
 pub(super) struct OnDisk {
     pub position: Position,
@@ -44,20 +44,20 @@ pub(super) struct OnDisk {
     pub segment: Arc<Segment>,
 }
 
-/// An entry as it can be had.
+/// The result of a lookup: a cached entry or its on-disk location.
 #[derive(Debug, Clone)]
 pub(super) enum Found {
     Cached(LogEntry),
     OnDisk(OnDisk),
 }
 
-/// See the module's text.
+/// The in-memory view of the log.
 #[derive(Debug, Default)]
 pub(super) struct View {
     /// Index of the first slot.
     first: u64,
     slots: VecDeque<Slot>,
-    /// The last entries: as many of the last slots as it is long.
+    /// The most recent entries, corresponding to the last `cache.len()` slots.
     cache: VecDeque<LogEntry>,
     cache_bytes: usize,
     cache_bytes_max: usize,
@@ -73,7 +73,7 @@ impl View {
         Self { cache_bytes_max, ..Self::default() }
     }
 
-    /// Index of the first entry held, if there is one.
+    /// Returns the index of the first entry, if any.
     pub(super) fn first(&self) -> Option<u64> {
         (!self.slots.is_empty()).then_some(self.first)
     }
@@ -86,7 +86,7 @@ impl View {
         self.slots.get(usize::try_from(index.checked_sub(self.first)?).ok()?)
     }
 
-    /// The index that an appended entry must have; any when the log was never used.
+    /// Returns the index that the next entry must have, or `None` if the log is unused and accepts any index.
     pub(super) fn next_index(&self) -> Option<u64> {
         self.bounds().last.map(|last| last.index.0 + 1)
     }
@@ -103,10 +103,10 @@ impl View {
         }
     }
 
-    /// Adds entries that are not on disk yet. Returns the serial of the first; the others count on.
+    /// Adds entries that are not yet on disk. Returns the first entry's serial; the rest are numbered consecutively.
     ///
     /// # Errors
-    /// [`StoreError::EntryOutOfOrder`]; nothing is added then.
+    /// Returns [`StoreError::EntryOutOfOrder`], without adding anything, if the entries are not contiguous.
     pub(super) fn append(&mut self, entries: &[LogEntry]) -> Result<u64, StoreError> {
         let serial = self.next_serial;
         let Some(first) = entries.first() else { return Ok(serial) };
@@ -132,7 +132,7 @@ impl View {
         self.next_serial += 1;
     }
 
-    /// Adds an entry that was found on disk; it follows the last one, or is the first.
+    /// Adds an entry found during recovery. It must be the first entry or follow the last one.
     pub(super) fn restore(&mut self, position: Position, len: u32, place: Place) {
         if self.slots.is_empty() {
             self.first = position.index.0;
@@ -140,7 +140,7 @@ impl View {
         self.push_slot(position.term, len, Some(place));
     }
 
-    /// Notes where an entry came to stand, if it is still there.
+    /// Records an entry's on-disk location, unless the entry has since been removed.
     pub(super) fn place(&mut self, index: LogIndex, serial: u64, place: Place) {
         let Some(at) = index.0.checked_sub(self.first) else { return };
         if let Some(slot) = self.slots.get_mut(at as usize)
@@ -179,7 +179,7 @@ impl View {
         }
     }
 
-    /// Gives memory back: of the oldest cached entries that are on disk.
+    /// Evicts the oldest cached entries until the cache is within its limit. Unwritten entries are never evicted.
     pub(super) fn shrink_cache(&mut self) {
         while self.cache_bytes > self.cache_bytes_max {
             let oldest = self.slots.len() - self.cache.len();
@@ -190,7 +190,7 @@ impl View {
         }
     }
 
-    /// The entries from `from` to before `to`, up to `bytes_max` of content but at least one.
+    /// Looks up the entries in `from..to`, limited to `bytes_max` payload bytes. The first entry may exceed the limit.
     pub(super) fn find(&self, from: LogIndex, to: LogIndex, bytes_max: usize) -> Vec<Found> {
         let mut found = Vec::new();
         let mut bytes = 0;
@@ -211,7 +211,7 @@ impl View {
             return Found::Cached(self.cache[at].clone());
         }
         let place = slot.place.expect("an entry leaves the cache only when it is on disk");
-        let segment = self.segments.get(&place.generation).expect("a segment stays while it holds a live entry");
+        let segment = self.segments.get(&place.generation).expect("a segment with a live entry is never released");
         Found::OnDisk(OnDisk {
             position: Position { term: slot.term, index },
             len: slot.len,
@@ -249,7 +249,7 @@ mod tests {
         view.append(&[entry(1, 0, 10), entry(1, 1, 10)]).expect("any index may be the first");
         assert!(matches!(view.append(&[entry(1, 3, 10)]), Err(StoreError::EntryOutOfOrder { .. })));
         assert!(view.append(&[entry(1, 2, 10), entry(1, 4, 10)]).is_err());
-        assert_eq!(view.bounds().last, Some(at(1, 1)), "nothing of a refused append stays");
+        assert_eq!(view.bounds().last, Some(at(1, 1)), "a rejected append must add nothing");
         view.truncate_after(None);
         assert_eq!(view.bounds().last, None);
         view.purge_to(at(2, 9));

@@ -1,4 +1,4 @@
-//! The log thread: takes what is queued, writes it as one group, syncs once, tells everyone.
+//! The log thread: writes queued operations as one group, fsyncs once, and runs their callbacks.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, mpsc};
@@ -17,7 +17,7 @@ use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::LogIndex;
 use counterfoil_machine as machine;
 
-/// The marks, as of the last record written.
+/// The log's metadata (vote, commit mark and purge position) as of the last record written.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Marks {
     pub vote: Option<Bytes>,
@@ -36,30 +36,30 @@ impl Marks {
     }
 }
 
-/// A segment with the highest index of an entry in it, so that it is known when it can go.
+/// A segment and its highest entry index, which determines when the segment can be released.
 #[derive(Debug)]
 pub(super) struct Used {
     pub segment: Arc<Segment>,
     pub index_max: Option<LogIndex>,
 }
 
-/// Where the next record goes.
+/// The write position in the active segment.
 #[derive(Debug)]
 pub(super) struct Tail {
-    /// The end of what is written in the active segment.
+    /// The end offset of the written data.
     pub offset: u64,
-    /// The end of what is durable in it.
+    /// The end offset of the durable data.
     pub synced: u64,
 }
 
-/// An entry that was written in this group.
+/// An entry written in the current group.
 struct Placed {
     index: LogIndex,
     serial: u64,
     place: Place,
 }
 
-/// The body of the log thread.
+/// The state and main loop of the log thread.
 pub struct LogWriter {
     pub(super) shared: Arc<LogInner>,
     pub(super) options: LogOptions,
@@ -68,11 +68,12 @@ pub struct LogWriter {
     pub(super) segments: VecDeque<Used>,
     pub(super) tail: Tail,
     pub(super) marks: Marks,
-    /// Whether the next group repeats the marks: a crash may have torn the active segment's first group, which had them.
+    /// Whether the next group must repeat `marks`. A crash may have torn the active segment's first group, which
+    /// contained them.
     pub(super) marks_due: bool,
-    /// The vote's second copy, if there is to be one.
+    /// The vote's second copy, if configured.
     pub(super) vote_file: Option<VoteFile>,
-    /// Encoded records that go to the tail.
+    /// Encoded records waiting to be written at the tail.
     pub(super) buffer: Vec<u8>,
 }
 
@@ -84,23 +85,23 @@ impl std::fmt::Debug for LogWriter {
 
 impl Drop for LogWriter {
     fn drop(&mut self) {
-        // However the thread ends, nobody may wait for it for ever.
+        // Fail pending operations however the thread exits, so that no caller waits forever.
         let ended = self.shared.lock().ended.clone();
         self.shared.fail(&ended.unwrap_or(StoreError::Closed));
     }
 }
 
-/// The largest content of an entry in segments of this size, in bytes.
+/// Returns the maximum payload size of an entry, in bytes, for the given segment size.
 pub(super) fn entry_bytes_max(segment_bytes: u64) -> u64 {
-    // The marks at the head of a segment take far less than a quarter of it.
+    // The metadata records at the start of a segment use far less than 25% of it.
     segment_bytes / 4 * 3 - SEGMENT_HEADER_BYTES as u64 - 2 * RECORD_HEADER_BYTES as u64
 }
 
 impl LogWriter {
-    /// Writes and syncs what is asked of the log until it is closed or fails.
+    /// Writes and fsyncs queued operations until the log is closed or fails.
     ///
     /// # Errors
-    /// The error that ended it, which every waiting and later caller got too. The node must stop.
+    /// Returns the error that stopped the log, which all pending and later callers also receive. The node must stop.
     pub fn run(mut self) -> Result<(), StoreError> {
         let result = self.run_with_spares();
         if let Err(error) = &result {
@@ -113,7 +114,7 @@ impl LogWriter {
         let (tasks, tasks_out) = mpsc::channel();
         let (answers_in, answers) = mpsc::channel();
         let helper = self.spares.helper(&self.options.disk, self.options.segment_bytes);
-        // A helper that panics ends without a word.
+        // If the spare thread panics, the channel closes without a message.
         let (ended_in, ended) = mpsc::sync_channel(1);
         let help = move || {
             helper.serve(&tasks_out, &answers_in);
@@ -132,7 +133,7 @@ impl LogWriter {
         Ok(())
     }
 
-    /// Waits for work and does it. Returns whether more may follow.
+    /// Waits for one group and processes it. Returns whether more groups may follow.
     fn turn(&mut self) -> Result<bool, StoreError> {
         let work = self.shared.next_work(self.options.group_bytes_max)?;
         let last = work.last;
@@ -145,8 +146,8 @@ impl LogWriter {
         Ok(!last)
     }
 
-    /// Does what was asked of the log since the last call, on this thread: for tests that want everything
-    /// in one order. Something must have been asked, or the log been closed.
+    /// Processes the queued operations on the calling thread, for tests that need a deterministic order. Blocks unless
+    /// an operation is queued or the log is closed.
     #[cfg(test)]
     pub(crate) fn step(&mut self) -> Result<(), StoreError> {
         let (disk, segment_bytes) = (self.options.disk.clone(), self.options.segment_bytes);
@@ -157,7 +158,7 @@ impl LogWriter {
         result.map(drop)
     }
 
-    /// Writes and syncs one group, then tells those who wait.
+    /// Writes and fsyncs one group, then runs its callbacks.
     fn group(&mut self, work: Work) -> Result<(), StoreError> {
         let mut placed = Vec::new();
         let mut waiting = Vec::with_capacity(work.jobs.len());
@@ -186,7 +187,7 @@ impl LogWriter {
     }
 
     fn write_group(&mut self, work: Work, placed: &mut Vec<Placed>, waiting: &mut Vec<Done>) -> Result<(), StoreError> {
-        // All callbacks first: whatever fails below, each of them is told.
+        // Collect the callbacks first, so that all of them run even if a write below fails.
         let mut asks = Vec::with_capacity(work.jobs.len());
         for job in work.jobs {
             waiting.push(job.done);
@@ -232,7 +233,7 @@ impl LogWriter {
             waiting.drain(..).for_each(|done| done(Ok(())));
         }
         self.sync()?;
-        // Behind the log, so that a copy that is newer says that the log has lost something.
+        // Write the vote's copy after the log's fsync, so that a newer vote in the copy proves that the log lost data.
         match (&mut self.vote_file, &self.marks.vote) {
             (Some(file), Some(vote)) if voted => file.write(vote),
             _ => Ok(()),
@@ -250,7 +251,7 @@ impl LogWriter {
         Arc::clone(&self.segments.back().expect("there is always an active segment").segment)
     }
 
-    /// Adds a record to the group, in the next segment when this one is full.
+    /// Adds a record to the group, rotating to the next segment if the active one is full.
     fn put(&mut self, kind: Kind, position: Position, payload: &[u8]) -> Result<Place, StoreError> {
         let max = entry_bytes_max(self.options.segment_bytes);
         if payload.len() as u64 > max {
@@ -291,7 +292,7 @@ impl LogWriter {
         Ok(())
     }
 
-    /// Goes on to the next segment. The order matters: see [`segment`].
+    /// Rotates to the next segment. The order of the steps matters for crash safety; see [`segment`].
     fn rotate(&mut self) -> Result<(), StoreError> {
         let generation = self.active().generation + 1;
         self.spares.begin(generation)?;
@@ -304,7 +305,7 @@ impl LogWriter {
         let segment = Arc::new(Segment { generation, bytes: self.options.segment_bytes, file });
         self.shared.lock().view.segments.insert(generation, Arc::clone(&segment));
         self.segments.push_back(Used { segment, index_max: None });
-        // Before the segments that have them can go.
+        // Repeat the metadata in the new segment before the older segments that hold it can be released.
         let marks = self.marks.clone();
         for Record { kind, position, payload, .. } in marks.records() {
             self.encode(kind, position, payload);
@@ -312,13 +313,14 @@ impl LogWriter {
         Ok(())
     }
 
-    /// Has the next segment made when this one is half full, so that the log does not wait for its header and name.
+    /// Starts preparing the next segment once the active one is half full, so that rotation does not wait for the
+    /// header write and the rename.
     fn look_ahead(&mut self) -> Result<(), StoreError> {
         let active = self.active();
         if self.tail.offset < active.bytes / 2 { Ok(()) } else { self.spares.begin_ahead(active.generation + 1) }
     }
 
-    /// Lets go of the segments whose entries are all purged, oldest first.
+    /// Releases the segments whose entries are all purged, oldest first.
     fn release_purged(&mut self) -> Result<(), StoreError> {
         let Some(purged) = self.marks.purged else { return Ok(()) };
         while self.segments.len() > 1 && self.segments[0].index_max.is_none_or(|index| index <= purged.index) {
@@ -333,8 +335,9 @@ impl LogWriter {
         Ok(())
     }
 
-    /// When nothing is queued: notes behind the last record that all before is durable, so that
-    /// damage to the last group is told from a torn tail. Needs no sync; without it, nothing is lost.
+    /// If the queue is empty, writes a `Mark` record with the durable offset after the last record. Recovery uses it to
+    /// distinguish corruption of the last group from a torn tail. The mark is not fsynced, because losing it loses no
+    /// data.
     fn rest(&mut self) -> Result<(), StoreError> {
         let (idle, committed) = self.shared.is_idle();
         if !idle {

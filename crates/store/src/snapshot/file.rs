@@ -1,7 +1,7 @@
-//! The content of a snapshot file, which is a [chunked](crate::chunked) one.
+//! The snapshot file format, which is a [chunked](crate::chunked) file.
 //!
-//! Its header says what it is a snapshot of. The chunks together are the state's pages as they stand in
-//! the state store, one behind the other.
+//! The header identifies the state. The chunks contain the state's pages, concatenated, in the same encoding as in the
+//! state store.
 
 use std::path::Path;
 
@@ -17,39 +17,39 @@ use counterfoil_core::{StateDigest, Table};
 const MAGIC: Magic = *b"CFSNAPS1";
 const FORMAT: u32 = 1;
 
-/// No chunk is longer than this, raw.
+/// The maximum uncompressed size of a chunk.
 const CHUNK_BYTES_MAX: usize = CHUNK_BYTES + 2 * PAGE_BYTES_MAX;
 
 record! {
-    /// What a snapshot file begins with.
+    /// The header of a snapshot file.
     pub struct Header {
         /// The version of the format.
         pub format: u32,
-        /// The cluster whose state it is.
+        /// The cluster that the state belongs to.
         pub cluster: ClusterId,
-        /// What it is a snapshot of.
+        /// The checkpoint of the state.
         pub checkpoint: Checkpoint,
-        /// How many pages it has.
+        /// The number of pages.
         pub pages: u64,
     }
 }
 
-/// A snapshot as it was read and verified.
+/// A loaded and verified snapshot.
 #[derive(Debug)]
 pub struct Contents {
-    /// Its header.
+    /// The header.
     pub header: Header,
-    /// Its pages.
+    /// The pages.
     pub image: Image,
     /// The length of the file, in bytes.
     pub bytes: u64,
 }
 
-/// Writes a snapshot of so many pages to `path`, and returns the file, which is still to be synced, with its length in
+/// Writes a snapshot of `count` pages to `path`. Returns the file, which the caller must fsync, and its length in
 /// bytes.
 ///
 /// # Errors
-/// A fault of the disk, and of what the pages come from.
+/// Returns an I/O error, or any error from the page iterator.
 pub fn write(
     disk: &Disk,
     path: &Path,
@@ -73,11 +73,10 @@ pub fn write(
     writer.finish()
 }
 
-/// Reads and verifies a whole snapshot: every checksum, the file's digest, the count and digest of
-/// the state.
+/// Loads a whole snapshot and verifies every checksum, the file digest, and the state's record count and digest.
 ///
 /// # Errors
-/// [`StoreError::Corrupt`] at the first thing that is wrong; [`StoreError::NewerFormat`]; a fault of the disk.
+/// Returns [`StoreError::Corrupt`] at the first failed check, [`StoreError::NewerFormat`], or an I/O error.
 pub fn read(disk: &Disk, path: &Path) -> Result<Contents, StoreError> {
     let mut image = Image::default();
     let source = OnDisk::new(disk.open(path, Access::Read)?)?;
@@ -88,20 +87,20 @@ pub fn read(disk: &Disk, path: &Path) -> Result<Contents, StoreError> {
     Ok(Contents { header, image, bytes: chunks.len() })
 }
 
-/// As [`read`], but keeps nothing: for a state of any size in little memory. Returns the header and the
-/// length of the file in bytes.
+/// Verifies a snapshot like [`read`], but without retaining the pages, so memory use is small for any state size.
+/// Returns the header and the file length in bytes.
 ///
 /// # Errors
-/// As [`read`].
+/// Same as [`read`].
 pub fn check(disk: &Disk, path: &Path) -> Result<(Header, u64), StoreError> {
     check_source(&OnDisk::new(disk.open(path, Access::Read)?)?)
 }
 
-/// Whether the bytes are those that were written. That a snapshot's pages are sound was [checked](check) before it got
-/// its name, and takes many times as long. Returns as [`check`].
+/// Verifies only the chunk checksums and the file digest. The pages were already [checked](check) before the snapshot
+/// was renamed into place, and checking them takes many times longer. Returns the same values as [`check`].
 ///
 /// # Errors
-/// As [`read`].
+/// Same as [`read`].
 pub fn check_bytes(disk: &Disk, path: &Path) -> Result<(Header, u64), StoreError> {
     let source = OnDisk::new(disk.open(path, Access::Read)?)?;
     let mut pages = Pages::open(&source)?;
@@ -109,10 +108,10 @@ pub fn check_bytes(disk: &Disk, path: &Path) -> Result<(Header, u64), StoreError
     Ok((pages.header, pages.chunks.len()))
 }
 
-/// As [`check`], wherever the snapshot's bytes are.
+/// Like [`check`], but reads from any source.
 ///
 /// # Errors
-/// As [`read`].
+/// Same as [`read`].
 pub fn check_source(source: &impl Source) -> Result<(Header, u64), StoreError> {
     let mut pages = Pages::open(source)?;
     let mut read = PageSums::default();
@@ -121,12 +120,11 @@ pub fn check_source(source: &impl Source) -> Result<(Header, u64), StoreError> {
     Ok((pages.header, pages.chunks.len()))
 }
 
-/// Writes a snapshot anew as one of another cluster, of whose members nobody is known, and syncs it. Verifies
-/// what it reads, and keeps nothing, as [`check`]: unless it returns well the new file is of no use. Returns the
-/// header that was read.
+/// Copies a snapshot with a different cluster id and no membership, and fsyncs the copy. Verifies the input while
+/// streaming it, like [`check`]; on error the new file must not be used. Returns the original header.
 ///
 /// # Errors
-/// As [`read`].
+/// Same as [`read`].
 pub fn transcribe(disk: &Disk, from: &Path, to: &Path, cluster: ClusterId) -> Result<Header, StoreError> {
     let source = OnDisk::new(disk.open(from, Access::Read)?)?;
     let mut pages = Pages::open(&source)?;
@@ -143,7 +141,7 @@ pub fn transcribe(disk: &Disk, from: &Path, to: &Path, cluster: ClusterId) -> Re
     Ok(pages.header)
 }
 
-/// The pages of a snapshot as they are read, a chunk of them at a time.
+/// A reader of a snapshot's pages, one chunk at a time.
 struct Pages<S> {
     header: Header,
     chunks: Chunks<S>,
@@ -160,38 +158,38 @@ impl<'a, S: Source> Pages<&'a S> {
         Ok(Self { header, chunks })
     }
 
-    /// Hands over the pages of the next chunk in order, and returns its bytes. `None` when the file was
-    /// read to its end.
+    /// Passes the pages of the next chunk to `take` in order, and returns the chunk's uncompressed bytes. Returns
+    /// `None` at the end of the file.
     fn next(&mut self, mut take: impl FnMut(Page) -> Result<(), PageError>) -> Result<Option<Vec<u8>>, StoreError> {
         let Self { chunks, .. } = self;
         let Some(raw) = chunks.next()? else { return Ok(None) };
         let mut rest = &raw[..];
         while let [_, table, ..] = rest {
-            let table = Table::from_number(*table).ok_or_else(|| chunks.damaged("a page of an unknown table"))?;
+            let table = Table::from_number(*table).ok_or_else(|| chunks.damaged("page of an unknown table"))?;
             let Some((page, behind)) = rest.split_at_checked(page_len(table)) else {
-                return Err(chunks.damaged("a page is cut"));
+                return Err(chunks.damaged("truncated page"));
             };
             let page = Page::decode(page).map_err(|error| chunks.damaged(&error.to_string()))?;
             take(page).map_err(|error| chunks.damaged(&error.to_string()))?;
             rest = behind;
         }
         if !rest.is_empty() {
-            return Err(chunks.damaged("a page is cut"));
+            return Err(chunks.damaged("truncated page"));
         }
         Ok(Some(raw))
     }
 
-    /// Whether so many pages, whose records have this digest and count, are those that the header speaks of.
+    /// Checks the page count and the records' digest and count against the header.
     fn check(&self, pages: usize, sums: (StateDigest, u64)) -> Result<(), StoreError> {
         if pages as u64 != self.header.pages {
-            return Err(self.chunks.damaged(&format!("{pages} pages, the header says {}", self.header.pages)));
+            return Err(self.chunks.damaged(&format!("found {pages} pages, expected {}", self.header.pages)));
         }
         self.header.checkpoint.check(sums).map_err(|reason| self.chunks.damaged(&reason))
     }
 }
 
-/// Writes a snapshot of made-up orders, so many that they would not fit into memory; `checkpoint` without its digest
-/// and count.
+/// Streams a snapshot of synthetic orders, which may be too large for memory. The digest and record count of
+/// `checkpoint` are ignored and recomputed.
 #[cfg(test)]
 pub(crate) fn write_made_up(
     path: &Path,
@@ -205,10 +203,10 @@ pub(crate) fn write_made_up(
         Page::made(PageKey { table: Table::Order, page: page as u32 }, |key, out| {
             let mut bytes = [0; Table::Order.record_len()];
             if u64::from(key.slot) < records {
-                // One that begins with a zero is none.
+                // A record that starts with zero is an empty slot.
                 bytes[0] = 1;
                 bytes[8..12].copy_from_slice(&key.slot.to_le_bytes());
-                // Neither all alike nor without any pattern, as real ones.
+                // Like real records, these are only partly compressible.
                 let noise = blake3::hash(&bytes[..16]);
                 bytes[16..48].copy_from_slice(noise.as_bytes());
             }
@@ -252,20 +250,20 @@ mod tests {
 
     #[test]
     fn a_snapshot_reads_back_and_damage_anywhere_is_found() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let path = dir.path().join("one.snapshot");
         let (pages, checkpoint) = state();
         let in_order = (pages.len(), pages.iter().cloned().map(Ok));
         let (_, bytes) = write(&Disk::real(), &path, ClusterId(9), &checkpoint, in_order).expect("written");
-        let contents = read(&Disk::real(), &path).expect("undamaged");
+        let contents = read(&Disk::real(), &path).expect("intact");
         assert_eq!((contents.header.cluster, &contents.header.checkpoint), (ClusterId(9), &checkpoint));
         assert_eq!(contents.bytes, bytes);
-        assert_eq!(check(&Disk::real(), &path).expect("undamaged"), (contents.header.clone(), bytes));
+        assert_eq!(check(&Disk::real(), &path).expect("intact"), (contents.header.clone(), bytes));
         assert!(contents.image.pages().eq(&pages));
         let other = dir.path().join("other.snapshot");
-        let header = transcribe(&Disk::real(), &path, &other, ClusterId(10)).expect("undamaged");
+        let header = transcribe(&Disk::real(), &path, &other, ClusterId(10)).expect("intact");
         assert_eq!(header, contents.header);
-        let written = read(&Disk::real(), &other).expect("undamaged");
+        let written = read(&Disk::real(), &other).expect("intact");
         assert_eq!((written.header.cluster, &written.header.checkpoint), (ClusterId(10), &checkpoint));
         assert!(written.image.pages().eq(&pages));
 
@@ -279,7 +277,7 @@ mod tests {
             assert!(check(&Disk::real(), &path).is_err(), "byte {at}");
             assert!(transcribe(&Disk::real(), &path, &other, ClusterId(10)).is_err(), "byte {at}");
             std::fs::write(&path, &good[..at]).expect("written");
-            assert!(read(&Disk::real(), &path).is_err(), "cut at {at}");
+            assert!(read(&Disk::real(), &path).is_err(), "truncated at {at}");
         }
     }
 }

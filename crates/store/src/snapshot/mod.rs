@@ -1,7 +1,7 @@
 //! Snapshots: the whole state at one log position, in one plain file.
 //!
-//! Raft snapshots, backups and restores share the format (see [`mod@file`]). A snapshot does not contain
-//! the journal: a node that installs one fetches the journal records it lacks besides.
+//! Raft snapshots, backups and restores share the format (see [`mod@file`]). A snapshot does not contain the journal: a
+//! node that installs one also fetches the journal records that it is missing.
 
 pub mod file;
 mod transfer;
@@ -21,7 +21,7 @@ use crate::worker_queue::Link;
 use crate::{Disk, Position, StoreError, state_writer};
 use counterfoil_core::injected_bugs::{self, Bug};
 
-/// Snapshot files that are kept.
+/// The number of snapshot files retained.
 const KEPT: usize = 2;
 
 const SUFFIX: &str = "snapshot";
@@ -31,11 +31,11 @@ const DAMAGED: &str = "damaged";
 /// A verified snapshot file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SnapshotMeta {
-    /// Names the snapshot, the same for the same state at the same position.
+    /// The snapshot's id, which is the same for the same state at the same position.
     pub id: String,
-    /// What it is a snapshot of.
+    /// The checkpoint of the state.
     pub checkpoint: Checkpoint,
-    /// The last entry it contains.
+    /// The last log entry included.
     pub position: Position,
     /// The length of the file, in bytes.
     pub bytes: u64,
@@ -50,7 +50,7 @@ impl SnapshotMeta {
     }
 }
 
-/// The snapshot files of a node. A cheap handle, for any thread.
+/// A handle to a node's snapshot files. Cheap to clone and thread-safe.
 #[derive(Debug, Clone)]
 pub struct Snapshots {
     shared: Arc<SnapshotsInner>,
@@ -62,33 +62,33 @@ struct SnapshotsInner {
     folder: PathBuf,
     cluster: ClusterId,
     latest: Mutex<Option<SnapshotMeta>>,
-    /// How many were begun since the folder was opened.
+    /// The number of snapshot files started since the directory was opened.
     files: AtomicU64,
 }
 
 impl Snapshots {
-    /// The snapshots in `folder`, which is created when it is missing. What was not finished is
-    /// removed; nothing is verified yet.
+    /// Opens the snapshot directory, creating it if needed, and removes unfinished files. Does not verify any snapshot.
     pub(crate) fn open(disk: &Disk, folder: &Path, cluster: ClusterId) -> Result<Self, StoreError> {
         disk.create_folder(folder)?;
         remove_unfinished(disk, folder)?;
-        // A process may have ended before it synced the name of its last snapshot, and this one goes on from that.
+        // The previous process may have exited before fsyncing the rename of its last snapshot, which this process will
+        // rely on.
         disk.sync_folder(folder)?;
         let (disk, folder) = (disk.clone(), folder.to_owned());
         let shared = SnapshotsInner { disk, folder, cluster, latest: Mutex::default(), files: AtomicU64::default() };
         Ok(Self { shared: Arc::new(shared) })
     }
 
-    /// The newest verified snapshot.
+    /// Returns the newest verified snapshot.
     #[must_use]
     pub fn latest(&self) -> Option<SnapshotMeta> {
         self.lock().clone()
     }
 
-    /// Takes a file for the latest, which a test has written in the place of that.
+    /// Updates the metadata of the latest snapshot after a test has overwritten its file.
     #[cfg(test)]
     pub(crate) fn replaced(&self, checkpoint: Checkpoint, bytes: u64) {
-        let path = self.lock().as_ref().map(|meta| meta.path.clone()).expect("there is one");
+        let path = self.lock().as_ref().map(|meta| meta.path.clone()).expect("exists");
         *self.lock() = Some(SnapshotMeta::new(checkpoint, bytes, path));
     }
 
@@ -96,10 +96,10 @@ impl Snapshots {
         self.shared.latest.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Opens a snapshot to send it. It can be read to its end even when it is removed meanwhile.
+    /// Opens a snapshot for sending. It stays readable even if the file is deleted in the meantime.
     ///
     /// # Errors
-    /// When it is gone, or cannot be read.
+    /// Returns an error if the file no longer exists or cannot be opened.
     pub fn send(&self, meta: &SnapshotMeta) -> Result<Outbox, StoreError> {
         Outbox::open(&self.shared.disk, meta)
     }
@@ -107,49 +107,49 @@ impl Snapshots {
     /// Opens the newest verified snapshot, as [`Self::send`] does.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// Returns an error if the file cannot be opened.
     pub fn send_latest(&self) -> Result<Option<(SnapshotMeta, Outbox)>, StoreError> {
         self.latest().map(|meta| self.send(&meta).map(|outbox| (meta, outbox))).transpose()
     }
 
-    /// Begins to receive a snapshot; what was left of a transfer before is discarded.
+    /// Starts receiving a snapshot, discarding the files of any earlier transfer.
     ///
     /// # Errors
-    /// When the file cannot be made.
+    /// Returns an error if the files cannot be created.
     pub fn receive(&self, incoming: Incoming) -> Result<Inbox, StoreError> {
         Inbox::begin(&self.shared.disk, &self.shared.folder, self.shared.cluster, incoming)
     }
 
-    /// Writes a state, which has so many pages, to a file that is no snapshot yet.
+    /// Writes a state to a temporary snapshot file. `pages` is the page count and the pages.
     pub(crate) fn write(
         &self,
         checkpoint: &Checkpoint,
         pages: (usize, impl Iterator<Item = Result<Page, StoreError>>),
     ) -> Result<Unverified, StoreError> {
         let SnapshotsInner { disk, folder, cluster, files, .. } = self.shared.as_ref();
-        // While one is read back another one may be written, of the same state even.
+        // The name must be unique: another snapshot, even of the same state, may be written while this one is verified.
         let number = files.fetch_add(1, Ordering::Relaxed);
         let path = folder.join(format!("{number}.{UNFINISHED}"));
         let written = file::write(disk, &path, *cluster, checkpoint, pages).inspect_err(|_| {
-            // The node stops now. If the disk is full, this is a part of why.
+            // The node is about to stop. If the disk is full, this file is part of the cause.
             let _ = disk.remove_file(&path);
         });
         let (file, bytes) = written?;
         Ok(Unverified { path, file, checkpoint: checkpoint.clone(), bytes })
     }
 
-    /// The snapshot files, newest first, as their names say.
+    /// Returns the snapshot files, newest first according to their names.
     pub(crate) fn files(&self) -> Result<Vec<(Position, PathBuf)>, StoreError> {
         list(&self.shared.disk, &self.shared.folder)
     }
 
-    /// Takes the newest snapshot that is as it was written for the latest, and returns what it is a snapshot of.
+    /// Finds the newest snapshot with valid checksums, makes it the latest, and returns its checkpoint.
     pub(crate) fn find_latest(&self) -> Result<Option<Checkpoint>, StoreError> {
         let read = |path: &Path| file::check_bytes(&self.shared.disk, path).map(|(header, bytes)| (header, bytes, ()));
         Ok(self.newest(read, |_| true)?.map(|(checkpoint, ())| checkpoint))
     }
 
-    /// Reads and verifies the newest snapshot that `fits`, and takes it for the latest.
+    /// Loads and verifies the newest snapshot that satisfies `fits`, and makes it the latest.
     pub(crate) fn newest_valid(
         &self,
         fits: impl Fn(&Checkpoint) -> bool,
@@ -160,8 +160,8 @@ impl Snapshots {
         self.newest(read, fits)
     }
 
-    /// What `read` finds in the newest snapshot that `fits`: its header, its length and what else is asked for. It is the
-    /// latest then. Damaged ones are renamed, so that they are not tried again.
+    /// Finds the newest snapshot that satisfies `fits` and makes it the latest. `read` returns a file's header, its
+    /// length and a value for the caller. Corrupt snapshots are renamed so that they are not tried again.
     fn newest<T>(
         &self,
         read: impl Fn(&Path) -> Result<(file::Header, u64, T), StoreError>,
@@ -170,7 +170,7 @@ impl Snapshots {
         for (_, path) in self.files()? {
             match read(&path) {
                 Ok((header, ..)) if header.cluster != self.shared.cluster => {
-                    let reason = format!("it is of cluster {:032x}", header.cluster.0);
+                    let reason = format!("the snapshot belongs to cluster {:032x}", header.cluster.0);
                     return Err(StoreError::corrupt(&path, 0, reason));
                 }
                 Ok((header, bytes, found)) if fits(&header.checkpoint) => {
@@ -179,7 +179,7 @@ impl Snapshots {
                 }
                 Ok(_) => {}
                 Err(error @ StoreError::Corrupt { .. }) => {
-                    tracing::error!(%error, "a snapshot is damaged and not used");
+                    tracing::error!(%error, "skipping a corrupt snapshot");
                     set_aside(&self.shared.disk, &path)?;
                 }
                 Err(error) => return Err(error),
@@ -188,7 +188,8 @@ impl Snapshots {
         Ok(None)
     }
 
-    /// Gives a whole and verified file its name, and makes it the latest if it is.
+    /// Durably renames a verified file into place, makes it the latest unless a newer snapshot exists, and deletes old
+    /// snapshots.
     fn adopt(&self, from: &Path, checkpoint: Checkpoint, bytes: u64) -> Result<SnapshotMeta, StoreError> {
         let path = self.shared.folder.join(file_name(checkpoint.position.unwrap_or_default()));
         self.shared.disk.rename(from, &path)?;
@@ -201,7 +202,7 @@ impl Snapshots {
         for (_, old) in self.files()?.into_iter().skip(KEPT) {
             self.shared.disk.remove_file(&old)?;
         }
-        // Until there was a whole one again, somebody might have wanted what is left of them.
+        // Corrupt snapshots were kept for salvage only until an intact one existed again.
         for name in self.shared.disk.list(&self.shared.folder)?.iter().filter(|name| name.ends_with(DAMAGED)) {
             self.shared.disk.remove_file(&self.shared.folder.join(name))?;
         }
@@ -209,12 +210,12 @@ impl Snapshots {
     }
 }
 
-/// Renames a damaged snapshot, so that it is not tried again.
+/// Renames a corrupt snapshot so that it is not tried again.
 fn set_aside(disk: &Disk, path: &Path) -> Result<(), StoreError> {
     disk.rename(path, &path.with_extension(DAMAGED))
 }
 
-/// Removes snapshots that were not written, or not received, to their end.
+/// Removes partially written and partially received snapshots.
 pub(crate) fn remove_unfinished(disk: &Disk, folder: &Path) -> Result<(), StoreError> {
     if !disk.exists(folder)? {
         return Ok(());
@@ -231,7 +232,7 @@ pub(crate) fn file_name(position: Position) -> String {
     format!("{:020}-{:020}.{SUFFIX}", position.index, position.term)
 }
 
-/// The snapshot files in a folder, newest first, as their names say.
+/// Returns the snapshot files in a directory, newest first according to their names.
 pub(crate) fn list(disk: &Disk, folder: &Path) -> Result<Vec<(Position, PathBuf)>, StoreError> {
     let parse = |name: &str| {
         let (index, term) = name.strip_suffix(SUFFIX)?.strip_suffix('.')?.split_once('-')?;
@@ -247,10 +248,10 @@ pub(crate) fn list(disk: &Disk, folder: &Path) -> Result<Vec<(Position, PathBuf)
     Ok(found)
 }
 
-/// Writes every whole snapshot in a folder anew as one of another cluster; damaged ones are set aside.
+/// Rewrites every intact snapshot in a directory with a new cluster id, and quarantines the corrupt ones.
 ///
 /// # Errors
-/// A fault of the disk.
+/// Returns an error if I/O fails.
 pub fn rename_cluster(disk: &Disk, folder: &Path, cluster: ClusterId) -> Result<(), StoreError> {
     for (_, path) in list(disk, folder)? {
         let contents = match file::read(disk, &path) {
@@ -272,10 +273,10 @@ pub fn rename_cluster(disk: &Disk, folder: &Path, cluster: ClusterId) -> Result<
     Ok(())
 }
 
-/// The membership in the newest whole snapshot of a folder, in the bytes it was given in.
+/// Returns the encoded membership of the newest intact snapshot in a directory.
 ///
 /// # Errors
-/// A fault of the disk.
+/// Returns an error if I/O fails.
 pub fn newest_membership(disk: &Disk, folder: &Path) -> Result<Option<bytes::Bytes>, StoreError> {
     for (_, path) in list(disk, folder)? {
         match file::read(disk, &path) {
@@ -287,17 +288,17 @@ pub fn newest_membership(disk: &Disk, folder: &Path) -> Result<Option<bytes::Byt
     Ok(None)
 }
 
-/// Reads every snapshot of a folder to its end.
+/// Verifies every snapshot in a directory.
 ///
 /// # Errors
-/// The first that is not whole; a fault of the disk.
+/// Returns the error of the first corrupt snapshot, or an I/O error.
 #[cfg(any(test, feature = "testing"))]
 pub fn check_all(disk: &Disk, folder: &Path) -> Result<(), StoreError> {
     let found = if disk.exists(folder)? { list(disk, folder)? } else { Vec::new() };
     found.iter().try_for_each(|(_, path)| file::check(disk, path).map(drop))
 }
 
-/// A snapshot file that was written, and neither synced nor read back yet.
+/// A snapshot file that has been written but not yet fsynced or verified.
 #[derive(Debug)]
 pub(crate) struct Unverified {
     path: PathBuf,
@@ -306,7 +307,7 @@ pub(crate) struct Unverified {
     bytes: u64,
 }
 
-/// A snapshot that was asked for.
+/// A requested snapshot.
 #[derive(Debug)]
 pub struct SnapshotJob {
     snapshots: Snapshots,
@@ -319,34 +320,36 @@ impl SnapshotJob {
         Self { snapshots: snapshots.clone(), written: Arc::default(), writer: Arc::clone(writer) }
     }
 
-    /// Where the file is awaited.
+    /// Returns the cell in which the state writer puts the written file.
     pub(crate) fn written(&self) -> Arc<OnceLock<Unverified>> {
         Arc::clone(&self.written)
     }
 
-    /// Waits until the file is written from the stored state, syncs it, reads it back and verifies it, and names it.
-    /// Removes all snapshots but the newest two. Takes as long as the state is large, while the engine is to go on.
+    /// Waits for the file to be written from the stored state, then fsyncs it, reads it back to verify it, and renames
+    /// it into place. Removes all but the two newest snapshots. The duration is proportional to the state size, so run
+    /// this off the apply thread.
     ///
     /// # Errors
-    /// [`StoreError::Closed`] when the engine closes first. When the disk or the journal fails, or the file does not read
-    /// back: the node must stop.
+    /// Returns [`StoreError::Closed`] if the engine closes first. Any other error means that the disk or the journal
+    /// failed, or that verification failed; the node must stop.
     pub fn run(self) -> Result<SnapshotMeta, StoreError> {
         let Self { snapshots, written, writer } = self;
-        // The log may be purged up to here once this returns: the stored state, and with it the journal, is as new.
+        // Once this function returns, the log may be purged up to the snapshot: the stored state and the journal are at
+        // least as new.
         writer.wait_until(|| written.get().is_some() || writer.has_ended())?;
         let Some(Unverified { path, file, checkpoint, bytes }) = written.get() else {
-            // It may have ended between two looks: by a fault, which names a file.
+            // The writer may have failed between two polls. Prefer its error, which names the file.
             writer.check()?;
             return Err(StoreError::Closed);
         };
         if !injected_bugs::is_active(Bug::SnapshotNotSynced) {
             file.sync()?;
         }
-        // The log is purged on the strength of what is read back: that is to be what the disk has, not the page cache.
+        // Purging the log depends on this verification, so it must read from the disk and not from the page cache.
         file.evict();
         let (header, length) = file::check(&snapshots.shared.disk, path)?;
         if header.checkpoint != *checkpoint || length != *bytes {
-            return Err(StoreError::corrupt(path, 0, "other content reads back than was written"));
+            return Err(StoreError::corrupt(path, 0, "the content read back differs from the content written"));
         }
         snapshots.adopt(path, checkpoint.clone(), *bytes)
     }

@@ -1,4 +1,4 @@
-//! A snapshot's way from one node to another: chunks of the file, and journal records besides.
+//! Snapshot transfer between nodes: chunks of the snapshot file, plus the journal records that the receiver is missing.
 
 use std::path::{Path, PathBuf};
 
@@ -17,15 +17,15 @@ use counterfoil_core::rules::stored_level;
 use counterfoil_core::types::Sequence;
 use counterfoil_core::{HashSeed, Ledger};
 
-/// What the names of files of a transfer begin with.
+/// The name prefix of the files of an incoming transfer.
 pub(super) const INCOMING: &str = "incoming-";
 
-/// What a sender announces of a snapshot.
+/// The snapshot metadata that the sender announces.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Incoming {
-    /// The last entry it contains.
+    /// The last log entry included.
     pub position: Position,
-    /// Where the journal that belongs to it ends.
+    /// The last journal sequence that the snapshot covers.
     pub sequence: Sequence,
     /// The length of the file, in bytes.
     pub bytes: u64,
@@ -46,7 +46,7 @@ pub struct Inbox {
 }
 
 impl Inbox {
-    /// The numbers in the names keep a transfer that was given up from writing into the next one.
+    /// Starts a transfer. The file names are numbered so that an abandoned transfer cannot write into the next one.
     pub(super) fn begin(
         disk: &Disk,
         folder: &Path,
@@ -72,31 +72,31 @@ impl Inbox {
         })
     }
 
-    /// Writes bytes of the file, which come in order.
+    /// Writes the next chunk of the snapshot file. Chunks must arrive in order.
     ///
     /// # Errors
-    /// [`StoreError::Malformed`] when they do not follow or are too many; a fault of the disk.
+    /// Returns [`StoreError::Malformed`] if the chunk is out of order or exceeds the announced length, or an I/O error.
     pub fn write_chunk(&mut self, offset: u64, bytes: &[u8]) -> Result<(), StoreError> {
         let end = offset.saturating_add(bytes.len() as u64);
         if offset != self.received || end > self.incoming.bytes {
             let (at, of) = (self.received, self.incoming.bytes);
-            return Err(malformed(format!("bytes {offset} to {end} of a snapshot, of which {at} of {of} are here")));
+            return Err(malformed(format!("unexpected snapshot bytes {offset} to {end} after receiving {at} of {of}")));
         }
         self.file.write_at(bytes, offset)?;
         self.received = end;
         Ok(())
     }
 
-    /// Keeps journal records as [`JournalReader::read_encoded`](crate::journal::JournalReader::read_encoded)
-    /// gave them, in order, from the end of this node's journal to the snapshot's sequence.
+    /// Stages journal records encoded by [`JournalReader::read_encoded`](crate::journal::JournalReader::read_encoded).
+    /// They must arrive in order, from the end of this node's journal to the snapshot's sequence.
     ///
     /// # Errors
-    /// [`StoreError::Malformed`] when they do not follow; a fault of the disk.
+    /// Returns [`StoreError::Malformed`] if the records are invalid or not contiguous, or an I/O error.
     pub fn append_journal(&mut self, encoded: &[u8]) -> Result<(), StoreError> {
         for record in shipped(encoded) {
             let record = record.map_err(|error| malformed(error.to_string()))?;
             if self.records.is_some_and(|(_, last)| record.sequence != last.plus(1)) {
-                return Err(malformed(format!("record {} does not follow", record.sequence)));
+                return Err(malformed(format!("record {} is out of order", record.sequence)));
             }
             let first = self.records.map_or(record.sequence, |(first, _)| first);
             self.records = Some((first, record.view().last_sequence()));
@@ -110,25 +110,28 @@ impl Inbox {
         Ok(())
     }
 
-    /// Verifies the whole snapshot and that it is the announced one.
+    /// Fsyncs and verifies the snapshot, and checks that it is the announced one.
     ///
     /// # Errors
-    /// [`StoreError::Malformed`] or [`StoreError::Corrupt`] when it is not; a fault of the disk.
+    /// Returns [`StoreError::Malformed`] or [`StoreError::Corrupt`] if a check fails, or an I/O error.
     pub fn finish(self) -> Result<ReceivedSnapshot, StoreError> {
         if self.received != self.incoming.bytes {
-            return Err(malformed(format!("{} of {} bytes of a snapshot", self.received, self.incoming.bytes)));
+            return Err(malformed(format!(
+                "received only {} of {} snapshot bytes",
+                self.received, self.incoming.bytes
+            )));
         }
         self.file.sync()?;
         let contents = file::read(&self.disk, self.file.path())?;
         let checkpoint = contents.header.checkpoint;
         if contents.header.cluster != self.cluster {
-            return Err(malformed(format!("a snapshot of cluster {:032x}", contents.header.cluster.0)));
+            return Err(malformed(format!("the snapshot belongs to cluster {:032x}", contents.header.cluster.0)));
         }
         if checkpoint.position != Some(self.incoming.position) || checkpoint.sequence != self.incoming.sequence {
-            return Err(malformed("another snapshot than the announced one".to_owned()));
+            return Err(malformed("the snapshot is not the announced one".to_owned()));
         }
         if self.records.is_some_and(|(_, last)| last != checkpoint.sequence) {
-            return Err(malformed("the journal records do not end where the snapshot does".to_owned()));
+            return Err(malformed("the journal records do not end at the snapshot's sequence".to_owned()));
         }
         let ledger = restore(&contents.image, self.file.path())?;
         Ok(ReceivedSnapshot {
@@ -143,7 +146,7 @@ impl Inbox {
     }
 }
 
-/// The records in a piece as the journal ships them: each behind its length. Ends with the first error.
+/// Decodes a batch of length-prefixed journal records. Stops after the first error.
 fn shipped(encoded: &[u8]) -> impl Iterator<Item = Result<Record, DecodeError>> {
     let mut input = Reader::new(encoded);
     let mut failed = false;
@@ -159,7 +162,7 @@ fn shipped(encoded: &[u8]) -> impl Iterator<Item = Result<Record, DecodeError>> 
     })
 }
 
-/// The ledger of a verified image.
+/// Builds a ledger from a verified image.
 pub(crate) fn restore(image: &Image, from: &Path) -> Result<Ledger, StoreError> {
     let seed = random_u128();
     let seed = HashSeed(seed as u64, (seed >> 64) as u64);
@@ -174,7 +177,7 @@ fn malformed(reason: String) -> StoreError {
     StoreError::Malformed { reason }
 }
 
-/// A snapshot that came over the network, verified, not yet installed.
+/// A snapshot that has been received and verified but not yet installed.
 #[derive(Debug)]
 pub struct ReceivedSnapshot {
     path: PathBuf,
@@ -187,19 +190,19 @@ pub struct ReceivedSnapshot {
 }
 
 impl ReceivedSnapshot {
-    /// What it is a snapshot of.
+    /// Returns the checkpoint of the state.
     #[must_use]
     pub fn checkpoint(&self) -> &Checkpoint {
         &self.checkpoint
     }
 
-    /// How much came: the file and the journal's records, in bytes.
+    /// Returns the number of bytes received, counting the file and the journal records.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.bytes + self.journal_bytes
     }
 
-    /// Hands over every journal record that came with it, in order.
+    /// Passes each received journal record to `take`, in order.
     pub(crate) fn for_each_record(
         &self,
         mut take: impl FnMut(Record) -> Result<(), StoreError>,
@@ -211,12 +214,12 @@ impl ReceivedSnapshot {
             let damaged = |reason: &str| StoreError::corrupt(self.journal.path(), at, reason);
             let len = u64::from(u32::from_le_bytes([head[0], head[1], head[2], head[3]]));
             if len > self.journal_bytes.saturating_sub(at + 8) {
-                return Err(damaged("impossible length"));
+                return Err(damaged("invalid batch length"));
             }
             let mut encoded = vec![0; len as usize];
             self.journal.read_exact_at(&mut encoded, at + 8)?;
             if crc32c::crc32c(&encoded).to_le_bytes() != head[4..] {
-                return Err(damaged("the checksum differs"));
+                return Err(damaged("checksum mismatch"));
             }
             for record in shipped(&encoded) {
                 take(record.map_err(|error| damaged(&error.to_string()))?)?;
@@ -226,7 +229,7 @@ impl ReceivedSnapshot {
         Ok(())
     }
 
-    /// Makes the file one of the node's snapshots, and the state ready to be used.
+    /// Renames the file into place as one of the node's snapshots, and returns its state.
     pub(crate) fn adopt(self, snapshots: &Snapshots) -> Result<(Checkpoint, Ledger, Tracker), StoreError> {
         snapshots.adopt(&self.path, self.checkpoint.clone(), self.bytes)?;
         snapshots.shared.disk.remove_file(self.journal.path())?;
@@ -246,16 +249,16 @@ impl Outbox {
         Ok(Self { meta: meta.clone(), file: disk.open(&meta.path, Access::Read)? })
     }
 
-    /// The snapshot.
+    /// Returns the snapshot's metadata.
     #[must_use]
     pub fn meta(&self) -> &SnapshotMeta {
         &self.meta
     }
 
-    /// Up to `len_max` bytes of the file from `offset`; empty at its end.
+    /// Reads up to `len_max` bytes from `offset`. The result is empty at the end of the file.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// Returns an error if the read fails.
     pub fn read_chunk(&self, offset: u64, len_max: usize) -> Result<Bytes, StoreError> {
         let mut bytes = vec![0; len_max];
         let count = self.file.read_at(&mut bytes, offset)?;

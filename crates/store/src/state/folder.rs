@@ -1,24 +1,24 @@
-//! The state folder: numbered databases, of which the file `CURRENT` names the one that counts.
+//! The state directory: numbered databases, and a `CURRENT` file that names the active one.
 
 use std::path::{Path, PathBuf};
 
 use crate::file::Access;
 use crate::{Disk, StoreError};
 
-/// Opens of one database that may end in the middle before it is taken for damaged.
+/// The number of interrupted attempts to open a database after which it is treated as corrupt.
 pub(super) const OPEN_ATTEMPTS_MAX: u8 = 3;
 
-/// Bytes copied at once.
+/// The size of the copy buffer in bytes.
 const COPY_BYTES: usize = 1 << 20;
 
 pub(super) const CURRENT: &str = "CURRENT";
 pub(super) const OPENING: &str = "OPENING";
 
-/// Sets the current database aside, under a name that says so; all of them when it is not known which that is. Returns the
-/// last one's new name, if there was a database.
+/// Quarantines the current database by renaming it to `damaged-N`, or all databases if `CURRENT` is corrupt. Returns
+/// the new path of the last one renamed, if any.
 ///
 /// # Errors
-/// A fault of the disk.
+/// Returns an error if I/O fails.
 pub fn set_aside(disk: &Disk, folder: &Path) -> Result<Option<PathBuf>, StoreError> {
     let numbers = match current(disk, folder) {
         Ok(None) => return Ok(None),
@@ -46,11 +46,11 @@ pub fn set_aside(disk: &Disk, folder: &Path) -> Result<Option<PathBuf>, StoreErr
     Ok(moved)
 }
 
-/// Copies the current database into the folder `to`, so that it can be opened there. Returns whether there
-/// is one.
+/// Copies the current database to the directory `to`, where it can be opened. Returns whether a current database
+/// exists.
 ///
 /// # Errors
-/// A fault of the disk, or a `CURRENT` file that names no database.
+/// Returns an error if I/O fails or the `CURRENT` file is corrupt.
 pub fn copy_current(disk: &Disk, folder: &Path, to: &Path) -> Result<bool, StoreError> {
     let Some(number) = current(disk, folder)? else { return Ok(false) };
     let (from, target) = (database_path(folder, number), database_path(to, number));
@@ -77,36 +77,35 @@ pub(super) fn database_path(folder: &Path, number: u64) -> PathBuf {
     folder.join(format!("{number:06}"))
 }
 
-/// The number in `CURRENT`; `None` when there is no such file.
+/// Returns the database number in `CURRENT`, or `None` if the file does not exist.
 pub(super) fn current(disk: &Disk, folder: &Path) -> Result<Option<u64>, StoreError> {
     let path = folder.join(CURRENT);
     let Some(bytes) = disk.read_file(&path)? else { return Ok(None) };
     let number = std::str::from_utf8(&bytes).ok().and_then(|text| text.strip_suffix('\n')?.parse().ok());
-    number.map(Some).ok_or_else(|| StoreError::corrupt(&path, 0, "it names no database"))
+    number.map(Some).ok_or_else(|| StoreError::corrupt(&path, 0, "invalid database number"))
 }
 
-/// A number that no database has, nor one that was set aside.
+/// Returns a number that no database uses, including quarantined ones.
 pub(super) fn next_number(disk: &Disk, folder: &Path) -> Result<u64, StoreError> {
     let names = disk.list(folder)?;
     let numbers = names.iter().filter_map(|name| name.trim_start_matches("damaged-").parse::<u64>().ok());
     Ok(numbers.max().unwrap_or(0) + 1)
 }
 
-/// Removes databases that starts before began and did not finish.
+/// Removes the incomplete databases that earlier runs left behind.
 pub fn remove_unfinished(disk: &Disk, folder: &Path) -> Result<(), StoreError> {
     if !disk.exists(folder)? {
         return Ok(());
     }
     match current(disk, folder) {
         Ok(number) => remove_others(disk, folder, number.unwrap_or(0)),
-        // What it names is not known. It is set aside when the state is opened.
+        // The current database is unknown, so delete nothing. Opening the state quarantines them.
         Err(StoreError::Corrupt { .. }) => Ok(()),
         Err(error) => Err(error),
     }
 }
 
-/// Removes databases that do not count: unfinished ones and those replaced. What was set aside
-/// stays, the newest of it.
+/// Removes all databases except `keep` and the newest quarantined one.
 pub(super) fn remove_others(disk: &Disk, folder: &Path, keep: u64) -> Result<(), StoreError> {
     let names = disk.list(folder)?;
     let damaged = |name: &str| name.strip_prefix("damaged-").and_then(|number| number.parse::<u64>().ok());
@@ -120,14 +119,14 @@ pub(super) fn remove_others(disk: &Disk, folder: &Path, keep: u64) -> Result<(),
     disk.sync_folder(folder)
 }
 
-/// Counts opens of this database that did not end: sled can panic or hang on damage, and in a
-/// release build a panic ends the process.
+/// Persists a count of unfinished attempts to open this database, and fails at the limit. sled can panic or hang on
+/// corrupt data, and in a release build a panic aborts the process.
 pub(super) fn note_attempt(disk: &Disk, folder: &Path, number: u64) -> Result<(), StoreError> {
     let path = folder.join(OPENING);
     let before = disk.read_file(&path)?.filter(|bytes| bytes.len() == 9 && bytes[..8] == number.to_le_bytes());
     let attempts = before.map_or(0, |bytes| bytes[8]);
     if attempts >= OPEN_ATTEMPTS_MAX {
-        let reason = format!("{attempts} starts ended while it was opened");
+        let reason = format!("the process exited while opening the database in {attempts} startups");
         return Err(StoreError::corrupt(&database_path(folder, number), 0, reason));
     }
     let mut bytes = number.to_le_bytes().to_vec();

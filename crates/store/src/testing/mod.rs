@@ -1,5 +1,5 @@
-//! A disk in memory for tests: it loses power at a chosen operation, and then keeps of what was not
-//! synced any part, in any order, sector by sector; or it fails with an error of choice.
+//! A simulated in-memory disk for tests. It can fail with a chosen error from a chosen operation on, and can simulate a
+//! power failure that keeps an arbitrary subset of the unsynced sectors.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -12,7 +12,7 @@ use crate::file::{Access, Disk, FileSystem, RawFile};
 
 pub mod workload;
 
-/// What a disk writes at once, or not at all.
+/// The unit of atomic writes.
 const SECTOR_BYTES: usize = 512;
 
 #[derive(Debug, Clone)]
@@ -56,7 +56,7 @@ struct State {
     bytes_max: Option<usize>,
 }
 
-/// The disk. Clones are the same disk.
+/// The simulated disk. Clones share the same state.
 #[derive(Debug, Clone, Default)]
 pub struct SimDisk {
     state: Arc<Mutex<State>>,
@@ -80,7 +80,7 @@ impl Drop for SimLock {
 }
 
 impl State {
-    /// Counts an operation that changes or syncs; fails it when that was asked for.
+    /// Counts a write or sync operation, and fails it if a fault is due.
     fn change(&mut self) -> io::Result<()> {
         self.operations += 1;
         match self.fails_from {
@@ -120,39 +120,39 @@ impl SimDisk {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// As the store uses it.
+    /// Returns a [`Disk`] backed by this simulation.
     pub fn disk(&self) -> Disk {
         Disk::new(Arc::new(self.clone()))
     }
 
-    /// How many operations changed or synced something so far.
+    /// Returns the number of write and sync operations so far.
     pub fn operations(&self) -> u64 {
         self.lock_state().operations
     }
 
-    /// Every change or sync fails from now on, after `more` further ones.
+    /// Lets `more` further write or sync operations succeed, and fails all later ones.
     pub fn fail_after(&self, more: u64, kind: io::ErrorKind) {
         let mut state = self.lock_state();
         state.fails_from = Some((state.operations + more, kind));
     }
 
-    /// The disk takes no more than this in all.
+    /// Sets the disk's capacity.
     pub fn limit(&self, bytes_max: Option<usize>) {
         self.lock_state().bytes_max = bytes_max;
     }
 
-    /// Everything is gone, as if another disk were in its place. Nothing may be open on it.
+    /// Erases everything, as if the disk had been replaced. No file may be open.
     pub fn wipe(&self) {
         *self.lock_state() = State::default();
     }
 
-    /// The content of a file.
+    /// Returns the content of a file.
     pub fn content(&self, path: &Path) -> Option<Vec<u8>> {
         let state = self.lock_state();
         state.names.get(path).map(|&inode| state.inodes[inode].now.clone())
     }
 
-    /// Puts a file there, as if it had been written and synced long ago.
+    /// Creates a file that is already durable.
     pub fn put(&self, path: &Path, bytes: &[u8]) {
         let mut state = self.lock_state();
         let inode = state.inodes.len();
@@ -162,7 +162,7 @@ impl SimDisk {
         state.folders.extend(path.ancestors().skip(1).map(Path::to_owned));
     }
 
-    /// A disk of its own with the files of a folder, in another folder, as if written and synced long ago.
+    /// Returns a new disk with durable copies of the files in `folder`, placed under `to`.
     pub fn copy_of(&self, folder: &Path, to: &Path) -> Self {
         let copy = Self::default();
         let state = self.lock_state();
@@ -176,19 +176,19 @@ impl SimDisk {
         copy
     }
 
-    /// Every file below a folder.
+    /// Returns all files under a directory.
     pub fn files(&self, folder: &Path) -> Vec<PathBuf> {
         self.lock_state().names.keys().filter(|path| path.starts_with(folder)).cloned().collect()
     }
 
-    /// The process ends and another one begins: all that was written is there, synced or not, and nothing fails any more.
+    /// Simulates a process restart: keeps all writes, synced or not, and clears locks and injected faults.
     pub fn process_ends(&self) {
         let mut state = self.lock_state();
         state.fails_from = None;
         state.locked.clear();
     }
 
-    /// The power goes and comes back: of what was not synced any part is kept.
+    /// Simulates a power failure, which keeps a random part of the unsynced changes.
     pub fn power_cut(&self, random: &mut Rng) {
         let mut state = self.lock_state();
         let state = &mut *state;
@@ -213,7 +213,7 @@ impl SimDisk {
 }
 
 fn keep_sectors(durable: &mut Vec<u8>, offset: u64, bytes: &[u8], random: &mut Rng) {
-    // Some writes are lost whole or kept whole, so that long ones are not always torn.
+    // Lose or keep some writes entirely, so that long writes are not always torn.
     let odds = [0, 1, 2, 4][random.below(4) as usize];
     let mut at = 0;
     while at < bytes.len() {
@@ -374,14 +374,14 @@ impl FileSystem for SimDisk {
     }
 }
 
-/// A disk in memory, with one folder on the real one: sled goes past every disk but the machine's.
+/// A simulated disk with one directory on the real disk, because sled always uses the real file system.
 #[derive(Debug)]
 pub struct Split {
-    /// In memory.
+    /// The simulated disk.
     pub simulated: Disk,
-    /// The machine's.
+    /// The real disk.
     pub real: Disk,
-    /// The folder that lies on the machine's.
+    /// The directory that is on the real disk.
     pub state: PathBuf,
 }
 

@@ -1,5 +1,5 @@
-//! Log entries made up from a seed: the same for everyone who asks for the same index. They hold every
-//! kind of command, and cause every kind of event.
+//! Deterministic log entries, generated from a seed and an index. Together with the submodules, they cover every
+//! command type and every event type.
 
 mod access;
 mod fractions;
@@ -34,24 +34,24 @@ const MONEY: AssetId = AssetId(1);
 const SHARE: AssetId = AssetId(2);
 const MARKET: MarketId = MarketId(1);
 
-/// After so many entries the market stands still for a moment.
+/// The interval, in entries, between brief market halts.
 const HALT_EVERY: u64 = 40;
 
-/// The entries of one seed.
+/// The workload for one seed.
 #[derive(Debug, Clone, Copy)]
 pub struct Workload(pub u64);
 
 /// One log entry.
 #[derive(Debug)]
 pub struct Entry {
-    /// Where it stands.
+    /// The entry's position.
     pub position: Position,
     bytes: Option<Vec<u8>>,
     membership: bool,
 }
 
 impl Entry {
-    /// What it holds.
+    /// Returns the payload.
     #[must_use]
     pub fn payload(&self) -> Payload<'_> {
         match &self.bytes {
@@ -63,7 +63,7 @@ impl Entry {
 }
 
 impl Workload {
-    /// The entry at this index: 0 sets the membership, 1 creates what is traded.
+    /// Returns the entry at this index. Entry 0 sets the membership, and entry 1 creates the reference data.
     #[must_use]
     pub fn entry(self, index: u64) -> Entry {
         let position = Position { term: Term(1 + index / 1_000), index: LogIndex(index) };
@@ -134,7 +134,7 @@ fn transfer(debit: AccountId, credit: AccountId, asset: AssetId, amount: i64, mo
     Transfer { debit, credit, asset, amount: Amount(amount), mode, user_data: 0, code: 0 }
 }
 
-/// Nothing trades, and one account does nothing, for as long as it takes to say so.
+/// Returns commands that halt the market and freeze an account, and then immediately undo both.
 fn halt(index: u64) -> Vec<Command> {
     let phase = |phase| Body::SetMarketPhase(SetMarketPhase { market: MARKET, phase });
     let state = |state| Body::SetAccountState(SetAccountState { account: AccountId(1), state });
@@ -152,7 +152,7 @@ fn halt(index: u64) -> Vec<Command> {
 
 fn command(numbers: &mut Rng, index: u64, place: u64) -> Command {
     let id = u128::from(index) << 64 | u128::from(place) << 8 | 1;
-    // The first command of an entry is by an account that a later one can name.
+    // The first command of an entry uses a predictable account, so that later entries can refer to it.
     let first_by = |index: u64| AccountId(1 + index % ACCOUNTS);
     let account = if place == 0 { first_by(index) } else { AccountId(1 + numbers.below(ACCOUNTS)) };
     let other = AccountId(1 + account.0 % ACCOUNTS);
@@ -177,7 +177,7 @@ fn command(numbers: &mut Rng, index: u64, place: u64) -> Command {
             Body::ReplaceOrder(ReplaceOrder { account, order, quantity, price })
         }
         10 if amount < 50 => Body::MassCancel(MassCancel { account, market: None, side: Some(Side::Buy) }),
-        // An id that may have been used: a duplicate, or refused.
+        // Reuse an id that may exist, which results in a duplicate or a rejection.
         11 => {
             let again = Body::Transfer(transfer(account, other, MONEY, 5, TransferMode::Immediate));
             return plain(before.0, again);

@@ -1,4 +1,4 @@
-//! Backups of an engine that goes on, and restores at any point of its history.
+//! Tests of online backups and point-in-time restores.
 
 mod damage;
 mod detour;
@@ -58,7 +58,7 @@ fn archived(index: u64) -> Entry {
     Entry { position: entry.position, proposal }
 }
 
-/// A node, and the backups that it makes.
+/// A node that takes backups.
 struct Node {
     running: Running,
     purged: Option<u64>,
@@ -68,7 +68,7 @@ struct Node {
 
 impl Node {
     fn new() -> Self {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let running = Running::open(dir.path()).expect("opens");
         Self { running, purged: None, made: 0, _dir: dir }
     }
@@ -90,7 +90,7 @@ impl Node {
         self.go_on(&begun, log, vault, kind)
     }
 
-    /// What a backup begins with.
+    /// Opens the snapshot and chooses the end of a backup.
     fn begin(&mut self) -> Result<Begun, StoreError> {
         let engine = &mut self.running.engine;
         let image = engine.snapshots().send_latest()?;
@@ -130,7 +130,7 @@ struct Begun {
     end: Point,
 }
 
-/// Backups of every kind, with the log purged in between, and the last entry of all.
+/// Takes backups of every kind, purging the log in between. Returns the node and its last log index.
 fn backed_up(vault: &dyn Vault) -> (Node, u64) {
     let mut node = Node::new();
     node.apply_to(200);
@@ -138,7 +138,7 @@ fn backed_up(vault: &dyn Vault) -> (Node, u64) {
     node.apply_to(300);
     node.purged = Some(150);
     let mut made = Vec::new();
-    made.push(node.back_up(vault, Kind::Incremental).expect("becomes a full one, since there is none"));
+    made.push(node.back_up(vault, Kind::Incremental).expect("the first backup becomes a full one"));
     node.apply_to(420);
     made.push(node.back_up(vault, Kind::Incremental).expect("written"));
     node.apply_to(500);
@@ -164,13 +164,13 @@ fn backed_up(vault: &dyn Vault) -> (Node, u64) {
     (node, 1_000)
 }
 
-/// What the state was, from the pure core alone: behind every command, and at every time.
+/// The expected states, computed with the core alone, after every command and at every timestamp.
 struct Reference {
-    /// By the last event.
+    /// State digests by last event.
     digests: BTreeMap<Sequence, StateDigest>,
-    /// Behind whole entries.
+    /// State digests after each whole entry.
     behind: BTreeMap<u64, StateDigest>,
-    /// Times of records, with the last event of each.
+    /// The last event at each record timestamp.
     times: BTreeMap<Timestamp, Sequence>,
 }
 
@@ -185,13 +185,13 @@ fn reference(last: u64) -> Reference {
         };
         let whole = Proposal::from_bytes(&proposal).expect("a proposal");
         let stamp = Stamp { term: entry.position.term, index: entry.position.index, time: whole.time };
-        // First what the time ends, then one command after the other.
+        // Apply the expirations first, then one command at a time.
         let none = std::iter::once(Vec::new());
         for commands in none.chain(whole.commands.iter().map(|command| vec![command.clone()])) {
             let mut effects = Effects::default();
             ledger.apply(stamp, &Proposal { commands, ..whole.clone() }, &mut ids, &mut effects);
             tracker.follow(&mut ledger);
-            // What makes no event, but another time, comes behind the point.
+            // Keep the first digest. A later step that only advances the time is after the restore point.
             reference.digests.entry(ledger.sequence()).or_insert(tracker.sums().0);
             for record in effects.records() {
                 reference.times.insert(record.stamp.time, record.last_sequence());
@@ -224,22 +224,22 @@ fn every_point_between_backups_is_restored_as_it_was() {
     let reference = reference(last);
     let catalogue = catalogue(&vault);
     let first = catalogue.backups[0].image.as_ref().expect("an image").at;
-    let end = catalogue.newest().expect("there are some").end;
+    let end = catalogue.newest().expect("not empty").end;
     let mut random = Rng::new(5);
     for _ in 0..20 {
         let asked = Sequence(first.sequence + random.below(end.sequence - first.sequence + 1));
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let restored = restore_to(&vault, &Goal::Sequence(asked), dir.path()).expect("restored");
-        let (sequence, digest) = reference.digests.range(asked..).next().expect("within");
+        let (sequence, digest) = reference.digests.range(asked..).next().expect("in range");
         assert_eq!((restored.sequence, restored.digest), (*sequence, *digest), "event {asked}");
     }
     for _ in 0..20 {
         let asked = Timestamp(first.time + random.below(end.time - first.time + 1));
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let restored = restore_to(&vault, &Goal::Time(asked), dir.path()).expect("restored");
-        let (_, sequence) = reference.times.range(..=asked).next_back().expect("within");
+        let (_, sequence) = reference.times.range(..=asked).next_back().expect("in range");
         assert_eq!(restored.sequence, *sequence, "time {asked}");
-        let index = restored.position.expect("some").index.0;
+        let index = restored.position.expect("a position").index.0;
         assert_eq!(restored.digest, reference.behind[&index], "time {asked}");
     }
     let before = restore_to(&vault, &Goal::Sequence(Sequence(first.sequence - 1)), Path::new("/nowhere"));
@@ -251,7 +251,7 @@ fn a_restored_folder_goes_on_as_the_old_one_would_have() {
     let vault = MemoryVault::default();
     let (mut node, last) = backed_up(&vault);
     let expected = node.running.facts();
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let goal = Goal::Backup("004-incremental".to_owned());
     let restored = restore_to(&vault, &goal, dir.path()).expect("restored");
     assert_eq!(restored.position.map(|position| position.index.0), Some(650));
@@ -260,7 +260,7 @@ fn a_restored_folder_goes_on_as_the_old_one_would_have() {
     restore::refuse_unfinished(&Disk::real(), dir.path()).expect("a node may start");
     let options = EngineOptions { cluster: NEW_CLUSTER, log_purged: restored.position, ..options() };
     let mut running = Running::open_with(dir.path(), options).expect("opens");
-    assert_eq!(running.engine.applied().membership, None, "the old members are none of the new cluster's");
+    assert_eq!(running.engine.applied().membership, None, "the old membership must not be restored");
     running.apply_to(WORKLOAD, last).expect("applied");
     assert_eq!(running.facts(), expected);
     running.close();
@@ -275,16 +275,16 @@ fn a_restore_from_the_beginning_needs_no_image() {
     node.apply_to(80);
     let made = node.back_up(&vault, Kind::Full).expect("written");
     assert!(made.image.is_none() && made.log_after.entry.is_none());
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let restored = restore_to(&vault, &Goal::Newest, dir.path()).expect("restored");
     assert_eq!(restored.digest, node.running.engine.digest());
-    let early = tempfile::tempdir().expect("a folder");
+    let early = tempfile::tempdir().expect("temp dir");
     let reference = reference(80);
     let restored = restore_to(&vault, &Goal::Sequence(Sequence(30)), early.path()).expect("restored");
     assert_eq!(Some(&restored.digest), reference.digests.get(&restored.sequence));
 }
 
-/// The node goes on while it is backed up, and its next snapshots take the place of the one that the backup began with.
+/// The node keeps running during the backup, and newer snapshots replace the one that the backup started with.
 #[test]
 fn a_backup_holds_the_snapshot_that_it_began_with() {
     let vault = MemoryVault::default();
@@ -293,7 +293,7 @@ fn a_backup_holds_the_snapshot_that_it_began_with() {
     node.snapshot();
     node.purged = Some(150);
     node.apply_to(300);
-    let begun = node.begin().expect("begun");
+    let begun = node.begin().expect("started");
     for last in [500, 700, 900] {
         node.apply_to(last);
         node.snapshot();
@@ -301,15 +301,15 @@ fn a_backup_holds_the_snapshot_that_it_began_with() {
     let made = node.go_on(&begun, &PurgedLog(node.purged), &vault, Kind::Full).expect("written");
     let facts = made.image.as_ref().expect("an image");
     assert_eq!((facts.at.next_index(), made.end.next_index()), (LogIndex(201), LogIndex(301)));
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let restored = restore_to(&vault, &Goal::Newest, dir.path()).expect("restored");
     assert_eq!(restored.digest, reference(300).behind[&300]);
-    let further = Begun { image: node.begin().expect("begun").image, ..begun };
+    let further = Begun { image: node.begin().expect("started").image, ..begun };
     let refused = node.go_on(&further, &PurgedLog(node.purged), &MemoryVault::default(), Kind::Full);
     assert!(matches!(refused, Err(BackupError::NotCaughtUp { .. })), "{refused:?}");
 }
 
-/// The workload, and entries behind it.
+/// The workload followed by extra entries.
 struct WithMore(Vec<Entry>);
 
 impl LogSource for WithMore {
@@ -341,22 +341,22 @@ fn a_chain_is_restored_whole_or_not_at_all() {
     node.running.engine.apply(position, Payload::Commands(&proposal)).expect("applied");
     let ended = node.running.engine.applied().sequence;
     let events = ended.0 - before.0;
-    assert!(events >= 5, "the time-outs of that time, and five transfers");
+    assert!(events >= 5, "expected five transfers plus any expirations");
     let vault = MemoryVault::default();
     let log = WithMore(vec![Entry { position, proposal: Some(proposal.into()) }]);
     node.back_up_from(&log, &vault, Kind::Full).expect("written");
     let first = ended.0 - 4;
     let reached = |asked: u64| {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         restore_to(&vault, &Goal::Sequence(Sequence(asked)), dir.path()).expect("restored").sequence.0
     };
-    assert_eq!(reached(first), first, "the one before the chain");
+    assert_eq!(reached(first), first, "the command before the chain");
     for member in first + 1..=first + 3 {
-        assert_eq!(reached(member), first + 3, "event {member} is of the chain");
+        assert_eq!(reached(member), first + 3, "event {member} is part of the chain");
     }
     assert_eq!(reached(ended.0), ended.0);
     if events > 5 {
-        assert_eq!(reached(before.0 + 1), first - 1, "what one moment ended is together");
+        assert_eq!(reached(before.0 + 1), first - 1, "the expirations of one entry are restored together");
     }
 }
 
@@ -374,7 +374,7 @@ fn what_has_left_the_log_needs_an_image() {
     node.back_up(&vault, Kind::Full).expect("written");
     let catalogue = catalogue(&vault);
     let lost = catalogue.plan(&Goal::Sequence(Sequence(catalogue.backups[0].end.sequence + 50)));
-    assert!(matches!(lost, Err(BackupError::NotRestorable { .. })), "the gap is told: {lost:?}");
+    assert!(matches!(lost, Err(BackupError::NotRestorable { .. })), "the gap must be reported: {lost:?}");
 }
 
 #[test]
@@ -382,13 +382,13 @@ fn another_history_under_the_same_name_is_refused() {
     let vault = MemoryVault::default();
     let mut node = Node::new();
     node.apply_to(900);
-    // With it the journal is written.
+    // Taking a snapshot also flushes the journal.
     node.snapshot();
     let made = node.back_up(&vault, Kind::Full).expect("written");
     assert!(made.chain.is_some(), "long enough for a full block");
     let mut bad = made.clone();
     bad.id = "another".to_owned();
-    bad.chain.as_mut().expect("is there").digest = "0".repeat(64);
+    bad.chain.as_mut().expect("exists").digest = "0".repeat(64);
     vault.put(&Manifest::object(&bad.id), bad.encode().into()).expect("written");
     let refused = node.back_up(&vault, Kind::Incremental);
     assert!(matches!(refused, Err(BackupError::OtherHistory { .. })), "{refused:?}");
@@ -407,7 +407,7 @@ fn a_backup_that_is_broken_off_anywhere_is_none() {
         let made = node.back_up(&vault, Kind::Incremental);
         vault.fail_after(None);
         if made.is_ok() {
-            assert!(changes >= 3, "a journal, a log, a manifest");
+            assert!(changes >= 3, "a backup writes a journal part, a log part and a manifest");
             break;
         }
         assert_eq!(catalogue(&vault).backups, before.backups);
@@ -416,12 +416,12 @@ fn a_backup_that_is_broken_off_anywhere_is_none() {
     control.stop();
     let catalogue = catalogue(&vault);
     for manifest in &catalogue.backups {
-        check_parts(&vault, manifest, &Control::default()).expect("good");
+        check_parts(&vault, manifest, &Control::default()).expect("valid");
         assert!(matches!(check_parts(&vault, manifest, &control), Err(BackupError::Stopped)));
     }
 }
 
-/// A vault of which so many reads succeed.
+/// A vault that fails after a given number of reads.
 #[derive(Debug)]
 struct Tiring<'a>(&'a MemoryVault, AtomicU64);
 
@@ -432,7 +432,7 @@ impl Vault for Tiring<'_> {
 
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
         let left = self.1.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1));
-        left.map_err(|_| BackupError::Target { what: "read", name: name.to_owned(), reason: "tired".to_owned() })?;
+        left.map_err(|_| BackupError::Target { what: "read", name: name.to_owned(), reason: "injected".to_owned() })?;
         self.0.get(name)
     }
 
@@ -450,10 +450,10 @@ fn a_restore_that_is_broken_off_goes_on_where_it_was() {
     let vault = MemoryVault::default();
     let (node, _) = backed_up(&vault);
     let catalogue = catalogue(&vault);
-    let plan = catalogue.plan(&Goal::Sequence(Sequence(catalogue.backups[3].end.sequence - 3))).expect("there is one");
-    let whole = tempfile::tempdir().expect("a folder");
+    let plan = catalogue.plan(&Goal::Sequence(Sequence(catalogue.backups[3].end.sequence - 3))).expect("exists");
+    let whole = tempfile::tempdir().expect("temp dir");
     let expected = restore(&vault, &plan, whole.path(), &restore_options(), &Control::default()).expect("restored");
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut broken_off = 0;
     let restored = loop {
         let tiring = Tiring(&vault, AtomicU64::new(broken_off));
@@ -463,15 +463,15 @@ fn a_restore_that_is_broken_off_goes_on_where_it_was() {
             Err(error) => panic!("{error}"),
         }
     };
-    assert!(broken_off >= 3, "it was broken off {broken_off} times");
+    assert!(broken_off >= 3, "the restore was interrupted only {broken_off} times");
     assert_eq!(restored, expected);
-    let begun = tempfile::tempdir().expect("a folder");
+    let begun = tempfile::tempdir().expect("temp dir");
     std::fs::write(begun.path().join("RESTORING.unfinished"), "clus").expect("written");
     let restored = restore(&vault, &plan, begun.path(), &restore_options(), &Control::default());
-    assert_eq!(restored.expect("nothing but its beginning was there"), expected);
-    let again = restore(&vault, &plan, dir.path(), &restore_options(), &Control::default()).expect("it is there");
+    assert_eq!(restored.expect("a partial marker file is ignored"), expected);
+    let again = restore(&vault, &plan, dir.path(), &restore_options(), &Control::default()).expect("idempotent");
     assert_eq!(again, expected);
-    let other = catalogue.plan(&Goal::Newest).expect("there is one");
+    let other = catalogue.plan(&Goal::Newest).expect("exists");
     let refused = restore(&vault, &other, dir.path(), &restore_options(), &Control::default());
     assert!(matches!(refused, Err(BackupError::Store(StoreError::Unfinished { .. }))), "{refused:?}");
     let used = restore(&vault, &other, node._dir.path(), &restore_options(), &Control::default());
@@ -483,12 +483,12 @@ fn a_trial_builds_no_state_that_is_too_large() {
     let vault = MemoryVault::default();
     let (_node, _) = backed_up(&vault);
     let catalogue = catalogue(&vault);
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let folder = dir.path().join("scratch");
     for manifest in &catalogue.backups {
         for (state_bytes_max, applies) in [(u64::MAX, true), (0, false)] {
             let scratch = Scratch { folder: &folder, disk: &Disk::real(), state_bytes_max };
-            let applied = trial(&vault, &catalogue, &manifest.id, scratch, &Control::default()).expect("good");
+            let applied = trial(&vault, &catalogue, &manifest.id, scratch, &Control::default()).expect("valid");
             assert!(applied == applies && !folder.exists(), "{}", manifest.id);
         }
     }
@@ -500,20 +500,20 @@ fn entries_that_do_something_else_are_found_although_every_checksum_holds() {
     let (_node, _) = backed_up(&vault);
     let mut whole = catalogue(&vault);
     let manifest = &mut whole.backups[1];
-    // As if a log had been written wrong before it was backed up: the digest is of what was written.
+    // Simulate a log that was already wrong when it was backed up, so that all checksums are valid.
     manifest.end_digest = "0".repeat(32);
     let goal = Goal::Backup(manifest.id.clone());
-    let dir = tempfile::tempdir().expect("a folder");
-    let plan = whole.plan(&goal).expect("there is one");
+    let dir = tempfile::tempdir().expect("temp dir");
+    let plan = whole.plan(&goal).expect("exists");
     let refused = restore(&vault, &plan, dir.path(), &restore_options(), &Control::default());
     assert!(matches!(refused, Err(BackupError::OtherState { .. })), "{refused:?}");
-    // A manifest that names the journal of another backup, where no other piece can stand in.
+    // A manifest that references another backup's journal, with no other backup to substitute.
     let parts = |manifest: &Manifest, holds| manifest.parts_of(holds).cloned().collect::<Vec<_>>();
     let all = catalogue(&vault).backups;
     let mut swapped = Catalogue::new(all[..2].to_vec());
     swapped.backups[1].parts = [parts(&all[1], Holds::Log), parts(&all[5], Holds::Journal)].concat();
-    let plan = swapped.plan(&goal).expect("there is one");
-    let dir = tempfile::tempdir().expect("a folder");
+    let plan = swapped.plan(&goal).expect("exists");
+    let dir = tempfile::tempdir().expect("temp dir");
     let refused = restore(&vault, &plan, dir.path(), &restore_options(), &Control::default());
-    assert!(refused.expect_err("refused").is_damage());
+    assert!(refused.expect_err("rejected").is_damage());
 }

@@ -1,4 +1,4 @@
-//! Flipped bits and cut files, anywhere: rebuilt or refused, never served.
+//! Flipped bits and truncated files must be rebuilt or rejected, and never served.
 
 use super::transfer::copy_folder;
 use super::*;
@@ -6,12 +6,12 @@ use super::*;
 const WORKLOAD: Workload = Workload(51);
 const LAST: u64 = 700;
 
-/// Every file below the folder, with its length.
+/// Returns every non-empty file under the directory, with its length.
 pub(super) fn files(folder: &Path) -> Vec<(std::path::PathBuf, u64)> {
     let mut found = Vec::new();
     for entry in std::fs::read_dir(folder).expect("listed") {
         let entry = entry.expect("an entry");
-        let meta = entry.metadata().expect("known");
+        let meta = entry.metadata().expect("readable");
         if meta.is_dir() {
             found.extend(files(&entry.path()));
         } else if meta.len() > 0 {
@@ -22,9 +22,9 @@ pub(super) fn files(folder: &Path) -> Vec<(std::path::PathBuf, u64)> {
     found
 }
 
-/// A closed data folder with a state, a journal, an index and snapshots.
+/// Creates a closed data directory with a state, a journal, an index and snapshots.
 fn folder() -> (tempfile::TempDir, Facts) {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     for index in [300, 500] {
         running.apply_to(WORKLOAD, index).expect("applied");
@@ -36,22 +36,22 @@ fn folder() -> (tempfile::TempDir, Facts) {
     (dir, facts)
 }
 
-/// As the others, but with few writes: there are many starts here.
+/// Returns the usual options with fewer writes, because these tests start the engine many times.
 fn seldom() -> EngineOptions {
     EngineOptions { sync_interval: Duration::from_secs(60), index_table_entries: 1_000_000, ..options() }
 }
 
-/// Damages copies of the folder at `positions` places of every file of one kind. With the whole log
-/// at hand, every damage must end in the right state; an error would be a node that never starts.
+/// Corrupts copies of the directory at `positions` offsets spread over the files of one kind. The whole log is
+/// available, so every case must recover to the correct state; an error would mean a node that can never start.
 fn damage(kind: &str, positions: u64) {
     let (dir, facts) = folder();
     let all = files(&dir.path().join(kind));
     assert!(!all.is_empty());
     for place in 0..positions {
-        let copy = tempfile::tempdir().expect("a folder");
+        let copy = tempfile::tempdir().expect("temp dir");
         copy_folder(dir.path(), copy.path());
         let (path, len) = &all[(place % all.len() as u64) as usize];
-        let path = copy.path().join(path.strip_prefix(dir.path()).expect("below it"));
+        let path = copy.path().join(path.strip_prefix(dir.path()).expect("under the root"));
         let at = (place * 0x9e37_79b9 + place) % len;
         let mut bytes = std::fs::read(&path).expect("readable");
         if place % 4 == 3 {
@@ -66,12 +66,12 @@ fn damage(kind: &str, positions: u64) {
         running.apply_to(WORKLOAD, LAST).unwrap_or_else(|error| panic!("{context}: {error}"));
         assert_eq!(running.engine.digest(), facts.digest, "{context}");
         assert_eq!(running.engine.applied().sequence, facts.sequence, "{context}");
-        // Digest and sequence were compared; journal and index are read whole for some of the places.
+        // Digest and sequence are always compared. The full journal and index are checked only in some cases.
         if kind == "index" || place % 6 == 0 {
             let found = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| running.facts()));
             match found {
                 Ok(found) => assert_eq!(found, facts, "{context}"),
-                // Blocks that the start had no need to read are found damaged by the first who reads them.
+                // Corruption in blocks that startup did not read is detected on first access.
                 Err(_) => assert!(kind == "index" || kind == "journal", "{context}"),
             }
         }

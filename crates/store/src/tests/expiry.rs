@@ -1,4 +1,4 @@
-//! Many things that end at one time.
+//! Tests of mass expiry at a single timestamp.
 
 use super::*;
 use crate::Position;
@@ -12,7 +12,7 @@ use counterfoil_core::types::{AccountId, Amount, AssetId, CommandId, LogIndex, T
 pub(super) const END: Timestamp = Timestamp(1_000_000_000);
 pub(super) const COUNT: u128 = 20_000;
 
-/// Reserves one unit until the end.
+/// Returns a pending transfer of one unit that expires at `END`.
 pub(super) fn pending(number: u128) -> Command {
     let body = Body::Transfer(Transfer {
         debit: AccountId(1),
@@ -28,7 +28,7 @@ pub(super) fn pending(number: u128) -> Command {
 
 #[test]
 fn what_ends_at_once_is_taken_in_part_by_part() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(Workload(11), 1).expect("applied");
     let mut apply = |index, time, commands| -> std::sync::Arc<Effects> {
@@ -41,11 +41,11 @@ fn what_ends_at_once_is_taken_in_part_by_part() {
     assert!(effects.record_count() < 10_000, "{} records are in memory at once", effects.record_count());
     let [Outcome::Applied { record }] = effects.outcomes[..] else { panic!("{:?}", effects.outcomes) };
     let answer = &effects.record(record as usize).to_record().events[0].body;
-    assert_eq!(*answer, EventBody::Rejected(Rejection::AlreadyExpired), "the command comes behind all that ended");
+    assert_eq!(*answer, EventBody::Rejected(Rejection::AlreadyExpired), "the command must run after all expirations");
     let ledger = running.engine.ledger();
     assert_eq!(ledger.next_deadline(), None);
     assert_eq!(ledger.balance(AccountId(1), AssetId(1)).map(|balance| balance.reserved), Some(Amount(0)));
-    // Each is in journal and index.
+    // Check that every expiration is in the journal and the index.
     running.facts();
     running.close();
 }

@@ -1,4 +1,4 @@
-//! A process that is killed at any moment loses nothing that the log cannot bring back.
+//! A process killed at any moment loses nothing that cannot be replayed from the log.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::{Command, Stdio};
@@ -7,20 +7,20 @@ use super::*;
 
 const WORKLOAD: Workload = Workload(37);
 
-/// Set for the child: its data folder.
+/// The environment variable with the child's data directory.
 const FOLDER: &str = "COUNTERFOIL_KILL_TEST_FOLDER";
 
-/// How many kills; more with this variable.
+/// The environment variable that overrides the number of kills.
 const KILLS: &str = "COUNTERFOIL_KILLS";
 const KILLS_DEFAULT: u64 = 30;
 
-/// What a child says once it has opened its folder.
-const OPEN: &str = "the folder is open";
+/// The line that the child prints after opening its directory.
+const OPEN: &str = "the directory is open";
 
-/// The last index, further than a child comes.
+/// An index that the child never reaches.
 const LAST: u64 = 1_000_000;
 
-/// Runs only as the child of the test below: applies until it is killed.
+/// Runs only as the child of the test below. Applies entries until it is killed.
 #[test]
 fn child() {
     let Ok(folder) = std::env::var(FOLDER) else { return };
@@ -39,24 +39,24 @@ fn child() {
 
 #[test]
 fn a_killed_process_loses_nothing() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let kills = std::env::var(KILLS).ok().and_then(|count| count.parse().ok()).unwrap_or(KILLS_DEFAULT);
     for kill in 0..kills {
-        let mut child = Command::new(std::env::current_exe().expect("this test"))
+        let mut child = Command::new(std::env::current_exe().expect("test binary"))
             .args(["--exact", "tests::kill::child", "--nocapture"])
             .env(FOLDER, dir.path())
             .stdout(Stdio::piped())
             .stderr(Stdio::inherit())
             .spawn()
             .expect("started");
-        // Every third one is killed at any moment of its start; three such in a row would condemn
-        // the database, which is not what is tested here.
+        // Kill every third child without waiting for it to finish startup. Three such kills in a row would mark the
+        // database as corrupt, which is not under test here.
         if kill % 3 != 2 {
             let lines = BufReader::new(child.stdout.take().expect("piped")).lines();
-            assert!(lines.map_while(Result::ok).any(|line| line.ends_with(OPEN)), "the child opens the folder");
+            assert!(lines.map_while(Result::ok).any(|line| line.ends_with(OPEN)), "the child failed to start");
         }
         std::thread::sleep(Duration::from_millis(kill * 37 % 120));
-        assert!(child.try_wait().expect("known").is_none(), "the child ended by itself");
+        assert!(child.try_wait().expect("child status").is_none(), "the child exited before it was killed");
         child.kill().expect("killed");
         child.wait().expect("reaped");
     }
@@ -68,12 +68,12 @@ fn a_killed_process_loses_nothing() {
             .read_dir()
             .expect("listed")
             .any(|entry| { entry.expect("an entry").file_name().to_string_lossy().starts_with("damaged") }),
-        "a kill damages nothing"
+        "a kill must not corrupt the database"
     );
     let last = reached + 100;
     running.apply_to(WORKLOAD, last).expect("applied");
     let facts = running.facts();
     assert_eq!(facts, undisturbed(WORKLOAD, last));
     running.close();
-    println!("{kills} kills, {last} entries, {} events, {} entries of the index", facts.sequence, facts.entries);
+    println!("{kills} kills, {last} entries, {} events, {} index entries", facts.sequence, facts.entries);
 }

@@ -1,4 +1,4 @@
-//! Tests of the engine and its parts together: restarts, kills, damage, snapshots.
+//! Integration tests of the engine and its components: restarts, kills, corruption and snapshots.
 
 mod backup;
 mod damage;
@@ -27,7 +27,7 @@ use crate::testing::workload::Workload;
 use counterfoil_core::StateDigest;
 use counterfoil_core::types::Sequence;
 
-/// Small limits, so that a short run passes every turn.
+/// Returns options with small limits, so that a short run exercises every code path.
 fn options() -> EngineOptions {
     EngineOptions {
         cluster: ClusterId(7),
@@ -38,13 +38,13 @@ fn options() -> EngineOptions {
     }
 }
 
-/// Waits until sled has let go of the databases in a folder: its own threads may hold a file a little longer
-/// than the database lives. A process that has ended holds nothing.
+/// Waits until sled has released the databases in a data directory. Its threads can hold a file briefly after the
+/// database is dropped, which cannot happen after a real process exit.
 fn wait_for_sled(dir: &Path) {
     wait_for_databases(&dir.join("state"));
 }
 
-/// The same for the databases of a state folder.
+/// Like [`wait_for_sled`], but for a state directory.
 pub(crate) fn wait_for_databases(state: &Path) {
     const TRIES: u32 = 30_000;
     let databases = std::fs::read_dir(state).into_iter().flatten();
@@ -56,7 +56,7 @@ pub(crate) fn wait_for_databases(state: &Path) {
                 false
             }
         });
-        assert!(free, "{} is never closed", path.display());
+        assert!(free, "{} was never closed", path.display());
     }
 }
 
@@ -89,23 +89,22 @@ impl Running {
 
     fn close(self) {
         self.engine.close().expect("closed");
-        self.persister.join().expect("no panic").expect("no fault");
+        self.persister.join().expect("no panic").expect("no error");
     }
 
-    /// Ends without writing what is due, as a crash does.
+    /// Stops without writing pending changes, as in a crash.
     fn abandon(self) {
         drop(self.engine);
-        self.persister.join().expect("no panic").expect("no fault");
+        self.persister.join().expect("no panic").expect("no error");
     }
 
-    /// What must be the same after any way to the same index.
+    /// Returns the values that must be identical however this index was reached.
     fn facts(&mut self) -> Facts {
         facts_of(&mut self.engine).expect("readable")
     }
 }
 
-/// An engine whose persister has no thread: it writes when it is told to, so that what is on disk, and in
-/// which order it comes there, does not depend on the machine.
+/// An engine whose persister runs only on demand, so that the content and order of disk writes are deterministic.
 struct Alone {
     engine: Engine,
     persister: Persister,
@@ -118,12 +117,12 @@ impl Alone {
         Ok(Self { engine, persister })
     }
 
-    /// Writes what was handed over by now.
+    /// Runs the queued write jobs.
     fn persist(&mut self) -> Result<(), StoreError> {
         self.persister.catch_up()
     }
 
-    /// Installs a snapshot, which waits for what it hands over to be written.
+    /// Installs a snapshot while running the persister, because the install waits for its writes.
     fn install(&mut self, received: ReceivedSnapshot) -> Result<(), StoreError> {
         let Self { engine, persister } = self;
         let installed = AtomicBool::new(false);
@@ -141,7 +140,7 @@ impl Alone {
         })
     }
 
-    /// The same with a thread, when all is written.
+    /// Runs the queued write jobs and moves the persister to its own thread.
     fn with_thread(mut self) -> Result<Running, StoreError> {
         self.persist()?;
         let Self { engine, persister } = self;
@@ -149,7 +148,7 @@ impl Alone {
     }
 }
 
-/// What must be the same after any way to the same index.
+/// The values that must be identical however a given index was reached.
 #[derive(Debug, PartialEq)]
 struct Facts {
     digest: StateDigest,
@@ -168,8 +167,8 @@ fn facts_of(engine: &mut Engine) -> Result<Facts, StoreError> {
     })
 }
 
-/// Every command and every event of the journal is found through the index, and nothing else is.
-/// Returns how many entries that are; an error is a file that cannot be read.
+/// Checks that the index finds exactly the commands and events in the journal. Returns the number of entries, or an
+/// error if a file cannot be read.
 fn check_index(engine: &Engine) -> Result<usize, StoreError> {
     let readers = engine.readers();
     let mut expected = std::collections::HashMap::<_, Vec<Sequence>>::new();
@@ -184,14 +183,14 @@ fn check_index(engine: &Engine) -> Result<usize, StoreError> {
                 expected.entry(key).or_default().push(sequence)
             });
             if let Some(origin) = record.origin {
-                let used = readers.index.find(&origin.key)?.expect("a command that was carried out");
+                let used = readers.index.find(&origin.key)?.expect("an applied command is indexed");
                 assert_eq!((used.fingerprint, used.sequence), (origin.fingerprint, record.sequence));
                 commands += 1;
             }
         }
     }
-    assert_eq!(from, engine.applied().sequence.plus(1), "the journal ends where the state does");
-    // Orders are many and all alike: some of them stand for all.
+    assert_eq!(from, engine.applied().sequence.plus(1), "the journal must end at the state's sequence");
+    // Orders are numerous and similar, so check only a sample.
     let orders_apart = 23;
     let looked_at = |key: &HistoryKey| match key {
         HistoryKey::ChangesOf(order) => order.0 % orders_apart == 0,
@@ -203,13 +202,13 @@ fn check_index(engine: &Engine) -> Result<usize, StoreError> {
         let newest = readers.index.scan(*key, Sequence(u64::MAX), Direction::Backward, 3)?;
         assert!(newest.iter().eq(events.iter().rev().take(3)), "{key:?}");
     }
-    engine.ledger().check_invariants().expect("sound");
+    engine.ledger().check_invariants().expect("valid");
     Ok(commands + expected.values().map(Vec::len).sum::<usize>())
 }
 
-/// The facts of an undisturbed run.
+/// Returns the expected values from a run without faults.
 fn undisturbed(workload: Workload, last: u64) -> Facts {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(workload, last).expect("applied");
     let facts = running.facts();

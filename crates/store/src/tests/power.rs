@@ -1,5 +1,5 @@
-//! Power cuts and failing disks: whatever was not synced is lost, torn or mixed, and nothing follows
-//! from it but work done again. sled's files stand on the real disk: what they need is tested apart.
+//! Power failures and failing disks. Unsynced data is lost, torn or reordered, and the only allowed consequence is
+//! repeated work. sled's files are on the real disk and are tested separately.
 
 use std::io;
 use std::sync::Arc;
@@ -12,13 +12,13 @@ use counterfoil_rng::Rng;
 const WORKLOAD: Workload = Workload(91);
 const CUTS: u64 = 60;
 
-/// Entries applied at most before the power goes, when the disk has not failed by then.
+/// The maximum number of entries applied before the power failure, if the disk has not failed earlier.
 const ENTRIES_MAX: u64 = 300;
 
-/// The index is compared with the whole journal after every so many cuts.
+/// The interval, in power failures, between full comparisons of the index with the journal.
 const CHECK_EVERY: u64 = 15;
 
-/// Applies until the disk fails, or enough is applied. Notes the index of the last snapshot that was reported verified.
+/// Applies entries until the disk fails or the limit is reached. Records the index of the last verified snapshot.
 fn live(dir: &Path, disk: &Disk, from_snapshot: &mut u64, random: &mut Rng) -> Result<(), StoreError> {
     wait_for_sled(dir);
     let (mut engine, persister) = Engine::open(dir, EngineOptions { disk: disk.clone(), ..options() })?;
@@ -43,7 +43,7 @@ fn live(dir: &Path, disk: &Disk, from_snapshot: &mut u64, random: &mut Rng) -> R
 
 #[test]
 fn a_power_cut_at_any_operation_loses_no_snapshot_and_no_truth() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let sim = SimDisk::default();
     let mut random = Rng::new(5);
     let split = Split { simulated: sim.disk(), real: Disk::real(), state: dir.path().join("state") };
@@ -60,7 +60,7 @@ fn a_power_cut_at_any_operation_loses_no_snapshot_and_no_truth() {
             .unwrap_or_else(|error| panic!("cut {cut}: {error}"));
         let persister = std::thread::spawn(|| persister.run());
         let latest = engine.snapshots().latest().map_or(0, |meta| meta.position.index.0);
-        assert!(latest >= snapshot, "cut {cut}: snapshot {snapshot} is lost, {latest} is there");
+        assert!(latest >= snapshot, "power cut {cut}: snapshot {snapshot} was lost, the latest is {latest}");
         let applied = engine.applied().position.map_or(0, |position| position.index.0);
         assert!(applied >= snapshot, "cut {cut}");
         lives += u64::from(applied > 0);
@@ -68,9 +68,9 @@ fn a_power_cut_at_any_operation_loses_no_snapshot_and_no_truth() {
             check_index(&engine).expect("readable");
         }
         drop(engine);
-        persister.join().expect("no panic").expect("no fault");
+        persister.join().expect("no panic").expect("no error");
     }
-    assert!(lives > CUTS / 2 && snapshot > 0, "something was written: {lives}, {snapshot}");
+    assert!(lives > CUTS / 2 && snapshot > 0, "too little was written: {lives}, {snapshot}");
     let mut running = Running::open_with(dir.path(), EngineOptions { disk, ..options() }).expect("opens");
     let last = running.engine.applied().position.map_or(0, |position| position.index.0) + 200;
     running.apply_to(WORKLOAD, last).expect("applied");
@@ -80,7 +80,7 @@ fn a_power_cut_at_any_operation_loses_no_snapshot_and_no_truth() {
 
 #[test]
 fn a_full_disk_is_a_fault_and_more_space_ends_it() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let sim = SimDisk::default();
     let split = Split { simulated: sim.disk(), real: Disk::real(), state: dir.path().join("state") };
     let disk = Disk::new(Arc::new(split));

@@ -1,4 +1,4 @@
-//! Ways to stop and start that all lead to the same state.
+//! Every way of stopping and restarting must lead to the same state.
 
 use super::*;
 use crate::digests::Schedule;
@@ -10,7 +10,7 @@ const WORKLOAD: Workload = Workload(11);
 
 #[test]
 fn a_closed_engine_starts_where_it_stopped() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let expected = undisturbed(WORKLOAD, 1_500);
     for last in [300, 301, 900, 1_500] {
         let mut running = Running::open(dir.path()).expect("opens");
@@ -28,16 +28,16 @@ fn a_closed_engine_starts_where_it_stopped() {
 
 #[test]
 fn an_abandoned_engine_is_brought_up_from_the_log() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let expected = undisturbed(WORKLOAD, 2_000);
     let mut reached = 0;
     for written in (100..2_000).step_by(190) {
-        // Everything is handed over at once, and written only when told; the index never waits for it.
+        // Queue state writes immediately but run them only on demand. The large memtable avoids index backpressure.
         let options = EngineOptions { sync_interval: Duration::ZERO, index_table_entries: 1_000_000, ..options() };
         let mut alone = Alone::open_with(dir.path(), options).expect("opens");
         alone.persist().expect("written");
         let next = alone.engine.applied().position.map_or(0, |position| position.index.0 + 1);
-        assert!(reached == 0 || next == reached + 1, "what was written is there, and no more");
+        assert!(reached == 0 || next == reached + 1, "exactly the written state must be recovered");
         for index in next..=written + 80 {
             let entry = WORKLOAD.entry(index);
             alone.engine.apply(entry.position, entry.payload()).expect("applied");
@@ -55,8 +55,8 @@ fn an_abandoned_engine_is_brought_up_from_the_log() {
 
 #[test]
 fn a_stop_does_not_wait_for_a_snapshot_to_be_copied() {
-    let dir = tempfile::tempdir().expect("a folder");
-    // The index never waits for it to be written.
+    let dir = tempfile::tempdir().expect("temp dir");
+    // The large memtable avoids index backpressure.
     let options = EngineOptions { index_table_entries: 1_000_000, ..options() };
     let mut alone = Alone::open_with(dir.path(), options).expect("opens");
     alone.persist().expect("written");
@@ -67,7 +67,7 @@ fn a_stop_does_not_wait_for_a_snapshot_to_be_copied() {
     let Alone { mut engine, persister } = alone;
     let (job, snapshots) = (engine.begin_snapshot(), engine.snapshots());
     drop(engine);
-    persister.run().expect("no fault");
+    persister.run().expect("no error");
     assert!(matches!(job.run(), Err(StoreError::Closed)));
     assert_eq!(snapshots.latest(), None);
     let mut reopened = Running::open(dir.path()).expect("opens");
@@ -79,7 +79,7 @@ fn a_stop_does_not_wait_for_a_snapshot_to_be_copied() {
 
 #[test]
 fn a_lost_state_comes_back_from_snapshot_journal_and_log() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let expected = undisturbed(WORKLOAD, 1_500);
     let mut running = Running::open(dir.path()).expect("opens");
     for index in [400, 800, 1_200] {
@@ -91,7 +91,7 @@ fn a_lost_state_comes_back_from_snapshot_journal_and_log() {
     running.apply_to(WORKLOAD, 1_500).expect("applied");
     running.close();
     let folders = Folders::of(dir.path());
-    assert_eq!(std::fs::read_dir(&folders.snapshots).expect("listed").count(), 2, "older ones go");
+    assert_eq!(std::fs::read_dir(&folders.snapshots).expect("listed").count(), 2, "older snapshots are deleted");
 
     std::fs::remove_dir_all(&folders.state).expect("removed");
     let mut running = Running::open(dir.path()).expect("opens");
@@ -102,10 +102,10 @@ fn a_lost_state_comes_back_from_snapshot_journal_and_log() {
 
     std::fs::remove_dir_all(&folders.index).expect("removed");
     let mut running = Running::open(dir.path()).expect("opens");
-    assert_eq!(running.facts(), expected, "the index is made again from the journal");
+    assert_eq!(running.facts(), expected, "the index is rebuilt from the journal");
     running.close();
 
-    // Without its journal the newest states are of no use; the log still has everything.
+    // Without the journal, the stored state and the snapshots are unusable, but the log is still complete.
     std::fs::remove_dir_all(&folders.journal).expect("removed");
     let mut running = Running::open(dir.path()).expect("opens");
     assert_eq!(running.engine.applied().position, None);
@@ -116,7 +116,7 @@ fn a_lost_state_comes_back_from_snapshot_journal_and_log() {
 
 #[test]
 fn an_index_that_is_made_again_is_merged() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let options = || EngineOptions { index_table_entries: 20, ..options() };
     let mut running = Running::open_with(dir.path(), options()).expect("opens");
     running.apply_to(WORKLOAD, 600).expect("applied");
@@ -125,7 +125,7 @@ fn an_index_that_is_made_again_is_merged() {
     let index = Folders::of(dir.path()).index;
     std::fs::remove_dir_all(&index).expect("removed");
     wait_for_sled(dir.path());
-    // Nothing merges behind it.
+    // The persister never runs, so any merging happened during recovery.
     let (mut engine, _persister) = Engine::open(dir.path(), options()).expect("opens");
     let runs = std::fs::read_dir(&index).expect("listed").count();
     assert!((2..60).contains(&runs), "{runs} files, each of which stays open");
@@ -134,7 +134,7 @@ fn an_index_that_is_made_again_is_merged() {
 
 #[test]
 fn what_the_log_does_not_hold_any_more_is_not_made_up() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(WORKLOAD, 400).expect("applied");
     running.close();
@@ -146,13 +146,13 @@ fn what_the_log_does_not_hold_any_more_is_not_made_up() {
 
 #[test]
 fn entries_that_do_not_follow_or_decode_stop_the_engine() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(WORKLOAD, 10).expect("applied");
     let skipped = WORKLOAD.entry(12);
     assert!(matches!(running.engine.apply(skipped.position, skipped.payload()), Err(StoreError::BadEntry { .. })));
     let next = WORKLOAD.entry(11);
-    assert!(running.engine.apply(next.position, next.payload()).is_err(), "a fault is final");
+    assert!(running.engine.apply(next.position, next.payload()).is_err(), "a failure must be permanent");
     running.abandon();
 
     let mut running = Running::open(dir.path()).expect("opens");
@@ -164,9 +164,9 @@ fn entries_that_do_not_follow_or_decode_stop_the_engine() {
 
 #[test]
 fn digests_are_kept_at_agreed_indexes() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
-    // The times in the log are a millisecond apart.
+    // The log's timestamps are 1 ms apart.
     let span = Schedule::SPAN / 1_000_000;
     running.apply_to(WORKLOAD, span - 1).expect("applied");
     assert_eq!(running.engine.digests().recent(), []);
@@ -176,7 +176,7 @@ fn digests_are_kept_at_agreed_indexes() {
     assert_eq!(running.engine.digests().recent(), [first]);
     running.close();
 
-    // A start in between changes nothing about where the next one is.
+    // A restart does not change the index of the next digest.
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(WORKLOAD, 2 * span).expect("applied");
     let second = (LogIndex(2 * span), running.engine.digest());
@@ -187,7 +187,7 @@ fn digests_are_kept_at_agreed_indexes() {
 
 #[test]
 fn what_is_applied_can_be_read() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     let readers = running.engine.readers();
     for index in 0..200 {
@@ -198,18 +198,18 @@ fn what_is_applied_can_be_read() {
     running.abandon();
 }
 
-/// On a full disk they would keep the node from starting: it makes room first of all.
+/// On a full disk, unfinished files would prevent startup, so the node removes them first.
 #[test]
 fn what_was_not_finished_is_removed_and_what_counts_is_kept() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let names = || {
-        let of = |folder: &str| std::fs::read_dir(dir.path().join(folder)).expect("a folder");
+        let of = |folder: &str| std::fs::read_dir(dir.path().join(folder)).expect("temp dir");
         let mut names: Vec<_> =
             ["snapshots", "state"].into_iter().flat_map(of).map(|entry| entry.expect("an entry").file_name()).collect();
         names.sort();
         names
     };
-    remove_unfinished(&Disk::real(), dir.path()).expect("nothing is there yet");
+    remove_unfinished(&Disk::real(), dir.path()).expect("empty directory");
     for folder in ["snapshots", "state/000002", "state/000003", "state/damaged-1"] {
         std::fs::create_dir_all(dir.path().join(folder)).expect("created");
     }

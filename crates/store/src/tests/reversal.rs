@@ -1,4 +1,4 @@
-//! Reversals read their transfers from index and journal, wherever these have them by then.
+//! Reversals must find their transfers in the index and the journal, whether in memory or on disk.
 
 use super::expiry::pending;
 use super::*;
@@ -10,7 +10,7 @@ use counterfoil_core::rejection::Rejection;
 use counterfoil_core::reply::Summary;
 use counterfoil_core::types::{Amount, LogIndex, Term, Timestamp};
 
-/// Applies commands, each under a new id, and as many others behind them as fill the index's tables in memory.
+/// Applies the commands with new ids, followed by enough other commands to fill the index memtable.
 fn apply(dir: &Path, index: u64, bodies: &[Body]) -> Vec<Option<Rejection>> {
     let mut running = Running::open(dir).expect("opens");
     running.apply_to(Workload(11), 1).expect("applied");
@@ -25,7 +25,7 @@ fn apply(dir: &Path, index: u64, bodies: &[Body]) -> Vec<Option<Rejection>> {
 
 #[test]
 fn no_more_is_reversed_than_was_moved_whatever_restarts_lie_between() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let Body::Transfer(one) = pending(0).body else { unreachable!("it is a transfer") };
     let held = Transfer { amount: Amount(9), ..one };
     let at_once = Transfer { amount: Amount(5), mode: TransferMode::Immediate, ..one };

@@ -1,4 +1,4 @@
-//! A snapshot's way to a node that is behind.
+//! Tests of snapshot transfer to a lagging node.
 
 use super::*;
 use crate::candles::Behind;
@@ -7,20 +7,20 @@ use counterfoil_core::types::{MarketId, Sequence, Timestamp};
 
 const WORKLOAD: Workload = Workload(23);
 
-/// Sends the newest snapshot of one engine, and the journal records that the other lacks.
+/// Sends one engine's newest snapshot, and the journal records that the other engine is missing.
 fn ship(from: &Engine, to: &Engine) -> Result<ReceivedSnapshot, StoreError> {
     send(from, to)?.finish()
 }
 
-/// All of a transfer but its end.
+/// Performs a transfer without the final verification.
 pub(super) fn send(from: &Engine, to: &Engine) -> Result<Inbox, StoreError> {
-    let (meta, outbox) = from.snapshots().send_latest()?.expect("there is one");
+    let (meta, outbox) = from.snapshots().send_latest()?.expect("exists");
     let sequence = meta.checkpoint.sequence;
     let incoming = Incoming { position: meta.position, sequence, bytes: meta.bytes };
     let mut given_up = to.snapshots().receive(incoming)?;
     given_up.write_chunk(0, &outbox.read_chunk(0, 100)?)?;
     let mut inbox = to.snapshots().receive(incoming)?;
-    given_up.write_chunk(100, b"written by a transfer that was given up")?;
+    given_up.write_chunk(100, b"written by an abandoned transfer")?;
     let mut offset = 0;
     loop {
         let chunk = outbox.read_chunk(offset, 5_000)?;
@@ -43,7 +43,7 @@ pub(super) fn send(from: &Engine, to: &Engine) -> Result<Inbox, StoreError> {
 
 #[test]
 fn a_node_that_is_behind_installs_a_snapshot_and_goes_on() {
-    let (one, two) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let (one, two) = (tempfile::tempdir().expect("temp dir"), tempfile::tempdir().expect("temp dir"));
     let expected = undisturbed(WORKLOAD, 2_000);
     let mut ahead = Running::open(one.path()).expect("opens");
     ahead.apply_to(WORKLOAD, 1_500).expect("applied");
@@ -53,17 +53,17 @@ fn a_node_that_is_behind_installs_a_snapshot_and_goes_on() {
     let mut behind = Running::open(two.path()).expect("opens");
     behind.apply_to(WORKLOAD, 200).expect("applied");
     let received = ship(&ahead.engine, &behind.engine).expect("verified");
-    // Entries that were committed before go on while the snapshot is on its way.
+    // Previously committed entries are still applied during the transfer.
     behind.apply_to(WORKLOAD, 300).expect("applied");
     behind.engine.install(received).expect("installed");
     assert_eq!(behind.engine.applied().position.map(|position| position.index.0), Some(1_500));
     assert!(behind.engine.applied().membership.is_some());
     let trades = |node: &Running| node.engine.readers().candles.behind(MarketId(1), Sequence(0), Timestamp(u64::MAX));
     assert!(matches!(trades(&ahead), Behind::Newest(all) if !all.is_empty()));
-    assert_eq!(trades(&behind), Behind::InJournal(behind.engine.applied().sequence), "it has not seen them all");
+    assert_eq!(trades(&behind), Behind::InJournal(behind.engine.applied().sequence), "the cache missed trades");
     behind.apply_to(WORKLOAD, 2_000).expect("applied");
     assert_eq!(behind.facts(), expected);
-    assert!(behind.engine.snapshots().latest().is_some(), "it can serve the next one");
+    assert!(behind.engine.snapshots().latest().is_some(), "the node must be able to send the snapshot on");
     behind.close();
     let mut behind = Running::open(two.path()).expect("opens");
     assert_eq!(behind.facts(), expected);
@@ -73,7 +73,7 @@ fn a_node_that_is_behind_installs_a_snapshot_and_goes_on() {
 
 #[test]
 fn a_crash_right_after_the_install_starts_from_the_snapshot() {
-    let (one, two) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let (one, two) = (tempfile::tempdir().expect("temp dir"), tempfile::tempdir().expect("temp dir"));
     let mut ahead = Running::open(one.path()).expect("opens");
     ahead.apply_to(WORKLOAD, 900).expect("applied");
     ahead.engine.write_snapshot().expect("written");
@@ -81,14 +81,14 @@ fn a_crash_right_after_the_install_starts_from_the_snapshot() {
     let mut behind = Running::open(two.path()).expect("opens");
     behind.apply_to(WORKLOAD, 200).expect("applied");
     behind.close();
-    let old_state = tempfile::tempdir().expect("a folder");
+    let old_state = tempfile::tempdir().expect("temp dir");
     copy_folder(&two.path().join("state"), &old_state.path().join("state"));
 
     let mut behind = Running::open(two.path()).expect("opens");
     let received = ship(&ahead.engine, &behind.engine).expect("verified");
     behind.engine.install(received).expect("installed");
     behind.close();
-    // As if the machine had died before the new state was written.
+    // Simulate a crash before the new state was written.
     std::fs::remove_dir_all(two.path().join("state")).expect("removed");
     copy_folder(&old_state.path().join("state"), &two.path().join("state"));
     let mut behind = Running::open(two.path()).expect("opens");
@@ -100,7 +100,7 @@ fn a_crash_right_after_the_install_starts_from_the_snapshot() {
 
 #[test]
 fn a_transfer_that_went_wrong_is_refused() {
-    let (one, two) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let (one, two) = (tempfile::tempdir().expect("temp dir"), tempfile::tempdir().expect("temp dir"));
     let mut ahead = Running::open(one.path()).expect("opens");
     ahead.apply_to(WORKLOAD, 300).expect("applied");
     let meta = ahead.engine.write_snapshot().expect("written");
@@ -109,33 +109,33 @@ fn a_transfer_that_went_wrong_is_refused() {
     let incoming = Incoming { position: meta.position, sequence: meta.checkpoint.sequence, bytes: meta.bytes };
     let file = std::fs::read(&meta.path).expect("readable");
 
-    let mut gap = snapshots.receive(incoming).expect("begun");
+    let mut gap = snapshots.receive(incoming).expect("started");
     assert!(gap.write_chunk(1, &file[1..]).is_err(), "a gap");
-    assert!(gap.write_chunk(0, &[&file[..], b"more"].concat()).is_err(), "too much");
+    assert!(gap.write_chunk(0, &[&file[..], b"more"].concat()).is_err(), "too many bytes");
     assert!(gap.append_journal(b"garbage").is_err());
-    assert!(gap.finish().is_err(), "nothing came");
+    assert!(gap.finish().is_err(), "no bytes were received");
 
-    let mut flipped = snapshots.receive(incoming).expect("begun");
+    let mut flipped = snapshots.receive(incoming).expect("started");
     let mut bad = file.clone();
     bad[file.len() / 2] ^= 4;
     flipped.write_chunk(0, &bad).expect("written");
     assert!(flipped.finish().is_err(), "a flipped bit");
 
     let other = Incoming { sequence: Sequence(5), ..incoming };
-    let mut wrong = snapshots.receive(other).expect("begun");
+    let mut wrong = snapshots.receive(other).expect("started");
     wrong.write_chunk(0, &file).expect("written");
-    assert!(wrong.finish().is_err(), "another snapshot");
+    assert!(wrong.finish().is_err(), "not the announced snapshot");
     behind.close();
     ahead.close();
 }
 
-/// Copies a folder with all in it.
+/// Copies a directory recursively.
 pub(super) fn copy_folder(from: &Path, to: &Path) {
     std::fs::create_dir_all(to).expect("created");
     for entry in std::fs::read_dir(from).expect("listed") {
         let entry = entry.expect("an entry");
         let target = to.join(entry.file_name());
-        if entry.file_type().expect("known").is_dir() {
+        if entry.file_type().expect("readable").is_dir() {
             copy_folder(&entry.path(), &target);
         } else {
             std::fs::copy(entry.path(), target).expect("copied");

@@ -1,4 +1,4 @@
-//! The offline check says nothing of a sound folder, and names what is wrong with another.
+//! Offline verification must report nothing for a healthy directory, and name the problems of a corrupt one.
 
 use super::transfer::copy_folder;
 use super::*;
@@ -9,7 +9,7 @@ use crate::verify::{VerifyReport, verify_folder};
 const WORKLOAD: Workload = Workload(77);
 
 fn folder() -> tempfile::TempDir {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(WORKLOAD, 900).expect("applied");
     running.engine.write_snapshot().expect("written");
@@ -22,11 +22,11 @@ fn verify(dir: &Path) -> VerifyReport {
     verify_folder(&Disk::real(), dir).expect("not running")
 }
 
-/// The index files that the state names: what a merge wrote since is beside them, and not in use.
+/// Returns the index files that the state references. Files from later merges may also exist, but are unused.
 fn listed_runs(dir: &Path) -> Vec<String> {
-    let copy = tempfile::tempdir().expect("a folder");
+    let copy = tempfile::tempdir().expect("temp dir");
     copy_folder(&dir.join("state"), copy.path());
-    let opened = StateStore::open(&Disk::real(), copy.path()).expect("whole").expect("there");
+    let opened = StateStore::open(&Disk::real(), copy.path()).expect("intact").expect("exists");
     opened.runs.iter().map(|name| name.file_name()).collect()
 }
 
@@ -57,9 +57,9 @@ fn damage_is_named_with_its_file() {
             .filter(|(path, _)| kind != "index" || listed.iter().any(|name| path.ends_with(name)))
             .max_by_key(|(_, len)| *len)
             .expect("files");
-        let copy = tempfile::tempdir().expect("a folder");
+        let copy = tempfile::tempdir().expect("temp dir");
         copy_folder(dir.path(), copy.path());
-        let path = copy.path().join(path.strip_prefix(dir.path()).expect("below it"));
+        let path = copy.path().join(path.strip_prefix(dir.path()).expect("under the root"));
         let mut bytes = std::fs::read(&path).expect("readable");
         bytes[len as usize / 3] ^= 32;
         std::fs::write(&path, bytes).expect("written");
@@ -69,7 +69,7 @@ fn damage_is_named_with_its_file() {
             "{kind}: {report:?}"
         );
     }
-    let copy = tempfile::tempdir().expect("a folder");
+    let copy = tempfile::tempdir().expect("temp dir");
     copy_folder(dir.path(), copy.path());
     std::fs::write(copy.path().join("state/CURRENT"), "9\n").expect("written");
     assert_eq!(verify(copy.path()).problems.len(), 1);

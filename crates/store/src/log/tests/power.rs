@@ -1,11 +1,11 @@
-//! Power cuts and ends of the process at any operation, beside a model of what the log must hold.
+//! Model-based tests of power failures and process crashes at any disk operation.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use super::*;
 
-/// One run against a disk that fails after so many operations; then the power goes, or the process alone ends. Returns
-/// whether it got to its end.
+/// Runs the log on a disk that fails after `operations` operations, then simulates a power failure or a process crash,
+/// and repeats. Returns whether the run performed more than `operations` disk operations in total.
 fn power_cut_run(seed: u64, operations: u64) -> bool {
     let sim = SimDisk::default();
     let mut random = Rng::new(seed);
@@ -26,16 +26,15 @@ fn power_cut_run(seed: u64, operations: u64) -> bool {
         }
         if random.below(3) == 0 { sim.process_ends() } else { sim.power_cut(&mut random) }
     }
-    assert!(finished, "the last life has no fault");
+    assert!(finished, "the last run has no injected fault and must finish");
     sim.operations() > operations
 }
 
-/// What the log must hold: what was acknowledged, and perhaps what was asked for after that.
+/// The model: the log must hold everything acknowledged, and may hold a prefix of the later operations.
 #[derive(Debug, Default)]
 struct Model {
     acknowledged: Picture,
-    /// What it would hold after each further record that was asked for and not acknowledged, and
-    /// whether that record ends what was asked for.
+    /// The expected content after each unacknowledged record, and whether that record completes its operation.
     possible: VecDeque<(Picture, bool)>,
     term: u64,
 }
@@ -73,7 +72,7 @@ impl Model {
         self.possible.clear();
     }
 
-    /// Asks for random things until something fails; several at once, so that groups form.
+    /// Submits random operations, several at a time so that groups form. Returns false as soon as one fails.
     fn drive(&mut self, running: &Running, random: &mut Rng) -> bool {
         for _ in 0..30 {
             let mut picture = self.acknowledged.clone();
@@ -84,7 +83,7 @@ impl Model {
                 waiting.push(told);
             }
             for told in waiting {
-                if told.recv().expect("every call is answered").is_err() {
+                if told.recv().expect("every callback runs").is_err() {
                     return false;
                 }
                 self.acknowledge();
@@ -127,7 +126,7 @@ impl Model {
                 let count = 1 + random.below(8);
                 for index in next..next + count {
                     picture.terms.insert(index, self.term);
-                    // An append may be kept in part: every prefix is legal until it is acknowledged.
+                    // Until an append is acknowledged, any prefix of it may survive.
                     if index + 1 < next + count {
                         self.possible.push_back((picture.clone(), false));
                     }
@@ -146,5 +145,5 @@ fn nothing_acknowledged_is_lost_when_the_power_goes() {
         let mut random = Rng::new(seed ^ 0xfeed);
         completed += u64::from(!power_cut_run(seed, random.below(120)));
     }
-    assert!(completed < 100, "the power went in most runs");
+    assert!(completed < 100, "the fault must trigger in most runs");
 }

@@ -1,4 +1,4 @@
-//! Who may do what: a command of each kind, and one that its caller may not give.
+//! Access control workload: one command of each type, and one that its caller has no permission for.
 
 use super::{ISSUER, MONEY, plain, transfer};
 use counterfoil_core::command::{
@@ -6,10 +6,10 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::types::{AccountId, AuditAct, CommandId, Over, PrincipalName, Role, Text};
 
-/// The first of their ids, which nobody else has.
+/// The first command id of this workload.
 const FIRST_ID: u128 = 1 << 122;
 
-/// Commands behind which nobody in particular may do anything: they come last.
+/// Returns commands that enable access control. They must come last, because anonymous commands are then denied.
 #[must_use]
 pub fn access() -> Vec<Command> {
     let name = |text| PrincipalName::new(text).expect("a name");

@@ -1,4 +1,4 @@
-//! A market whose trades are rounded, which only a later feature level has: one that was traded on.
+//! Workload for a market whose trade values are rounded, which requires a later feature level.
 
 use super::{ISSUER, MONEY, asset, code, order, plain, transfer};
 use counterfoil_core::command::{Body, Command, CreateAsset, CreateMarket, NewOrder, Pricing, TransferMode};
@@ -10,11 +10,11 @@ use counterfoil_rng::Rng;
 const COIN: AssetId = AssetId(900);
 pub(super) const COINS: MarketId = MarketId(900);
 
-/// A lot, and a price at which it is worth one and a half units of money.
+/// A lot size, and a price at which one lot is worth 1.5 units of money.
 pub(super) const LOT: u64 = 1_000;
 pub(super) const PRICE: u64 = 150_000;
 
-/// The market with a sell that was filled in part, and an order that spent its budget.
+/// Returns commands that create the market, partially fill a sell order, and exhaust an order's budget.
 pub fn fractions() -> Vec<Command> {
     let (seller, buyer) = (AccountId(1), AccountId(2));
     let new = |account, side, lots| NewOrder {

@@ -1,12 +1,13 @@
-//! What a plant does at a later feature level alone: it delivers what was planned for, finds goods gone, and lacks them.
+//! Production workload for a later feature level: delivery of planned goods, stock write-offs and the resulting
+//! shortages.
 
 use super::production::{CART, SHELF, WHEEL, YARD, receive, release_all};
 use super::{ISSUER, code, plain, planning, transfer};
 use counterfoil_core::command::{Body, Command, CountStock, ReceiveStock, TransferMode};
 use counterfoil_core::types::{AccountId, Quantity, Sequence};
 
-/// Plans that are firmed, a delivery, and a count that finds no wheel although work orders hold some. What comes behind the
-/// event `last`, where time brings about nothing before.
+/// Returns commands that firm plans, deliver goods, and count zero wheels although work orders have reserved some.
+/// Their events must directly follow the event `last`, with no expiry in between.
 pub fn gone(last: Sequence) -> Vec<Command> {
     let mut bodies = planning::setup(last.0);
     bodies.extend(planning::firm(last.0, last.0 + bodies.len() as u64));

@@ -1,4 +1,4 @@
-//! Plans of the plant that makes carts, and what is bought for them.
+//! Planning workload: the cart plant's plans and their purchases.
 
 use super::production::{CART, GLUE, PLANT, SHELF, WHEEL, YARD};
 use super::{ISSUER, MARKET, code};
@@ -11,26 +11,26 @@ use counterfoil_core::types::{
 };
 use counterfoil_rng::Rng;
 
-/// Plans that exist from the beginning.
+/// The number of plans created during setup.
 const PLANS: u64 = 8;
 
-/// Purchases of each of them.
+/// The number of purchases per plan.
 const PURCHASES_OF_PLAN: u64 = 2;
 
-/// Events of one that is firmed: its purchases, and that it is.
+/// The number of events from firming a plan: one per purchase, and one for the plan.
 const EVENTS_OF_FIRMING: u64 = PURCHASES_OF_PLAN + 1;
 
 /// A Monday.
 const DUE: Day = Day(4);
 
-/// Plans with their demand, of one event each; `before` events come first.
+/// Returns commands that create the plans and their demand. Each produces one event, after `before` earlier events.
 pub fn setup(before: u64) -> Vec<Body> {
     let create = (0..PLANS).map(|_| Body::CreatePlan(CreatePlan { plant: PLANT, name: code("SPRING") }));
     let lines = (0..PLANS).map(|place| set_lines(PlanId(before + 1 + place), 1, 5, Vec::new()));
     create.chain(lines).collect()
 }
 
-/// A buy order of the shelf, on the one market that there is.
+/// Returns a buy order for the `SHELF` account on the only market.
 fn buy(quantity: u64) -> NewOrder {
     NewOrder::limit(SHELF, MARKET, Side::Buy, Quantity(quantity), Price(100))
 }
@@ -40,7 +40,8 @@ fn set_lines(plan: PlanId, line: u32, quantity: u64, remove: Vec<PlanLineId>) ->
     Body::SetPlanLines(SetPlanLines { plan, set: vec![line], remove })
 }
 
-/// What makes orders of the plans that were set up behind `plans_before` events; `before` events come first.
+/// Returns commands that firm the plans created after event `plans_before`. Their events follow `before` earlier
+/// events.
 pub fn firm(plans_before: u64, before: u64) -> Vec<Body> {
     let order = |item, plan| OrderToFirm {
         item,
@@ -66,7 +67,8 @@ pub fn firm(plans_before: u64, before: u64) -> Vec<Body> {
     (0..PLANS).map(firm).collect()
 }
 
-/// One command about the plans behind `plans_before` events, and the purchases behind `firms_before`.
+/// Returns a random command for the plans created after event `plans_before` or the purchases created after event
+/// `firms_before`.
 pub fn body(numbers: &mut Rng, plans_before: u64, firms_before: u64) -> Body {
     let plan = PlanId(plans_before + 1 + numbers.below(PLANS));
     let (firming, place) = (numbers.below(PLANS), numbers.below(PURCHASES_OF_PLAN));

@@ -1,4 +1,4 @@
-//! A plant that makes carts of wheels and glue, in the midst of the trading.
+//! Production workload, interleaved with trading: a plant that makes carts from wheels and glue.
 
 use super::{ISSUER, MONEY, account, asset, code, planning};
 use counterfoil_core::command::{
@@ -17,15 +17,16 @@ pub(super) const SHELF: AccountId = AccountId(101);
 pub(super) const YARD: AccountId = AccountId(102);
 pub(super) const CART: AssetId = AssetId(3);
 pub(super) const WHEEL: AssetId = AssetId(4);
-/// Its lots are tracked.
+/// A lot-tracked item.
 pub(super) const GLUE: AssetId = AssetId(5);
 const DUST: AssetId = AssetId(6);
 
-/// Work orders that exist from the beginning.
+/// The number of work orders created during setup.
 const WORK_ORDERS: u64 = 24;
 
-/// What every entry builds on: money, an issuer, and the plant with its plans, orders and materials. The
-/// commands before the firming make one event each, so that the id of a plan or an order is its place.
+/// Returns the setup that all later entries depend on: money, an issuer, and the plant with its plans, orders and
+/// materials. Each command before the firming produces one event, so a plan's or order's id equals its position in the
+/// list.
 pub(super) fn setup() -> Vec<Body> {
     let mut bodies = definitions();
     bodies.extend(planning::setup(plans_before()));
@@ -127,14 +128,14 @@ pub(super) fn receive(asset: AssetId, quantity: u64) -> Body {
     Body::ReceiveStock(ReceiveStock { location: SHELF, asset, quantity: Quantity(quantity), from: ISSUER, lot: None })
 }
 
-/// Releases of the orders that exist from the beginning, of nothing less than they need.
+/// Returns commands that release the initial work orders, without allowing partial release.
 pub(super) fn release_all() -> impl Iterator<Item = Body> {
     let first = work_orders_before() + 1;
     let release = |id| Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order: WorkOrderId(id), partial: false });
     (first..first + WORK_ORDERS).map(release)
 }
 
-/// One command.
+/// Returns a random production command.
 pub(super) fn body(numbers: &mut Rng) -> Body {
     match numbers.below(7) {
         0 | 1 => goods(numbers),
@@ -205,7 +206,7 @@ fn work(numbers: &mut Rng) -> Body {
     }
 }
 
-/// All that is required, or a little of one component.
+/// Returns either an empty list, meaning all required materials, or a small quantity of one component.
 fn materials(numbers: &mut Rng) -> Vec<Material> {
     let some = Material { component: GLUE, quantity: Quantity(1 + numbers.below(60)), lot: None };
     if numbers.below(2) == 0 { Vec::new() } else { vec![some] }

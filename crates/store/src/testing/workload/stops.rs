@@ -1,5 +1,5 @@
-//! What only some traders and markets ask for: an order that shows a part of itself, once it is past its stop price; the switch
-//! that cancels after a time; price bands, hours, trading limits, a stop leg that trails, and a reversal.
+//! Workload for advanced trading features: a stop order with a display quantity (iceberg), the dead man's switch, price
+//! bands, trading hours, trading limits, a trailing stop leg, and a reversal.
 
 use super::fractions::{COINS, LOT, PRICE};
 use super::{ISSUER, MONEY, order, plain, transfer};
@@ -10,7 +10,7 @@ use counterfoil_core::command::{
 use counterfoil_core::types::{AccountId, Amount, AssetId, CommandId, Phase, Price, Quantity, Side, Timestamp};
 use counterfoil_rng::Rng;
 
-/// All of it, by an account that bought a coin when [`fractions`](super::fractions) were traded.
+/// Returns the commands. They use the account that bought coins in [`fractions`](super::fractions).
 pub fn stops() -> Vec<Command> {
     let account = AccountId(2);
     let order = NewOrder {
@@ -20,7 +20,7 @@ pub fn stops() -> Vec<Command> {
         pricing: Pricing::Limit(Price(3 * PRICE)),
         ..order(&mut Rng::new(1), account)
     };
-    // It takes what was left there, and then only this order at three times the price.
+    // This order takes the remaining liquidity, after which only the order at three times the price is left.
     let beyond = NewOrder { side: Side::Buy, quantity: Quantity(20 * LOT), account: ISSUER, ..order.clone() };
     let terms = vec![OrderTerm::Stop(Price(2 * PRICE)), OrderTerm::Display(Quantity(LOT))];
     let bands = PriceBands { static_band: 500_000, dynamic_band: 1, auction_seconds: 60 };

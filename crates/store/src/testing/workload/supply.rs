@@ -1,4 +1,4 @@
-//! What a plant does with customers and suppliers, and what it changes of its orders on their way.
+//! Supply chain workload: customer orders, purchase orders, and changes to work orders in progress.
 
 use super::production::{CART, PLANT, SHELF, WHEEL, create_work_order};
 use super::{ISSUER, code, plain};
@@ -12,7 +12,7 @@ use counterfoil_core::types::{
     AccountId, Day, LongText, PlanLineId, Price, PurchaseId, Quantity, Sequence, WorkOrderId,
 };
 
-/// One of each, behind the event `last`, where time brings about nothing before.
+/// Returns one command of each type. Their events must directly follow the event `last`, with no expiry in between.
 pub fn supply(last: Sequence) -> Vec<Command> {
     let (work_order, purchase) = (WorkOrderId(last.0 + 1), PurchaseId(last.0 + 3));
     let (due, few, one, none) = (Day(11), Quantity(5), Quantity(1), Quantity(0));

@@ -1,4 +1,4 @@
-//! Every part of a chain is damaged in every way.
+//! Corrupts every object of a backup chain in every way.
 
 use std::sync::Arc;
 
@@ -6,17 +6,17 @@ use super::*;
 use crate::backup::check::{Scratch, survey, trial};
 use crate::backup::encryption::{SealKey, Sealed};
 
-/// What can happen to an object.
+/// A way to corrupt an object.
 #[derive(Debug, Clone, Copy)]
 enum Harm<'a> {
     Bit(usize, u8),
     Cut(usize),
     Missing,
-    /// Another one's bytes are in its place.
+    /// The object is replaced with another object's bytes.
     Swapped(&'a str),
 }
 
-/// Damage at many positions of an object of this length, and of every other sort.
+/// Returns bit flips and truncations at many positions of an object of this length, plus deletion and swaps.
 fn harms(len: usize, others: &[String]) -> Vec<Harm<'_>> {
     const POSITIONS: usize = 50;
     let place = |round: usize| round * (len - 1) / (POSITIONS - 1);
@@ -27,7 +27,7 @@ fn harms(len: usize, others: &[String]) -> Vec<Harm<'_>> {
 }
 
 fn spoil(vault: &MemoryVault, name: &str, harm: Harm<'_>) {
-    let object = |name: &str| vault.get(name).expect("read").expect("is there");
+    let object = |name: &str| vault.get(name).expect("read").expect("exists");
     let bad = match harm {
         Harm::Missing => return vault.remove(name).expect("removed"),
         Harm::Cut(at) => object(name).slice(..at),
@@ -41,7 +41,7 @@ fn spoil(vault: &MemoryVault, name: &str, harm: Harm<'_>) {
     vault.put(name, bad).expect("written");
 }
 
-/// Two full backups and one between that goes on from the first.
+/// Creates two full backups with an incremental backup between them.
 fn short_chain(vault: &dyn Vault) -> Catalogue {
     let mut node = Node::new();
     node.apply_to(150);
@@ -61,7 +61,7 @@ fn damage_is_named(raw: &MemoryVault, vault: &dyn Vault) {
     for manifest in &whole.backups[..2] {
         for part in &manifest.parts {
             let name = manifest.part_object(part);
-            let good = raw.get(&name).expect("read").expect("is there");
+            let good = raw.get(&name).expect("read").expect("exists");
             let stranger = whole.backups.iter().filter(|other| other.id != manifest.id);
             let others: Vec<String> =
                 stranger.flat_map(|other| other.parts.iter().map(|part| other.part_object(part))).collect();
@@ -75,16 +75,16 @@ fn damage_is_named(raw: &MemoryVault, vault: &dyn Vault) {
                 }
                 raw.put(&name, good.clone()).expect("written");
             }
-            check_parts(vault, manifest, &Control::default()).expect("whole again");
+            check_parts(vault, manifest, &Control::default()).expect("intact again");
         }
         let object = Manifest::object(&manifest.id);
-        let good = raw.get(&object).expect("read").expect("is there");
+        let good = raw.get(&object).expect("read").expect("exists");
         let other = [Manifest::object(&whole.backups[2].id)];
         for harm in harms(good.len(), &other) {
             spoil(raw, &object, harm);
             let (found, problems) = read_catalogue(vault, None, &Catalogue::default()).expect("listed");
             assert!(found.find(&manifest.id).is_none(), "{object} {harm:?}");
-            // Nothing is left of the last of a chain whose manifest is gone.
+            // A deleted manifest at the end of a chain leaves no trace, because no other backup references it.
             let trace = !matches!(harm, Harm::Missing) || manifest.kind == Kind::Full;
             let named = problems.iter().any(|problem| problem.to_string().contains(&object));
             assert_eq!(named, trace, "{object} {harm:?}: {problems:?}");
@@ -109,22 +109,22 @@ fn damage_of_any_sealed_part_is_named_and_never_restored() {
     damage_is_named(&raw, &sealed);
 }
 
-/// A restore that needs the spoiled part names it, and leaves no folder that a node could start from.
+/// Checks that a restore that needs the corrupt part reports it, and leaves no directory that a node could start on.
 fn refuse_to_restore(vault: &dyn Vault, manifest: &Manifest, name: &str, what: &str) {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let catalogue = catalogue(vault).without("003-full");
-    let plan = catalogue.plan(&Goal::Backup(manifest.id.clone())).expect("there is one");
+    let plan = catalogue.plan(&Goal::Backup(manifest.id.clone())).expect("exists");
     let error = restore(vault, &plan, dir.path(), &restore_options(), &Control::default()).expect_err(what);
     assert!(error.is_damage() && error.to_string().contains(name), "{name} {what}: {error}");
     assert!(restore::refuse_unfinished(&Disk::real(), dir.path()).is_err(), "{name} {what}");
 }
 
-/// So does a restore on trial; and what there is without it is told.
+/// Checks that a test restore also reports the part, and that a survey reports what is still restorable.
 fn refuse_on_trial(vault: &dyn Vault, manifest: &Manifest, name: &str) {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let catalogue = catalogue(vault).without("003-full");
     let folder = dir.path().join("scratch");
-    // With the state in memory, and without.
+    // Test with and without building the state in memory.
     for state_bytes_max in [u64::MAX, 0] {
         let scratch = Scratch { folder: &folder, disk: &Disk::real(), state_bytes_max };
         let tried = trial(vault, &catalogue, &manifest.id, scratch, &Control::default());

@@ -1,4 +1,4 @@
-//! Restores that pass by damaged backups, the point that a plan names, and what a failed backup leaves.
+//! Tests of restores that skip corrupt backups, of computed restore points, and of cleanup after a failed backup.
 
 use super::*;
 use crate::backup::check::{Depth, Finding};
@@ -16,51 +16,51 @@ fn any_way(vault: &dyn Vault, goal: &Goal, dir: &Path) -> Result<(Vec<String>, R
 }
 
 fn spoil(vault: &MemoryVault, name: &str) {
-    let mut bytes = vault.get(name).expect("read").expect("is there").to_vec();
+    let mut bytes = vault.get(name).expect("read").expect("exists").to_vec();
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;
     vault.put(name, bytes.into()).expect("written");
 }
 
-/// Whichever part is damaged of a backup that another one overlaps, the point inside it is reached, and is the same.
+/// A point inside a corrupt backup is restored correctly from an overlapping backup, whichever part is corrupt.
 #[test]
 fn a_point_inside_a_damaged_backup_is_reached_by_another_one() {
     let vault = MemoryVault::default();
     let (_node, last) = backed_up(&vault);
     let reference = reference(last);
     let all = catalogue(&vault);
-    // The differential one behind it has the same.
+    // The differential backup that follows contains the same range.
     let bad = &all.backups[1];
     let wanted = Sequence(bad.end.sequence - 3);
     let expected = reference.digests.range(wanted..).next().map(|(sequence, digest)| (*sequence, *digest));
     let mut detours = 0;
     for part in &bad.parts {
         let name = bad.part_object(part);
-        let good = vault.get(&name).expect("read").expect("is there");
+        let good = vault.get(&name).expect("read").expect("exists");
         spoil(&vault, &name);
-        let dir = tempfile::tempdir().expect("a folder");
-        let (passed, restored) = any_way(&vault, &Goal::Sequence(wanted), dir.path()).expect("another way");
+        let dir = tempfile::tempdir().expect("temp dir");
+        let (passed, restored) = any_way(&vault, &Goal::Sequence(wanted), dir.path()).expect("another chain");
         assert_eq!(Some((restored.sequence, restored.digest)), expected);
-        // Not every part is needed on the way.
+        // The restore does not read every part.
         assert!(passed.len() <= 1 && passed.iter().all(|problem| problem.contains(&name)), "{passed:?}");
         detours += passed.len();
         vault.put(&name, good).expect("written");
     }
-    assert!(detours > 0, "nothing that is damaged was on the way");
-    // What a check has found need not be found again.
+    assert!(detours > 0, "the restore never read a corrupt part");
+    // A backup that failed a check is avoided from the start.
     let finding = Finding {
         backup: bad.id.clone(),
         depth: Depth::Parts,
         at_ms: 1,
         took_ms: 1,
-        problem: Some("a bit".to_owned()),
+        problem: Some("a flipped bit".to_owned()),
         log_applied: false,
         events: 1,
         events_lost: 0,
     };
     finding.store(&vault).expect("written");
-    let dir = tempfile::tempdir().expect("a folder");
-    let (passed, restored) = any_way(&vault, &Goal::Sequence(wanted), dir.path()).expect("another way");
+    let dir = tempfile::tempdir().expect("temp dir");
+    let (passed, restored) = any_way(&vault, &Goal::Sequence(wanted), dir.path()).expect("another chain");
     assert_eq!((passed.len(), Some((restored.sequence, restored.digest))), (0, expected));
 }
 
@@ -69,17 +69,17 @@ fn without_another_way_the_damage_is_named_and_the_point_is_no_other() {
     let vault = MemoryVault::default();
     let (_node, _) = backed_up(&vault);
     let all = catalogue(&vault);
-    let newest = all.newest().expect("there are some");
-    let journal = newest.parts_of(Holds::Journal).next().expect("it has one");
+    let newest = all.newest().expect("not empty");
+    let journal = newest.parts_of(Holds::Journal).next().expect("a journal part");
     let name = newest.part_object(journal);
     spoil(&vault, &name);
-    let dir = tempfile::tempdir().expect("a folder");
-    let refused = any_way(&vault, &Goal::Newest, dir.path()).expect_err("an older point is another one").to_string();
+    let dir = tempfile::tempdir().expect("temp dir");
+    let refused = any_way(&vault, &Goal::Newest, dir.path()).expect_err("no fallback to an older point").to_string();
     assert!(refused.contains(&name), "{refused}");
     let before = Goal::Backup(all.backups[all.backups.len() - 2].id.clone());
     assert!(without_known_damage(&vault, &all, &before).is_ok());
-    let dir = tempfile::tempdir().expect("a folder");
-    any_way(&vault, &before, dir.path()).expect("it needs nothing of the newest");
+    let dir = tempfile::tempdir().expect("temp dir");
+    any_way(&vault, &before, dir.path()).expect("the newest backup is not needed");
 }
 
 #[test]
@@ -88,22 +88,22 @@ fn a_plan_names_the_point_that_a_restore_reaches() {
     let (_node, _) = backed_up(&vault);
     let all = catalogue(&vault);
     let first = all.backups[0].image.as_ref().expect("an image").at;
-    let end = all.newest().expect("there are some").end;
+    let end = all.newest().expect("not empty").end;
     let mut random = Rng::new(7);
     let sequences = (0..15).map(|_| first.sequence + random.below(end.sequence - first.sequence + 1));
     let mut goals: Vec<Goal> = sequences.map(|sequence| Goal::Sequence(Sequence(sequence))).collect();
     goals.extend((0..15).map(|_| Goal::Time(Timestamp(first.time + random.below(end.time - first.time + 1)))));
     goals.extend([Goal::Newest, Goal::Backup(all.backups[2].id.clone())]);
     for goal in goals {
-        let named = point::of_plan(&vault, &all.plan(&goal).expect("there is one")).expect("read");
-        let dir = tempfile::tempdir().expect("a folder");
+        let named = point::of_plan(&vault, &all.plan(&goal).expect("exists")).expect("read");
+        let dir = tempfile::tempdir().expect("temp dir");
         let restored = restore_to(&vault, &goal, dir.path()).expect("restored");
         assert_eq!(named.sequence, restored.sequence, "{goal}");
-        assert!(named.time <= restored.time, "{goal}: what makes no event comes behind it");
+        assert!(named.time <= restored.time, "{goal}: entries without events can only advance the time");
     }
 }
 
-/// A vault that refuses one write, as a full disk does that has room for less.
+/// A vault that fails one write, like a nearly full disk that still has room for smaller objects.
 #[derive(Debug)]
 struct Full<'a>(&'a MemoryVault, AtomicU64);
 
@@ -137,12 +137,12 @@ fn a_backup_that_fails_leaves_nothing() {
     node.apply_to(200);
     let before = vault.names();
     for writes in 0..3 {
-        node.back_up(&Full(&vault, AtomicU64::new(writes)), Kind::Incremental).expect_err("it is full");
+        node.back_up(&Full(&vault, AtomicU64::new(writes)), Kind::Incremental).expect_err("the target is full");
         assert_eq!(vault.names(), before, "after {writes} writes");
     }
-    // The target is away, so that nothing can be removed until it is back.
+    // The target becomes unreachable, so cleanup is impossible until it returns.
     vault.fail_after(Some(2));
-    node.back_up(&vault, Kind::Incremental).expect_err("it is away");
+    node.back_up(&vault, Kind::Incremental).expect_err("the target is unreachable");
     vault.fail_after(None);
     let left: Vec<String> = vault.names().into_iter().filter(|name| !before.contains(name)).collect();
     let id = left[0].split('/').nth(1).expect("a part").to_owned();

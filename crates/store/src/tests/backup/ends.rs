@@ -1,4 +1,4 @@
-//! A backup of what ended at one time, which is more than an engine tells at once.
+//! Backup and restore of a mass expiry that exceeds one batch of effects.
 
 use super::super::expiry::{COUNT, END, pending};
 use super::*;
@@ -15,12 +15,12 @@ fn what_ended_at_once_is_restored_and_compared() {
     let mut node = Node::new();
     node.apply_to(1);
     for Entry { position, proposal } in &entries {
-        let payload = Payload::Commands(proposal.as_ref().expect("there is one"));
+        let payload = Payload::Commands(proposal.as_ref().expect("exists"));
         node.running.engine.apply(*position, payload).expect("applied");
     }
     let vault = MemoryVault::default();
     node.back_up_from(&WithMore(entries), &vault, Kind::Full).expect("written");
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let restored = restore_to(&vault, &Goal::Newest, dir.path()).expect("restored");
     assert_eq!(restored.digest, node.running.engine.digest());
 }

@@ -1,4 +1,4 @@
-//! A disk on which one kind of file fails: at a place that is read, or at its n-th write or sync.
+//! A disk that injects faults for one kind of file: on reading a given byte, or at the n-th write or sync.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -9,19 +9,19 @@ use crate::Disk;
 use crate::file::{Access, FileSystem, RawFile};
 use crate::testing::SimDisk;
 
-/// `EIO`, as the kernel numbers it.
+/// The kernel's error number for `EIO`.
 const EIO: i32 = 5;
 
-/// What goes wrong, and when.
+/// The fault to inject, and when.
 #[derive(Debug, Clone)]
 pub(super) enum Trouble {
     /// This byte of this file cannot be read.
     Unreadable(PathBuf, u64),
-    /// From the n-th change on, writes and syncs of the kind fail.
+    /// From the n-th change on, writes and syncs of the selected files fail.
     WriteError(u64),
-    /// From the n-th change on, nothing of the kind can grow or be written.
+    /// From the n-th change on, writes to the selected files fail with `ENOSPC`.
     NoSpace(u64),
-    /// At the n-th change the power goes, for every file on the disk in memory.
+    /// At the n-th change, the whole simulated disk loses power.
     PowerCut(u64, SimDisk),
 }
 
@@ -34,7 +34,7 @@ struct Rules {
     failed: Mutex<Vec<PathBuf>>,
 }
 
-/// The disk. Clones are the same disk.
+/// The fault-injecting disk. Clones share the same state.
 #[derive(Debug, Clone)]
 pub(super) struct Faulty {
     below: Disk,
@@ -48,7 +48,7 @@ struct FaultyFile {
     rules: Arc<Rules>,
 }
 
-/// What an operation does: space runs out for those that write.
+/// The type of an operation. Only writes can run out of space.
 #[derive(Clone, Copy, PartialEq)]
 enum Change {
     Write,
@@ -56,7 +56,7 @@ enum Change {
 }
 
 impl Rules {
-    /// Counts a change of a file, and fails it when its time has come.
+    /// Counts a change to a file, and fails it if the fault is due.
     fn change(&self, path: &Path, change: Change) -> io::Result<()> {
         if !(self.concerns)(path) || !self.armed.load(Ordering::SeqCst) {
             return Ok(());
@@ -79,7 +79,7 @@ impl Rules {
 }
 
 impl Faulty {
-    /// Nothing is wrong with it yet. `concerns` says which files its trouble is with.
+    /// Wraps `below`. `concerns` selects the files that the fault applies to.
     pub fn new(below: Disk, concerns: fn(&Path) -> bool, trouble: Option<Trouble>) -> Self {
         let rules = Rules {
             concerns,
@@ -91,22 +91,22 @@ impl Faulty {
         Self { below, rules: Arc::new(rules) }
     }
 
-    /// As the store uses it.
+    /// Returns a [`Disk`] backed by this file system.
     pub fn disk(&self) -> Disk {
         Disk::new(Arc::new(self.clone()))
     }
 
-    /// Changes of the kind so far, while armed.
+    /// Returns the number of changes to the selected files while armed.
     pub fn changes(&self) -> u64 {
         self.rules.changes.load(Ordering::SeqCst)
     }
 
-    /// Whether changes count, and can fail.
+    /// Enables or disables counting and failing changes.
     pub fn arm(&self, armed: bool) {
         self.rules.armed.store(armed, Ordering::SeqCst);
     }
 
-    /// The files of which a change failed.
+    /// Returns the files for which a change failed.
     pub fn failed(&self) -> Vec<PathBuf> {
         self.rules.failed.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -161,7 +161,7 @@ impl FileSystem for Faulty {
         self.system().create_folder(path)
     }
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
-        // Errors name the file by the name it had.
+        // Rename errors report the old name.
         if (self.rules.concerns)(to) {
             self.rules.change(from, Change::Write)?;
         }

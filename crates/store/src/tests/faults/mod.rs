@@ -1,8 +1,8 @@
-//! Every kind of file × every fault × many positions: recovered, or stopped with a message that names the
-//! file; never a loss or wrong data in silence.
+//! The fault injection matrix: every kind of file × every fault × many positions. The node must either recover or stop
+//! with an error that names the file. It must never silently lose data or serve wrong data.
 //!
-//! [`TABLE`] says what may come out. Each test runs the rows of one kind, and prints what came out.
-//! `COUNTERFOIL_FAULT_POSITIONS` sets how many positions each row has.
+//! [`TABLE`] lists the allowed outcomes. Each test runs the rows for one kind of file and prints the results.
+//! `COUNTERFOIL_FAULT_POSITIONS` sets the number of positions per row.
 
 mod disk;
 mod node;
@@ -23,44 +23,44 @@ use node::{Folder, Life, Promised, Writes, digests, live, revive};
 const POSITIONS: &str = "COUNTERFOIL_FAULT_POSITIONS";
 const POSITIONS_DEFAULT: u64 = 8;
 
-/// Power cuts at one place, each of which keeps another part of what was not synced.
+/// The number of power failures per position. Each keeps a different part of the unsynced data.
 const OUTCOMES: u64 = 10;
 
-/// Bytes that are zeroed at once, from a multiple of [`SECTOR_BYTES`] on where the file is that long.
+/// The number of bytes zeroed at once. In a file that is long enough, they start at a multiple of [`SECTOR_BYTES`].
 const PAGE_BYTES: usize = 4096;
 const SECTOR_BYTES: usize = 512;
 
-/// The damage that files lie with, or the fault that the disk has while the node lives.
+/// Corruption of a file at rest, or a disk failure while the node runs.
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Fault {
-    /// One bit is another.
+    /// One bit is flipped.
     Flip,
-    /// The file ends here.
+    /// The file is truncated.
     Cut,
-    /// A page of zeroes.
+    /// One page is zeroed.
     Zeroes,
-    /// `EIO` from the read of this byte.
+    /// Reading this byte fails with `EIO`.
     ReadError,
     /// `EIO` from the n-th write or sync on.
     WriteError,
     /// `ENOSPC` from the n-th write on.
     NoSpace,
-    /// The power goes at the n-th write or sync: what was not synced is lost, torn or mixed.
+    /// Power fails at the n-th write or sync: unsynced data is lost, torn or reordered.
     PowerCut,
 }
 
-/// What may come out of a fault.
+/// The allowed outcome of a fault.
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum May {
-    /// The same state again.
+    /// The node recovers the same state.
     Recover,
-    /// An end with a message that names the file.
+    /// The node stops with an error that names the file.
     Stop,
-    /// Either.
+    /// Either outcome.
     Both,
 }
 
-/// A kind of file: its name, and which files it means.
+/// A kind of file: its name, and a predicate that selects its files.
 #[derive(Clone, Copy)]
 struct Kind {
     name: &'static str,
@@ -86,7 +86,7 @@ const SNAPSHOT: Kind = Kind {
     name: "snapshot",
     concerns: |path| is(path, "snapshots", |name| name.ends_with(".snapshot") || name.ends_with(".unfinished")),
 };
-/// A snapshot that comes from another node, until it is one of this node's; see [`received`].
+/// A snapshot from another node, until it is installed. See [`received`].
 const RECEIVED: Kind = Kind {
     name: "received snapshot",
     concerns: |path| is(path, "snapshots", |name| name.starts_with("incoming-") || name.ends_with(".snapshot")),
@@ -103,14 +103,14 @@ const IDENTITY: Kind = Kind {
     name: "IDENTITY",
     concerns: |path| path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("IDENTITY")),
 };
-/// The database of a folder whose state was never set aside or written anew.
+/// The database path of a directory whose state has never been quarantined or rewritten.
 const DATABASE: &str = "state/000001";
 
-/// sled's own; what it writes goes past every disk but the machine's: see [`sled_files`].
+/// sled's own files. sled's I/O bypasses the simulated disk; see [`sled_files`].
 const SLED: Kind =
     Kind { name: "state (sled)", concerns: |path| path.parent().is_some_and(|parent| parent.ends_with(DATABASE)) };
 
-/// What may come out, for each kind and each fault that it can have here.
+/// The allowed outcome for each kind of file and each applicable fault.
 const TABLE: &[(Kind, &[(Fault, May)])] = &[
     (
         LOG,
@@ -250,7 +250,7 @@ fn positions() -> u64 {
     std::env::var(POSITIONS).map_or(POSITIONS_DEFAULT, |count| count.parse().expect("a number"))
 }
 
-/// One row of what came out.
+/// The outcome counts for one row.
 #[derive(Default)]
 struct Tally {
     recovered: u64,
@@ -258,11 +258,11 @@ struct Tally {
 }
 
 impl Tally {
-    /// Counts an outcome that the table allows; any other is a failure of the test.
+    /// Counts an outcome, and fails the test if the table does not allow it.
     fn note(&mut self, may: May, stopped: Option<&StoreError>, context: &str) {
         match stopped {
             None => {
-                assert_ne!(may, May::Stop, "{context}: it went on as if nothing were");
+                assert_ne!(may, May::Stop, "{context}: the node continued although it must stop");
                 self.recovered += 1;
             }
             Some(error) => {
@@ -282,16 +282,16 @@ impl Tally {
     }
 }
 
-/// Whether the message names this file, or the folder it lies in where something in it is missing.
+/// Returns whether the error message names this file or, if data is missing, its directory.
 fn names(error: &StoreError, file: &Path) -> bool {
     let text = error.to_string();
     let folder = file.parent().map(|folder| folder.display().to_string()).unwrap_or_default();
     match error {
         StoreError::Corrupt { .. } => text.contains(&file.display().to_string()) && text.contains("at byte"),
         StoreError::Io { at, .. } | StoreError::Full { at, .. } if at.is_some() => {
-            text.contains(&file.display().to_string()) && text.contains("from byte")
+            text.contains(&file.display().to_string()) && text.contains("at byte")
         }
-        // These name what is missing, or the event from which on something is.
+        // These errors name the missing path or the first missing event.
         StoreError::Missing { .. } | StoreError::JournalShort { .. } | StoreError::Unrecoverable { .. } => {
             text.contains(&folder)
         }
@@ -299,7 +299,7 @@ fn names(error: &StoreError, file: &Path) -> bool {
     }
 }
 
-/// Runs all rows of a kind.
+/// Runs all rows for one kind of file.
 fn run(kind: Kind) {
     let (_, rows) = TABLE.iter().find(|(found, _)| found.name == kind.name).expect("a row");
     let lived_in = Folder::lived_in();
@@ -324,13 +324,13 @@ fn run(kind: Kind) {
     }
 }
 
-/// The bytes that count: for the vote its records, for the others whole files.
+/// Returns the byte ranges to corrupt: the vote records for the vote, and whole files for all other kinds.
 fn extents(kind: Kind, folder: &Folder) -> Vec<(std::path::PathBuf, std::ops::Range<usize>)> {
     let mut extents = Vec::new();
     for (path, bytes) in folder.files(kind.concerns) {
         let generation = path.file_stem().and_then(|stem| stem.to_string_lossy().parse().ok());
         if kind.name != VOTE.name {
-            // A segment that is not in use yet has nothing to lose.
+            // An unused segment has no data to lose.
             let is_unused = path.extension().is_some_and(|ending| {
                 ending == "spare"
                     || ending == "log" && {
@@ -353,11 +353,11 @@ fn extents(kind: Kind, folder: &Folder) -> Vec<(std::path::PathBuf, std::ops::Ra
             at = end;
         }
     }
-    assert!(!extents.is_empty(), "the folder has a {}", kind.name);
+    assert!(!extents.is_empty(), "the directory has no {}", kind.name);
     extents
 }
 
-/// The file of this turn, and a byte of it: files take turns, and each is damaged from its first byte to its last.
+/// Returns the file and offset for a position. Files are chosen round-robin, with offsets spread over each whole file.
 fn place(extents: &[(std::path::PathBuf, std::ops::Range<usize>)], position: usize, count: usize) -> (&Path, usize) {
     let (path, range) = &extents[position % extents.len()];
     let (turn, turns) = (position / extents.len(), count.div_ceil(extents.len()));
@@ -366,20 +366,20 @@ fn place(extents: &[(std::path::PathBuf, std::ops::Range<usize>)], position: usi
     (path, range.start + at.min(range.len() - 1))
 }
 
-/// Damages copies of a folder at places spread over all files of the kind, and starts a node on each.
+/// Corrupts copies of a directory at offsets spread over all files of the kind, and starts a node on each copy.
 fn damaged(kind: Kind, fault: Fault, may: May, lived_in: &Folder, count: u64) {
     let original = lived_in.copy();
-    let expected = revive(original.path(), &original.disk()).expect("a sound folder");
+    let expected = revive(original.path(), &original.disk()).expect("healthy directory");
     let extents = extents(kind, lived_in);
     let all: usize = extents.iter().map(|(_, range)| range.len()).sum();
-    // Small files do not have so many places.
+    // Small files have fewer distinct positions than `count`.
     let places = all as u64 * if fault == Fault::Flip { u64::from(u8::BITS) } else { 1 };
     let count = count.min(places);
     let mut tally = Tally::default();
     for position in 0..count {
         let (path, at) = place(&extents, position as usize, count as usize);
         let folder = lived_in.copy();
-        let path = folder.path().join(path.strip_prefix(lived_in.path()).expect("below it"));
+        let path = folder.path().join(path.strip_prefix(lived_in.path()).expect("under the root"));
         let faulty = match fault {
             Fault::ReadError => Some(Trouble::Unreadable(path.clone(), at as u64)),
             _ => {
@@ -393,34 +393,34 @@ fn damaged(kind: Kind, fault: Fault, may: May, lived_in: &Folder, count: u64) {
             Ok(picture) => {
                 let same =
                     picture == expected || (kind.name == SNAPSHOT.name && same_but_snapshot(&picture, &expected));
-                assert!(same, "{context}: {picture:?}, not {expected:?}");
+                assert!(same, "{context}: found {picture:?}, expected {expected:?}");
                 None
             }
             Err(error) => {
-                assert!(names(&error, &path), "{context}: the message names something else: {error}");
+                assert!(names(&error, &path), "{context}: the error does not name the file: {error}");
                 Some(error)
             }
         };
         if kind.name == RUN.name && stopped.is_some() {
             let again =
-                revive(folder.path(), &folder.disk()).unwrap_or_else(|error| panic!("{context}: again {error}"));
-            assert_eq!(again, expected, "{context}: at the next start");
+                revive(folder.path(), &folder.disk()).unwrap_or_else(|error| panic!("{context}: on restart: {error}"));
+            assert_eq!(again, expected, "{context}: on restart");
         }
         tally.note(may, stopped.as_ref(), &context);
     }
     tally.print(kind, fault);
 }
 
-/// The others have its records.
+/// An unreadable block must be reported as corrupt, so that it can be repaired from a peer's records.
 #[test]
 fn a_block_of_the_journal_on_a_bad_sector_is_found_as_a_damaged_one() {
     let folder = Folder::lived_in();
     let (path, _) = folder.files(JOURNAL.concerns).remove(0);
-    // Behind the headers of the segment and of its first block.
+    // The offset is after the segment header and the first block header.
     let faulty = Faulty::new(folder.disk(), JOURNAL.concerns, Some(Trouble::Unreadable(path.clone(), 200)));
     let found =
-        journal::damaged_blocks(&faulty.disk(), path.parent().expect("a folder")).expect("nothing else is wrong");
-    let found: Vec<String> = found.expect("every header is whole").iter().map(ToString::to_string).collect();
+        journal::damaged_blocks(&faulty.disk(), path.parent().expect("temp dir")).expect("nothing else is wrong");
+    let found: Vec<String> = found.expect("all headers are intact").iter().map(ToString::to_string).collect();
     assert!(found.len() == 1 && found[0].contains("Input/output error"), "{found:?}");
 }
 
@@ -435,7 +435,7 @@ fn harm(folder: &Folder, path: &Path, at: usize, fault: Fault, position: u64) {
     folder.put(path, &bytes);
 }
 
-/// The damage that a file lies with.
+/// Applies an at-rest corruption to a file's bytes.
 fn spoil(bytes: &mut Vec<u8>, at: usize, fault: Fault, position: u64) {
     match fault {
         Fault::Flip => bytes[at] ^= 1 << (position % 8),
@@ -448,16 +448,16 @@ fn spoil(bytes: &mut Vec<u8>, at: usize, fault: Fault, position: u64) {
     }
 }
 
-/// Lives on a disk that fails at the n-th change of the kind, and starts again on one that does not.
+/// Runs a node on a disk that fails at the n-th change to files of the kind, then restarts it on a healthy disk.
 fn failing(kind: Kind, fault: Fault, may: May, count: u64) {
     let votes_alone = kind.name == VOTE.name;
     let digests = digests();
     let healthy = Folder::new();
     let counting = Faulty::new(healthy.disk(), kind.concerns, None);
-    live(healthy.path(), &Life { votes_alone, ..Life::on(&counting) }).1.expect("no fault");
+    live(healthy.path(), &Life { votes_alone, ..Life::on(&counting) }).1.expect("no error");
     let changes = counting.changes();
-    assert!(changes > 0, "{}: it is written", kind.name);
-    // Each place twice, with and without a loss of what was not synced; a power cut has many outcomes.
+    assert!(changes > 0, "{}: never written", kind.name);
+    // Test each position twice, with and without losing unsynced data. A power failure has many possible outcomes.
     let count = count.min(changes * if fault == Fault::PowerCut { OUTCOMES } else { 2 });
     let mut tally = Tally::default();
     for position in 0..count {
@@ -473,27 +473,27 @@ fn failing(kind: Kind, fault: Fault, may: May, count: u64) {
         let context = format!("{}: {fault:?} at change {at} of {changes}", kind.name);
         if let (Err(error), Fault::WriteError | Fault::NoSpace) = (&end, fault) {
             let failed = faulty.failed();
-            assert!(failed.iter().any(|file| names(error, file)), "{context}: {error}, not one of {failed:?}");
+            assert!(failed.iter().any(|file| names(error, file)), "{context}: {error} names none of {failed:?}");
         }
-        // A failed write may or may not be there; what a sync that failed has left in the cache may go.
+        // A failed write may or may not have reached the disk, and data cached after a failed fsync may be lost.
         if fault == Fault::PowerCut || position % 2 == 1 {
             folder.sim.power_cut(&mut Rng::new(position));
         }
         let identity = identity::read(&folder.disk(), folder.path()).expect("readable");
         assert!(identity.is_some() || !promised.identity, "{context}: the identity is lost");
         expect_kept(folder.path(), &folder.disk(), &promised, &digests, &context);
-        assert!(faulty.changes() > at, "{context}: every life does the same things in the same order");
+        assert!(faulty.changes() > at, "{context}: the run must be deterministic");
         let stopped = end.err().filter(|_| fault != Fault::PowerCut);
         tally.note(may, stopped.as_ref(), &context);
     }
     tally.print(kind, fault);
 }
 
-/// The next start, on a sound disk, has everything that was promised, and nothing else.
+/// Checks that a restart on a healthy disk has everything that was acknowledged, and the matching state.
 fn expect_kept(dir: &Path, disk: &Disk, promised: &Promised, digests: &[StateDigest], context: &str) {
     let picture = match revive(dir, disk) {
         Ok(picture) => picture,
-        Err(error) => panic!("{context}: {promised:?}, and the next start says {error}"),
+        Err(error) => panic!("{context}: acknowledged {promised:?}, but the restart failed: {error}"),
     };
     assert!(picture.entries() >= promised.entries, "{context}: {promised:?}, found {picture:?}");
     assert!(picture.vote >= promised.vote, "{context}: {promised:?}, found {picture:?}");
@@ -504,10 +504,10 @@ fn expect_kept(dir: &Path, disk: &Disk, promised: &Promised, digests: &[StateDig
 
 #[test]
 fn a_state_that_cannot_be_written_is_told_though_nothing_is_applied() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let faulty = Faulty::new(Disk::real(), CURRENT.concerns, Some(Trouble::WriteError(0)));
     let options = EngineOptions { disk: faulty.disk(), ..options() };
-    let running = Running::open_with(dir.path(), options).expect("a fresh state is written later");
+    let running = Running::open_with(dir.path(), options).expect("a new state is written asynchronously");
     let ended = running.persister.join().expect("no panic");
     assert!(matches!(ended, Err(StoreError::Io { .. })), "{ended:?}");
 }

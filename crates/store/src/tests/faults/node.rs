@@ -1,4 +1,5 @@
-//! The whole store of a node, as the node opens it: identity, log, engine; and what it must be again.
+//! A test harness for a node's whole store (identity, log and engine), opened as the node opens it, with checks of the
+//! recovered state.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, mpsc};
@@ -21,34 +22,34 @@ const CLUSTER: ClusterId = ClusterId(7);
 const NODE: NodeId = NodeId(1);
 const DISK: DiskId = DiskId(77);
 
-/// Entries that a node of these tests lives through.
+/// The index of the last entry that a test node applies.
 pub(super) const ENTRIES: u64 = 240;
 
 /// Entries appended to the log in one group.
 const GROUP: u64 = 4;
-/// The vote changes after so many entries.
+/// The interval, in entries, between vote changes.
 const VOTE_EVERY: u64 = 20;
-/// A snapshot is made, and the log purged below it, after so many entries.
+/// The interval, in entries, between snapshots. Each snapshot is followed by a log purge.
 const SNAPSHOT_EVERY: u64 = 80;
-/// Entries that stay in the log below the snapshot.
+/// The number of entries kept in the log before the snapshot.
 const KEPT_ENTRIES: u64 = 12;
 
-/// After so long a sled that hangs is taken for hung. A busy machine takes a while too.
+/// The time without progress after which sled is considered hung. It allows for a busy machine.
 const SILENCE_MAX: Duration = Duration::from_secs(15);
 
-/// The state is written after so many entries,
+/// The interval, in entries, between state writes.
 const STATE_EVERY: u64 = 10;
-/// and as a whole when more pages changed than these.
+/// The number of dirty pages above which the whole state is written.
 const DIRTY_PAGES_MAX: usize = 12;
 
-/// How the state comes to the disk.
+/// How the state is written.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum Writes {
-    /// On the one thread there is, now and then into another database.
+    /// On the test's own thread, occasionally to a new database.
     Alone,
-    /// The same, always into the first database.
+    /// On the test's own thread, always to the first database.
     AloneIntoOne,
-    /// As often as they can, by threads of their own, into the first database.
+    /// As often as possible on background threads, always to the first database.
     Threads,
 }
 
@@ -57,7 +58,7 @@ fn engine_options(disk: &Disk, log_purged: Option<Position>, writes: Writes) -> 
         disk: disk.clone(),
         log_purged,
         index_table_entries: 300,
-        // Without threads it is written after so many entries, whatever the time.
+        // Without threads, state writes are triggered by entry count and not by time.
         sync_interval: if writes == Writes::Threads { Duration::ZERO } else { Duration::from_secs(3_600) },
         dirty_bytes_max: if writes == Writes::Alone { DIRTY_PAGES_MAX * PAGE_BYTES_MAX } else { usize::MAX },
         persister_silence_max: SILENCE_MAX,
@@ -65,7 +66,7 @@ fn engine_options(disk: &Disk, log_purged: Option<Position>, writes: Writes) -> 
     }
 }
 
-/// Votes of these tests are numbers; none is before the first.
+/// Compares votes, which are plain numbers in these tests. An empty vote counts as zero.
 fn is_newer(vote: &[u8], other: &[u8]) -> bool {
     let number = |bytes: &[u8]| bytes.try_into().map_or(0, u64::from_le_bytes);
     number(vote) > number(other)
@@ -83,7 +84,7 @@ fn log_options(dir: &Path, disk: &Disk, create: bool) -> LogOptions {
     }
 }
 
-/// A log entry of the workload: a tag for its kind, and its content.
+/// Returns a workload entry encoded for the log: a type tag followed by the content.
 fn log_entry(index: u64) -> LogEntry {
     let entry = WORKLOAD.entry(index);
     let (tag, content) = match entry.payload() {
@@ -102,9 +103,9 @@ fn payload(bytes: &[u8]) -> Payload<'_> {
     }
 }
 
-/// The state's digest after each entry, in a life without faults.
+/// Returns the state digest after each entry in a run without faults.
 pub(super) fn digests() -> Vec<StateDigest> {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     let digests = (0..=ENTRIES).map(|index| {
         running.apply_to(WORKLOAD, index).expect("applied");
@@ -115,7 +116,7 @@ pub(super) fn digests() -> Vec<StateDigest> {
     digests
 }
 
-/// What a node has promised: synced entries, its vote, a snapshot that was verified.
+/// The data that a node has acknowledged as durable: entries, its vote, and a verified snapshot.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(super) struct Promised {
     pub identity: bool,
@@ -124,7 +125,7 @@ pub(super) struct Promised {
     pub snapshot: u64,
 }
 
-/// What a node is after a start that brought it up from its log.
+/// The observable state of a node after startup and log replay.
 #[derive(Debug, PartialEq)]
 pub(super) struct Picture {
     pub bounds: LogBounds,
@@ -134,8 +135,8 @@ pub(super) struct Picture {
     disk: DiskId,
 }
 
-/// Log and engine. Their threads stand still: what they have to do is done when they are asked, so that each
-/// life of one plan does the same things in the same order.
+/// The log and the engine. Their background work runs only on demand, so that every run of the same scenario performs
+/// the same operations in the same order.
 pub(super) struct Parts {
     log: Log,
     writer: LogWriter,
@@ -143,10 +144,10 @@ pub(super) struct Parts {
     disk: DiskId,
 }
 
-/// The engine, and who writes for it.
+/// The engine and its persister.
 enum Store {
     Alone(Box<Alone>),
-    /// A thread of its own: nobody else waits for a sled that hangs.
+    /// The persister has its own thread, so that a hung sled does not block the test.
     Threads(Box<Running>),
 }
 
@@ -158,7 +159,7 @@ impl Store {
         }
     }
 
-    /// Writes what was handed over, where no thread does.
+    /// Runs the queued write jobs, unless a background thread does.
     fn persist(&mut self) -> Result<(), StoreError> {
         match self {
             Self::Alone(alone) => alone.persist(),
@@ -198,12 +199,12 @@ impl Parts {
         self.store.close()
     }
 
-    /// Asks something of the log, and has it done. What fails behind an answer is told by the next one.
+    /// Submits a log operation and runs the writer. A failure after the callback is reported by the next operation.
     fn wait(&mut self, ask: impl FnOnce(&Log, Done)) -> Result<(), StoreError> {
         let (tell, told) = mpsc::sync_channel(1);
         ask(&self.log, Box::new(move |result| drop(tell.send(result))));
         let _ = self.writer.step();
-        told.recv().expect("every call is answered")
+        told.recv().expect("every callback runs")
     }
 
     fn apply(&mut self, entry: &LogEntry) -> Result<(), StoreError> {
@@ -220,15 +221,15 @@ impl Parts {
         self.store.engine().applied().position.map_or(0, |position| position.index.0 + 1)
     }
 
-    /// Applies what the log has, and checks on the way that it is the workload's.
+    /// Replays the log, checking that its entries match the workload.
     pub fn catch_up(&mut self) -> Result<(), StoreError> {
         let last = self.log.bounds().last.map_or(0, |last| last.index.0 + 1);
         while self.next() < last {
             let next = self.next();
             let read = self.log.read(LogIndex(next), LogIndex(u64::MAX), 1 << 20)?;
-            assert!(!read.is_empty(), "the log lacks entry {next}");
+            assert!(!read.is_empty(), "entry {next} is missing from the log");
             for entry in read {
-                assert_eq!(entry, log_entry(entry.position.index.0), "another entry than was appended");
+                assert_eq!(entry, log_entry(entry.position.index.0), "the entry differs from the one appended");
                 self.apply(&entry)?;
             }
         }
@@ -264,15 +265,15 @@ impl Parts {
             next = end;
             (life.told)(promised);
         }
-        // Whatever failed behind an answer is told by the next one.
+        // One more operation reports any failure that occurred after the last callback.
         let vote = self.log.vote().unwrap_or_default();
         self.wait(|log, done| log.save_vote(vote, done))?;
         self.store.engine().idle()?;
         self.store.persist()
     }
 
-    /// Takes a snapshot in as a node does that is behind: receives it, installs it, and begins its log behind it.
-    /// `spoil` is done to what has come before it is verified.
+    /// Receives and installs a snapshot and purges the log up to it, as a lagging node does. `spoil` runs on the
+    /// received files before they are verified.
     pub fn receive(&mut self, from: &Engine, spoil: impl FnOnce()) -> Result<(), StoreError> {
         let inbox = transfer::send(from, self.store.engine())?;
         spoil();
@@ -283,7 +284,7 @@ impl Parts {
         }
         let position = self.store.engine().applied().position.expect("entries");
         self.wait(|log, done| log.purge_to(position, done))?;
-        // Whatever failed behind an answer is told by the next one.
+        // One more operation reports any failure that occurred after the last callback.
         let vote = self.log.vote().unwrap_or_default();
         self.wait(|log, done| log.save_vote(vote, done))
     }
@@ -291,11 +292,11 @@ impl Parts {
     pub fn picture(&mut self) -> Result<Picture, StoreError> {
         let vote = self.log.vote().and_then(|vote| vote[..].try_into().ok()).map_or(0, u64::from_le_bytes);
         let snapshot = self.store.engine().snapshots().latest().map_or(0, |meta| meta.position.index.0);
-        // Every entry that the log says it has, also those that the state did not need.
+        // Check every entry in the log, including those that recovery did not replay.
         let mut from = self.log.bounds().purged.map_or(0, |purged| purged.index.0 + 1);
         while self.log.bounds().last.is_some_and(|last| from <= last.index.0) {
             for entry in self.log.read(LogIndex(from), LogIndex(u64::MAX), 1 << 20)? {
-                assert_eq!(entry, log_entry(from), "another entry than was appended");
+                assert_eq!(entry, log_entry(from), "the entry differs from the one appended");
                 from += 1;
             }
         }
@@ -305,7 +306,7 @@ impl Parts {
 }
 
 impl Picture {
-    /// Entries that are in the log or were.
+    /// Returns the number of entries ever appended, including purged ones.
     pub fn entries(&self) -> u64 {
         self.bounds.last.map_or(0, |last| last.index.0 + 1)
     }
@@ -315,14 +316,14 @@ impl Picture {
     }
 }
 
-/// Starts a node, applies what its log has, and looks at all of it.
+/// Starts a node, replays its log, and returns its verified state.
 pub(super) fn revive(dir: &Path, disk: &Disk) -> Result<Picture, StoreError> {
     let mut parts = Parts::open(dir, disk, Writes::Alone, || ())?;
     parts.catch_up()?;
     parts.picture()
 }
 
-/// A node's life on a disk, to the first fault or to its end. The promises are what it said before.
+/// Runs a node until the first fault or the end of the workload. Also returns what it had acknowledged by then.
 pub(super) fn live(dir: &Path, life: &Life<'_>) -> (Promised, Result<(), StoreError>) {
     let mut promised = Promised::default();
     life.faulty.arm(!life.votes_alone);
@@ -335,17 +336,17 @@ pub(super) fn live(dir: &Path, life: &Life<'_>) -> (Promised, Result<(), StoreEr
     (promised, result)
 }
 
-/// How a node lives.
+/// The parameters of one run of a node.
 pub(super) struct Life<'a> {
     pub faulty: &'a Faulty,
     /// The disk fails only while a vote is saved.
     pub votes_alone: bool,
     pub writes: Writes,
-    /// It is closed at its end.
+    /// Whether the node is closed cleanly at the end.
     pub closes: bool,
     /// The last entry.
     pub last: u64,
-    /// Hears of the promises, again and again.
+    /// Called after each group with the data acknowledged so far.
     pub told: fn(&Promised),
 }
 
@@ -355,7 +356,7 @@ impl<'a> Life<'a> {
     }
 }
 
-/// A data folder: sled's files on the machine's disk, all others in memory.
+/// A data directory with sled's files on the real disk and all other files on a simulated disk.
 pub(super) struct Folder {
     pub dir: tempfile::TempDir,
     pub sim: SimDisk,
@@ -363,7 +364,7 @@ pub(super) struct Folder {
 
 impl Folder {
     pub fn new() -> Self {
-        Self { dir: tempfile::tempdir().expect("a folder"), sim: SimDisk::default() }
+        Self { dir: tempfile::tempdir().expect("temp dir"), sim: SimDisk::default() }
     }
 
     pub fn path(&self) -> &Path {
@@ -375,28 +376,28 @@ impl Folder {
         Disk::new(Arc::new(Split { simulated: self.sim.disk(), real: Disk::real(), state }))
     }
 
-    /// A folder that was lived in and closed.
+    /// Creates a directory by running the whole workload and closing the node.
     pub fn lived_in() -> Self {
         let folder = Self::new();
         folder.live_to(ENTRIES);
         folder
     }
 
-    /// Lives on without a fault to this entry, and closes.
+    /// Runs the node without faults up to this entry, and closes it.
     pub fn live_to(&self, last: u64) {
         let faulty = Faulty::new(self.disk(), |_| false, None);
         let life = Life { last, closes: true, writes: Writes::AloneIntoOne, ..Life::on(&faulty) };
-        live(self.path(), &life).1.expect("no fault");
+        live(self.path(), &life).1.expect("no error");
     }
 
     pub fn copy(&self) -> Self {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         transfer::copy_folder(&self.path().join("state"), &dir.path().join("state"));
         let sim = self.sim.copy_of(self.path(), dir.path());
         Self { dir, sim }
     }
 
-    /// Every file that the kind means, with its content.
+    /// Returns every non-empty file that `concerns` selects, with its content.
     pub fn files(&self, concerns: fn(&Path) -> bool) -> Vec<(PathBuf, Vec<u8>)> {
         let state = damage::files(&self.path().join("state")).into_iter();
         let state = state.map(|(path, _)| (std::fs::read(&path).expect("readable"), path));

@@ -1,5 +1,5 @@
-//! Snapshots that come from another node: the files in which they arrive, and what a node is that was caught between
-//! its own state and the one that it was sent.
+//! Faults in snapshots received from another node: corruption of the incoming files, and failures between the old state
+//! and the new one.
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -11,13 +11,13 @@ use super::{Fault, May, OUTCOMES, RECEIVED, Tally, names, place, spoil};
 use crate::file::Access;
 use counterfoil_rng::Rng;
 
-/// The last entry that the node has by itself.
+/// The last entry that the receiver has before the transfer.
 const HAS: u64 = 59;
 
-/// The last entry of the snapshot that it is sent.
+/// The last entry in the transferred snapshot.
 const SENT: u64 = 159;
 
-/// The other node, and one that is behind.
+/// A sending node and a lagging receiver.
 struct Scene {
     sender: Running,
     behind: Folder,
@@ -27,7 +27,7 @@ struct Scene {
 
 impl Scene {
     fn new() -> Self {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let mut sender = Running::open(dir.path()).expect("opens");
         sender.apply_to(WORKLOAD, SENT).expect("applied");
         sender.engine.write_snapshot().expect("written");
@@ -36,7 +36,7 @@ impl Scene {
         Self { sender, behind, digests: digests(), _dir: dir }
     }
 
-    /// The node takes the snapshot in. What has come is spoiled before it is verified.
+    /// Transfers and installs the snapshot. `spoil` runs on the received files before they are verified.
     fn receive(&self, folder: &Folder, faulty: &Faulty, spoil: impl FnOnce()) -> Result<(), StoreError> {
         faulty.arm(false);
         let mut parts = Parts::open(folder.path(), &faulty.disk(), Writes::Alone, || ())?;
@@ -45,39 +45,39 @@ impl Scene {
         parts.receive(&self.sender.engine, spoil)
     }
 
-    /// The names of the files in which the snapshot comes, and their bytes.
+    /// Returns the names and byte ranges of the incoming files.
     fn files(&self) -> Vec<(PathBuf, Range<usize>)> {
         let folder = self.behind.copy();
         let faulty = Faulty::new(folder.disk(), RECEIVED.concerns, None);
         let mut found = Vec::new();
-        self.receive(&folder, &faulty, || found = folder.files(RECEIVED.concerns)).expect("no fault");
+        self.receive(&folder, &faulty, || found = folder.files(RECEIVED.concerns)).expect("no error");
         let name = |path: PathBuf| path.file_name().expect("a name").into();
         found.into_iter().map(|(path, bytes)| (name(path), 0..bytes.len())).collect()
     }
 
-    /// The next start has the node's own state or the one it was sent, which it was if it said so; and it can be sent
-    /// the snapshot again.
+    /// Checks that a restart finds either the old or the new state, and the new one if the install succeeded. Also
+    /// checks that a failed transfer can be retried.
     fn expect_whole(&self, folder: &Folder, installed: bool, context: &str) {
         let open = || Parts::open(folder.path(), &folder.disk(), Writes::Alone, || ());
-        let mut parts = open().unwrap_or_else(|error| panic!("{context}: the next start says {error}"));
+        let mut parts = open().unwrap_or_else(|error| panic!("{context}: the restart failed: {error}"));
         parts.catch_up().unwrap_or_else(|error| panic!("{context}: the log: {error}"));
         let mut digest = || parts.picture().unwrap_or_else(|error| panic!("{context}: {error}")).digest();
         let found = digest();
         if found != self.digests[SENT as usize] {
-            assert!(!installed, "{context}: the snapshot was installed, and is gone");
+            assert!(!installed, "{context}: the installed snapshot was lost");
             assert_eq!(found, self.digests[HAS as usize], "{context}: neither the old state nor the new one");
             let again = parts.receive(&self.sender.engine, || ());
             again.unwrap_or_else(|error| panic!("{context}: the next transfer: {error}"));
         }
         drop(parts);
-        let mut parts = open().unwrap_or_else(|error| panic!("{context}: the start behind it: {error}"));
+        let mut parts = open().unwrap_or_else(|error| panic!("{context}: the second restart failed: {error}"));
         let picture = parts.picture().unwrap_or_else(|error| panic!("{context}: {error}"));
-        assert_eq!(picture.digest(), self.digests[SENT as usize], "{context}: in the end");
-        assert_eq!(picture.snapshot, SENT, "{context}: it can serve the next one");
+        assert_eq!(picture.digest(), self.digests[SENT as usize], "{context}: final state");
+        assert_eq!(picture.snapshot, SENT, "{context}: the node must be able to send the snapshot on");
     }
 }
 
-/// Damages what has come, before it is verified, at places spread over the files.
+/// Corrupts the received files before verification, at offsets spread over all of them.
 pub(super) fn damaged(fault: Fault, may: May, count: u64) {
     let scene = Scene::new();
     let files = scene.files();
@@ -95,7 +95,7 @@ pub(super) fn damaged(fault: Fault, may: May, count: u64) {
         });
         let context = format!("{}: {fault:?} at byte {at} of {}", RECEIVED.name, path.display());
         if let Err(error) = &end {
-            assert!(names(error, &path), "{context}: the message names something else: {error}");
+            assert!(names(error, &path), "{context}: the error does not name the file: {error}");
         }
         scene.expect_whole(&folder, end.is_ok(), &context);
         tally.note(may, end.as_ref().err(), &context);
@@ -103,21 +103,21 @@ pub(super) fn damaged(fault: Fault, may: May, count: u64) {
     tally.print(RECEIVED, fault);
 }
 
-/// Changes a file's bytes under the hands of those who have it open.
+/// Modifies a file in place, so that open handles see the change.
 fn overwrite(folder: &Folder, path: &Path, change: impl FnOnce(&mut Vec<u8>)) {
     let mut bytes = folder.sim.content(path).expect("the file");
     change(&mut bytes);
     let file = folder.disk().open(path, Access::Write).expect("opens");
-    file.set_len(bytes.len() as u64).expect("cut");
+    file.set_len(bytes.len() as u64).expect("truncated");
     file.write_at(&bytes, 0).expect("written");
 }
 
-/// Receives on a disk that fails at the n-th change of these files, and starts again on one that does not.
+/// Receives on a disk that fails at the n-th change to the incoming files, then restarts on a healthy disk.
 pub(super) fn failing(fault: Fault, may: May, count: u64) {
     let scene = Scene::new();
     let sound = scene.behind.copy();
     let counting = Faulty::new(sound.disk(), RECEIVED.concerns, None);
-    scene.receive(&sound, &counting, || ()).expect("no fault");
+    scene.receive(&sound, &counting, || ()).expect("no error");
     let changes = counting.changes();
     let count = count.min(changes * if fault == Fault::PowerCut { OUTCOMES } else { 2 });
     let mut tally = Tally::default();
@@ -134,7 +134,7 @@ pub(super) fn failing(fault: Fault, may: May, count: u64) {
         let context = format!("{}: {fault:?} at change {at} of {changes}", RECEIVED.name);
         if let (Err(error), Fault::WriteError | Fault::NoSpace) = (&end, fault) {
             let failed = faulty.failed();
-            assert!(failed.iter().any(|file| names(error, file)), "{context}: {error}, not one of {failed:?}");
+            assert!(failed.iter().any(|file| names(error, file)), "{context}: {error} names none of {failed:?}");
         }
         if fault == Fault::PowerCut || position % 2 == 1 {
             folder.sim.power_cut(&mut Rng::new(position));

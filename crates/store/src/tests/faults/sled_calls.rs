@@ -1,8 +1,8 @@
-//! The system's calls by which sled reads and writes its files: in a process that was told so, they fail from
-//! the n-th on. sled opens its files past every [`Disk`](crate::Disk); so this binary defines these
-//! calls itself, which the linker prefers to the C library's, as `sled_sync` does with another one.
+//! Fault injection for the system calls that sled uses on its files: once enabled in a process, they fail from the n-th
+//! call on. sled bypasses [`Disk`](crate::Disk), so this test binary defines these functions itself, and the linker
+//! prefers them to the C library's. `sled_sync` uses the same technique.
 
-// Each function passes its caller's arguments on to the system as they came.
+// Each function forwards its arguments unchanged to the operating system.
 #![allow(unsafe_code)]
 
 use std::os::fd::RawFd;
@@ -29,17 +29,17 @@ enum Call {
     Sync,
 }
 
-/// From now on the calls that the fault concerns are counted; they fail from this one on.
+/// Starts counting the calls that the fault applies to, and fails them from call number `from` on.
 pub(super) fn fail_from(fault: Fault, from: u64) {
-    assert!(PLAN.set(Plan { fault, from }).is_ok(), "there is one plan for a process");
+    assert!(PLAN.set(Plan { fault, from }).is_ok(), "only one fault can be injected per process");
 }
 
-/// How many such calls there were.
+/// Returns the number of counted calls.
 pub(super) fn calls() -> u64 {
     CALLS.load(Ordering::SeqCst)
 }
 
-/// The error that the call has to end with.
+/// Returns the error to inject for this call, if any.
 fn failure(call: Call, file: RawFd) -> Option<Errno> {
     let plan = PLAN.get()?;
     let (concerned, error) = match plan.fault {
@@ -61,10 +61,10 @@ fn refuse(error: Errno) -> ssize_t {
     -1
 }
 
-// SAFETY: the name is the C library's on purpose, and the signature is the same.
+// SAFETY: the symbol deliberately overrides the C library's, and the signature is the same.
 #[unsafe(no_mangle)]
 extern "C" fn pread64(file: c_int, buffer: *mut c_void, bytes: size_t, offset: off64_t) -> ssize_t {
-    // SAFETY: the caller's promises are those of the system's call.
+    // SAFETY: the caller upholds the contract of the system call.
     failure(Call::Read, file).map_or_else(|| unsafe { libc::pread(file, buffer, bytes, offset) }, refuse)
 }
 
@@ -96,6 +96,6 @@ extern "C" fn fsync(file: c_int) -> c_int {
 }
 
 fn sync(number: c_long, file: c_int) -> c_int {
-    // SAFETY: both calls take a descriptor alone.
+    // SAFETY: both system calls take only a file descriptor.
     failure(Call::Sync, file).map_or_else(|| unsafe { libc::syscall(number, file) } as ssize_t, refuse) as c_int
 }

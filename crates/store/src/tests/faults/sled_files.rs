@@ -1,5 +1,6 @@
-//! Faults of the files that sled opens by itself, past every disk but the machine's: a power cut is made of
-//! two states of the folder, and calls fail in a process of their own ([`sled_calls`]), since sled may hang or panic.
+//! Faults in the files that sled opens itself, bypassing the simulated disk. A power failure is simulated by mixing two
+//! versions of the directory. System calls are failed in a child process ([`sled_calls`]), because sled may hang or
+//! panic.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::{Command, Stdio};
@@ -8,30 +9,30 @@ use super::node::ENTRIES;
 use super::*;
 use crate::state::StateStore;
 
-/// Set for the child: its data folder.
+/// The environment variable with the child's data directory.
 const FOLDER: &str = "COUNTERFOIL_FAULT_TEST_FOLDER";
 
-/// Set for the child: the fault, and the number of the first call that fails.
+/// The environment variables with the child's fault and the number of the first failing call.
 const FAULT: &str = "COUNTERFOIL_FAULT_TEST_FAULT";
 const FROM: &str = "COUNTERFOIL_FAULT_TEST_FROM";
 
-/// No life takes so long: what the engine itself does not find hanging must not hold up the tests for ever.
+/// The child's time limit, so that a hang that the engine does not detect cannot block the tests forever.
 const LIFE_MAX: Duration = Duration::from_secs(300);
 
-/// What the child's lines begin with: promises, the error that ended it, and how many calls there were.
+/// The prefixes of the child's output lines: acknowledged data, the fatal error, and the number of calls.
 const PROMISE: &str = "@promised ";
 const ERROR: &str = "@stopped ";
 const CALLS: &str = "@calls ";
 
-/// Sectors of an older state stand among those of a newer one, in any mix: what was not synced, and more than
-/// that. Snapshot and log make the state anew where it does not add up.
+/// Mixes sectors of an older and a newer database at random, which is harsher than losing only unsynced data. If the
+/// result fails verification, the state must be rebuilt from the snapshot and the log.
 pub(super) fn mixed(may: May, count: u64) {
     let folder = Folder::new();
     folder.live_to(ENTRIES / 2);
     let older = folder.copy();
     folder.live_to(ENTRIES);
     let sound = folder.copy();
-    let expected = revive(sound.path(), &sound.disk()).expect("a sound folder");
+    let expected = revive(sound.path(), &sound.disk()).expect("healthy directory");
     let database = |folder: &Folder| {
         let files = damage::files(&folder.path().join(DATABASE));
         let files = files.into_iter().map(|(path, _)| {
@@ -65,7 +66,7 @@ pub(super) fn mixed(may: May, count: u64) {
     tally.print(SLED, Fault::PowerCut);
 }
 
-/// Bytes of either, sector by sector: mostly of one, or evenly mixed.
+/// Mixes two versions of a file sector by sector, either mostly from one version or evenly.
 fn mix(old: &[u8], new: &[u8], random: &mut Rng) -> Vec<u8> {
     let odds = [1, 2, 10, 50][random.below(4) as usize];
     let (most, few) = if random.below(2) == 0 { (new, old) } else { (old, new) };
@@ -79,11 +80,12 @@ fn mix(old: &[u8], new: &[u8], random: &mut Rng) -> Vec<u8> {
     bytes
 }
 
-/// `CURRENT` is renamed into its place: after a power cut it is there, or not yet, or only begun.
+/// Simulates a power failure while `CURRENT` is replaced: the file is present or missing, next to a partial temporary
+/// file.
 pub(super) fn renamed(may: May, count: u64) {
     let lived_in = Folder::lived_in();
     let sound = lived_in.copy();
-    let expected = revive(sound.path(), &sound.disk()).expect("a sound folder");
+    let expected = revive(sound.path(), &sound.disk()).expect("healthy directory");
     let mut tally = Tally::default();
     for position in 0..count {
         let copy = lived_in.copy();
@@ -104,11 +106,11 @@ pub(super) fn renamed(may: May, count: u64) {
     tally.print(CURRENT, Fault::PowerCut);
 }
 
-/// Runs only as the child of [`failing_calls`]: lives in two halves, so that it also reads what it wrote.
+/// Runs only as the child of [`failing_calls`]. Restarts halfway, so that sled also reads what it wrote.
 #[test]
 fn child() {
     let Ok(folder) = std::env::var(FOLDER) else { return };
-    let told = |name| std::env::var(name).expect("told");
+    let told = |name| std::env::var(name).expect("received");
     let faults = [Fault::ReadError, Fault::WriteError, Fault::NoSpace];
     let fault = faults.into_iter().find(|fault| format!("{fault:?}") == told(FAULT)).expect("a fault");
     sled_calls::fail_from(fault, told(FROM).parse().expect("a number"));
@@ -118,7 +120,7 @@ fn child() {
         std::thread::sleep(LIFE_MAX);
         std::process::exit(2);
     });
-    // The process ends with its first fault: nobody waits for a sled that hangs.
+    // Exit at the first fault, without waiting for a possibly hung sled.
     for last in [ENTRIES / 2, ENTRIES] {
         let life = Life { last, told, writes: Writes::Threads, closes: true, ..Life::on(&faulty) };
         if let (_, Err(error)) = live(Path::new(&folder), &life) {
@@ -138,26 +140,26 @@ fn closing_child() {
     let store = StateStore::create(&Disk::real(), &state).expect("a database");
     sled_calls::fail_from(Fault::WriteError, 0);
     drop(store);
-    assert!(sled_calls::calls() > 0, "sled syncs what it closes");
+    assert!(sled_calls::calls() > 0, "sled must sync when it closes");
 }
 
-/// sled panics then, and a database is closed for an error that is still to be told.
+/// sled panics if a sync fails during close. The panic must not hide the error for which the database is being closed.
 #[test]
 fn closes_what_cannot_be_synced() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("temp dir");
     let status = this_binary("closing_child", dir.path()).stdout(Stdio::null()).status().expect("the child starts");
     assert!(status.success(), "{status}");
 }
 
-/// This binary with one of its tests, told its folder.
+/// Returns a command that runs one test of this binary on the given directory.
 fn this_binary(test: &str, folder: &Path) -> Command {
-    let mut command = Command::new(std::env::current_exe().expect("this test"));
+    let mut command = Command::new(std::env::current_exe().expect("test binary"));
     let name = format!("tests::faults::sled_files::{test}");
     command.args(["--exact", &name, "--nocapture", "--test-threads", "1"]).env(FOLDER, folder).stderr(Stdio::null());
     command
 }
 
-/// What a child told before its end.
+/// The child's output.
 #[derive(Default)]
 struct Told {
     promised: Promised,
@@ -165,7 +167,7 @@ struct Told {
     calls: u64,
 }
 
-/// Runs the child in this folder, where such calls fail from this one on.
+/// Runs the child in this directory, failing the affected calls from number `from` on.
 fn child_with(fault: Fault, from: u64, folder: &Path) -> Told {
     let mut child = this_binary("child", folder)
         .env(FAULT, format!("{fault:?}"))
@@ -175,7 +177,7 @@ fn child_with(fault: Fault, from: u64, folder: &Path) -> Told {
         .expect("the child starts");
     let mut told = Told::default();
     for line in BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok) {
-        // The test's own first line has no end before the child speaks.
+        // The test runner does not end its first line before the child prints, so search within each line.
         if let Some((_, error)) = line.split_once(ERROR) {
             told.error = Some(error.to_owned());
         }
@@ -192,32 +194,32 @@ fn child_with(fault: Fault, from: u64, folder: &Path) -> Told {
     told
 }
 
-/// The calls of a kind fail from the n-th on, all of them on the database's files.
+/// Fails one type of system call on the database's files from the n-th call on.
 pub(super) fn failing_calls(fault: Fault, may: May, count: u64) {
     let digests = digests();
-    let healthy = tempfile::tempdir().expect("a folder");
+    let healthy = tempfile::tempdir().expect("temp dir");
     let told = child_with(fault, u64::MAX, healthy.path());
-    assert_eq!((told.error, told.promised.entries), (None, ENTRIES + 1), "a life without a fault");
+    assert_eq!((told.error, told.promised.entries), (None, ENTRIES + 1), "the run without faults must finish");
     let all_calls = told.calls;
-    assert!(all_calls > 0, "{fault:?}: sled makes such calls");
+    assert!(all_calls > 0, "{fault:?}: sled made no such call");
     let count = count.min(all_calls);
     let mut tally = Tally::default();
     for position in 0..count {
         let from = all_calls * position / count;
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("temp dir");
         let told = child_with(fault, from, dir.path());
         let context = format!("state (sled): {fault:?} from call {from} of {all_calls} on");
         if let Some(error) = &told.error {
             assert!(error.contains(&dir.path().join("state").display().to_string()), "{context}: {error}");
         }
-        assert!(told.error.is_some() || told.promised.entries == ENTRIES + 1, "{context}: it ended without a word");
+        assert!(told.error.is_some() || told.promised.entries == ENTRIES + 1, "{context}: exited without an error");
         expect_kept(dir.path(), &Disk::real(), &told.promised, &digests, &context);
-        // sled's own threads decide how often it writes: a life can have ended before.
+        // The number of calls depends on sled's background threads, so a run can finish before the fault.
         if told.error.is_some() || told.calls > from {
             let stopped = told.error.map(|error| StoreError::corrupt(dir.path(), 0, error));
             tally.note(may, stopped.as_ref(), &context);
         }
     }
-    assert!(tally.count() > 0, "{fault:?}: some call failed");
+    assert!(tally.count() > 0, "{fault:?}: no call failed");
     tally.print(SLED, fault);
 }
