@@ -1,5 +1,5 @@
-//! Every fault on real processes, judged by the checker: the smoke of what `counterfoil chaos` does for
-//! as long as one likes (docs/operations/chaos.md), and a disk that fails under a node.
+//! Smoke tests of `counterfoil chaos` (docs/operations/chaos.md), which injects every kind of fault into real processes
+//! and runs the checker, and a test of a failing disk.
 
 use std::process::{Command, Stdio};
 
@@ -17,7 +17,7 @@ fn counterfoil(arguments: &[&str]) -> (Option<i32>, String, String) {
     (output.status.code(), text(&output.stdout), text(&output.stderr))
 }
 
-/// A drill that must end well; what it tells.
+/// Runs `counterfoil chaos`, requires it to pass, and returns its report.
 fn drill(arguments: &[&str]) -> Value {
     let (code, out, error) = counterfoil(&[&["chaos", "--output", "json"], arguments].concat());
     assert_eq!(code, Some(0), "{arguments:?}: {out}{error}");
@@ -40,8 +40,10 @@ fn every_fault_in_turn_loses_nothing() {
 fn others_lead_while_the_leader_stands_still_or_hears_nobody() {
     for scenario in ["pause", "one-way"] {
         let told = drill(&["--scenario", scenario, "--seconds", "1", "--hold-ms", "5000", "--rate", "400"]);
-        let gap = told["gap_ms"]["max"].as_u64().expect("a number");
-        assert!(gap < 4_000, "{scenario}: nothing was answered for {gap} ms of 5,000: {told}");
+        // Every fault of these scenarios targets the current leader, so each must cause a leader change.
+        let faults = told["inflicted"].as_array().expect("a list of faults").len() as u64;
+        let changes = told["leader_changes"].as_u64().expect("a number");
+        assert!(faults > 0 && changes >= faults, "{scenario}: {changes} leader changes for {faults} faults: {told}");
     }
 }
 
@@ -51,9 +53,9 @@ fn stock_and_work_orders_are_conserved_although_the_leader_dies() {
     drill(&[&["--workload", "inventory"], &faults[..]].concat());
 }
 
-/// The processes that run with a configuration in this folder.
+/// Counts the node processes whose configuration file is in this directory.
 fn nodes_in(folder: &str) -> usize {
-    let processes = std::fs::read_dir("/proc").expect("listed").filter_map(Result::ok);
+    let processes = std::fs::read_dir("/proc").expect("/proc is readable").filter_map(Result::ok);
     let commands = processes.filter_map(|process| std::fs::read(process.path().join("cmdline")).ok());
     commands.filter(|command| String::from_utf8_lossy(command).contains(&format!("serve\0--config\0{folder}"))).count()
 }
@@ -61,34 +63,34 @@ fn nodes_in(folder: &str) -> usize {
 #[test]
 fn a_drill_that_is_told_to_end_leaves_no_node_behind() {
     use nix::sys::signal::{Signal, kill};
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let path = folder.path().to_str().expect("a path");
     let mut drill = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
     drill.args(["chaos", "--scenario", "pause", "--seconds", "60", "--dir", path]);
     let mut drill = drill.stdin(Stdio::null()).stderr(Stdio::null()).spawn().expect("the binary runs");
     let deadline = std::time::Instant::now() + crate::support::cluster::TIMEOUT;
     while nodes_in(path) < 3 {
-        assert!(std::time::Instant::now() < deadline, "it starts no nodes");
+        assert!(std::time::Instant::now() < deadline, "the nodes did not start");
         std::thread::sleep(std::time::Duration::from_millis(20));
     }
-    kill(nix::unistd::Pid::from_raw(drill.id() as i32), Signal::SIGTERM).expect("it runs");
-    assert_eq!(drill.wait().expect("it ends").code(), Some(1), "nothing was shown");
+    kill(nix::unistd::Pid::from_raw(drill.id() as i32), Signal::SIGTERM).expect("the process is running");
+    assert_eq!(drill.wait().expect("the process exits").code(), Some(1), "an interrupted run must not pass");
     assert_eq!(nodes_in(path), 0);
 }
 
 #[test]
 fn what_cannot_be_done_is_said() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let path = folder.path().to_str().expect("a path");
     let (code, _, error) = counterfoil(&["chaos", "--dev", path]);
     assert!(code == Some(2) && error.contains("holds no cluster"), "{error}");
     let (code, _, error) = counterfoil(&["chaos", "--endpoint", "127.0.0.1:1", "--scenario", "kill-leader"]);
-    assert!(code == Some(2) && error.contains("cannot be done"), "{error}");
+    assert!(code == Some(2) && error.contains("does not support the fault"), "{error}");
     let (code, _, error) = counterfoil(&["chaos", "--kill-command", "true"]);
     assert!(code == Some(2) && error.contains("--endpoint"), "{error}");
 }
 
-/// Nobody was killed: that nothing was lost says nothing.
+/// The kill command does nothing, so the absence of data loss proves nothing.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_drill_without_its_fault_is_void() {
     let cluster = Cluster::start(3, "").await;
@@ -96,7 +98,7 @@ async fn a_drill_without_its_fault_is_void() {
     let none = ["--kill-command", "true", "--start-command", "true", "--kills", "1", "--hold-ms", "300"];
     let (code, _, error) =
         counterfoil(&[&["chaos", "--endpoint", &endpoints, "--scenario", "kill-follower"], &none[..]].concat());
-    assert!(code == Some(1) && error.contains("too quiet") && error.contains("kill-follower"), "{error}");
+    assert!(code == Some(1) && error.contains("too little activity") && error.contains("kill-follower"), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -120,8 +122,8 @@ async fn a_disk_that_fails_stops_its_node_and_loses_nothing() {
         .spawn()
         .expect("strace starts");
     let log = cluster.wait_ended(victim).await;
-    strace.wait().expect("it ends with the node");
-    assert!(log.contains("Input/output error") && log.contains("log"), "it does not say what failed\n{log}");
+    strace.wait().expect("strace exits with the node");
+    assert!(log.contains("Input/output error") && log.contains("log"), "the log does not name the failure\n{log}");
     writers.more(200).await;
     cluster.start_node(victim);
     let answers = writers.stop().await;

@@ -1,4 +1,4 @@
-//! Every dependency comes from the registry, is locked, and has a licence that deny.toml allows.
+//! Checks that every dependency comes from the registry, is locked, and has a licence that deny.toml allows.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -9,14 +9,14 @@ fn allowed() -> BTreeSet<String> {
     allow.iter().map(|name| name.as_str().expect("a name").to_owned()).collect()
 }
 
-/// What is built for other platforms is not ours.
+/// Returns the supported targets. Dependencies of other targets are not checked.
 fn platforms() -> Vec<String> {
     let rules: toml::Table = include_str!("../deny.toml").parse().expect("deny.toml is TOML");
     let targets = rules["graph"]["targets"].as_array().expect("a list");
     targets.iter().map(|name| name.as_str().expect("a name").to_owned()).collect()
 }
 
-/// Whether a licence expression (SPDX, or the older `A/B`) can be met with allowed licences.
+/// Returns whether a licence expression (SPDX, or the older `A/B`) can be satisfied with allowed licences.
 fn permitted(expression: &str, allowed: &BTreeSet<String>) -> bool {
     let expression = expression.replace('/', " OR ").replace(['(', ')'], " ");
     let any = |part: &str| {

@@ -1,4 +1,4 @@
-//! Who belongs to the cluster: nodes that come, go, move and come back wrongly, while clients write.
+//! Membership changes under write load: nodes that join, leave, move, or return with an empty or outdated disk.
 
 use std::path::Path;
 use std::process::Command;
@@ -16,15 +16,15 @@ async fn a_node_that_lost_its_disk_is_refused_under_its_old_id() {
     let (mut cluster, channels) = cluster_of(3, "").await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     writers.more(200).await;
-    // This is the one that would form the cluster, had it not formed.
+    // This node would bootstrap the cluster if the cluster did not exist yet.
     cluster.kill(&[0]);
     writers.more(100).await;
-    std::fs::remove_dir_all(&cluster.members[0].folder).expect("a folder");
+    std::fs::remove_dir_all(&cluster.members[0].folder).expect("a directory");
     for _ in 0..2 {
         cluster.start_node(0);
         let log = cluster.wait_ended(0).await;
-        assert!(log.contains("node 1 is known with disk"), "{log}");
-        assert!(log.contains("ctl cluster replace 1 NEW-ID"), "it says what to do: {log}");
+        assert!(log.contains("node 1 is registered with disk"), "{log}");
+        assert!(log.contains("ctl cluster replace 1 NEW-ID"), "the error must name the remedy: {log}");
     }
     writers.more(200).await;
     let answers = writers.stop().await;
@@ -42,27 +42,27 @@ async fn a_node_whose_disk_was_put_back_stops_and_the_leader_goes_on() {
     let folder = cluster.members[victim].folder.clone();
     let older = cluster.root().join("older");
 
-    assert!(cluster.terminate(victim), "it ended badly\n{}", cluster.logs());
+    assert!(cluster.terminate(victim), "the node did not shut down cleanly\n{}", cluster.logs());
     copy_folder(&folder, &older);
     cluster.start_node(victim);
     cluster.one_leader_with_all().await;
     writers.more(500).await;
     cluster.kill(&[victim]);
-    std::fs::remove_dir_all(&folder).expect("a folder");
-    std::fs::rename(&older, &folder).expect("a folder");
+    std::fs::remove_dir_all(&folder).expect("a directory");
+    std::fs::rename(&older, &folder).expect("a directory");
     cluster.start_node(victim);
     let log = cluster.wait_ended(victim).await;
-    assert!(log.contains("was put back to an older state"), "{log}");
-    assert!(log.contains("ctl cluster replace"), "it says what to do: {log}");
+    assert!(log.contains("was rolled back to an older state"), "{log}");
+    assert!(log.contains("ctl cluster replace"), "the error must name the remedy: {log}");
 
     writers.more(200).await;
-    assert_eq!(cluster.leader().await, leader, "the leader is not disturbed\n{}", cluster.logs());
+    assert_eq!(cluster.leader().await, leader, "the leader must not change\n{}", cluster.logs());
     let answers = writers.stop().await;
     cluster.one_digest().await;
     expect_kept(&channels[leader], &answers).await;
 }
 
-/// Runs a subcommand of the built binary; returns what it printed, and demands that it ends as told.
+/// Runs the binary, asserts that it succeeds or fails as `ends_well` specifies, and returns its output.
 fn run(arguments: &[&str], ends_well: bool) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_counterfoil")).args(arguments).output().expect("the binary runs");
     let said = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
@@ -71,21 +71,21 @@ fn run(arguments: &[&str], ends_well: bool) -> String {
 }
 
 impl Cluster {
-    /// `ctl cluster` with these arguments, asked of every node that runs.
+    /// Runs `ctl cluster` with these arguments and the endpoints of all running nodes.
     fn ctl(&self, arguments: &[&str], ends_well: bool) -> String {
         let running = self.members.iter().filter(|member| member.runs());
         let endpoints = running.map(|member| member.client_endpoint.clone()).collect::<Vec<_>>().join(",");
         run(&[&["ctl", "--endpoint", &endpoints, "--timeout", "30", "cluster"], arguments].concat(), ends_well)
     }
 
-    /// `ctl cluster` with the addresses of a node behind the arguments.
+    /// Runs `ctl cluster` with a node's addresses appended to the arguments.
     fn ctl_with_addresses(&self, arguments: &[&str], place: usize, ends_well: bool) -> String {
         let member = &self.members[place];
         let addresses = ["--client", &member.client_endpoint, "--raft", &member.raft_endpoint];
         self.ctl(&[arguments, &addresses].concat(), ends_well)
     }
 
-    /// Stops a node that is no member any more, and forgets it.
+    /// Stops a removed node and drops it from the list of members.
     fn forget(&mut self, place: usize) {
         if self.members[place].runs() {
             self.kill(&[place]);
@@ -93,9 +93,9 @@ impl Cluster {
         self.members.remove(place);
     }
 
-    /// The ids of all voters, as the leader sees them.
+    /// Returns the ids of all voters according to the leader.
     async fn voters(&self) -> Vec<u64> {
-        let status = self.status(self.leader().await).await.expect("it runs");
+        let status = self.status(self.leader().await).await.expect("the node is running");
         status.members.iter().filter(|member| member.voter).map(|member| member.node_id).collect()
     }
 }
@@ -115,7 +115,7 @@ async fn three_nodes_become_five_and_three_again_under_load() {
     writers.more(200).await;
     cluster.one_leader_with_all().await;
 
-    // The one that leads now goes too: it hands its leadership over first.
+    // One of the removed nodes is the leader, which transfers leadership first.
     let leader = cluster.leader().await;
     for place in [leader, (leader + 1) % 3] {
         let id = cluster.members[place].id.to_string();
@@ -124,14 +124,14 @@ async fn three_nodes_become_five_and_three_again_under_load() {
     }
     let gone: Vec<u64> = [leader, (leader + 1) % 3].map(|place| cluster.members[place].id).to_vec();
     for id in &gone {
-        let place = cluster.members.iter().position(|member| member.id == *id).expect("it was there");
+        let place = cluster.members.iter().position(|member| member.id == *id).expect("the node is in the list");
         cluster.forget(place);
     }
     let voters = cluster.voters().await;
     assert_eq!(voters.len(), 3, "{voters:?}");
     let place = cluster.start_joining(gone[0]);
     let said = cluster.ctl_with_addresses(&["add", &gone[0].to_string()], place, false);
-    assert!(said.contains("ids are never used twice"), "{said}");
+    assert!(said.contains("ids are never reused"), "{said}");
     cluster.forget(place);
 
     let answers = writers.stop().await;
@@ -150,13 +150,13 @@ async fn a_dead_node_is_replaced_and_a_change_that_would_stand_still_is_refused(
     let alive = (dead + 1) % 3;
     let (dead_id, alive_id) = (cluster.members[dead].id.to_string(), cluster.members[alive].id.to_string());
     cluster.kill(&[dead]);
-    std::fs::remove_dir_all(&cluster.members[dead].folder).expect("a folder");
+    std::fs::remove_dir_all(&cluster.members[dead].folder).expect("a directory");
     writers.more(200).await;
     tokio::time::sleep(std::time::Duration::from_millis(700)).await;
     let said = cluster.ctl(&["remove", &alive_id], false);
-    assert!(said.contains("that is no majority"), "{said}");
+    assert!(said.contains("that is not a majority"), "{said}");
     let said = cluster.ctl_with_addresses(&["replace", &alive_id, &alive_id], alive, false);
-    assert!(said.contains("cannot take its own place"), "{said}");
+    assert!(said.contains("cannot replace itself"), "{said}");
 
     let place = cluster.start_joining(7);
     let said = cluster.ctl_with_addresses(&["replace", &dead_id, "7"], place, true);
@@ -179,21 +179,21 @@ async fn a_node_moves_to_another_address() {
     writers.more(200).await;
     let moves = (cluster.leader().await + 1) % 3;
     let id = cluster.members[moves].id.to_string();
-    assert!(cluster.terminate(moves), "it ended badly\n{}", cluster.logs());
+    assert!(cluster.terminate(moves), "the node did not shut down cleanly\n{}", cluster.logs());
     cluster.move_node(moves);
     let said = cluster.ctl_with_addresses(&["set-address", &id], moves, false);
-    assert!(said.contains("does not answer"), "it must run there first: {said}");
+    assert!(said.contains("does not respond"), "the node must be running at the new address: {said}");
     cluster.start_node(moves);
     let said = cluster.ctl_with_addresses(&["set-address", &id], moves, true);
     assert!(said.contains(&cluster.members[moves].raft_endpoint), "{said}");
     writers.more(200).await;
     cluster.one_leader_with_all().await;
-    // It is reached there by votes and by clients too.
+    // Votes and client requests also reach the node at its new address.
     let said = cluster.ctl(&["transfer", &id], true);
     assert!(said.contains(&format!("node {id} leads")), "{said}");
-    // The leader's own address is looked at like any other.
+    // A new address for the leader is validated like any other.
     let said = cluster.ctl(&["set-address", &id, "--client", "127.0.0.1:9", "--raft", "127.0.0.1:9"], false);
-    assert!(said.contains("does not answer"), "{said}");
+    assert!(said.contains("does not respond"), "{said}");
     let said = cluster.ctl_with_addresses(&["set-address", &id], moves, true);
     assert!(said.contains(&cluster.members[moves].raft_endpoint), "{said}");
     let taken = cluster.members[(moves + 1) % 3].client_endpoint.clone();
@@ -223,21 +223,21 @@ async fn one_folder_that_is_left_becomes_a_new_cluster() {
     let said = run(&["recover", "--config", config, "--i-accept-data-loss"], false);
     assert!(said.contains("needs a new name"), "{said}");
     let said = run(&[&["recover"], &renamed[..]].concat(), false);
-    assert!(said.contains("--i-accept-data-loss"), "never by default: {said}");
+    assert!(said.contains("--i-accept-data-loss"), "data loss must be accepted explicitly: {said}");
     let said = run(&[&["recover"], &renamed[..], &["--i-accept-data-loss"]].concat(), true);
-    assert!(said.contains("What may be lost"), "{said}");
+    assert!(said.contains("Possible data loss"), "{said}");
     run(&[&["recover"], &renamed[..], &["--i-accept-data-loss"]].concat(), false);
 
-    // An old node under the old name is no part of it, and finds nobody to follow.
+    // A node with the old cluster name is not part of the new cluster and finds no leader.
     cluster.start_node(0);
     cluster.name = "test-2".to_owned();
     cluster.start_node(1);
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
-    let status = cluster.status(1).await.expect("it runs");
+    let status = cluster.status(1).await.expect("the node is running");
     assert_eq!((status.leader_id, status.members.len()), (2, 1), "{}", cluster.logs());
-    assert_eq!(cluster.status(0).await.expect("it runs").leader_id, 0, "{}", cluster.logs());
+    assert_eq!(cluster.status(0).await.expect("the node is running").leader_id, 0, "{}", cluster.logs());
     cluster.kill(&[0]);
-    // Under the new name its folder is refused.
+    // With the new cluster name, its data directory is refused.
     cluster.start_node(0);
     let log = cluster.wait_ended(0).await;
     assert!(log.contains("belongs to cluster"), "{log}");
@@ -259,7 +259,7 @@ async fn one_folder_that_is_left_becomes_a_new_cluster() {
     expect_balance(&cluster, &cluster.channel(2), answers.len() + later.len()).await;
 }
 
-/// Makes every sync of a process take `delay` longer, until it is dropped.
+/// Delays every fsync of a process until it is dropped.
 struct SlowDisk(std::process::Child);
 
 impl SlowDisk {
@@ -273,8 +273,8 @@ impl SlowDisk {
 
 impl Drop for SlowDisk {
     fn drop(&mut self) {
-        // SIGKILL: asked to end, strace waits for a delayed thread of a process that is gone. The kernel
-        // lets go of what a dead tracer held.
+        // Use SIGKILL, because on SIGTERM strace waits for a delayed thread even if its process has exited. The kernel
+        // detaches the tracees of a dead tracer.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
@@ -294,10 +294,10 @@ async fn a_leader_whose_disk_stalls_hands_over_and_a_node_whose_disk_hangs_ends(
     let deadline = std::time::Instant::now() + crate::support::cluster::TIMEOUT;
     let leads = |cluster: &Cluster| {
         let log = std::fs::read_to_string(cluster.log_file(slow)).expect("a log");
-        log.contains("the disk is slow; leadership is handed over")
+        log.contains("the disk is slow; transferring leadership")
     };
     while !leads(&cluster) {
-        assert!(std::time::Instant::now() < deadline, "it keeps its leadership\n{}", cluster.logs());
+        assert!(std::time::Instant::now() < deadline, "the node did not transfer leadership\n{}", cluster.logs());
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     writers.more(200).await;
@@ -319,9 +319,9 @@ async fn a_leader_whose_disk_stalls_hands_over_and_a_node_whose_disk_hangs_ends(
     expect_kept(&channels[hung], &answers).await;
 }
 
-/// Flips a bit in every 512 bytes of every file in a folder.
+/// Flips one bit in every 512 bytes of every file in a directory.
 fn damage(folder: &Path) {
-    for entry in std::fs::read_dir(folder).expect("a folder") {
+    for entry in std::fs::read_dir(folder).expect("a directory") {
         let file = entry.expect("an entry").path();
         let mut bytes = std::fs::read(&file).expect("a file");
         bytes.iter_mut().step_by(512).for_each(|byte| *byte ^= 4);
@@ -329,7 +329,7 @@ fn damage(folder: &Path) {
     }
 }
 
-/// A node that no longer knows whom it voted for is not repaired: it says so, and another one takes its place.
+/// A node that has lost its vote cannot be repaired. It reports this and is replaced by a new node.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_log_and_vote_are_damaged_says_which_file_and_is_replaced() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
@@ -345,8 +345,11 @@ async fn a_node_whose_log_and_vote_are_damaged_says_which_file_and_is_replaced()
     cluster.start_node(victim);
     let said = cluster.wait_ended(victim).await;
     let log = folder.join("log").display().to_string();
-    assert!(said.contains(&format!("{log}/")), "it does not say what is damaged\n{said}");
-    assert!(said.contains("vote is not known for sure"), "it does not say why it is not repaired\n{said}");
+    assert!(said.contains(&format!("{log}/")), "the error does not name the corrupt file\n{said}");
+    assert!(
+        said.contains("vote is not known for certain"),
+        "the error does not explain why repair is impossible\n{said}"
+    );
     let place = cluster.start_joining(7);
     let dead = cluster.members[victim].id.to_string();
     cluster.ctl_with_addresses(&["replace", &dead, "7"], place, true);
@@ -364,9 +367,9 @@ async fn a_node_whose_log_and_vote_are_damaged_says_which_file_and_is_replaced()
 async fn a_node_is_replaced_at_its_own_address_by_one_command() {
     let (mut cluster, _channels) = cluster_of(3, "").await;
     let said = cluster.ctl(&["replace", "3", "103"], false);
-    assert!(said.contains("node 3 is at"), "as long as it answers there: {said}");
+    assert!(said.contains("node 3 already uses the address"), "the old node is still running there: {said}");
     cluster.kill(&[2]);
-    std::fs::remove_dir_all(&cluster.members[2].folder).expect("a folder");
+    std::fs::remove_dir_all(&cluster.members[2].folder).expect("a directory");
     cluster.members[2].id = 103;
     cluster.start_node(2);
     for _ in 0..2 {

@@ -1,4 +1,4 @@
-//! What an operator sees of a cluster of real processes: whether a node can serve, who is missing, and which ledger it is.
+//! The operator's view of a cluster of real processes: readiness, missing nodes and the ledger's identity.
 
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -11,7 +11,7 @@ use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 
 impl Cluster {
-    /// Whether `ctl cluster status` ends well when this node is asked, and what it prints.
+    /// Runs `ctl cluster status` against one node. Returns whether it succeeded, and its output.
     fn told(&self, place: usize, arguments: &[&str]) -> (bool, String) {
         let endpoint = &self.members[place].client_endpoint;
         let output = Command::new(env!("CARGO_BIN_EXE_counterfoil"))
@@ -22,7 +22,7 @@ impl Cluster {
         (output.status.success(), String::from_utf8_lossy(&output.stdout).into_owned())
     }
 
-    /// What `top` prints when this node is asked.
+    /// Runs `top` against one node and returns its output.
     fn top(&self, place: usize) -> String {
         let endpoint = &self.members[place].client_endpoint;
         let output = Command::new(env!("CARGO_BIN_EXE_counterfoil"))
@@ -42,12 +42,12 @@ impl Cluster {
     async fn expect_health(&self, place: usize, expected: ServingStatus) {
         let deadline = Instant::now() + TIMEOUT;
         while self.health(place, "").await != Some(expected as i32) {
-            assert!(Instant::now() < deadline, "node {place} is never {expected:?}\n{}", self.logs());
+            assert!(Instant::now() < deadline, "node {place} did not become {expected:?}\n{}", self.logs());
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
 
-    /// Waits until each node has heard of each other one.
+    /// Waits until every node has had contact with every other node.
     async fn all_met(&self) {
         let deadline = Instant::now() + TIMEOUT;
         for place in 0..self.members.len() {
@@ -56,23 +56,23 @@ impl Cluster {
                 others.all(|member| member.silence_ms.is_some())
             };
             while !self.status(place).await.is_some_and(has_met) {
-                assert!(Instant::now() < deadline, "node {place} does not hear of all\n{}", self.logs());
+                assert!(Instant::now() < deadline, "node {place} has not had contact with all peers\n{}", self.logs());
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
         }
     }
 
-    /// Waits until a node's log has these words.
+    /// Waits until a node's log contains `words`.
     async fn expect_logged(&self, place: usize, words: &str) {
         let deadline = Instant::now() + TIMEOUT;
         while !std::fs::read_to_string(self.log_file(place)).unwrap_or_default().contains(words) {
-            assert!(Instant::now() < deadline, "node {place} never says {words:?}\n{}", self.logs());
+            assert!(Instant::now() < deadline, "node {place} did not log {words:?}\n{}", self.logs());
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
 }
 
-/// A node that waits for the others lives, and cannot serve: at the start, and when a majority is gone, of three and of five.
+/// A node that waits for its peers is live but not ready, both at startup and after the loss of a majority.
 #[tokio::test(flavor = "multi_thread")]
 async fn who_cannot_serve_says_so_and_lives() {
     let mut cluster = Cluster::prepare("test", 5, SMALL);
@@ -86,14 +86,14 @@ async fn who_cannot_serve_says_so_and_lives() {
         cluster.expect_health(place, ServingStatus::Serving).await;
     }
     assert!(cluster.told(0, &[]).0);
-    // The leader stays, and one who follows it.
+    // Keep the leader and one follower.
     let gone: Vec<usize> = (0..5).filter(|place| *place != leader).take(3).collect();
-    let left = (0..5).find(|place| *place != leader && !gone.contains(place)).expect("one more");
+    let left = (0..5).find(|place| *place != leader && !gone.contains(place)).expect("a surviving follower");
     cluster.kill(&gone);
     for place in [leader, left] {
         cluster.expect_health(place, ServingStatus::NotServing).await;
     }
-    // The leader asks for its majority again and again; that must not look like one.
+    // The leader keeps trying to reach a majority. Those attempts must not make it appear ready.
     for _ in 0..30 {
         for place in [leader, left] {
             assert_eq!(cluster.health(place, "").await, Some(ServingStatus::NotServing as i32), "{}", cluster.logs());
@@ -108,7 +108,7 @@ async fn who_cannot_serve_says_so_and_lives() {
     }
 }
 
-/// One node is asked for, and all are shown; a dead one, too.
+/// `top` connects to one node and shows all nodes, including a dead one.
 #[tokio::test(flavor = "multi_thread")]
 async fn top_prints_one_picture_where_there_is_no_terminal() {
     let mut cluster = Cluster::prepare("test", 3, SMALL);
@@ -123,27 +123,28 @@ async fn top_prints_one_picture_where_there_is_no_terminal() {
     let gone = (leader + 1) % 3;
     cluster.kill(&[gone]);
     let shown = cluster.top(leader);
-    assert!(shown.contains(&format!("node {} does not answer", gone + 1)), "{shown}");
+    assert!(shown.contains(&format!("node {} is not responding", gone + 1)), "{shown}");
 }
 
-/// One configuration lacks a member: the cluster forms without it. It says so, and so does who is configured with it.
+/// One node's configuration omits a member, so the cluster forms without it. Both the omitted node and a node whose
+/// configuration lists it report the problem.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_that_never_came_is_named() {
     let mut cluster = Cluster::prepare("test", 3, SMALL);
-    let third = cluster.members.pop().expect("three");
+    let third = cluster.members.pop().expect("a third member");
     cluster.start_node(0);
     cluster.members.push(third);
     cluster.start_node(1);
     cluster.start_node(2);
-    cluster.expect_logged(2, "a node is missing: it waits to be taken in").await;
-    cluster.expect_logged(1, "a node is missing: it is configured here and is no member").await;
-    let status = cluster.status(1).await.expect("it runs");
+    cluster.expect_logged(2, "a node is missing: it is waiting to be added").await;
+    cluster.expect_logged(1, "a node is missing: it is configured here but is not a member").await;
+    let status = cluster.status(1).await.expect("the node is running");
     assert_eq!(status.absent.iter().map(|absent| absent.node_id).collect::<Vec<_>>(), [3], "{status:?}");
     let (serves, table) = cluster.told(2, &[]);
     assert!(!serves && table.contains("missing") && table.contains("ctl cluster add"), "{table}");
 }
 
-/// A follower that dies is one line on each of the others, and one when it is back.
+/// Each remaining node logs one line when a follower dies, and one when it returns.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_follower_that_dies_is_one_line_and_an_orderly_stop_no_error() {
     let mut cluster = Cluster::start(3, SMALL).await;
@@ -154,7 +155,7 @@ async fn a_follower_that_dies_is_one_line_and_an_orderly_stop_no_error() {
     let before: Vec<usize> = (0..3).map(|place| cluster.lines(place).len()).collect();
     cluster.kill(&[follower]);
     let id = cluster.members[follower].id;
-    let lost = format!("a node is missing: it is not heard of any more node={id}");
+    let lost = format!("a node is missing: it has stopped responding node={id}");
     let others: Vec<usize> = (0..3).filter(|place| *place != follower).collect();
     for place in &others {
         cluster.expect_logged(*place, &lost).await;
@@ -165,7 +166,7 @@ async fn a_follower_that_dies_is_one_line_and_an_orderly_stop_no_error() {
     }
     cluster.start_node(follower);
     for place in &others {
-        cluster.expect_logged(*place, &format!("a node that was missing is there node={id}")).await;
+        cluster.expect_logged(*place, &format!("a missing node is back node={id}")).await;
     }
     cluster.one_leader_with_all().await;
     for place in [leader, follower, 3 - leader - follower] {
@@ -182,7 +183,7 @@ impl Cluster {
     }
 }
 
-/// Nodes that were each started with a configuration of their own share a name, and no client's commands.
+/// Two nodes that each formed their own cluster have the same cluster name. A client must not switch between them.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_client_stays_with_the_ledger_that_it_began_with() {
     let mut apart = Vec::new();
@@ -192,13 +193,13 @@ async fn a_client_stays_with_the_ledger_that_it_began_with() {
     let deadline = Instant::now() + TIMEOUT;
     let mut ids = Vec::new();
     for cluster in &apart {
-        cluster.expect_logged(0, "cluster formed, of this node alone").await;
+        cluster.expect_logged(0, "cluster formed with this node alone").await;
         let id = loop {
-            let status = cluster.status(0).await.expect("it runs");
+            let status = cluster.status(0).await.expect("the node is running");
             if !status.ledger_id.is_empty() {
                 break (status.cluster_id, status.ledger_id);
             }
-            assert!(Instant::now() < deadline, "no event");
+            assert!(Instant::now() < deadline, "the ledger has no id yet");
             tokio::time::sleep(Duration::from_millis(20)).await;
         };
         ids.push(id);
@@ -208,11 +209,11 @@ async fn a_client_stays_with_the_ledger_that_it_began_with() {
     let options = ClientOptions { deadline: Duration::from_secs(3), ..ClientOptions::default() };
     let client = Client::new(&endpoints, options).expect("endpoints");
     let list = || client.list_assets(api::ListAssetsRequest::default());
-    list().await.expect("the first one answers");
+    list().await.expect("the first cluster responds");
     apart[0].kill(&[0]);
-    let refused = list().await.expect_err("the other one is no replacement");
+    let refused = list().await.expect_err("the client does not fail over to the other ledger");
     assert!(matches!(&refused, ClientError::Deadline { .. }), "{refused}");
     apart[0].start_node(0);
     apart[0].leader().await;
-    list().await.expect("it is back");
+    list().await.expect("the first cluster is back");
 }

@@ -1,4 +1,4 @@
-//! The real binary under SIGKILL: what was acknowledged stands, on every node, once.
+//! Kills real node processes with SIGKILL. Every acknowledged command must survive exactly once on every node.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -44,16 +44,17 @@ async fn a_killed_leader_is_replaced_and_nothing_is_lost_or_doubled() {
     expect_balance(&cluster, &channels[0], answers.len()).await;
 }
 
-/// Sends a request of a session, whose commands must be carried out; returns its number and the term of its answer.
+/// Sends a request in a session and asserts that its commands are accepted. Returns the request number and the result's
+/// term.
 async fn accept(session: &mut Session, commands: Vec<api::Command>) -> (u64, u64) {
-    session.sender.send(commands).await.expect("the session goes on");
-    let answer = session.receiver.next().await.expect("the session goes on").expect("an answer");
+    session.sender.send(commands).await.expect("the session continues");
+    let answer = session.receiver.next().await.expect("the session continues").expect("a response");
     let results = answer.results.expect("results");
     assert!(results.iter().all(|result| result.rejection == 0), "{results:?}");
     (answer.request_number, results[0].position.expect("a position").term)
 }
 
-/// Waits for an event of an account that a leader after the one of this term has made.
+/// Waits for a matching event on an account from a term after `term`.
 async fn expect_event(client: &Client, account_id: u64, term: u64, is_it: impl Fn(&api::event::Body) -> bool) {
     let mut watch = client.watch(1, Some(api::EventFilter { account_ids: vec![account_id], ..Default::default() }));
     let is_there = |record: &api::Record| {
@@ -61,7 +62,7 @@ async fn expect_event(client: &Client, account_id: u64, term: u64, is_it: impl F
             && record.events.iter().filter_map(|event| event.body.as_ref()).any(&is_it)
     };
     let found = async { while !watch.next().await.expect("records").records.iter().any(is_there) {} };
-    tokio::time::timeout(crate::support::cluster::TIMEOUT, found).await.expect("it happens in time");
+    tokio::time::timeout(crate::support::cluster::TIMEOUT, found).await.expect("the event arrives in time");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -110,12 +111,12 @@ async fn in_a_failover_who_is_gone_loses_the_orders_and_who_stays_keeps_them() {
     let open = client.list_orders(api::ListOrdersRequest { market_id: 1, ..Default::default() }).await.expect("a list");
     assert_eq!(open.orders.iter().map(|order| order.account_id).collect::<Vec<_>>(), [HOLDER]);
 
-    // A leader that hands over stays connected, and can call no more.
+    // After a leadership transfer the former leader stays connected, but can no longer renew the timer.
     cluster.start_node(leader);
     cluster.one_leader_with_all().await;
     let (number, term) = accept(&mut stays, vec![call(17, HOLDER, 1)]).await;
-    assert_eq!(number, 3, "what the session asked for by itself is not among its user's answers");
-    client.transfer_leadership(api::TransferLeadershipRequest::default()).await.expect("another one leads");
+    assert_eq!(number, 3, "the session's internal requests are hidden from its user");
+    client.transfer_leadership(api::TransferLeadershipRequest::default()).await.expect("the transfer succeeds");
     expect_event(&client, HOLDER, term, is_call).await;
 }
 
@@ -132,7 +133,7 @@ async fn a_session_that_had_nothing_to_send_for_longer_than_its_deadline_goes_on
     assert_eq!(accept(&mut session, vec![transfer(11)]).await.0, 2);
 }
 
-/// Clients that only hold connections must not take the files away that the log and the state are written to.
+/// Idle client connections must not use up the file descriptors that the log and the state store need.
 #[tokio::test(flavor = "multi_thread")]
 async fn idle_connections_leave_the_store_its_files() {
     const FILES: usize = 200;
@@ -141,13 +142,13 @@ async fn idle_connections_leave_the_store_its_files() {
     cluster.start_node_with_files(0, FILES);
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(200).await;
-    let connect = |_| std::net::TcpStream::connect(&cluster.members[0].client_endpoint).expect("it listens");
+    let connect = |_| std::net::TcpStream::connect(&cluster.members[0].client_endpoint).expect("the node is listening");
     let idle: Vec<_> = (0..FILES).map(connect).collect();
     writers.more(2_000).await;
     let answers = writers.stop().await;
     drop(idle);
     expect_kept(&channels[0], &answers).await;
-    assert!(cluster.terminate(0), "it ended badly\n{}", cluster.logs());
+    assert!(cluster.terminate(0), "the node did not shut down cleanly\n{}", cluster.logs());
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -163,11 +164,11 @@ async fn a_survivor_without_a_majority_names_no_leader() {
     cluster.leader().await;
 }
 
-/// Waits until this node names a leader, or none.
+/// Waits until the node reports a leader or, if `named` is false, no leader.
 async fn expect_named(cluster: &crate::support::cluster::Cluster, place: usize, named: bool) {
     let differs = |status: api::GetStatusResponse| (status.leader_id != 0) != named;
     let settled = async { while cluster.status(place).await.is_none_or(differs) {} };
-    tokio::time::timeout(crate::support::cluster::TIMEOUT, settled).await.expect("who leads is told in time");
+    tokio::time::timeout(crate::support::cluster::TIMEOUT, settled).await.expect("the node updates its leader in time");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -175,9 +176,9 @@ async fn a_node_that_missed_purged_log_catches_up_by_snapshot_under_load() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     let away = (cluster.leader().await + 1) % 3;
-    let missed = cluster.status(away).await.expect("it runs").last_log_index;
+    let missed = cluster.status(away).await.expect("the node is running").last_log_index;
     cluster.kill(&[away]);
-    while cluster.status(cluster.leader().await).await.expect("it runs").purged_index <= missed {
+    while cluster.status(cluster.leader().await).await.expect("the node is running").purged_index <= missed {
         writers.more(200).await;
     }
     cluster.start_node(away);
@@ -185,12 +186,12 @@ async fn a_node_that_missed_purged_log_catches_up_by_snapshot_under_load() {
     let answers = writers.stop().await;
     let status = cluster.one_digest().await;
     expect_kept(&channels[away], &answers).await;
-    // What it could not replay, its journal has all the same.
+    // The journal also contains the events of the log entries that the node never received.
     let here = records_through(&channels[away], status.sequence).await;
     let there = records_through(&channels[(away + 1) % 3], status.sequence).await;
     assert!(here == there, "the journals differ");
     let log = std::fs::read_to_string(cluster.log_file(away)).expect("a log");
-    assert!(log.contains("snapshot installed"), "it caught up without a snapshot\n{log}");
+    assert!(log.contains("snapshot installed"), "the node caught up without a snapshot\n{log}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -202,7 +203,7 @@ async fn a_state_store_that_is_deleted_or_damaged_is_rebuilt() {
 
     type Harm = (&'static str, fn(&Path));
     let harms: [Harm; 3] =
-        [("deleted", |state| std::fs::remove_dir_all(state).expect("a folder")), ("damaged", damage), ("cut", cut)];
+        [("deleted", |state| std::fs::remove_dir_all(state).expect("a directory")), ("damaged", damage), ("cut", cut)];
     for (place, (harm, inflict)) in harms.into_iter().enumerate() {
         cluster.kill(&[place]);
         inflict(&cluster.members[place].folder.join("state"));
@@ -217,14 +218,14 @@ async fn a_state_store_that_is_deleted_or_damaged_is_rebuilt() {
 
 fn files_below(folder: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("a folder") {
+    for entry in std::fs::read_dir(folder).expect("a directory") {
         let path = entry.expect("an entry").path();
         if path.is_dir() { files.append(&mut files_below(&path)) } else { files.push(path) }
     }
     files
 }
 
-/// Flips a bit in every 512 bytes of every file.
+/// Flips one bit in every 512 bytes of every file.
 fn damage(folder: &Path) {
     for file in files_below(folder) {
         let mut bytes = std::fs::read(&file).expect("a file");
@@ -233,7 +234,7 @@ fn damage(folder: &Path) {
     }
 }
 
-/// Cuts every file in half.
+/// Truncates every file to half its length.
 fn cut(folder: &Path) {
     for file in files_below(folder) {
         let bytes = std::fs::read(&file).expect("a file");
@@ -247,29 +248,29 @@ async fn a_clean_shutdown_moves_leadership_first() {
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(200).await;
     let leader = cluster.leader().await;
-    assert!(cluster.terminate(leader), "it ended badly\n{}", cluster.logs());
+    assert!(cluster.terminate(leader), "the node did not shut down cleanly\n{}", cluster.logs());
     writers.more(200).await;
     let answers = writers.stop().await;
     cluster.start_node(leader);
     cluster.one_digest().await;
     expect_kept(&channels[leader], &answers).await;
     let log = std::fs::read_to_string(cluster.log_file(leader)).expect("a log");
-    assert!(log.contains("leadership moved"), "it did not move leadership\n{log}");
+    assert!(log.contains("leadership transferred"), "the node did not transfer leadership\n{log}");
 }
 
-/// The library that lies to a process about the clock on its wall (Debian's libfaketime).
+/// Finds Debian's libfaketime, which shifts the wall clock of a process.
 fn faketime() -> Option<PathBuf> {
     let folders = std::fs::read_dir("/usr/lib").ok()?.filter_map(Result::ok);
     folders.map(|folder| folder.path().join("faketime/libfaketimeMT.so.1")).find(|library| library.exists())
 }
 
-/// Where a node's process reads how far its clock is off, at every look.
+/// Returns the file from which a node's process reads its clock offset on every clock read.
 fn clock_of(folder: &Path) -> PathBuf {
     folder.with_extension("clock")
 }
 
 fn set_clock(folder: &Path, off_by: &str) {
-    // In one step: a process may look at any moment.
+    // Replace the file atomically, because the process may read it at any time.
     let fresh = folder.with_extension("clock-fresh");
     std::fs::write(&fresh, off_by).expect("a file");
     std::fs::rename(fresh, clock_of(folder)).expect("a file");
@@ -311,7 +312,7 @@ async fn clocks_that_jump_lose_nothing_and_no_record_is_earlier_than_the_last() 
     expect_balance(&cluster, &channels[1], answers.len()).await;
     let times: Vec<u64> =
         records_through(&channels[2], status.sequence).await.iter().map(|record| record.time).collect();
-    assert!(times.is_sorted(), "time went back");
+    assert!(times.is_sorted(), "record times went backwards");
     let jump = times.windows(2).map(|pair| pair[1] - pair[0]).max();
     assert!(jump > Some(3_600_000_000_000), "no clock jumped: {jump:?}");
 }
@@ -321,8 +322,8 @@ async fn a_folder_of_another_node_is_refused() {
     let (mut cluster, _) = cluster_of(3, "").await;
     cluster.kill(&[0, 1]);
     let (first, second) = (cluster.members[0].folder.clone(), cluster.members[1].folder.clone());
-    std::fs::remove_dir_all(&first).expect("a folder");
-    std::fs::rename(&second, &first).expect("a folder");
+    std::fs::remove_dir_all(&first).expect("a directory");
+    std::fs::rename(&second, &first).expect("a directory");
     cluster.start_node(0);
     let log = cluster.wait_ended(0).await;
     assert!(log.contains("belongs to node 2"), "{log}");

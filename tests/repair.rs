@@ -1,5 +1,5 @@
-//! Damaged files of one node, made good from the others while clients write: no operator, nothing lost, and no vote
-//! from a log that does not hold what it acknowledged.
+//! Automatic repair of one node's corrupt files from its peers, under write load. No operator is needed, nothing is
+//! lost, and a node whose log is missing acknowledged entries does not vote.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -14,19 +14,19 @@ use counterfoil::proto::v1::event_service_client::EventServiceClient;
 use counterfoil::proto::v1::{Repair, WatchRequest};
 use tonic::Code;
 
-/// How long it is watched that nobody is elected: many times the longest wait for an election.
+/// How long to check that no leader is elected. This is many times the maximum election timeout.
 const NOBODY_FOR: Duration = Duration::from_secs(5);
 
 fn files(folder: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("a folder") {
+    for entry in std::fs::read_dir(folder).expect("a directory") {
         let path = entry.expect("an entry").path();
         if path.is_dir() { found.append(&mut files(&path)) } else { found.push(path) }
     }
     found
 }
 
-/// Flips a bit in every 512 bytes of every file.
+/// Flips one bit in every 512 bytes of every file.
 fn flip(folder: &Path) {
     for file in files(folder) {
         let mut bytes = std::fs::read(&file).expect("a file");
@@ -35,7 +35,7 @@ fn flip(folder: &Path) {
     }
 }
 
-/// Cuts every file in half.
+/// Truncates every file to half its length.
 fn cut(folder: &Path) {
     for file in files(folder) {
         let bytes = std::fs::read(&file).expect("a file");
@@ -44,10 +44,10 @@ fn cut(folder: &Path) {
 }
 
 fn remove(folder: &Path) {
-    std::fs::remove_dir_all(folder).expect("a folder");
+    std::fs::remove_dir_all(folder).expect("a directory");
 }
 
-/// Runs a subcommand of the built binary that must end well; returns what it printed.
+/// Runs the binary, asserts that it succeeds, and returns its output.
 fn run(arguments: &[&str]) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_counterfoil")).args(arguments).output().expect("the binary runs");
     let said = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
@@ -56,7 +56,7 @@ fn run(arguments: &[&str]) -> String {
 }
 
 impl Cluster {
-    /// What `ctl cluster status` prints when this node is asked.
+    /// Returns the output of `ctl cluster status` for one node.
     fn said_by(&self, place: usize) -> String {
         run(&[
             "ctl",
@@ -70,7 +70,7 @@ impl Cluster {
         ])
     }
 
-    /// Waits until a node has been repaired so many times, and is not under repair.
+    /// Waits until a node has completed `count` repairs and none is in progress.
     async fn repaired(&self, place: usize, count: u64) -> Repair {
         let deadline = Instant::now() + TIMEOUT;
         loop {
@@ -78,7 +78,7 @@ impl Cluster {
             if let Some(repair) = repair.filter(|repair| !repair.under_way && repair.count == count) {
                 return repair;
             }
-            assert!(Instant::now() < deadline, "it is not repaired\n{}", self.logs());
+            assert!(Instant::now() < deadline, "the repair did not complete\n{}", self.logs());
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -90,16 +90,16 @@ impl Cluster {
 
 type Harm = (&'static str, &'static [&'static str], fn(&Path));
 
-/// The runbook "a damaged disk" of docs/operations/cluster.md.
+/// The runbook "Disk corruption" in docs/operations/cluster.md.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_with_damaged_files_is_repaired_by_the_others_under_load() {
     let harms: [Harm; 6] = [
-        ("bits of the log", &["log"], flip),
-        ("half of the log", &["log"], cut),
-        ("all of the log", &["log"], remove),
-        ("bits of the journal", &["journal"], flip),
-        ("half of the journal", &["journal"], cut),
-        ("bits of state and snapshots", &["state", "snapshots"], flip),
+        ("bit flips in the log", &["log"], flip),
+        ("truncated log", &["log"], cut),
+        ("deleted log", &["log"], remove),
+        ("bit flips in the journal", &["journal"], flip),
+        ("truncated journal", &["journal"], cut),
+        ("bit flips in the state and snapshots", &["state", "snapshots"], flip),
     ];
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
@@ -107,7 +107,7 @@ async fn a_node_with_damaged_files_is_repaired_by_the_others_under_load() {
     let mut repairs = [0; 3];
     for (round, (harm, folders, inflict)) in harms.into_iter().enumerate() {
         cluster.one_leader_with_all().await;
-        // Each node in turn, so that leaders are hit too.
+        // Rotate through the nodes, so that leaders are affected too.
         let victim = round % 3;
         let data = cluster.members[victim].folder.clone();
         cluster.kill(&[victim]);
@@ -116,18 +116,18 @@ async fn a_node_with_damaged_files_is_repaired_by_the_others_under_load() {
         repairs[victim] += 1;
         let repair = cluster.repaired(victim, repairs[victim]).await;
         assert!(repair.damage.contains(folders[0]), "{harm}: {repair:?}");
-        assert!(data.join(&repair.aside).is_dir(), "{harm}: the damaged files are kept");
+        assert!(data.join(&repair.aside).is_dir(), "{harm}: the corrupt files are kept");
         assert!(repair.entries + repair.bytes > 0 && repair.from_node_id > 0, "{harm}: {repair:?}");
         let log = cluster.log_of(victim);
-        for words in ["WARN", "under repair: the damaged files are set aside", "repaired by the others"] {
-            assert!(log.contains(words), "{harm}: it does not say {words:?}\n{log}");
+        for words in ["WARN", "under repair: the corrupt files were moved aside", "repair completed"] {
+            assert!(log.contains(words), "{harm}: the log does not contain {words:?}\n{log}");
         }
         let said = cluster.said_by(victim);
         assert!(said.contains(&format!("repair            {} in all", repairs[victim])), "{harm}\n{said}");
         let aside = |name: &str| name.starts_with("damaged-");
-        let names = std::fs::read_dir(&data).expect("a folder").flatten().map(|entry| entry.file_name());
+        let names = std::fs::read_dir(&data).expect("a directory").flatten().map(|entry| entry.file_name());
         let kept = names.filter(|name| aside(&name.to_string_lossy())).count();
-        assert_eq!(kept, 1, "{harm}: one folder is kept, however often");
+        assert_eq!(kept, 1, "{harm}: only one directory of corrupt files is kept");
         writers.more(200).await;
     }
     let answers = writers.stop().await;
@@ -135,16 +135,16 @@ async fn a_node_with_damaged_files_is_repaired_by_the_others_under_load() {
     let first = records_through(&channels[0], status.sequence).await;
     for (place, channel) in channels.iter().enumerate() {
         expect_kept(channel, &answers).await;
-        assert!(records_through(channel, status.sequence).await == first, "node {place} has another history");
+        assert!(records_through(channel, status.sequence).await == first, "node {place} has a different journal");
     }
     expect_balance(&cluster, &channels[1], answers.len()).await;
     for place in 0..3 {
-        assert!(cluster.terminate(place), "it ended badly\n{}", cluster.logs());
+        assert!(cluster.terminate(place), "the node did not shut down cleanly\n{}", cluster.logs());
         run(&["verify", &cluster.members[place].folder.display().to_string()]);
     }
 }
 
-/// Sectors go bad: what was written is there, and cannot be read.
+/// Simulates bad sectors: the files exist, but reading them fails.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_disk_gives_an_error_for_what_it_holds_is_repaired_too() {
     if !crate::support::tools::has_strace() {
@@ -153,8 +153,8 @@ async fn a_node_whose_disk_gives_an_error_for_what_it_holds_is_repaired_too() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(1_000).await;
-    // How many reads fail: three for each time. The journal is read for the state, for two snapshots, and to find its
-    // damaged blocks.
+    // Each attempt to read a file is tried three times. The log is read once. The journal is read four times: for the
+    // state, for two snapshots, and to find its corrupt blocks.
     for (victim, (folder, ending, times)) in [("log", "log", 3), ("journal", "journal", 12)].into_iter().enumerate() {
         cluster.one_leader_with_all().await;
         let data = cluster.members[victim].folder.clone();
@@ -164,7 +164,7 @@ async fn a_node_whose_disk_gives_an_error_for_what_it_holds_is_repaired_too() {
         cluster.start_node_without(victim, &unreadable, times);
         let repair = cluster.repaired(victim, 1).await;
         assert!(repair.damage.contains(folder) && repair.damage.contains("Input/output error"), "{repair:?}");
-        assert!(data.join(&repair.aside).join(folder).is_dir(), "what cannot be read is kept: {repair:?}");
+        assert!(data.join(&repair.aside).join(folder).is_dir(), "the unreadable files are kept: {repair:?}");
         writers.more(200).await;
     }
     let answers = writers.stop().await;
@@ -174,8 +174,8 @@ async fn a_node_whose_disk_gives_an_error_for_what_it_holds_is_repaired_too() {
     }
 }
 
-/// Entries are acknowledged by two nodes, of which one is then damaged and the other one down; the third never had
-/// them. If the damaged one gave its vote to the third, or took the third's, they were lost.
+/// Two nodes acknowledge entries that the third never receives. Then one of the two is corrupted and the other is down.
+/// If the corrupt node voted for the third, or was elected by it, those entries would be lost.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_under_repair_gives_no_vote_and_gets_none() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
@@ -199,7 +199,7 @@ async fn a_node_under_repair_gives_no_vote_and_gets_none() {
     };
     let deadline = Instant::now() + TIMEOUT;
     while !under_repair(cluster.status(damaged).await) {
-        assert!(Instant::now() < deadline, "it is not under repair\n{}", cluster.logs());
+        assert!(Instant::now() < deadline, "the repair did not start\n{}", cluster.logs());
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     let until = Instant::now() + NOBODY_FOR;
@@ -207,7 +207,11 @@ async fn a_node_under_repair_gives_no_vote_and_gets_none() {
         for place in [damaged, behind] {
             let led_by = cluster.status(place).await.map_or(0, |status| status.leader_id);
             let elected = [damaged, behind].map(|place| cluster.members[place].id).contains(&led_by);
-            assert!(!elected, "node {led_by} was elected by a log that lacks what it acknowledged\n{}", cluster.logs());
+            assert!(
+                !elected,
+                "node {led_by} was elected although acknowledged entries are missing\n{}",
+                cluster.logs()
+            );
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -217,12 +221,12 @@ async fn a_node_under_repair_gives_no_vote_and_gets_none() {
     let said = cluster.said_by(damaged);
     assert!(said.contains("no vote until a leader has brought it up"), "{said}");
 
-    // Once more while the mark stands: it outlives a restart.
+    // Restart during the repair: the repair marker must survive.
     cluster.kill(&[damaged]);
     cluster.start_node(damaged);
     cluster.start_node(leader);
     let repair = cluster.repaired(damaged, 1).await;
-    assert_eq!(repair.from_node_id, cluster.members[leader].id, "nobody else had it all");
+    assert_eq!(repair.from_node_id, cluster.members[leader].id, "no other node had all entries");
     writers.more(200).await;
     let answers = writers.stop().await;
     let status = cluster.one_digest().await;
@@ -230,11 +234,11 @@ async fn a_node_under_repair_gives_no_vote_and_gets_none() {
         expect_kept(channel, &answers).await;
     }
     let here = records_through(&channels[damaged], status.sequence).await;
-    assert!(here == records_through(&channels[leader], status.sequence).await, "another history");
+    assert!(here == records_through(&channels[leader], status.sequence).await, "the journals differ");
     expect_balance(&cluster, &channels[damaged], answers.len()).await;
 }
 
-/// Without its vote, or without others, a node with a damaged log stops and says why.
+/// A node with a corrupt log stops with an explanation if it has also lost its vote or has no peers.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_cannot_be_repaired_stops_and_keeps_its_files() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
@@ -247,10 +251,10 @@ async fn a_node_that_cannot_be_repaired_stops_and_keeps_its_files() {
     for _ in 0..2 {
         cluster.start_node(0);
         let said = cluster.wait_ended(0).await;
-        assert!(said.contains("vote is not known for sure"), "{said}");
+        assert!(said.contains("vote is not known for certain"), "{said}");
         assert!(said.contains(&format!("{}/", data.join("log").display())), "{said}");
     }
-    assert!(!data.join("REPAIR").exists(), "nothing was begun");
+    assert!(!data.join("REPAIR").exists(), "no repair was started");
 
     let (mut alone, _) = cluster_of(1, SMALL).await;
     alone.kill(&[0]);
@@ -258,10 +262,10 @@ async fn a_node_that_cannot_be_repaired_stops_and_keeps_its_files() {
     alone.start_node(0);
     let said = alone.wait_ended(0).await;
     assert!(said.contains("no other voter to repair it from"), "{said}");
-    assert!(!alone.members[0].folder.join("REPAIR").exists(), "nothing was begun");
+    assert!(!alone.members[0].folder.join("REPAIR").exists(), "no repair was started");
 }
 
-/// One bit of an old block of the journal: that block alone is made good, from any node, before the start goes on.
+/// Flips one bit in an old journal block. Only that block is fetched from a peer, before startup continues.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_damaged_block_of_the_journal_is_mended_in_place() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
@@ -271,31 +275,29 @@ async fn a_damaged_block_of_the_journal_is_mended_in_place() {
     let segment = cluster.members[0].folder.join("journal/00000000.journal");
     cluster.kill(&[0]);
     let good = std::fs::read(&segment).expect("a segment");
-    // The index is young, and made anew from the journal.
+    // The index is recent, so startup rebuilds it from the journal and finds the corruption.
     damage_first_block(&cluster.members[0].folder);
     cluster.start_node(0);
     writers.more(100).await;
     cluster.one_leader_with_all().await;
     let said = cluster.log_of(0);
-    for words in [
-        "00000000.journal is damaged at byte 32",
-        "a block of the journal was made good from another node",
-        "the journal is whole again",
-    ] {
-        assert!(said.contains(words), "it does not say {words:?}\n{said}");
+    for words in
+        ["00000000.journal is damaged at byte 32", "repaired a journal block from another node", "repaired the journal"]
+    {
+        assert!(said.contains(words), "the log does not contain {words:?}\n{said}");
     }
     let mended = std::fs::read(&segment).expect("a segment");
-    assert!(mended.starts_with(&good), "byte for byte");
-    assert!(cluster.status(0).await.expect("it runs").repair.is_none(), "no vote was at stake");
+    assert!(mended.starts_with(&good), "the segment is restored byte for byte");
+    assert!(cluster.status(0).await.expect("the node is running").repair.is_none(), "the node never gave up its vote");
     let answers = writers.stop().await;
     let status = cluster.one_digest().await;
     let here = records_through(&channels[0], status.sequence).await;
-    assert!(here == records_through(&channels[1], status.sequence).await, "another history");
+    assert!(here == records_through(&channels[1], status.sequence).await, "the journals differ");
     expect_kept(&channels[0], &answers).await;
 }
 
-/// A cluster of one has nobody to ask for a damaged block. Who asks for what stood there gets an error; it does not end the node,
-/// once that has found out that there is nothing to be done.
+/// A single node has no peer from which to fetch a corrupt block. Once the node has established that, reads of the
+/// block return an error and no longer stop the node.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_of_one_goes_on_without_a_damaged_block_of_its_journal() {
     let (mut cluster, channels) = cluster_of(1, SMALL).await;
@@ -305,15 +307,15 @@ async fn a_cluster_of_one_goes_on_without_a_damaged_block_of_its_journal() {
         let mut client = EventServiceClient::new(channels[0].clone());
         client.watch(WatchRequest { from_sequence: 1, filter: None }).await?.into_inner().message().await
     };
-    first_record().await.expect_err("it is damaged");
+    first_record().await.expect_err("the block is corrupt");
     let said = cluster.wait_ended(0).await;
     assert!(said.contains("00000000.journal is damaged at byte 32"), "{said}");
     cluster.start_node(0);
     cluster.leader().await;
     for number in 10..13 {
-        let refused = first_record().await.expect_err("it is damaged still");
+        let refused = first_record().await.expect_err("the block is still corrupt");
         assert_eq!(refused.code(), Code::Internal, "{refused}");
         assert_eq!(execute(&channels, transfer(number)).await.rejection, 0);
     }
-    assert!(cluster.terminate(0), "it ended badly\n{}", cluster.logs());
+    assert!(cluster.terminate(0), "the node did not shut down cleanly\n{}", cluster.logs());
 }

@@ -1,11 +1,10 @@
-//! The rules of the tree that a compiler does not check: how pure the core is, who touches files, who
-//! spawns, how long a file may be. Each rule stands with its reason. Which layer may name which is said by
-//! the crates' manifests.
+//! Source rules that the compiler does not check: the purity of the core, which code may access files or spawn threads,
+//! and the maximum file length. Each rule states its reason. The crates' manifests enforce the layering.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
-/// What the core never names, since its outcome must follow from its input alone.
+/// Names that the core must not use, because it must be deterministic.
 const IMPURE: &[&str] = &[
     "tokio",
     "tonic",
@@ -35,12 +34,9 @@ const IMPURE: &[&str] = &[
     "thread_local!",
 ];
 
-/// Files of the core that may name something of [`IMPURE`], with the reason.
-const IMPURE_FILES: &[(&str, &str, &str)] = &[(
-    "crates/core/src/prefetch.rs",
-    "unsafe",
-    "it asks the memory for a place, which changes nothing that a program sees",
-)];
+/// Exceptions to [`IMPURE`]: the file, the name and the reason.
+const IMPURE_FILES: &[(&str, &str, &str)] =
+    &[("crates/core/src/prefetch.rs", "unsafe", "it issues prefetch instructions, which have no observable effect")];
 
 /// Files that may be longer than [`LINES_MAX`], with the reason.
 const LONG_FILES: &[(&str, &str)] = &[];
@@ -48,10 +44,10 @@ const LONG_FILES: &[(&str, &str)] = &[];
 const LINES_MAX: usize = 600;
 
 struct Source {
-    /// Relative to the root, with forward slashes.
+    /// The path relative to the repository root, with forward slashes.
     path: String,
     text: String,
-    /// Without comments and without the tests at the end of the file.
+    /// The text without comments and without the trailing test module.
     code: String,
 }
 
@@ -75,13 +71,13 @@ fn sources(folders: &[&str]) -> Vec<Source> {
         walk(&root().join(folder), &mut files);
     }
     files.sort();
-    assert!(!files.is_empty(), "the tree was found");
+    assert!(!files.is_empty(), "no source files were found");
     files.into_iter().map(|file| read(&file)).collect()
 }
 
 fn walk(folder: &Path, files: &mut Vec<PathBuf>) {
     for entry in std::fs::read_dir(folder).into_iter().flatten() {
-        let path = entry.expect("a readable folder").path();
+        let path = entry.expect("a readable directory").path();
         if path.is_dir() && !path.is_symlink() {
             walk(&path, files);
         } else if path.extension().is_some_and(|ending| ending == "rs") {
@@ -98,7 +94,7 @@ fn read(file: &Path) -> Source {
     Source { path, text, code }
 }
 
-/// Lines of `code` in which `word` stands by itself, not as a part of a longer name.
+/// Returns the numbers of the lines in which `word` occurs as a whole word.
 fn lines_with(code: &str, word: &str) -> Vec<usize> {
     let name = |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() || c == '_');
     let alone = |line: &str| {
@@ -128,19 +124,26 @@ fn the_core_is_pure() {
         let may = |word| IMPURE_FILES.iter().any(|&(path, what, _)| path == source.path && what == word);
         for &word in IMPURE.iter().filter(|word| !may(**word)) {
             for line in lines_with(&source.code, word) {
-                problems.push(format!("{}:{line} names {word}", source.path));
+                problems.push(format!("{}:{line} uses {word}", source.path));
             }
         }
     }
-    expect_none("The core has no clock, randomness, I/O, async, floats or hash order:", &problems);
+    expect_none("The core must not use clocks, randomness, I/O, async, floats or hash order:", &problems);
 }
 
 #[test]
 fn only_the_store_touches_files() {
-    // Configuration, certificates and the command line read what their user names; the daemon's data is the store's alone.
+    // Configuration, TLS, the command line and its tools access files that the user names. Only the store accesses a
+    // node's data.
     let allowed = [
         "crates/store/src/",
         "src/cli/",
+        "crates/bench/src/",
+        "crates/certs/src/",
+        "crates/chaos/src/",
+        "crates/devcluster/src/",
+        "crates/replay/src/",
+        "crates/import/src/",
         "crates/node/src/config",
         "crates/net/src/tls",
         "src/main.rs",
@@ -153,18 +156,23 @@ fn only_the_store_touches_files() {
         }
         for word in ["std::fs", "tokio::fs", "File::open", "File::create", "OpenOptions"] {
             for line in lines_with(&source.code, word) {
-                problems.push(format!("{}:{line} names {word}", source.path));
+                problems.push(format!("{}:{line} uses {word}", source.path));
             }
         }
     }
-    expect_none("One layer touches files, so that one layer can be given a failing disk:", &problems);
+    expect_none("Only the store may access files, so that tests can inject disk faults in one place:", &problems);
 }
 
 #[test]
 fn what_can_be_simulated_goes_by_the_machine() {
-    // The command line runs on the real machine alone; the store's tests run real threads, and so does sled always.
+    // The command line and its tools are never simulated. The store's tests use real threads, and sled always does.
     let allowed = [
         "src/cli/",
+        "crates/bench/src/",
+        "crates/certs/src/",
+        "crates/chaos/src/",
+        "crates/devcluster/src/",
+        "crates/replay/src/",
         "crates/machine/src/",
         "src/main.rs",
         "crates/store/src/tests/",
@@ -179,21 +187,21 @@ fn what_can_be_simulated_goes_by_the_machine() {
         }
         for word in words {
             for line in lines_with(&source.code, word) {
-                problems.push(format!("{}:{line} names {word}", source.path));
+                problems.push(format!("{}:{line} uses {word}", source.path));
             }
         }
         for (number, line) in (1..).zip(source.code.lines()) {
             if line.contains("std::time") && line.contains("Instant") {
-                problems.push(format!("{}:{number} names the system's Instant", source.path));
+                problems.push(format!("{}:{number} uses std::time::Instant", source.path));
             }
         }
     }
-    expect_none("Threads, waits and clocks are the machine's, or a seed does not do the same again:", &problems);
+    expect_none("Use the machine crate for threads, waits and clocks, or simulation is not deterministic:", &problems);
 }
 
 #[test]
 fn every_queue_has_a_bound() {
-    // The spare thread is given two tasks for each segment that the log moves on to, and one for each that it is done with.
+    // The spare thread receives two tasks per log segment that is opened and one per segment that is retired.
     let bounded_otherwise = ["crates/store/src/log/writer.rs"];
     let mut problems = Vec::new();
     for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {
@@ -206,7 +214,7 @@ fn every_queue_has_a_bound() {
             }
         }
     }
-    expect_none("Overload is answered, never queued without bound:", &problems);
+    expect_none("Queues must be bounded, so that overload results in backpressure or an error:", &problems);
 }
 
 #[test]
@@ -220,7 +228,7 @@ fn nothing_is_left_open() {
             }
         }
     }
-    expect_none("What is named is built:", &problems);
+    expect_none("The source must not contain placeholders or debugging macros:", &problems);
 }
 
 #[test]
@@ -232,7 +240,7 @@ fn a_file_is_one_room() {
             problems.push(format!("{} has {lines} lines", source.path));
         }
     }
-    expect_none("A file above 600 lines holds more than one purpose:", &problems);
+    expect_none("Split files that are longer than 600 lines:", &problems);
 }
 
 #[test]
@@ -243,7 +251,7 @@ fn a_file_begins_with_what_it_is_for() {
             problems.push(source.path);
         }
     }
-    expect_none("The first line of a file says what lives there:", &problems);
+    expect_none("Every file must start with a `//!` comment that describes its contents:", &problems);
 }
 
 #[test]

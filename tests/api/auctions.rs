@@ -1,4 +1,4 @@
-//! Orders that show a part of themselves; hours, auctions and price bands.
+//! Iceberg orders, trading hours, auctions and price bands.
 
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
@@ -7,12 +7,12 @@ use super::node::{ANN, BOB, MARKET, TestCluster, TestNode, buy, command, order, 
 
 async fn market(node: &TestNode) -> pb::Market {
     let asked = pb::GetMarketRequest { key: Some(pb::get_market_request::Key::MarketId(MARKET)), consistency: None };
-    node.queries().get_market(asked).await.expect("a market").into_inner().market.expect("it")
+    node.queries().get_market(asked).await.expect("a market").into_inner().market.expect("a market")
 }
 
 async fn statistics(node: &TestNode) -> pb::MarketStatistics {
     let asked = pb::GetStatisticsRequest { market_id: MARKET, consistency: None };
-    node.market().get_statistics(asked).await.expect("them").into_inner().statistics.expect("them")
+    node.market().get_statistics(asked).await.expect("a response").into_inner().statistics.expect("statistics")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -20,26 +20,26 @@ async fn what_an_iceberg_order_hides_its_owner_alone_sees() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let iceberg = pb::NewOrder { display_quantity: 2, ..order(ANN, pb::Side::Sell, 7, 100) };
-    let entered = node.accept(command(Body::NewOrder(iceberg))).await.order.expect("one");
+    let entered = node.accept(command(Body::NewOrder(iceberg))).await.order.expect("an order");
     let asked = pb::GetBookRequest { market_id: MARKET, ..Default::default() };
     let mut book = node.market().stream_order_book(pb::StreamOrderBookRequest { market_id: MARKET }).await;
     let book = book.as_mut().expect("a stream").get_mut();
     let Some(pb::stream_order_book_response::Update::Snapshot(first)) =
-        book.message().await.expect("told").expect("one").update
+        book.message().await.expect("no stream error").expect("a message").update
     else {
-        panic!("it begins with the book")
+        panic!("the stream must start with a snapshot")
     };
     assert_eq!(first.asks.iter().map(|ask| ask.open).collect::<Vec<_>>(), [2]);
 
     node.accept(buy(BOB, 3, 100)).await;
     let level = node.market().get_book(asked).await.expect("a book").into_inner().asks[0];
-    assert_eq!((level.quantity, level.order_count), (1, 1), "one of the second slice is left");
+    assert_eq!((level.quantity, level.order_count), (1, 1), "one unit of the second slice remains");
     let Some(pb::stream_order_book_response::Update::Change(change)) =
-        book.message().await.expect("told").expect("one").update
+        book.message().await.expect("no stream error").expect("a message").update
     else {
-        panic!("a change follows")
+        panic!("expected a change after the snapshot")
     };
-    let changes: Vec<_> = change.orders.iter().map(|it| (it.order.expect("one").open, it.requeued)).collect();
+    let changes: Vec<_> = change.orders.iter().map(|it| (it.order.expect("an order").open, it.requeued)).collect();
     assert_eq!(changes, [(1, true)]);
     let listed = pb::ListOrdersRequest { account_id: ANN, ..Default::default() };
     let listed = node.queries().list_orders(listed).await.expect("a list").into_inner().orders;
@@ -62,7 +62,7 @@ async fn an_auction_is_told_as_it_stands_and_ends_at_one_price() {
     let after = statistics(node).await;
     assert_eq!((after.auction, after.last_price, after.day.map(|day| day.quantity)), (None, 101, Some(5)));
 
-    // Nobody may go further than one of a hundred from there: the market collects orders instead.
+    // A trade more than 1% away from the auction price starts a volatility auction instead.
     let bands = pb::PriceBands { static_band: 10_000, dynamic_band: 0, auction_seconds: 1 };
     node.accept(command(Body::SetPriceBands(pb::SetPriceBands { market_id: MARKET, bands: Some(bands) }))).await;
     node.accept(sell(ANN, 1, 95)).await;
@@ -77,7 +77,7 @@ async fn an_auction_is_told_as_it_stands_and_ends_at_one_price() {
     }
     assert_eq!(market(node).await.auction_price, 110);
 
-    // Hours are shown until they are past.
+    // The market lists the scheduled phase changes that are still in the future.
     let changes = vec![pb::PhaseChange { time: now.reopens_at + 3_600_000_000_000, phase: pb::Phase::Closed.into() }];
     let hours = pb::SetMarketSchedule { market_id: MARKET, changes: changes.clone() };
     node.accept(command(Body::SetMarketSchedule(hours))).await;

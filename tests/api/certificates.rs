@@ -1,4 +1,4 @@
-//! Mutual TLS: a cluster whose every connection shows a certificate, and who is not let in.
+//! Mutual TLS: a cluster that requires a certificate on every connection, and the peers that it refuses.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -24,10 +24,10 @@ use super::node::{ANN, BOB, TIMEOUT, TestCluster, buy, sell, set_up};
 
 const HOST: &str = "127.0.0.1";
 
-/// Who administers the cluster, where rights are asked for: the name of its first client.
+/// The name of the default client, which is the administrator when access control is enabled.
 const CLIENT: &str = "client";
 
-/// An authority, whose certificate lies in a folder, as those do that it issues.
+/// A certificate authority (CA) whose certificate is stored in a file.
 pub struct Authority {
     issuer: CertifiedIssuer<'static, KeyPair>,
     pub file: PathBuf,
@@ -35,34 +35,35 @@ pub struct Authority {
 
 impl Authority {
     fn new(file: PathBuf) -> Self {
-        let mut params = CertificateParams::new(Vec::new()).expect("no names");
+        let mut params = CertificateParams::new(Vec::new()).expect("valid parameters");
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        let issuer = CertifiedIssuer::self_signed(params, KeyPair::generate().expect("a key")).expect("signed");
-        std::fs::write(&file, issuer.pem()).expect("written");
+        let issuer =
+            CertifiedIssuer::self_signed(params, KeyPair::generate().expect("a key")).expect("signing succeeds");
+        std::fs::write(&file, issuer.pem()).expect("the file is written");
         Self { issuer, file }
     }
 
-    /// One whose own certificate another one issued, as a company's root does.
+    /// Creates an intermediate CA that is signed by this one, as a company's root CA would sign it.
     fn below(&self, file: PathBuf) -> Self {
-        let mut params = CertificateParams::new(Vec::new()).expect("no names");
+        let mut params = CertificateParams::new(Vec::new()).expect("valid parameters");
         params.distinguished_name.push(DnType::CommonName, "below");
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         let key = KeyPair::generate().expect("a key");
-        let issuer = CertifiedIssuer::signed_by(params, key, &self.issuer).expect("signed");
-        std::fs::write(&file, issuer.pem()).expect("written");
+        let issuer = CertifiedIssuer::signed_by(params, key, &self.issuer).expect("signing succeeds");
+        std::fs::write(&file, issuer.pem()).expect("the file is written");
         Self { issuer, file }
     }
 
-    /// Writes a certificate for a host and its key, and says where they and those are that it is to accept.
+    /// Writes a certificate and key for `host` to `folder`. Returns the files, with `accepted` as the trusted CA.
     fn issue(&self, host: &str, folder: &Path, accepted: &Self) -> TlsFiles {
         let key = KeyPair::generate().expect("a key");
         let params = CertificateParams::new(vec![host.to_owned()]).expect("a name");
-        let signed = params.signed_by(&key, &self.issuer).expect("signed");
-        std::fs::create_dir_all(folder).expect("a folder");
+        let signed = params.signed_by(&key, &self.issuer).expect("signing succeeds");
+        std::fs::create_dir_all(folder).expect("a directory");
         let (certificate, key_file) = (folder.join("certificate.pem"), folder.join("key.pem"));
-        std::fs::write(&key_file, key.serialize_pem()).expect("written");
-        // With its authority's, for who knows only the one above that.
-        std::fs::write(&certificate, signed.pem() + &self.issuer.pem()).expect("written");
+        std::fs::write(&key_file, key.serialize_pem()).expect("the file is written");
+        // Append the issuer's certificate for peers that trust only the root CA.
+        std::fs::write(&certificate, signed.pem() + &self.issuer.pem()).expect("the file is written");
         TlsFiles { certificate, key: key_file, authorities: vec![accepted.file.clone()], ..TlsFiles::default() }
     }
 }
@@ -71,7 +72,7 @@ pub fn dial(files: TlsFiles) -> Dial {
     dial_tls(Credentials::load(files).expect("certificates"))
 }
 
-/// Nodes and clients with authorities of their own.
+/// Separate CAs for nodes and clients.
 pub struct Known {
     folder: tempfile::TempDir,
     pub nodes: Authority,
@@ -80,12 +81,12 @@ pub struct Known {
 
 impl Known {
     pub fn new() -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let authority = |name: &str| Authority::new(folder.path().join(name));
         Self { nodes: authority("nodes.pem"), clients: authority("clients.pem"), folder }
     }
 
-    /// The authority of the nodes has issued that of the clients.
+    /// Creates CAs where the node CA has signed the client CA.
     fn below_one_root() -> Self {
         let known = Self::new();
         let clients = known.nodes.below(known.clients.file.clone());
@@ -96,12 +97,12 @@ impl Known {
         self.named(CLIENT)
     }
 
-    /// The certificate of a client of this name.
+    /// Issues a client certificate with this name.
     pub fn named(&self, name: &str) -> TlsFiles {
         self.clients.issue(name, &self.folder.path().join(name), &self.nodes)
     }
 
-    /// A certificate for the host of the members.
+    /// Issues a node certificate for the members' host.
     pub fn member(&self) -> TlsFiles {
         self.nodes.issue(HOST, &self.folder.path().join("member"), &self.nodes)
     }
@@ -110,12 +111,12 @@ impl Known {
         self.cluster_with(count, |_| {}).await
     }
 
-    /// A cluster that asks for rights, which its own connections give.
+    /// Starts a cluster with access control enabled. Its default connections belong to the administrator.
     pub async fn guarded(&self, count: u64) -> TestCluster {
         self.guarded_with(count, |_| {}).await
     }
 
-    /// The same, of nodes whose configuration was changed.
+    /// Like [`Self::guarded`], but applies `change` to each node's configuration.
     pub async fn guarded_with(&self, count: u64, change: impl Fn(&mut Config)) -> TestCluster {
         self.cluster_with(count, |config| {
             config.cluster.administrator = CLIENT.to_owned();
@@ -138,19 +139,21 @@ impl Known {
     }
 }
 
-/// What a node says to somebody who asks for its status.
+/// Requests a node's status. Returns the error code if the request fails.
 async fn ask(dial: &Dial, endpoint: &str) -> Result<(), Code> {
     let endpoint = Endpoint::from_shared(format!("http://{endpoint}")).expect("an address").timeout(TIMEOUT);
     let mut client = ClusterServiceClient::new(dial(endpoint));
     client.get_status(pb::GetStatusRequest {}).await.map(drop).map_err(|status| status.code())
 }
 
-/// The first bytes that a node sends to somebody who trusts it and shows nothing.
+/// Connects over TLS without a client certificate, and reads the first bytes that the node sends.
 async fn without_certificate(known: &Known, endpoint: &str) -> std::io::Result<usize> {
     let mut roots = RootCertStore::empty();
-    roots.add(known.nodes.issuer.der().clone()).expect("an authority");
+    roots.add(known.nodes.issuer.der().clone()).expect("a valid CA certificate");
     let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let client = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions().expect("some");
+    let client = ClientConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .expect("supported TLS versions");
     let mut client = client.with_root_certificates(roots).with_no_client_auth();
     client.alpn_protocols = vec![b"h2".to_vec()];
     let stream = TcpStream::connect(endpoint).await?;
@@ -164,7 +167,7 @@ async fn a_cluster_by_certificate_trades_and_lets_in_whom_it_knows() {
     let known = Known::new();
     let cluster = known.cluster(3).await;
     let leader = cluster.leader().await;
-    // By way of a follower, which shows the leader its own certificate.
+    // Send through a follower, which presents its own certificate to the leader.
     let follower = &cluster.nodes[(leader + 1) % 3];
     set_up(follower).await;
     follower.accept(sell(ANN, 5, 100)).await;
@@ -172,13 +175,16 @@ async fn a_cluster_by_certificate_trades_and_lets_in_whom_it_knows() {
 
     let endpoint = &follower.endpoint;
     assert_eq!(ask(&dial(known.client()), endpoint).await, Ok(()));
-    assert!(ask(&dial_tcp(), endpoint).await.is_err(), "without a certificate");
+    assert!(ask(&dial_tcp(), endpoint).await.is_err(), "plaintext is refused");
     let stranger = Authority::new(known.folder.path().join("stranger.pem"));
     let strange = stranger.issue("client", &known.folder.path().join("strange"), &known.nodes);
-    assert!(ask(&dial(strange), endpoint).await.is_err(), "of another authority");
-    assert!(without_certificate(&known, endpoint).await.is_err(), "by TLS, and without a certificate");
+    assert!(ask(&dial(strange), endpoint).await.is_err(), "a certificate from an unknown CA is refused");
+    assert!(without_certificate(&known, endpoint).await.is_err(), "TLS without a client certificate is refused");
     let by_name = format!("localhost:{}", endpoint.rsplit_once(':').expect("a port").1);
-    assert!(ask(&dial(known.client()), &by_name).await.is_err(), "a certificate for another host");
+    assert!(
+        ask(&dial(known.client()), &by_name).await.is_err(),
+        "the node's certificate does not match this host name"
+    );
     cluster.stop().await;
 }
 
@@ -201,7 +207,7 @@ async fn only_nodes_are_heard_by_nodes(known: &Known) {
         let endpoint = Endpoint::from_shared(format!("http://{raft_endpoint}")).expect("an address").timeout(TIMEOUT);
         let mut client = RaftServiceClient::new(dial(files)(endpoint));
         let answer = client.get_state(raft::GetStateRequest::default()).await;
-        // A node is heard, and told what its request lacks.
+        // A node's request passes authentication and then fails validation, because it is empty.
         let heard = answer.err().is_some_and(|status| status.code() == Code::InvalidArgument);
         assert_eq!(heard, is_node);
     }
@@ -215,7 +221,7 @@ async fn renewed_certificates_are_used_without_a_restart() {
     let endpoint = cluster.only().endpoint.clone();
     assert_eq!(ask(&dial(known.client()), &endpoint).await, Ok(()));
     let leaver = known.clients.issue("leaver", &known.folder.path().join("leaver"), &known.nodes);
-    // Everything anew, in the old places: both authorities and what they issued.
+    // Replace both CAs and their certificates in the same files.
     let renewed = Known {
         nodes: Authority::new(known.nodes.file.clone()),
         clients: Authority::new(known.clients.file.clone()),
@@ -228,7 +234,7 @@ async fn renewed_certificates_are_used_without_a_restart() {
         assert!(Instant::now() < deadline, "{code:?}");
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
-    // It trusts the new nodes, and they do not trust it.
-    assert!(ask(&dial(leaver), &endpoint).await.is_err(), "of an authority that is none any more");
+    // This client trusts the new node CA, but its own certificate is from the old client CA.
+    assert!(ask(&dial(leaver), &endpoint).await.is_err(), "a certificate from the replaced CA is refused");
     cluster.stop().await;
 }

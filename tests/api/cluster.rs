@@ -1,4 +1,4 @@
-//! A cluster of three: any node answers, sends on, reads what is committed, and tells who leads.
+//! A three-node cluster: any node accepts requests, forwards commands, serves committed reads and reports the leader.
 
 use counterfoil::proto::v1 as pb;
 use pb::cluster_service_client::ClusterServiceClient;
@@ -16,7 +16,7 @@ fn move_one() -> pb::Command {
 async fn bobs_money(cluster: &TestCluster, place: usize, level: pb::consistency::Level) -> i64 {
     let consistency = Some(pb::Consistency { level: Some(level) });
     let asked = pb::ListBalancesRequest { account_id: BOB, at_sequence: 0, consistency, page: None, at_time: 0 };
-    let answer = cluster.nodes[place].queries().list_balances(asked).await.expect("an answer").into_inner();
+    let answer = cluster.nodes[place].queries().list_balances(asked).await.expect("a response").into_inner();
     answer.balances.iter().find(|balance| balance.asset_id == USD).expect("a balance").posted
 }
 
@@ -45,7 +45,7 @@ async fn any_node_takes_commands_and_reads_what_is_committed() {
     let ahead = Level::AtLeastSequence(1 << 40);
     let consistency = Some(pb::Consistency { level: Some(ahead) });
     let asked = pb::GetAccountRequest { account_id: BOB, consistency };
-    let late = cluster.nodes[other].queries().get_account(asked).await.expect_err("never reached");
+    let late = cluster.nodes[other].queries().get_account(asked).await.expect_err("the sequence is never reached");
     assert_eq!(late.code(), Code::DeadlineExceeded);
 
     let mut session = TestSession::open(&cluster.nodes[other]).await;
@@ -58,7 +58,11 @@ async fn any_node_takes_commands_and_reads_what_is_committed() {
     let bad = pb::ExecuteRequest { command: Some(pb::Command::default()) };
     let refused = cluster.nodes[follower].commands().execute(bad).await.expect_err("a bad command");
     let details = refused.get_error_details();
-    assert_eq!(details.error_info().map(|info| info.reason.as_str()), Some("MISSING"), "the leader's own words");
+    assert_eq!(
+        details.error_info().map(|info| info.reason.as_str()),
+        Some("MISSING"),
+        "the leader's error is passed through"
+    );
     cluster.stop().await;
 }
 
@@ -70,17 +74,17 @@ async fn leadership_moves_and_the_nodes_agree() {
     let target = (leader + 1) % 3;
     let follower = ClusterServiceClient::new(cluster.nodes[target].channel.clone());
     let asked = pb::TransferLeadershipRequest { node_id: target as u64 + 1 };
-    let refused = follower.clone().transfer_leadership(asked).await.expect_err("it has nothing to give");
+    let refused = follower.clone().transfer_leadership(asked).await.expect_err("a follower cannot transfer leadership");
     assert_eq!(refused.code(), Code::Unavailable);
     let details = refused.get_error_details();
-    let info = details.error_info().expect("every status has one");
+    let info = details.error_info().expect("every error has ErrorInfo");
     assert_eq!(
         (info.reason.as_str(), info.metadata.get("leader")),
         ("NOT_LEADER", Some(&cluster.nodes[leader].endpoint))
     );
 
     let mut client = ClusterServiceClient::new(cluster.nodes[leader].channel.clone());
-    let moved = client.transfer_leadership(asked).await.expect("moved").into_inner();
+    let moved = client.transfer_leadership(asked).await.expect("the transfer succeeds").into_inner();
     assert_eq!(moved.leader_id, target as u64 + 1);
     assert_eq!(cluster.leader().await, target);
     cluster.nodes[leader].accept(move_one()).await;
@@ -99,12 +103,13 @@ async fn leadership_moves_and_the_nodes_agree() {
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
     };
-    let (_, _, digest) = tokio::time::timeout(TIMEOUT, agreed).await.expect("one state");
+    let (_, _, digest) = tokio::time::timeout(TIMEOUT, agreed).await.expect("the nodes converge");
     assert_eq!(digest.len(), 32);
     cluster.stop().await;
 }
 
-/// A leader that hangs, or that only the follower lost, would hold a passed-on session for half a minute.
+/// Otherwise a leader that hangs, or that only the follower cannot reach, would block a forwarded session for 30
+/// seconds.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_session_through_a_follower_ends_when_the_leader_changes() {
     let cluster = TestCluster::start(3).await;
@@ -117,17 +122,17 @@ async fn a_session_through_a_follower_ends_when_the_leader_changes() {
 
     let mut client = ClusterServiceClient::new(cluster.nodes[leader].channel.clone());
     let asked = pb::TransferLeadershipRequest { node_id: target as u64 + 1 };
-    client.transfer_leadership(asked).await.expect("moved");
-    // Nothing is asked of the session: the leader that was would be quiet for ever.
-    let end = tokio::time::timeout(TIMEOUT, session.answers.message()).await.expect("it ends");
-    let refused = end.expect_err("and says why");
+    client.transfer_leadership(asked).await.expect("the transfer succeeds");
+    // The session is idle, so the former leader would never send anything.
+    let end = tokio::time::timeout(TIMEOUT, session.answers.message()).await.expect("the session ends");
+    let refused = end.expect_err("the session ends with an error");
     let details = refused.get_error_details();
     let reason = details.error_info().map(|info| info.reason.clone());
     assert_eq!((refused.code(), reason.as_deref()), (Code::Unavailable, Some("NOT_LEADER")));
     cluster.stop().await;
 }
 
-/// A session is bound to a term: once it is over, the session says so, whoever leads.
+/// A session is bound to a term. After that term it is closed, even if the same node is the leader again.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_session_of_a_term_that_is_over_is_closed() {
     let cluster = TestCluster::start(3).await;
@@ -139,7 +144,7 @@ async fn a_session_of_a_term_that_is_over_is_closed() {
     let target = (leader + 1) % 3;
     let there_and_back = async {
         for to in [target, leader] {
-            // A busy machine moves it by itself, too.
+            // On a busy machine, leadership can also change spontaneously.
             while let from = cluster.leader().await
                 && from != to
             {
@@ -148,20 +153,20 @@ async fn a_session_of_a_term_that_is_over_is_closed() {
             }
         }
     };
-    tokio::time::timeout(TIMEOUT, there_and_back).await.expect("moved");
+    tokio::time::timeout(TIMEOUT, there_and_back).await.expect("leadership moves away and back");
     let mut number = 1;
     let reason = async {
         loop {
             number += 1;
             session.send(number, vec![move_one()]).await;
-            let error = session.next().await.error.expect("its term is over");
-            // Until the node takes commands again, it says that it does not lead.
+            let error = session.next().await.error.expect("the session's term has ended");
+            // The node returns NOT_LEADER until it accepts commands again.
             if error.reason != "NOT_LEADER" {
                 return (error.reason, error.status);
             }
         }
     };
-    let reason = tokio::time::timeout(TIMEOUT, reason).await.expect("told");
+    let reason = tokio::time::timeout(TIMEOUT, reason).await.expect("the session is closed in time");
     assert_eq!(reason, ("SESSION_CLOSED".to_owned(), Code::Aborted as i32));
     let mut again = TestSession::open(&cluster.nodes[leader]).await;
     again.send(1, vec![move_one()]).await;
@@ -169,30 +174,30 @@ async fn a_session_of_a_term_that_is_over_is_closed() {
     cluster.stop().await;
 }
 
-/// As over a failover: an answer that comes a moment later is better than none.
+/// During a failover, a slightly delayed response is better than an error.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_linearizable_read_waits_for_a_leader() {
     let mut cluster = TestCluster::start(3).await;
     let leader = cluster.leader().await;
     set_up(&cluster.nodes[leader]).await;
     for place in [(leader + 1) % 3, (leader + 2) % 3] {
-        cluster.nodes[place].node.take().expect("runs").shutdown().await;
+        cluster.nodes[place].node.take().expect("the node is running").shutdown().await;
     }
     let started = std::time::Instant::now();
     let asked = pb::GetAccountRequest { account_id: BOB, consistency: None };
-    let refused = cluster.nodes[leader].queries().get_account(asked).await.expect_err("nobody leads");
+    let refused = cluster.nodes[leader].queries().get_account(asked).await.expect_err("there is no leader");
     let details = refused.get_error_details();
     let reason = details.error_info().map(|info| info.reason.clone());
     assert_eq!((refused.code(), reason.as_deref()), (Code::Unavailable, Some("NOT_LEADER")), "{refused}");
-    assert!(started.elapsed() >= std::time::Duration::from_secs(2), "it waits: {:?}", started.elapsed());
-    assert!(started.elapsed() < std::time::Duration::from_secs(8), "and not for ever");
+    assert!(started.elapsed() >= std::time::Duration::from_secs(2), "the read must wait: {:?}", started.elapsed());
+    assert!(started.elapsed() < std::time::Duration::from_secs(8), "the wait must be bounded");
     let consistency = Some(pb::Consistency { level: Some(pb::consistency::Level::Stale(true)) });
     let asked = pb::GetAccountRequest { account_id: BOB, consistency };
-    cluster.nodes[leader].queries().get_account(asked).await.expect("a stale read needs nobody");
+    cluster.nodes[leader].queries().get_account(asked).await.expect("a stale read needs no leader");
     cluster.stop().await;
 }
 
-/// A node that has more to do than it takes is not dead.
+/// An overloaded node is still alive.
 #[tokio::test(flavor = "multi_thread")]
 async fn health_is_told_under_overload() {
     use tonic_health::pb::{HealthCheckRequest, health_client::HealthClient};
@@ -201,7 +206,7 @@ async fn health_is_told_under_overload() {
     let consistency = Some(pb::Consistency { level: Some(pb::consistency::Level::AtLeastSequence(1 << 40)) });
     let asked = pb::GetAccountRequest { account_id: BOB, consistency };
     let mut queries = node.queries();
-    // Asked again where the look below was there first.
+    // Retry if the polling request below took the only permit first.
     let waiting = tokio::spawn(async move {
         while let Err(status) = queries.get_account(asked).await {
             if status.code() != Code::ResourceExhausted {
@@ -218,9 +223,9 @@ async fn health_is_told_under_overload() {
             }
         }
     };
-    tokio::time::timeout(TIMEOUT, full).await.expect("the one place is taken");
+    tokio::time::timeout(TIMEOUT, full).await.expect("the only permit is in use");
     let check = HealthCheckRequest { service: String::new() };
-    HealthClient::new(node.channel.clone()).check(check).await.expect("it is there");
+    HealthClient::new(node.channel.clone()).check(check).await.expect("the health check succeeds");
     waiting.abort();
     cluster.stop().await;
 }
@@ -238,7 +243,7 @@ async fn health_and_reflection_are_served() {
     let channel = cluster.only().channel.clone();
     for service in ["", "counterfoil.v1.CommandService", "counterfoil.v1.QueryService"] {
         let asked = HealthCheckRequest { service: service.to_owned() };
-        let answer = HealthClient::new(channel.clone()).check(asked).await.expect("an answer").into_inner();
+        let answer = HealthClient::new(channel.clone()).check(asked).await.expect("a response").into_inner();
         assert_eq!(answer.status(), ServingStatus::Serving, "{service:?}");
     }
     let asked = ServerReflectionRequest {
@@ -248,10 +253,12 @@ async fn health_and_reflection_are_served() {
     let mut answers = ServerReflectionClient::new(channel)
         .server_reflection_info(futures::stream::iter([asked]))
         .await
-        .expect("an answer")
+        .expect("a response")
         .into_inner();
-    let answer = answers.message().await.expect("no error").expect("an answer");
-    let Some(MessageResponse::ListServicesResponse(list)) = answer.message_response else { panic!("a list") };
+    let answer = answers.message().await.expect("no error").expect("a response");
+    let Some(MessageResponse::ListServicesResponse(list)) = answer.message_response else {
+        panic!("expected a list of services")
+    };
     let names: Vec<String> = list.service.into_iter().map(|service| service.name).collect();
     assert!(names.contains(&"counterfoil.v1.CommandService".to_owned()), "{names:?}");
     assert!(!names.iter().any(|name| name.contains("raft")), "{names:?}");

@@ -1,4 +1,4 @@
-//! Single commands and batches: what is answered, once and again.
+//! The results of single commands and batches, on the first attempt and on a retry.
 
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
@@ -8,14 +8,15 @@ use super::node::{
     command, fresh_id, linked, sell, transfer,
 };
 
-/// The answer without the flag that says it was given before.
+/// Returns the result with the `duplicate` flag cleared.
 fn first_answer(result: &pb::CommandResult) -> pb::CommandResult {
     pb::CommandResult { duplicate: false, ..result.clone() }
 }
 
 fn left(result: &pb::CommandResult, account_id: u64, asset_id: u32) -> (i64, i64, i64) {
     let is_it = |it: &&pb::BalanceLeft| it.account_id == account_id && it.asset_id == asset_id;
-    let it = result.balances.iter().find(is_it).unwrap_or_else(|| panic!("a balance of {account_id}: {result:?}"));
+    let it =
+        result.balances.iter().find(is_it).unwrap_or_else(|| panic!("no balance of account {account_id}: {result:?}"));
     (it.posted, it.reserved, it.available)
 }
 
@@ -25,7 +26,7 @@ async fn every_kind_of_command_is_answered_with_what_it_did() {
     let node = cluster.only();
 
     let rested = node.accept(sell(ANN, 10, 500)).await;
-    let resting = rested.order.expect("about an order");
+    let resting = rested.order.expect("an order in the result");
     assert_eq!((resting.status(), resting.open, resting.filled), (pb::OrderStatus::New, 10, 0));
     assert_eq!(left(&rested, ANN, AAPL), (FUNDS as i64, 10, FUNDS as i64 - 10));
     let position = rested.position.expect("a position");
@@ -33,7 +34,7 @@ async fn every_kind_of_command_is_answered_with_what_it_did() {
     assert!(position.term > 0 && position.index > 0 && rested.time > 0);
 
     let traded = node.accept(buy(BOB, 4, 510)).await;
-    let taken = traded.order.expect("about an order");
+    let taken = traded.order.expect("an order in the result");
     assert_eq!((taken.status(), taken.filled, taken.open), (pb::OrderStatus::Filled, 4, 0));
     assert_eq!((taken.filled_notional, taken.fees, taken.trade_count), (2_000, 2, 1));
     assert_eq!(left(&traded, BOB, AAPL).0, FUNDS as i64 + 4);
@@ -89,13 +90,13 @@ async fn a_command_sent_again_gets_the_first_answer() {
     let first = node.submit(batch.clone()).await;
     assert_eq!(first[3].rejection(), pb::Rejection::SameAccount);
     assert!(first.iter().all(|result| !result.duplicate));
-    node.accept(cancel(ANN, first[0].order.expect("about an order").order_id)).await;
+    node.accept(cancel(ANN, first[0].order.expect("an order in the result").order_id)).await;
 
     for again in [node.submit(batch.clone()).await, node.submit(batch.clone()).await] {
         assert!(again.iter().all(|result| result.duplicate), "{again:?}");
         assert_eq!(again.iter().map(first_answer).collect::<Vec<_>>(), first);
     }
-    // Twice in one request, and so in one proposal.
+    // A duplicate within one request, and therefore within one proposal.
     let new = command(Body::Transfer(transfer(ANN, BOB, USD, 9)));
     let twice = node.submit(vec![new.clone(), new]).await;
     assert_eq!((twice[0].duplicate, twice[1].duplicate), (false, true));
@@ -105,7 +106,7 @@ async fn a_command_sent_again_gets_the_first_answer() {
     let reused = node.send(pb::Command { body: Some(changed), ..batch[2].clone() }).await;
     assert_eq!(reused.rejection(), pb::Rejection::IdReused);
     assert_eq!(Some(reused.conflicting_sequence), first[2].position.map(|at| at.sequence));
-    assert_eq!((reused.position, reused.time), (None, 0), "it was applied nowhere");
+    assert_eq!((reused.position, reused.time), (None, 0), "the command was not applied");
     cluster.stop().await;
 }
 
@@ -124,7 +125,7 @@ async fn a_chain_is_carried_out_whole_or_not_at_all() {
     cluster.stop().await;
 }
 
-/// A whole batch of the largest size, in order, each answered.
+/// Submits a batch of the maximum size and checks that the results are complete and in order.
 async fn largest_batch(node: &TestNode) {
     let commands: Vec<_> = (0..8_190).map(|_| command(Body::Transfer(transfer(ISSUER, ANN, USD, 1)))).collect();
     let ids: Vec<_> = commands.iter().map(|command| command.id.clone()).collect();
@@ -141,10 +142,10 @@ async fn the_largest_batch_is_answered_and_a_larger_one_refused() {
     let node = cluster.only();
     largest_batch(node).await;
     let commands = (0..8_191).map(|_| account(1_000, false)).collect();
-    let refused = node.commands().submit(pb::SubmitRequest { commands }).await.expect_err("too many");
+    let refused = node.commands().submit(pb::SubmitRequest { commands }).await.expect_err("the batch is too large");
     assert_eq!(refused.code(), tonic::Code::InvalidArgument);
     let known = node.queries().get_account(pb::GetAccountRequest { account_id: 1_000, consistency: None }).await;
-    assert_eq!(known.expect_err("nothing was done").code(), tonic::Code::NotFound);
+    assert_eq!(known.expect_err("no command of the batch was applied").code(), tonic::Code::NotFound);
     cluster.stop().await;
 }
 
@@ -169,13 +170,14 @@ async fn what_is_due_expires_without_any_command() {
 
     let asked = pb::GetOrderRequest {
         account_id: 0,
-        order: by_order_id(placed.order.expect("about an order").order_id),
+        order: by_order_id(placed.order.expect("an order in the result").order_id),
         consistency: Some(pb::Consistency { level: Some(pb::consistency::Level::Stale(true)) }),
     };
-    let order = node.queries().get_order(asked).await.expect("known").into_inner().order.expect("an order");
+    let order =
+        node.queries().get_order(asked).await.expect("the query succeeds").into_inner().order.expect("an order");
     assert_eq!((order.status(), order.open), (pb::OrderStatus::Expired, 0));
     let asked = pb::GetTransferRequest { transfer_id: pending.id, consistency: None };
-    let ended = node.queries().get_transfer(asked).await.expect("known").into_inner();
+    let ended = node.queries().get_transfer(asked).await.expect("the query succeeds").into_inner();
     assert_eq!((ended.state(), ended.posted_amount), (pb::TransferState::Expired, 0));
     assert!(ended.ended_sequence > ended.sequence && ended.ended_at >= soon, "{ended:?}");
     cluster.stop().await;

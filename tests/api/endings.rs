@@ -1,4 +1,5 @@
-//! Why an order ended: in the answer of the command that ended it, in every query, and for whoever comes too late.
+//! An order's end reason, as reported in command results, in queries, and to commands that arrive after the order
+//! ended.
 
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
@@ -9,7 +10,7 @@ use super::node::{
     ANN, BOB, MARKET, TestCluster, TestNode, account, by_order_id, cancel, command, order, sell, transfer,
 };
 
-/// An order that does not stay: by its price, or by its budget.
+/// Returns an immediate-or-cancel order that is limited by a price or a budget.
 fn at_once(quantity: u64, pricing: Pricing) -> pb::Command {
     let order = pb::NewOrder { pricing: Some(pricing), ..order(BOB, pb::Side::Buy, quantity, 1) };
     let time_in_force = pb::TimeInForce::ImmediateOrCancel.into();
@@ -18,7 +19,7 @@ fn at_once(quantity: u64, pricing: Pricing) -> pb::Command {
 
 async fn shown(node: &TestNode, order_id: u64) -> pb::Order {
     let asked = pb::GetOrderRequest { order: by_order_id(order_id), ..Default::default() };
-    node.queries().get_order(asked).await.expect("known").into_inner().order.expect("an order")
+    node.queries().get_order(asked).await.expect("the query succeeds").into_inner().order.expect("an order")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -27,14 +28,14 @@ async fn an_order_says_why_it_ended_wherever_it_is_asked() {
     let node = cluster.only();
     let mut expected = Vec::new();
 
-    // By their own command.
+    // Orders that end within the command that places them.
     node.accept(sell(BOB, 5, 100)).await;
     node.accept(sell(ANN, 5, 200)).await;
     for (entered, status, reason) in [
         (at_once(5, Pricing::LimitPrice(100)), OrderStatus::Cancelled, CancelReason::SelfTrade),
         (at_once(5, Pricing::WorstPrice(50)), OrderStatus::Cancelled, CancelReason::NotFilled),
     ] {
-        let ended = node.accept(entered).await.order.expect("about an order");
+        let ended = node.accept(entered).await.order.expect("an order in the result");
         assert_eq!((ended.status(), ended.end_reason(), ended.cancelled), (status, reason, 5));
         expected.push((ended.order_id, status, reason));
     }
@@ -44,20 +45,20 @@ async fn an_order_says_why_it_ended_wherever_it_is_asked() {
         (199, OrderStatus::Cancelled, CancelReason::BudgetTooSmall),
         (450, OrderStatus::Filled, CancelReason::BudgetSpent),
     ] {
-        let ended = node.accept(at_once(5, Pricing::QuoteBudget(budget))).await.order.expect("about an order");
+        let ended = node.accept(at_once(5, Pricing::QuoteBudget(budget))).await.order.expect("an order in the result");
         assert_eq!((ended.status(), ended.end_reason(), ended.open), (status, reason, 0));
         expected.push((ended.order_id, status, reason));
     }
-    let whole = node.accept(at_once(1, Pricing::LimitPrice(200))).await.order.expect("about an order");
+    let whole = node.accept(at_once(1, Pricing::LimitPrice(200))).await.order.expect("an order in the result");
     expected.push((whole.order_id, OrderStatus::Filled, CancelReason::Unspecified));
 
-    // By another one.
+    // Orders that a later command ends.
     let rests = async |price| {
         let buy = command(Body::NewOrder(order(BOB, pb::Side::Buy, 5, price)));
-        node.accept(buy).await.order.expect("about an order").order_id
+        node.accept(buy).await.order.expect("an order in the result").order_id
     };
     let requested = rests(10).await;
-    let ended = node.accept(cancel(BOB, requested)).await.order.expect("about an order");
+    let ended = node.accept(cancel(BOB, requested)).await.order.expect("an order in the result");
     assert_eq!((ended.status(), ended.end_reason()), (OrderStatus::Cancelled, CancelReason::Requested));
     let named = rests(10).await;
     node.accept(command(Body::MassCancel(pb::MassCancel { account_id: BOB, ..Default::default() }))).await;
@@ -90,10 +91,10 @@ async fn who_comes_too_late_is_told_what_became_of_the_order() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let ask = sell(ANN, 5, 100);
-    let filled = node.accept(ask.clone()).await.order.expect("about an order").order_id;
+    let filled = node.accept(ask.clone()).await.order.expect("an order in the result").order_id;
     node.accept(at_once(5, Pricing::LimitPrice(100))).await;
-    let own = node.accept(at_once(5, Pricing::LimitPrice(100))).await.order.expect("about an order").order_id;
-    let cancelled = node.accept(sell(ANN, 5, 100)).await.order.expect("about an order").order_id;
+    let own = node.accept(at_once(5, Pricing::LimitPrice(100))).await.order.expect("an order in the result").order_id;
+    let cancelled = node.accept(sell(ANN, 5, 100)).await.order.expect("an order in the result").order_id;
     node.accept(cancel(ANN, cancelled)).await;
 
     use pb::order_reference::Reference;
@@ -105,9 +106,9 @@ async fn who_comes_too_late_is_told_what_became_of_the_order() {
         account(77, false),
         cancel(ANN, cancelled),
         cancel(BOB, own),
-        // Of another account: nothing is told of it.
+        // The order belongs to another account, so the result reveals nothing about it.
         cancel(ANN, own),
-        // An event that accepted no order.
+        // This sequence belongs to an event that did not accept an order.
         cancel(ANN, 1),
     ];
     let told = |result: &pb::CommandResult| {
@@ -123,7 +124,7 @@ async fn who_comes_too_late_is_told_what_became_of_the_order() {
         None,
         None,
     ];
-    // Sent again, they are answered as they were.
+    // A retry returns the same results.
     for _ in 0..2 {
         let results = node.submit(late.clone()).await;
         assert_eq!(results.iter().map(told).collect::<Vec<_>>(), expected);
@@ -160,10 +161,10 @@ async fn bitcoins_are_traded_for_cents() {
     let on = |account, side| pb::NewOrder { market_id, ..order(account, side, 7_000, 6_432_107) };
     node.accept(command(Body::NewOrder(on(ANN, pb::Side::Sell)))).await;
     let bought = node.accept(command(Body::NewOrder(on(BOB, pb::Side::Buy)))).await;
-    let told = bought.order.expect("about an order");
+    let told = bought.order.expect("an order in the result");
     assert_eq!((told.status(), told.filled_notional, told.fees), (OrderStatus::Filled, 451, 0));
     let asked = pb::ListTradesRequest { account_id: ANN, market_id, ..Default::default() };
-    let trades = node.queries().list_trades(asked).await.expect("known").into_inner().trades;
+    let trades = node.queries().list_trades(asked).await.expect("the query succeeds").into_inner().trades;
     assert_eq!(trades.iter().map(|trade| (trade.notional, trade.maker_fee)).collect::<Vec<_>>(), [(451, 1)]);
     cluster.stop().await;
 }

@@ -1,4 +1,4 @@
-//! The API as HTTP and JSON: every call, streams that are taken up again, refusals, certificates and tokens.
+//! The HTTP and JSON API: every method, stream resumption, errors, certificates and tokens.
 
 pub mod ask;
 
@@ -20,16 +20,16 @@ use tonic_types::StatusExt as _;
 use super::node::{ANN, BOB, FUNDS, MARKET, TIMEOUT, USD, command, sell, set_up, transfer};
 use ask::{Events, Raw, Web};
 
-/// Every event.
+/// The path that streams all events.
 const WATCH: &str = "/v1/EventService/Watch?fromSequence=1";
 
-/// An order of Bob for two.
+/// Returns a command in which Bob buys two shares.
 fn order(id: &str) -> Value {
     let order = json!({ "accountId": BOB, "marketId": MARKET, "side": "SIDE_BUY", "quantity": 2, "limitPrice": "100" });
     json!({ "command": { "id": id, "newOrder": order } })
 }
 
-/// A request that most calls can answer: about Ann, and the market.
+/// Returns a request that is valid for most methods: it names Ann's account and the market.
 fn asked(method: &MethodDescriptor) -> DynamicMessage {
     let mut message = DynamicMessage::new(method.input());
     let known = [("account_id", prost_reflect::Value::U64(ANN)), ("market_id", prost_reflect::Value::U32(MARKET))];
@@ -62,13 +62,13 @@ async fn every_call_says_the_same_by_http_as_by_grpc() {
             continue;
         }
         if method.is_server_streaming() {
-            // The stream of events would begin with the next one.
+            // By default the event stream starts at the next event, which never comes in this test.
             let text = if method.name() == "Watch" { r#"{"fromSequence":1}"# } else { &text };
             let mut events = Events::post(&web, 0, &path, text).await;
-            // Nobody trades.
+            // These streams stay empty, because there are no trades.
             if !["StreamCandles", "StreamTrades"].contains(&method.name()) {
                 let (_, data) = events.next().await.expect("an event");
-                DynamicMessage::deserialize(method.output(), data).expect("a message of the stream");
+                DynamicMessage::deserialize(method.output(), data).expect("a valid stream message");
             }
             continue;
         }
@@ -76,14 +76,14 @@ async fn every_call_says_the_same_by_http_as_by_grpc() {
         let grpc: PathAndQuery =
             format!("/{}/{}", method.parent_service().full_name(), method.name()).parse().expect("a path");
         let mut client = Grpc::new(node.channel.clone());
-        client.ready().await.expect("connected");
+        client.ready().await.expect("the channel is ready");
         let request = tonic::Request::new(Bytes::from(request.encode_to_vec()));
         match client.unary(request, grpc, Raw).await {
             Ok(answer) => {
                 assert_eq!(status, StatusCode::OK, "{name}: {by_http}");
-                let answer = DynamicMessage::decode(method.output(), answer.into_inner()).expect("the answer");
+                let answer = DynamicMessage::decode(method.output(), answer.into_inner()).expect("a valid response");
                 let by_grpc = serde_json::to_value(&answer).expect("JSON");
-                // It tells the time.
+                // The status includes the current time, so two responses differ.
                 if method.name() != "GetStatus" {
                     assert_eq!(by_http, by_grpc, "{name}");
                 }
@@ -91,7 +91,7 @@ async fn every_call_says_the_same_by_http_as_by_grpc() {
             }
             Err(refused) => {
                 let details = refused.get_error_details();
-                let reason = details.error_info().expect("every refusal has one").reason.clone();
+                let reason = details.error_info().expect("every error has ErrorInfo").reason.clone();
                 assert_eq!(
                     (&by_http["reason"], &by_http["message"]),
                     (&json!(reason), &json!(refused.message())),
@@ -101,7 +101,7 @@ async fn every_call_says_the_same_by_http_as_by_grpc() {
             }
         }
     }
-    assert!(answered > 15, "{answered} calls were answered, the others refused in the same words");
+    assert!(answered > 15, "only {answered} calls succeeded");
     let (status, document) = web.get(0, "/v1/openapi.json").await;
     assert_eq!((status, &document["openapi"]), (StatusCode::OK, &json!("3.1.0")));
     cluster.stop().await;
@@ -113,7 +113,7 @@ async fn an_order_through_any_node_is_seen_in_the_book_and_the_balance() {
     set_up(&cluster.nodes[cluster.leader().await]).await;
     let book = format!("/v1/MarketDataService/StreamBook?marketId={MARKET}");
     for node in 0..3 {
-        // The node may be behind the one that set the market up.
+        // This node may lag behind the node that created the market.
         let deadline = std::time::Instant::now() + TIMEOUT;
         while web.get(node, &format!("/v1/QueryService/GetMarket?marketId={MARKET}&consistency.linearizable")).await.0
             != StatusCode::OK
@@ -133,13 +133,13 @@ async fn an_order_through_any_node_is_seen_in_the_book_and_the_balance() {
         let (id_then, change) = events.next().await.expect("a change");
         assert_eq!(change["change"]["bids"][0]["quantity"], json!(((node + 1) * 2).to_string()), "{change}");
         assert_eq!(id_then, answer["result"]["position"]["sequence"].as_str().and_then(|text| text.parse().ok()));
-        // Sent again, by another writing of the same id, it is carried out once.
+        // A retry that spells the same id differently is a duplicate.
         let again = order(&format!("{:032x}", node + 1));
         let (_, answer) = web.post((node + 1) % 3, "/v1/CommandService/Execute", &again.to_string()).await;
         assert_eq!(answer["result"]["duplicate"], json!(true), "{answer}");
         let (status, answer) = web.get(node, &format!("/v1/QueryService/GetAccount?accountId={BOB}")).await;
         let balances = answer["balances"].as_array().expect("a list");
-        let dollars = balances.iter().find(|balance| balance["assetId"] == json!(USD)).expect("it has some");
+        let dollars = balances.iter().find(|balance| balance["assetId"] == json!(USD)).expect("a USD balance");
         assert_eq!((status, &dollars["posted"]), (StatusCode::OK, &json!(FUNDS.to_string())));
         assert_ne!(dollars["reserved"], Value::Null);
     }
@@ -151,13 +151,13 @@ async fn a_stream_is_taken_up_again_and_ends_with_the_node() {
     let (cluster, web) = Web::start(1).await;
     set_up(cluster.only()).await;
     let mut events = Events::get(&web, 0, WATCH, None).await;
-    let (id, first) = events.next().await.expect("the history");
-    let last = id.expect("where to go on");
+    let (id, first) = events.next().await.expect("past events");
+    let last = id.expect("an event id to resume from");
     assert_eq!(first["records"][0]["events"][0]["sequence"], json!("1"));
     drop(events);
     cluster.only().accept(sell(ANN, 5, 100)).await;
     let mut events = Events::get(&web, 0, WATCH, Some(last)).await;
-    let (_, next) = events.next().await.expect("what came since");
+    let (_, next) = events.next().await.expect("the events after the last id");
     assert_eq!(next["records"][0]["events"][0]["sequence"], json!((last + 1).to_string()), "{next}");
     let end = tokio::spawn(async move {
         while let Some((_, data)) = events.next().await {
@@ -168,8 +168,8 @@ async fn a_stream_is_taken_up_again_and_ends_with_the_node() {
         None
     });
     cluster.stop().await;
-    let end = tokio::time::timeout(Duration::from_secs(10), end).await.expect("it ends").expect("no panic");
-    assert_eq!(end.expect("it says why")["reason"], json!("SHUTTING_DOWN"));
+    let end = tokio::time::timeout(Duration::from_secs(10), end).await.expect("the stream ends").expect("no panic");
+    assert_eq!(end.expect("a final error event")["reason"], json!("SHUTTING_DOWN"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -177,27 +177,27 @@ async fn a_reader_that_reads_nothing_loses_its_place() {
     let change = |config: &mut Config| (config.server.streams, config.server.slow_reader_ms) = (1, 300);
     let (cluster, web) = Web::start_with(1, change).await;
     set_up(cluster.only()).await;
-    // More than the system keeps for a connection.
+    // Produce more data than the kernel buffers for one connection.
     for _ in 0..3 {
         let moves = (0..8_000).map(|_| command(Body::Transfer(transfer(ANN, BOB, USD, 1))));
         cluster.only().submit(moves.collect()).await;
     }
-    let mut idle = TcpStream::connect(web.addresses[0]).await.expect("it listens");
+    let mut idle = TcpStream::connect(web.addresses[0]).await.expect("the node is listening");
     let request = format!("GET {WATCH} HTTP/1.1\r\nhost: {}\r\n\r\n", web.addresses[0]);
-    idle.write_all(request.as_bytes()).await.expect("sent");
-    idle.readable().await.expect("it begins");
+    idle.write_all(request.as_bytes()).await.expect("the request is sent");
+    idle.readable().await.expect("the response starts");
     let (status, refusal) = web.get(0, WATCH).await;
     assert_eq!(
         (status, &refusal["reason"]),
         (StatusCode::TOO_MANY_REQUESTS, &json!("OVERLOADED")),
-        "there is one place"
+        "only one stream is allowed"
     );
     let place = async {
         while !web.is_open(0, WATCH).await {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(TIMEOUT, place).await.expect("the place is given back");
+    tokio::time::timeout(TIMEOUT, place).await.expect("the permit is released");
     cluster.stop().await;
 }
 
@@ -237,12 +237,12 @@ async fn what_cannot_be_is_refused_in_words() {
     }
     let unknown = web.get(0, "/v1/QueryService/GetAccount?accountId=777").await;
     assert_eq!((unknown.0, &unknown.1["code"]), (StatusCode::NOT_FOUND, &json!("NOT_FOUND")));
-    // Others go on.
+    // The node still serves valid requests.
     assert_eq!(web.post(0, execute, &order("7").to_string()).await.0, StatusCode::OK);
     cluster.stop().await;
 }
 
-/// What a browser sends for a page of another origin: it may not give a command, whatever the page tries.
+/// Cross-site request forgery: no request that a browser sends for a page of another origin may execute a command.
 #[tokio::test(flavor = "multi_thread")]
 async fn another_page_gives_no_commands() {
     let (cluster, web) = Web::start(1).await;
@@ -266,7 +266,7 @@ async fn another_page_gives_no_commands() {
         assert!(!headers.keys().any(|name| name.as_str().starts_with("access-control")), "{headers:?}");
     }
     let (_, book) = web.get(0, &format!("/v1/MarketDataService/GetBook?marketId={MARKET}")).await;
-    assert_eq!((book.get("bids"), book.get("position").is_some()), (None, true), "nothing was ordered");
+    assert_eq!((book.get("bids"), book.get("position").is_some()), (None, true), "no order was placed");
     cluster.stop().await;
 }
 
@@ -284,6 +284,6 @@ async fn who_asks_by_http_has_the_same_rights() {
     let (status, refusal) = web.as_client(&known, None, None).get(0, administers).await;
     assert_eq!((status, &refusal["reason"]), (StatusCode::UNAUTHORIZED, &json!("UNAUTHENTICATED")), "{refusal}");
     let (status, _) = web.as_client(&known, None, Some("cft_1_2")).get(0, administers).await;
-    assert_eq!(status, StatusCode::UNAUTHORIZED, "a token that is none");
+    assert_eq!(status, StatusCode::UNAUTHORIZED, "an invalid token");
     cluster.stop().await;
 }

@@ -1,4 +1,4 @@
-//! Bad input of every kind: each gets a status that names what is wrong, and changes nothing.
+//! Invalid input. Each error must name the problem, and the request must have no effect.
 
 use bytes::{Buf, BufMut, Bytes};
 use counterfoil::proto::v1 as pb;
@@ -9,7 +9,7 @@ use tonic_types::StatusExt;
 
 use super::node::{ANN, BOB, MARKET, TestCluster, TestNode, USD, account, buy, command, sell, transfer};
 
-/// The reason and the field that a status names.
+/// Returns the reason and the field from an error's details.
 fn named(status: &Status) -> (String, String) {
     let details = status.get_error_details();
     let reason = details.error_info().map(|info| info.reason.clone()).unwrap_or_default();
@@ -17,7 +17,7 @@ fn named(status: &Status) -> (String, String) {
     (reason, field.unwrap_or_default())
 }
 
-/// Sends bytes as they are.
+/// A gRPC codec that passes messages through as raw bytes.
 #[derive(Clone, Default)]
 struct RawCodec;
 
@@ -55,10 +55,10 @@ impl Decoder for RawCodec {
     }
 }
 
-/// What a method answers to these bytes.
+/// Calls a method with raw bytes as the request.
 async fn raw(node: &TestNode, method: &'static str, bytes: Bytes) -> Result<Bytes, Status> {
     let mut grpc = tonic::client::Grpc::new(node.channel.clone());
-    grpc.ready().await.expect("connected");
+    grpc.ready().await.expect("the channel is ready");
     let path = tonic::codegen::http::uri::PathAndQuery::from_static(method);
     grpc.unary(Request::new(bytes), path, RawCodec).await.map(tonic::Response::into_inner)
 }
@@ -75,18 +75,19 @@ async fn garbage_is_refused_and_the_node_goes_on() {
             "/counterfoil.v1.CommandService/Submit",
             "/counterfoil.v1.QueryService/ListOrders",
         ] {
-            let refused = raw(node, method, Bytes::from(bytes.clone())).await.expect_err("garbage");
+            let refused = raw(node, method, Bytes::from(bytes.clone())).await.expect_err("the request is malformed");
             assert_eq!(refused.code(), Code::InvalidArgument, "{refused}");
             assert!(["UNDECODABLE", "MISSING"].contains(&named(&refused).0.as_str()), "{refused}");
         }
     }
-    let unknown = raw(node, "/counterfoil.v1.CommandService/Nothing", Bytes::new()).await.expect_err("unknown");
+    let unknown =
+        raw(node, "/counterfoil.v1.CommandService/Nothing", Bytes::new()).await.expect_err("the method does not exist");
     assert_eq!(unknown.code(), Code::Unimplemented);
     let huge = raw(node, "/counterfoil.v1.CommandService/Submit", Bytes::from(vec![0; 80 << 20])).await;
-    assert_eq!(named(&huge.expect_err("huge")).0, "MESSAGE_TOO_LARGE");
-    // Two million commands in 4 MiB, each of them empty: as messages they would take some hundred times as much.
+    assert_eq!(named(&huge.expect_err("the request is too large")).0, "MESSAGE_TOO_LARGE");
+    // Two million empty commands fit in 4 MiB, but decoding them would take hundreds of times as much memory.
     let empty = raw(node, "/counterfoil.v1.CommandService/Submit", Bytes::from([10, 0].repeat(2_000_000))).await;
-    assert_eq!(named(&empty.expect_err("empty commands")).0, "MESSAGE_TOO_LARGE");
+    assert_eq!(named(&empty.expect_err("too many commands")).0, "MESSAGE_TOO_LARGE");
     node.accept(buy(BOB, 1, 100)).await;
     cluster.stop().await;
 }
@@ -101,7 +102,7 @@ async fn a_bad_command_names_its_field() {
     assert_eq!(refused.code(), Code::InvalidArgument);
     assert_eq!(named(&refused), ("OUT_OF_RANGE".to_owned(), "commands[2].new_order.quantity".to_owned()));
     let asked = pb::GetAccountRequest { account_id: 77, consistency: None };
-    let missing = node.queries().get_account(asked).await.expect_err("nothing of the batch was done");
+    let missing = node.queries().get_account(asked).await.expect_err("no command of the batch was applied");
     assert_eq!((missing.code(), named(&missing).0.as_str()), (Code::NotFound, "NOT_FOUND"));
 
     bad.quantity = 1;
@@ -109,7 +110,8 @@ async fn a_bad_command_names_its_field() {
     let command = Some(command(Body::NewOrder(bad)));
     let refused = node.commands().execute(pb::ExecuteRequest { command }).await.expect_err("a bad side");
     assert_eq!(named(&refused), ("UNKNOWN_VALUE".to_owned(), "command.new_order.side".to_owned()));
-    let refused = node.commands().execute(pb::ExecuteRequest { command: None }).await.expect_err("nothing");
+    let refused =
+        node.commands().execute(pb::ExecuteRequest { command: None }).await.expect_err("the command is missing");
     assert_eq!(named(&refused), ("MISSING".to_owned(), "command".to_owned()));
     cluster.stop().await;
 }
@@ -132,7 +134,7 @@ async fn a_request_for_another_cluster_is_refused() {
     cluster.stop().await;
 }
 
-/// A token holds a number and says which list it belongs to; whoever has one can write another number.
+/// A page token contains a number and identifies its list. A client can change the number.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_token_with_any_number_is_refused_or_answered() {
     let cluster = TestCluster::exchange().await;
@@ -147,7 +149,7 @@ async fn a_page_token_with_any_number_is_refused_or_answered() {
                 let asked = |token| $of(Some(pb::Page { size: 1, token, descending }));
                 let first = node.queries().$call(asked(String::new())).await.expect("a page").into_inner();
                 let token = first.next_page_token;
-                assert_eq!(token.len(), 32, "there is more than one");
+                assert_eq!(token.len(), 32, "there is a second page");
                 for key in [0, u64::MAX, u64::MAX - 1, u64::MAX / 2] {
                     for place in [0, u32::MAX] {
                         let forged = format!("{key:016x}{place:08x}{}", &token[24..]);
@@ -157,7 +159,7 @@ async fn a_page_token_with_any_number_is_refused_or_answered() {
                             let expected = ("SEQUENCE_OUT_OF_RANGE".to_owned(), "page.token".to_owned());
                             assert_eq!((refused.code(), named(&refused)), (Code::OutOfRange, expected));
                         } else {
-                            answer.expect("some page, or an empty one");
+                            answer.expect("a page, which may be empty");
                         }
                     }
                 }
@@ -179,7 +181,7 @@ async fn a_page_token_with_any_number_is_refused_or_answered() {
     cluster.stop().await;
 }
 
-/// Numbers of a client that reach a sequence, a time or a size.
+/// Tests extreme values in fields that the server uses as a sequence, a time or a size.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_largest_numbers_are_answered() {
     let cluster = TestCluster::exchange().await;
@@ -187,12 +189,21 @@ async fn the_largest_numbers_are_answered() {
     let stale = || Some(pb::Consistency { level: Some(pb::consistency::Level::Stale(true)) });
     for number in [u64::MAX, u64::MAX - 1, 1 << 63] {
         let asked = pb::WatchRequest { from_sequence: number, filter: None };
-        assert_eq!(node.events().watch(asked).await.expect_err("the future").code(), Code::OutOfRange);
+        assert_eq!(
+            node.events().watch(asked).await.expect_err("the sequence is in the future").code(),
+            Code::OutOfRange
+        );
         let asked = pb::StreamTradesRequest { market_id: MARKET, from_sequence: number };
-        assert_eq!(node.market().stream_trades(asked).await.expect_err("the future").code(), Code::OutOfRange);
+        assert_eq!(
+            node.market().stream_trades(asked).await.expect_err("the sequence is in the future").code(),
+            Code::OutOfRange
+        );
         let asked =
             pb::ListBalancesRequest { account_id: ANN, at_sequence: number, consistency: None, page: None, at_time: 0 };
-        assert_eq!(node.queries().list_balances(asked).await.expect_err("the future").code(), Code::OutOfRange);
+        assert_eq!(
+            node.queries().list_balances(asked).await.expect_err("the sequence is in the future").code(),
+            Code::OutOfRange
+        );
         let asked =
             pb::GetOrderRequest { account_id: 0, order: super::node::by_order_id(number), consistency: stale() };
         assert_eq!(node.queries().get_order(asked).await.expect_err("no order").code(), Code::NotFound);
@@ -202,7 +213,7 @@ async fn the_largest_numbers_are_answered() {
     }
     let mut request = Request::new(pb::ExecuteRequest { command: Some(buy(BOB, 1, 100)) });
     request.metadata_mut().insert("grpc-timeout", "99999999H".parse().expect("ASCII"));
-    node.commands().execute(request).await.expect("a long patience is no error");
+    node.commands().execute(request).await.expect("a very long timeout is valid");
     cluster.stop().await;
 }
 
@@ -215,10 +226,10 @@ async fn bad_queries_name_their_field() {
     let level = |level| Some(pb::Consistency { level: Some(level) });
 
     let asked = pb::ListAccountsRequest { page: page(1_001, ""), consistency: None };
-    let refused = queries.list_accounts(asked).await.expect_err("a large page");
+    let refused = queries.list_accounts(asked).await.expect_err("the page is too large");
     assert_eq!(named(&refused), ("OUT_OF_RANGE".to_owned(), "page.size".to_owned()));
     let asked = pb::ListAccountsRequest { page: page(1, "made up"), consistency: None };
-    let refused = queries.list_accounts(asked).await.expect_err("a made-up token");
+    let refused = queries.list_accounts(asked).await.expect_err("the token is invalid");
     assert_eq!(named(&refused), ("MALFORMED".to_owned(), "page.token".to_owned()));
     let asked = pb::ListAccountsRequest { page: page(1, ""), consistency: None };
     let token = queries.list_accounts(asked).await.expect("a page").into_inner().next_page_token;
@@ -226,29 +237,38 @@ async fn bad_queries_name_their_field() {
     let refused = queries.list_assets(asked).await.expect_err("another list's token");
     assert_eq!(named(&refused), ("NOT_ALLOWED_HERE".to_owned(), "page.token".to_owned()));
 
-    let refused = queries.list_orders(pb::ListOrdersRequest::default()).await.expect_err("of nobody");
+    let refused = queries
+        .list_orders(pb::ListOrdersRequest::default())
+        .await
+        .expect_err("neither an account nor a market is given");
     assert_eq!(named(&refused), ("MISSING".to_owned(), "account_id".to_owned()));
     let asked = pb::ListOrdersRequest { market_id: MARKET, include_ended: true, ..Default::default() };
-    let refused = queries.list_orders(asked).await.expect_err("ended ones of a market");
+    let refused = queries.list_orders(asked).await.expect_err("ended orders require an account");
     assert_eq!(named(&refused).1, "account_id");
-    let refused = queries.list_trades(pb::ListTradesRequest::default()).await.expect_err("of nothing");
+    let refused = queries
+        .list_trades(pb::ListTradesRequest::default())
+        .await
+        .expect_err("neither an account nor a market is given");
     assert_eq!(named(&refused).1, "account_id");
     let refused = queries.get_asset(pb::GetAssetRequest::default()).await.expect_err("no key");
     assert_eq!(named(&refused), ("MISSING".to_owned(), "key".to_owned()));
 
     let asked =
         pb::ListBalancesRequest { account_id: ANN, at_sequence: 1 << 40, consistency: None, page: None, at_time: 0 };
-    let refused = queries.list_balances(asked).await.expect_err("the future");
+    let refused = queries.list_balances(asked).await.expect_err("the sequence is in the future");
     assert_eq!(refused.code(), Code::OutOfRange);
     assert_eq!(named(&refused), ("SEQUENCE_OUT_OF_RANGE".to_owned(), "at_sequence".to_owned()));
     let consistency = level(pb::consistency::Level::Stale(false));
-    let refused = queries.get_account(pb::GetAccountRequest { account_id: ANN, consistency }).await.expect_err("false");
+    let refused = queries
+        .get_account(pb::GetAccountRequest { account_id: ANN, consistency })
+        .await
+        .expect_err("stale must be true");
     assert_eq!(named(&refused).1, "consistency.stale");
     let watched = node.events().watch(pb::WatchRequest { from_sequence: 1 << 40, filter: None }).await;
-    assert_eq!(watched.expect_err("the future").code(), Code::OutOfRange);
+    assert_eq!(watched.expect_err("the sequence is in the future").code(), Code::OutOfRange);
     let unknown = node.market().get_book(pb::GetBookRequest { market_id: 9, ..Default::default() }).await;
     assert_eq!(unknown.expect_err("no such market").code(), Code::NotFound);
     let deep = pb::GetBookRequest { market_id: MARKET, depth: 1_001, ..Default::default() };
-    assert_eq!(named(&node.market().get_book(deep).await.expect_err("too deep")).1, "depth");
+    assert_eq!(named(&node.market().get_book(deep).await.expect_err("the depth is too large")).1, "depth");
     cluster.stop().await;
 }

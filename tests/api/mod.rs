@@ -1,6 +1,6 @@
-//! The client API over real sockets: every RPC, every kind of bad input, paging, streams, a cluster.
+//! Tests of the client API over real sockets: every RPC, invalid input, pagination, streams and multi-node clusters.
 
-/// A list in both directions, page by page, two at a time.
+/// Reads a list in both directions with two items per page, checks that the results match, and returns the items.
 macro_rules! listed {
     ($client:expr, $call:ident, $items:ident, $request:expr) => {{
         let mut directions = Vec::new();
@@ -21,9 +21,9 @@ macro_rules! listed {
             }
             directions.push(all);
         }
-        let mut backward = directions.pop().expect("two");
+        let mut backward = directions.pop().expect("a result for each direction");
         backward.reverse();
-        let forward = directions.pop().expect("two");
+        let forward = directions.pop().expect("a result for each direction");
         assert_eq!(forward, backward);
         forward
     }};

@@ -1,4 +1,4 @@
-//! What a node tells of itself to monitors: probes, figures, and what `top` is made of.
+//! Monitoring: health probes, metrics, traces and the load data that `top` displays.
 
 use std::convert::Infallible;
 use std::net::SocketAddr;
@@ -18,18 +18,18 @@ use tokio::sync::mpsc;
 use super::http::ask::Web;
 use super::node::{ANN, BOB, TIMEOUT, TestCluster, USD, buy, command, free_address, sell, set_up, transfer};
 
-/// What a node answers to an HTTP request: the status, and the text.
+/// Sends an HTTP request and returns the status code and body.
 async fn ask(address: SocketAddr, method: &str, path: &str) -> (u16, String) {
-    let mut stream = TcpStream::connect(address).await.expect("somebody listens");
+    let mut stream = TcpStream::connect(address).await.expect("the node is listening");
     let request = format!("{method} {path} HTTP/1.1\r\nhost: {address}\r\nconnection: close\r\n\r\n");
-    stream.write_all(request.as_bytes()).await.expect("sent");
+    stream.write_all(request.as_bytes()).await.expect("the request is sent");
     let mut answer = String::new();
     stream.read_to_string(&mut answer).await.expect("text");
-    let (head, text) = answer.split_once("\r\n\r\n").expect("a head");
+    let (head, text) = answer.split_once("\r\n\r\n").expect("a header section");
     (head.split(' ').nth(1).and_then(|code| code.parse().ok()).expect("a status"), text.to_owned())
 }
 
-/// Waits until a node says so of whether it can serve.
+/// Waits until the readiness probe returns the expected status and text.
 async fn expect_ready(address: SocketAddr, expected: (u16, &str)) {
     let deadline = Instant::now() + TIMEOUT;
     loop {
@@ -53,9 +53,9 @@ async fn a_node_without_a_majority_lives_and_is_not_ready() {
         expect_ready(address, (200, "ok")).await;
     }
     for node in &mut cluster.nodes[1..] {
-        node.node.take().expect("it runs").shutdown().await;
+        node.node.take().expect("the node is running").shutdown().await;
     }
-    expect_ready(addresses[0], (503, "this node knows no leader that hears from a majority")).await;
+    expect_ready(addresses[0], (503, "this node knows no leader that can reach a majority")).await;
     assert_eq!(ask(addresses[0], "GET", "/livez").await, (200, "ok\n".to_owned()));
     assert_eq!(ask(addresses[0], "HEAD", "/livez").await, (200, String::new()));
     assert_eq!(ask(addresses[0], "GET", "/").await.0, 404);
@@ -90,7 +90,7 @@ async fn calls_and_commands_are_counted() {
     }
     assert!(text.contains("counterfoil_disk_free_bytes ") && !text.contains("principal_commands"), "{text}");
 
-    let load = node.status().await.load.expect("it is told");
+    let load = node.status().await.load.expect("load data");
     assert_eq!((load.rejections, load.queued_commands), (1, 0));
     let timed: u64 = load.command_times.iter().map(|within| within.count).sum();
     assert!(load.commands == timed && timed > 10 && load.calls > 4 && load.connections > 0, "{load:?}");
@@ -98,7 +98,7 @@ async fn calls_and_commands_are_counted() {
     cluster.stop().await;
 }
 
-/// A collector of traces, which gives what it gets span by span.
+/// Starts a mock trace collector. Returns its address and a channel of the spans that it receives.
 async fn collector() -> (SocketAddr, mpsc::Receiver<Value>) {
     let listener = TcpListener::bind(("127.0.0.1", 0)).await.expect("a port");
     let address = listener.local_addr().expect("an address");
@@ -126,7 +126,7 @@ async fn collector() -> (SocketAddr, mpsc::Receiver<Value>) {
     (address, spans)
 }
 
-/// A client asks for a trace: it leads from the node that was asked to the leader, and into the commit there.
+/// A trace that a client requests covers the node that received the call, the leader, and the commit on the leader.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_trace_follows_a_command_across_nodes() {
     let (address, mut spans) = collector().await;
@@ -142,11 +142,11 @@ async fn a_trace_follows_a_command_across_nodes() {
     let mut request = tonic::Request::new(pb::ExecuteRequest { command: Some(sell(ANN, 5, 100)) });
     let parent = format!("00-{trace}-{client}-01").parse().expect("a header");
     request.metadata_mut().insert("traceparent", parent);
-    cluster.nodes[follower].commands().execute(request).await.expect("an answer");
+    cluster.nodes[follower].commands().execute(request).await.expect("a response");
 
     let mut found: Vec<Value> = Vec::new();
     while found.len() < 3 {
-        let span = tokio::time::timeout(TIMEOUT, spans.recv()).await.expect("in time").expect("a span");
+        let span = tokio::time::timeout(TIMEOUT, spans.recv()).await.expect("a span in time").expect("a span");
         if span["span"]["traceId"] == trace {
             found.push(span);
         }
@@ -155,7 +155,7 @@ async fn a_trace_follows_a_command_across_nodes() {
     let execute = "counterfoil.v1.CommandService/Execute";
     for (node, name) in [(follower, execute), (leader, execute), (leader, "commit")] {
         let span = found.iter().find(|span| span["span"]["parentSpanId"] == parent.as_str());
-        let span = span.unwrap_or_else(|| panic!("nothing began in {parent}: {found:#?}"));
+        let span = span.unwrap_or_else(|| panic!("no span has the parent {parent}: {found:#?}"));
         assert_eq!((&span["node"], &span["span"]["name"]), (&Value::from((node + 1).to_string()), &Value::from(name)));
         parent = span["span"]["spanId"].as_str().expect("an id").to_owned();
     }
@@ -175,7 +175,7 @@ async fn a_client_by_http_asks_for_a_trace_too() {
     let request = request.header("traceparent", format!("00-{trace}-{client}-01"));
     assert!(web.send(0, request.body(Full::default()).expect("a request")).await.0.is_success());
     loop {
-        let span = tokio::time::timeout(TIMEOUT, spans.recv()).await.expect("in time").expect("a span");
+        let span = tokio::time::timeout(TIMEOUT, spans.recv()).await.expect("a span in time").expect("a span");
         if span["span"]["traceId"] == trace {
             assert_eq!(span["span"]["parentSpanId"], client);
             break;

@@ -1,4 +1,4 @@
-//! Nodes in this process, and short ways to send them commands.
+//! In-process test clusters and helpers that build and send commands.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -23,24 +23,24 @@ use tonic_health::pb::health_client::HealthClient;
 
 use crate::support::ports::free_port;
 
-/// How long anything here may take.
+/// The timeout for every wait in these tests.
 pub const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The currency, of scale 2.
+/// The currency, with scale 2.
 pub const USD: u32 = 1;
-/// The security, of scale 0.
+/// The security, with scale 0.
 pub const AAPL: u32 = 2;
-/// AAPL for USD.
+/// The AAPL/USD market.
 pub const MARKET: u32 = 1;
-/// May go below zero.
+/// The issuer account, whose balances may be negative.
 pub const ISSUER: u64 = 1;
-/// Collects fees.
+/// The account that collects fees.
 pub const FEES: u64 = 2;
-/// Trades.
+/// A trader's account.
 pub const ANN: u64 = 10;
-/// Trades with Ann.
+/// A second trader's account.
 pub const BOB: u64 = 11;
-/// What each of them begins with.
+/// Each trader's initial balance of each asset.
 pub const FUNDS: u64 = 10_000_000;
 
 /// One node of a cluster.
@@ -50,26 +50,26 @@ pub struct TestNode {
     pub channel: Channel,
 }
 
-/// Nodes in this process and the folder of their data.
+/// A cluster of in-process nodes and their temporary data directory.
 pub struct TestCluster {
     pub nodes: Vec<TestNode>,
     _folder: tempfile::TempDir,
 }
 
 impl TestCluster {
-    /// A cluster that has a leader.
+    /// Starts a cluster and waits for a leader.
     pub async fn start(count: u64) -> Self {
         Self::start_with(count, |_| {}).await
     }
 
-    /// A cluster that has a leader, of nodes whose configuration was changed.
+    /// Like [`Self::start`], but applies `change` to each node's configuration.
     pub async fn start_with(count: u64, change: impl Fn(&mut Config)) -> Self {
         Self::start_over(dial_tcp(), count, change).await
     }
 
-    /// The same, with connections of the caller's choice.
+    /// Like [`Self::start_with`], but the test's connections use `dial`.
     pub async fn start_over(dial: Dial, count: u64, change: impl Fn(&mut Config)) -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let endpoint = || format!("127.0.0.1:{}", free_port());
         let member = |id| MemberConfig { id, client_endpoint: endpoint(), raft_endpoint: endpoint() };
         let members: Vec<MemberConfig> = (1..=count).map(member).collect();
@@ -94,14 +94,14 @@ impl TestCluster {
         cluster
     }
 
-    /// One node, with assets, accounts, funds and a market.
+    /// Starts one node with assets, accounts, funds and a market.
     pub async fn exchange() -> Self {
         let cluster = Self::start(1).await;
         set_up(&cluster.nodes[0]).await;
         cluster
     }
 
-    /// The place of the node that leads, once all agree on it.
+    /// Waits until all nodes agree on the leader, and returns its index.
     pub async fn leader(&self) -> usize {
         let deadline = Instant::now() + TIMEOUT;
         loop {
@@ -121,12 +121,12 @@ impl TestCluster {
         }
     }
 
-    /// The one node.
+    /// Returns the node of a single-node cluster.
     pub fn only(&self) -> &TestNode {
         &self.nodes[0]
     }
 
-    /// Ends every node.
+    /// Shuts down every node.
     pub async fn stop(mut self) {
         for node in &mut self.nodes {
             if let Some(node) = node.node.take() {
@@ -159,7 +159,7 @@ impl TestNode {
             let mut client = ClusterServiceClient::new(self.channel.clone());
             match client.get_status(pb::GetStatusRequest {}).await {
                 Ok(answer) => return answer.into_inner(),
-                // A node learns in a moment who may ask it.
+                // A node that has just started may not have applied the caller's roles yet.
                 Err(status) => {
                     assert!(status.code() == Code::PermissionDenied && Instant::now() < deadline, "{status}")
                 }
@@ -168,46 +168,46 @@ impl TestNode {
         }
     }
 
-    /// Waits until clients are served here: the leader of a new cluster has to hear from the others first.
+    /// Waits until the node serves clients. The leader of a new cluster must first receive responses from its peers.
     pub async fn serves(&self) {
         let deadline = Instant::now() + TIMEOUT;
         loop {
             let asked = HealthCheckRequest { service: String::new() };
-            let answer = HealthClient::new(self.channel.clone()).check(asked).await.expect("an answer").into_inner();
+            let answer = HealthClient::new(self.channel.clone()).check(asked).await.expect("a response").into_inner();
             if answer.status == ServingStatus::Serving as i32 {
                 return;
             }
-            assert!(Instant::now() < deadline, "nobody is served");
+            assert!(Instant::now() < deadline, "the node is not serving");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 
-    /// The answers to a batch.
+    /// Submits a batch and returns its results.
     pub async fn submit(&self, commands: Vec<pb::Command>) -> Vec<pb::CommandResult> {
         let answer = self.commands().submit(pb::SubmitRequest { commands }).await;
-        answer.expect("the batch is taken").into_inner().results
+        answer.expect("the request succeeds").into_inner().results
     }
 
-    /// The answer to one command, which is carried out.
+    /// Executes a command, asserts that it is accepted, and returns its result.
     pub async fn accept(&self, command: pb::Command) -> pb::CommandResult {
         let result = self.send(command.clone()).await;
         assert_eq!(result.rejection(), pb::Rejection::Unspecified, "{command:?}");
         result
     }
 
-    /// The answer to one command.
+    /// Executes a command and returns its result, which may be a rejection.
     pub async fn send(&self, command: pb::Command) -> pb::CommandResult {
         let answer = self.commands().execute(pb::ExecuteRequest { command: Some(command) }).await;
-        answer.expect("the command is taken").into_inner().result.expect("an answer holds a result")
+        answer.expect("the request succeeds").into_inner().result.expect("a result")
     }
 }
 
-/// An address that nobody listens at.
+/// Returns an unused loopback address.
 pub fn free_address() -> SocketAddr {
     (Ipv4Addr::LOCALHOST, free_port()).into()
 }
 
-/// An id never used before in this process.
+/// Returns a command id that is unique within this process.
 pub fn fresh_id() -> Bytes {
     static NEXT: AtomicU64 = AtomicU64::new(1);
     id(u128::from(NEXT.fetch_add(1, Ordering::Relaxed)))
@@ -260,7 +260,7 @@ pub fn cancel(account_id: u64, order_id: u64) -> pb::Command {
     command(Body::CancelOrder(pb::CancelOrder { account_id, order: by_order_id(order_id) }))
 }
 
-/// Two assets, four accounts, funds for two of them, a market.
+/// Creates two assets, four accounts and a market, and funds the two traders.
 pub async fn set_up(node: &TestNode) {
     let asset = |asset_id, code: &str, scale, kind: pb::AssetKind| {
         command(Body::CreateAsset(pb::CreateAsset { asset_id, code: code.to_owned(), scale, kind: kind.into() }))
@@ -290,7 +290,7 @@ pub async fn set_up(node: &TestNode) {
         notional_max: 1_000_000_000,
         phase: pb::Phase::Continuous.into(),
     })));
-    // On a busy machine an election may pass in the middle of it: what is sent again is carried out once.
+    // On a busy machine an election can interrupt the batch. Retrying is safe, because commands are idempotent.
     let deadline = Instant::now() + TIMEOUT;
     let results = loop {
         match node.commands().submit(pb::SubmitRequest { commands: commands.clone() }).await {

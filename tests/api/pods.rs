@@ -1,4 +1,4 @@
-//! The Kubernetes example without Kubernetes: its configuration, on nodes that have another address at each start.
+//! Runs the Kubernetes example's configuration without Kubernetes, on nodes that get a new address at every start.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -17,25 +17,27 @@ use tokio::net::{TcpListener, TcpStream};
 
 use super::node::{TIMEOUT, account, free_address};
 
-/// The file of the example's ConfigMap.
+/// Returns the configuration file in the example's ConfigMap.
 fn node_toml() -> &'static str {
-    let (_, rest) = include_str!("../../packaging/kubernetes.yaml").split_once("node.toml: |\n").expect("the file");
-    rest.split_once("\n---").expect("its end").0
+    let (_, rest) = include_str!("../../packaging/kubernetes.yaml")
+        .split_once("node.toml: |\n")
+        .expect("node.toml in the ConfigMap");
+    rest.split_once("\n---").expect("the end of the ConfigMap").0
 }
 
-/// Pods by their ordinals, with their volumes and their names.
+/// Simulated pods, indexed by ordinal, with their volumes and DNS names.
 struct Pods {
     running: BTreeMap<usize, Node>,
     volumes: tempfile::TempDir,
     names: Arc<Mutex<BTreeMap<String, SocketAddr>>>,
     auto_replace: bool,
-    /// Accounts 1 to this one were acknowledged.
+    /// The number of accounts whose creation was acknowledged. Their ids start at 1.
     accounts: u64,
 }
 
 impl Pods {
     async fn started(order: [usize; 3], auto_replace: bool) -> Self {
-        let volumes = tempfile::tempdir().expect("a folder");
+        let volumes = tempfile::tempdir().expect("a temporary directory");
         let mut pods = Self { running: BTreeMap::new(), volumes, names: Arc::default(), auto_replace, accounts: 0 };
         for ordinal in order {
             assert_eq!(pods.start(ordinal).await, ordinal as u64 + 1);
@@ -44,13 +46,17 @@ impl Pods {
         pods
     }
 
-    /// Looks a name up for each connection, as the system does.
+    /// Returns a dialer that resolves the name again for each connection, as the system resolver does.
     fn dial(&self) -> Dial {
         let names = Arc::clone(&self.names);
         Arc::new(move |endpoint| {
             let names = Arc::clone(&names);
             endpoint.connect_with_connector_lazy(tower::service_fn(move |uri: hyper::Uri| {
-                let address = names.lock().expect("names").get(uri.authority().expect("a host").as_str()).copied();
+                let address = names
+                    .lock()
+                    .expect("the lock is not poisoned")
+                    .get(uri.authority().expect("a host").as_str())
+                    .copied();
                 async move {
                     let stream = TcpStream::connect(address.ok_or(io::ErrorKind::NotFound)?).await?;
                     stream.set_nodelay(true).map(|()| TokioIo::new(stream))
@@ -59,10 +65,11 @@ impl Pods {
         })
     }
 
-    /// Returns the id that the pod's node has.
+    /// Starts a pod and returns its node id.
     async fn start(&mut self, ordinal: usize) -> u64 {
         let environment = [("COUNTERFOIL_NODE_HOST".to_owned(), format!("counterfoil-{ordinal}"))];
-        let mut config = Config::layered(Some((Path::new("node.toml"), node_toml())), environment, &[]).expect("good");
+        let mut config = Config::layered(Some((Path::new("node.toml"), node_toml())), environment, &[])
+            .expect("a valid configuration");
         config.node.data_dir = self.volumes.path().join(ordinal.to_string());
         (config.node.client_listen, config.node.raft_listen) = (free_address(), free_address());
         config.telemetry.metrics_listen.clear();
@@ -72,12 +79,12 @@ impl Pods {
         let member = config.this_member().expect("a member").clone();
         let names =
             [(member.client_endpoint, config.node.client_listen), (member.raft_endpoint, config.node.raft_listen)];
-        self.names.lock().expect("names").extend(names);
+        self.names.lock().expect("the lock is not poisoned").extend(names);
         let deadline = Instant::now() + TIMEOUT;
         let node = loop {
             match Node::start_on::<TcpListener>(config.clone(), Disk::real(), Links::open(self.dial())).await {
                 Ok(node) => break node,
-                // In one process sled's threads can hold its lock for a moment after a shutdown.
+                // Within one process, sled's threads can hold its lock briefly after a shutdown.
                 Err(error) => assert!(Instant::now() < deadline, "{error}"),
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -86,7 +93,7 @@ impl Pods {
     }
 
     async fn stop(&mut self, ordinal: usize) {
-        self.running.remove(&ordinal).expect("it runs").shutdown().await;
+        self.running.remove(&ordinal).expect("the node is running").shutdown().await;
     }
 
     async fn lose_volume(&mut self, ordinal: usize) {
@@ -94,7 +101,7 @@ impl Pods {
         std::fs::remove_dir_all(self.volumes.path().join(ordinal.to_string())).expect("a volume");
     }
 
-    /// Starts a pod again whenever it ends, until it has this id: the others may answer too late for its first start.
+    /// Restarts a pod until it has this node id, because its peers may respond too late during the first start.
     async fn start_as(&mut self, ordinal: usize, id: u64) {
         while self.start(ordinal).await != id {
             self.expect_end(ordinal).await;
@@ -102,18 +109,22 @@ impl Pods {
     }
 
     async fn expect_end(&mut self, ordinal: usize) {
-        tokio::time::timeout(TIMEOUT, self.running[&ordinal].stopped()).await.expect("it ends").expect_err("why");
+        tokio::time::timeout(TIMEOUT, self.running[&ordinal].stopped())
+            .await
+            .expect("the node stops")
+            .expect_err("the node stops with an error");
         self.stop(ordinal).await;
     }
 
     fn client(&self, node: &Node) -> Client {
         let address = node.client_endpoint();
-        self.names.lock().expect("names").insert(address.to_string(), address);
+        self.names.lock().expect("the lock is not poisoned").insert(address.to_string(), address);
         let options = ClientOptions { deadline: TIMEOUT, ..ClientOptions::default() };
         Client::over(self.dial(), &[address.to_string()], options).expect("a client")
     }
 
-    /// All are ready and know these members alone; each takes a command, and has all that was acknowledged.
+    /// Checks that every node becomes ready with exactly these voters, accepts a command and has all acknowledged
+    /// accounts.
     async fn expect_voters(&mut self, voters: [u64; 3]) {
         let deadline = Instant::now() + TIMEOUT;
         for node in self.running.values() {
@@ -124,7 +135,7 @@ impl Pods {
             }
             let client = self.client(node);
             self.accounts += 1;
-            client.execute(account(self.accounts, false)).await.expect("an answer");
+            client.execute(account(self.accounts, false)).await.expect("a response");
             let listed = client.list_accounts(api::ListAccountsRequest::default()).await.expect("accounts");
             assert_eq!(listed.accounts.len() as u64, self.accounts);
         }
@@ -157,7 +168,7 @@ async fn a_pod_that_loses_its_volume_gets_the_vote_under_a_new_id_each_time() {
         pods.expect_voters(voters).await;
     }
     pods.stop_all().await;
-    assert_eq!(pods.start(0).await, 201, "the volume says who it is");
+    assert_eq!(pods.start(0).await, 201, "the node id is stored on the volume");
     pods.stop_all().await;
 }
 
@@ -166,7 +177,7 @@ async fn an_empty_pod_that_starts_before_the_others_learns_of_its_loss_from_them
     let mut pods = Pods::started([1, 0, 2], true).await;
     pods.lose_volume(0).await;
     pods.stop_all().await;
-    assert_eq!(pods.start(0).await, 1, "nobody knows better");
+    assert_eq!(pods.start(0).await, 1, "no peer is running that knows the old id");
     pods.start(1).await;
     pods.start(2).await;
     pods.expect_end(0).await;

@@ -1,4 +1,4 @@
-//! Queries of production: what is defined, in stock and at work; ended orders; traces of lots.
+//! Production queries: master data, stock, open and ended work orders, and lot tracing.
 
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
@@ -31,15 +31,15 @@ fn bom(product_id: u32, version: u32, from_day: i32, lines: &[(u32, u64)]) -> pb
     pb::DefineBom { product_id, version, from_day, output: 1, lines, ..Default::default() }
 }
 
-/// A plant with two locations that makes carts of wheels and glue, and fleets of carts. Lots of glue and
-/// of what it goes into are tracked.
+/// Starts a cluster with a two-location plant that makes carts from wheels and glue, and fleets from carts. Glue and
+/// the products that contain it are lot-tracked.
 pub async fn shop() -> TestCluster {
     let cluster = TestCluster::exchange().await;
     stock(cluster.only()).await;
     cluster
 }
 
-/// Adds all that to an exchange.
+/// Adds the plant, master data and stock of [`shop`] to an exchange.
 pub async fn stock(node: &TestNode) {
     for (id, issuer) in [(SHELF, false), (YARD, false), (WORKS, true), (SUPPLIER, true)] {
         node.accept(account(id, issuer)).await;
@@ -93,7 +93,7 @@ pub async fn stock(node: &TestNode) {
     }
 }
 
-/// Adds a work order, from the shelf into the yard.
+/// Creates a work order that takes materials from `location_id` and delivers to the yard. Returns its id.
 pub async fn create(node: &TestNode, product_id: u32, quantity: u64, location_id: u64) -> u64 {
     let order = pb::CreateWorkOrder {
         plant_id: PLANT,
@@ -106,10 +106,10 @@ pub async fn create(node: &TestNode, product_id: u32, quantity: u64, location_id
         ..Default::default()
     };
     let result = node.accept(command(Body::CreateWorkOrder(order))).await;
-    result.work_order.expect("it is about one").work_order_id
+    result.work_order.expect("a work order in the result").work_order_id
 }
 
-/// A market where goods are bought and sold for dollars.
+/// Returns a command that creates a market for an item, quoted in dollars.
 pub fn market(market_id: u32, symbol: &str, base_asset_id: u32) -> Body {
     Body::CreateMarket(pb::CreateMarket {
         market_id,
@@ -148,7 +148,7 @@ fn set(work_order_id: u64, change: pb::WorkOrderChange) -> Body {
 
 async fn detail(client: &mut Client, work_order_id: u64) -> pb::WorkOrderDetail {
     let asked = pb::GetWorkOrderRequest { work_order_id, consistency: None, with_standard: false };
-    client.get_work_order(asked).await.expect("known").into_inner().work_order.expect("an order")
+    client.get_work_order(asked).await.expect("the query succeeds").into_inner().work_order.expect("an order")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -156,16 +156,16 @@ async fn what_is_defined_is_shown_as_it_was_defined() {
     let cluster = shop().await;
     let mut client = client(cluster.only());
     let asked = pb::GetPlantRequest { plant_id: PLANT, consistency: None };
-    let plant = client.get_plant(asked).await.expect("known").into_inner().plant.expect("a plant");
+    let plant = client.get_plant(asked).await.expect("the query succeeds").into_inner().plant.expect("a plant");
     assert_eq!((plant.name.as_str(), &plant.location_ids[..]), ("WEST", &[SHELF, YARD][..]));
-    assert_eq!((plant.weekdays, plant.holidays.len()), (127, 0), "without a calendar it works every day");
+    assert_eq!((plant.weekdays, plant.holidays.len()), (127, 0), "a plant without a calendar works every day");
     assert_eq!(listed!(client, list_plants, plants, pb::ListPlantsRequest::default()), [plant]);
 
     let items = listed!(client, list_items, items, pb::ListItemsRequest::default());
     assert_eq!(items.iter().map(|item| item.asset_id).collect::<Vec<_>>(), [CART, WHEEL, GLUE, FLEET]);
     for item in items {
         let asked = pb::GetItemRequest { asset_id: item.asset_id, consistency: None };
-        assert_eq!(client.get_item(asked).await.expect("known").into_inner().item, Some(item));
+        assert_eq!(client.get_item(asked).await.expect("the query succeeds").into_inner().item, Some(item));
     }
 
     let of_cart = || pb::ListBomsRequest { product_id: CART, ..Default::default() };
@@ -175,7 +175,10 @@ async fn what_is_defined_is_shown_as_it_was_defined() {
     use pb::get_bom_request::Key;
     for (key, place) in [(Key::Version(1), 0), (Key::Version(2), 1), (Key::OnDay(19), 0), (Key::OnDay(20), 1)] {
         let asked = pb::GetBomRequest { product_id: CART, key: Some(key), consistency: None };
-        assert_eq!(client.get_bom(asked).await.expect("known").into_inner().bom.as_ref(), Some(&boms[place]));
+        assert_eq!(
+            client.get_bom(asked).await.expect("the query succeeds").into_inner().bom.as_ref(),
+            Some(&boms[place])
+        );
     }
     let uses = pb::ListWhereUsedRequest { component_id: WHEEL, ..Default::default() };
     let uses = listed!(client, list_where_used, uses, uses.clone());
@@ -211,7 +214,7 @@ async fn what_there_is_not_is_named() {
         client.get_production_state(pb::GetProductionStateRequest { plant_id: 9, consistency: None }).await.map(drop),
     );
     for (place, code) in codes.into_iter().enumerate() {
-        assert_eq!(code.expect_err("unknown").code(), Code::NotFound, "request {place}");
+        assert_eq!(code.expect_err("the id is unknown").code(), Code::NotFound, "request {place}");
     }
 
     let mut codes = Vec::new();
@@ -223,7 +226,7 @@ async fn what_there_is_not_is_named() {
     let state = pb::ListWorkOrdersRequest { plant_id: PLANT, state: 77, ..Default::default() };
     codes.push(client.list_work_orders(state).await.map(drop));
     for (place, code) in codes.into_iter().enumerate() {
-        assert_eq!(code.expect_err("malformed").code(), Code::InvalidArgument, "request {place}");
+        assert_eq!(code.expect_err("the request is malformed").code(), Code::InvalidArgument, "request {place}");
     }
     cluster.stop().await;
 }
@@ -257,7 +260,7 @@ async fn stock_is_shown_by_item_location_and_lot() {
     assert_eq!(one.iter().map(|it| (it.asset_id, it.on_hand)).collect::<Vec<_>>(), [(FLEET, 0)]);
 
     let low = || pb::ListReorderRequest { plant_id: PLANT, ..Default::default() };
-    assert!(listed!(client, list_reorder, stock, low()).is_empty(), "sixteen wheels are more than twelve");
+    assert!(listed!(client, list_reorder, stock, low()).is_empty(), "16 wheels are above the reorder point of 12");
     act(node, release(create(node, CART, 1, SHELF).await)).await;
     assert_eq!(listed!(client, list_reorder, stock, low()).iter().map(|it| it.available).collect::<Vec<_>>(), [12]);
 
@@ -344,7 +347,7 @@ async fn work_orders_are_listed_by_state_and_product_and_summed_up() {
     let of_ever = listed!(client, list_work_orders, work_orders, ever());
     assert_eq!(of(&of_ever), [ids.clone(), vec![fleet]].concat());
     let open: Vec<_> = of_ever.iter().filter(|order| order.work_order_id != ids[4]).cloned().collect();
-    assert_eq!(open, all, "those that are open are as the state has them");
+    assert_eq!(open, all, "open orders are the same in both lists");
     let cancelled = || pb::ListWorkOrdersRequest { state: pb::WorkOrderState::Cancelled.into(), ..of_plant() };
     assert_eq!(of(&listed!(client, list_work_orders, work_orders, cancelled())), [ids[4]]);
     let past = detail(&mut client, ids[4]).await.work_order;
@@ -359,12 +362,12 @@ async fn work_orders_are_listed_by_state_and_product_and_summed_up() {
     assert!(client.list_work_orders(closed).await.expect("a page").into_inner().work_orders.is_empty());
 
     let asked = pb::GetProductionStateRequest { plant_id: PLANT, consistency: None };
-    let state = client.get_production_state(asked).await.expect("known").into_inner();
+    let state = client.get_production_state(asked).await.expect("the query succeeds").into_inner();
     let counts = (state.planned_count, state.released_count, state.in_progress_count, state.held_count);
     assert_eq!(counts, (2, 2, 1, 1));
     assert_eq!(state.work_orders.len(), 5);
     let short: Vec<_> = state.shortages.iter().map(|it| (it.work_order_id, it.component_id, it.short)).collect();
-    assert_eq!(short, [(fleet, CART, 2)], "a wheel came from the shelf, and there is no cart yet");
+    assert_eq!(short, [(fleet, CART, 2)], "the wheel came from the shelf, but no cart exists yet");
     let doing: Vec<_> = state.work_in_progress.iter().map(|it| (it.product_id, it.quantity, it.cost)).collect();
     assert_eq!(doing, [(CART, 2, 150 * (8 + 2))]);
     assert_eq!(state.stock.iter().map(|it| it.asset_id).collect::<Vec<_>>(), [CART, WHEEL, GLUE, FLEET]);
@@ -376,7 +379,7 @@ fn trace(asset_id: u32, lot: &str, direction: pb::TraceDirection) -> pb::TraceLo
     pb::TraceLotRequest { asset_id, lot: lot.to_owned(), direction: direction.into(), consistency: None }
 }
 
-/// Glue of two lots goes into carts, one cart goes by a market to Ann, two go into a fleet.
+/// Two lots of glue go into carts. One cart is sold to Ann on a market, and two go into a fleet.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lot_is_traced_through_work_orders_and_trades() {
     let cluster = shop().await;
@@ -418,7 +421,7 @@ async fn a_lot_is_traced_through_work_orders_and_trades() {
     act(node, complete(fleet, 1, "F-1")).await;
 
     let mut found = async |asset_id, lot: &str, direction| {
-        let answer = client.trace_lot(trace(asset_id, lot, direction)).await.expect("known").into_inner();
+        let answer = client.trace_lot(trace(asset_id, lot, direction)).await.expect("the query succeeds").into_inner();
         assert!(!answer.truncated);
         answer.lots
     };

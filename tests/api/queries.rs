@@ -1,4 +1,4 @@
-//! Queries: everything that can be asked, pages in both directions, past and present.
+//! Ledger queries: every method, pagination in both directions, and current and historical state.
 
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
@@ -9,7 +9,7 @@ use super::node::{
     command, id, sell, transfer,
 };
 
-/// Every item of a list, page by page.
+/// Reads every item of a list, page by page.
 macro_rules! pages {
     ($node:expr, $call:ident, $items:ident, $request:expr, $descending:expr) => {{
         let mut all = Vec::new();
@@ -19,7 +19,7 @@ macro_rules! pages {
             let mut request = $request;
             request.page.clone_from(&page);
             let answer = $node.queries().$call(request).await.expect("a page").into_inner();
-            assert!(answer.$items.len() <= 3, "no more than asked for");
+            assert!(answer.$items.len() <= 3, "the page size is respected");
             assert!(answer.position.is_some());
             all.extend(answer.$items);
             token = answer.next_page_token;
@@ -30,7 +30,7 @@ macro_rules! pages {
     }};
 }
 
-/// The same list in both directions, once each.
+/// Reads a list in both directions, checks that the results match, and returns the items.
 macro_rules! both_ways {
     ($node:expr, $call:ident, $items:ident, $request:expr) => {{
         let forward = pages!($node, $call, $items, $request, false);
@@ -43,12 +43,12 @@ macro_rules! both_ways {
 
 async fn order_of(node: &TestNode, order_id: u64) -> (pb::Order, Vec<pb::Trade>) {
     let asked = pb::GetOrderRequest { account_id: 0, order: by_order_id(order_id), consistency: None };
-    let answer = node.queries().get_order(asked).await.expect("known").into_inner();
+    let answer = node.queries().get_order(asked).await.expect("the query succeeds").into_inner();
     (answer.order.expect("an order"), answer.fills)
 }
 
 fn order_id(result: &pb::CommandResult) -> u64 {
-    result.order.expect("about an order").order_id
+    result.order.expect("an order in the result").order_id
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -62,17 +62,18 @@ async fn reference_data_is_found_by_id_and_name_and_listed() {
     let mut assets = Vec::new();
     for key in [Key::AssetId(AAPL), Key::Code("AAPL".to_owned())] {
         let asked = pb::GetAssetRequest { key: Some(key), consistency: None };
-        assets.push(queries.get_asset(asked).await.expect("known").into_inner().asset);
+        assets.push(queries.get_asset(asked).await.expect("the query succeeds").into_inner().asset);
     }
     assert_eq!(assets[0], assets[1]);
     assert_eq!(assets[0].as_ref().map(|asset| (asset.asset_id, asset.scale)), Some((AAPL, 0)));
     let asked = pb::GetAssetRequest { key: Some(Key::Code("GOLD".to_owned())), consistency: None };
-    assert_eq!(queries.get_asset(asked).await.expect_err("unknown").code(), Code::NotFound);
+    assert_eq!(queries.get_asset(asked).await.expect_err("the asset does not exist").code(), Code::NotFound);
 
     use pb::get_market_request::Key as MarketKey;
     for key in [MarketKey::MarketId(MARKET), MarketKey::Symbol("AAPL/USD".to_owned())] {
         let asked = pb::GetMarketRequest { key: Some(key), consistency: None };
-        let market = queries.get_market(asked).await.expect("known").into_inner().market.expect("a market");
+        let market =
+            queries.get_market(asked).await.expect("the query succeeds").into_inner().market.expect("a market");
         assert_eq!((market.base_asset_id, market.quote_asset_id, market.taker_fee), (AAPL, USD, 1_000));
         assert_eq!(market.phase(), pb::Phase::Continuous);
     }
@@ -95,7 +96,7 @@ async fn an_account_shows_what_holds_its_reservations() {
     let pending = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 70) }));
     node.accept(pending.clone()).await;
     let asked = pb::GetAccountRequest { account_id: ANN, consistency: None };
-    let answer = node.queries().get_account(asked).await.expect("known").into_inner();
+    let answer = node.queries().get_account(asked).await.expect("the query succeeds").into_inner();
     assert!(!answer.holds_truncated);
     use pb::hold::Holder;
     let holds: Vec<_> = answer.holds.iter().map(|hold| (hold.asset_id, hold.amount, hold.holder.clone())).collect();
@@ -128,7 +129,7 @@ async fn orders_are_shown_open_and_ended_alike() {
     assert_eq!((ended.filled_notional, fills.len()), (5_000, 2));
     assert_eq!(fills.iter().map(|fill| fill.taker_order_id).collect::<Vec<_>>(), taken);
 
-    // What an order traded at once stands in the record of its acceptance, and the index leads to the rest.
+    // Immediate fills are stored in the record that accepted the order. Later fills are found through the index.
     node.accept(sell(ANN, 1, 500)).await;
     let taker = order_id(&node.accept(buy(BOB, 3, 500)).await);
     node.accept(sell(ANN, 2, 500)).await;
@@ -146,11 +147,14 @@ async fn orders_are_shown_open_and_ended_alike() {
     use pb::order_reference::Reference;
     let order = Some(pb::OrderReference { reference: Some(Reference::ClientOrderId(ask.id.clone())) });
     let asked = pb::GetOrderRequest { account_id: ANN, order: order.clone(), consistency: None };
-    let by_client_id = node.queries().get_order(asked).await.expect("known").into_inner();
+    let by_client_id = node.queries().get_order(asked).await.expect("the query succeeds").into_inner();
     assert_eq!(by_client_id.order, Some(ended));
     for (account_id, order) in [(BOB, order), (BOB, by_order_id(maker)), (0, by_order_id(1)), (0, by_order_id(9_999))] {
         let asked = pb::GetOrderRequest { account_id, order, consistency: None };
-        assert_eq!(node.queries().get_order(asked).await.expect_err("not theirs").code(), Code::NotFound);
+        assert_eq!(
+            node.queries().get_order(asked).await.expect_err("the account has no such order").code(),
+            Code::NotFound
+        );
     }
     let asked = pb::GetCommandResultRequest {
         scope: pb::CommandScope::Trading.into(),
@@ -158,7 +162,7 @@ async fn orders_are_shown_open_and_ended_alike() {
         id: ask.id,
         consistency: None,
     };
-    let answer = node.queries().get_command_result(asked).await.expect("known").into_inner();
+    let answer = node.queries().get_command_result(asked).await.expect("the query succeeds").into_inner();
     assert_eq!(answer.result.and_then(|result| result.order).map(|order| order.order_id), Some(maker));
     cluster.stop().await;
 }
@@ -202,7 +206,7 @@ async fn orders_are_listed_in_both_directions() {
 async fn trades_and_postings_are_listed_in_both_directions() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
-    // More postings than stand between two entries of the index.
+    // Create more postings than fit between two index entries.
     for number in 0..40_u64 {
         node.accept(sell(ANN, 2, 300 + number)).await;
         node.accept(buy(BOB, 2, 300 + number)).await;
@@ -236,7 +240,7 @@ async fn trades_and_postings_are_listed_in_both_directions() {
     cluster.stop().await;
 }
 
-/// An account of so many assets that its postings are read from the journal, and not balance by balance.
+/// The account has so many assets that its postings are read from the journal rather than per balance.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_postings_of_a_wide_account_are_listed_in_both_directions() {
     const ASSETS: std::ops::Range<u32> = 1_000..1_150;
@@ -258,7 +262,7 @@ async fn the_postings_of_a_wide_account_are_listed_in_both_directions() {
         all.iter().filter_map(|entry| entry.posting).filter(|it| ASSETS.contains(&it.asset_id)).collect();
     let expected = [1, 3].into_iter().flat_map(|posted| ASSETS.map(move |asset_id| (asset_id, posted)));
     assert_eq!(parts.iter().map(|it| (it.asset_id, it.posted)).collect::<Vec<_>>(), expected.collect::<Vec<_>>());
-    assert_eq!(all.len() - parts.len(), 2, "what Ann began with");
+    assert_eq!(all.len() - parts.len(), 2, "Ann's initial funding");
     assert_eq!(both_ways!(node, list_postings, postings, of(ASSETS.start)).len(), 2);
     cluster.stop().await;
 }
@@ -275,19 +279,19 @@ async fn balances_can_be_asked_at_any_past_sequence() {
         };
         let asked =
             pb::ListBalancesRequest { account_id: ANN, at_sequence: 0, consistency: None, page: None, at_time: 0 };
-        let now = node.queries().list_balances(asked).await.expect("known").into_inner();
+        let now = node.queries().list_balances(asked).await.expect("the query succeeds").into_inner();
         let sequence = now.position.expect("a position").sequence;
         assert!(sequence >= result.position.expect("a position").sequence);
         known.push((sequence, now.balances));
     }
     for (at_sequence, balances) in known {
         let asked = pb::ListBalancesRequest { account_id: ANN, at_sequence, consistency: None, page: None, at_time: 0 };
-        let then = node.queries().list_balances(asked).await.expect("known").into_inner();
+        let then = node.queries().list_balances(asked).await.expect("the query succeeds").into_inner();
         assert_eq!(then.balances, balances, "after event {at_sequence}");
         assert_eq!(then.position.map(|position| position.sequence), Some(at_sequence));
     }
     let asked = pb::ListBalancesRequest { account_id: ANN, at_sequence: 1, consistency: None, page: None, at_time: 0 };
-    assert!(node.queries().list_balances(asked).await.expect("known").into_inner().balances.is_empty());
+    assert!(node.queries().list_balances(asked).await.expect("the query succeeds").into_inner().balances.is_empty());
     cluster.stop().await;
 }
 
@@ -303,8 +307,8 @@ async fn balances_come_all_at_once_or_page_by_page() {
     let last = node.status().await.sequence;
     for at_sequence in [0, last - 5] {
         let asked = pb::ListBalancesRequest { account_id: ANN, at_sequence, ..Default::default() };
-        let all = node.queries().list_balances(asked.clone()).await.expect("known").into_inner();
-        assert!(all.balances.len() > 7 && all.next_page_token.is_empty(), "as it was before there were pages");
+        let all = node.queries().list_balances(asked.clone()).await.expect("the query succeeds").into_inner();
+        assert!(all.balances.len() > 7 && all.next_page_token.is_empty(), "without a page, all balances are returned");
         assert_eq!(both_ways!(node, list_balances, balances, asked.clone()), all.balances);
     }
     cluster.stop().await;
@@ -320,47 +324,47 @@ async fn transfers_tell_their_state() {
     };
     let now = command(Body::Transfer(pb::Transfer { code: 7, ..transfer(ANN, BOB, USD, 5) }));
     node.accept(now.clone()).await;
-    let known = state(now.id).await.expect("known");
+    let known = state(now.id).await.expect("the query succeeds");
     assert_eq!(
         (known.state(), known.transfer.map(|it| (it.amount, it.code)), known.posted_amount, known.ended_sequence),
         (pb::TransferState::Posted, Some((5, 7)), 5, 0)
     );
     let later = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 5) }));
     node.accept(later.clone()).await;
-    assert_eq!(state(later.id.clone()).await.expect("known").state(), pb::TransferState::Pending);
+    assert_eq!(state(later.id.clone()).await.expect("the query succeeds").state(), pb::TransferState::Pending);
     let void = command(Body::VoidPending(pb::VoidPending { transfer_id: later.id.clone() }));
     let end = node.accept(void.clone()).await;
-    let known = state(later.id).await.expect("known");
+    let known = state(later.id).await.expect("the query succeeds");
     assert_eq!((known.state(), known.posted_amount), (pb::TransferState::Voided, 0));
     assert_eq!(Some(known.ended_sequence), end.position.map(|at| at.sequence));
     assert_eq!(known.ended_at, end.time);
     let listed = async |account_id, code| {
         let asked = pb::ListTransfersRequest { account_id, code, ..Default::default() };
         let transfers = both_ways!(node, list_transfers, transfers, asked.clone());
-        transfers.iter().map(|it| (it.state(), it.transfer.as_ref().expect("one").amount)).collect::<Vec<_>>()
+        transfers.iter().map(|it| (it.state(), it.transfer.as_ref().expect("a transfer").amount)).collect::<Vec<_>>()
     };
     assert_eq!(listed(BOB, 7).await, [(pb::TransferState::Posted, 5)]);
     assert_eq!(listed(ANN, 7).await, [(pb::TransferState::Posted, 5)]);
     assert_eq!(listed(ANN, 8).await, []);
-    assert_eq!(listed(ANN, 0).await.last(), Some(&(pb::TransferState::Voided, 5)), "she would have given it");
-    assert_ne!(listed(BOB, 0).await.last(), Some(&(pb::TransferState::Voided, 5)), "he never got it");
+    assert_eq!(listed(ANN, 0).await.last(), Some(&(pb::TransferState::Voided, 5)), "the payer sees a voided transfer");
+    assert_ne!(listed(BOB, 0).await.last(), Some(&(pb::TransferState::Voided, 5)), "the payee does not see it");
     for (amount, posted) in [(0, 5), (2, 2)] {
         let later = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 5) }));
         node.accept(later.clone()).await;
-        assert_eq!(state(later.id.clone()).await.expect("known").posted_amount, 0);
+        assert_eq!(state(later.id.clone()).await.expect("the query succeeds").posted_amount, 0);
         let post = command(Body::PostPending(pb::PostPending { transfer_id: later.id.clone(), amount }));
         let end = node.accept(post).await;
-        let known = state(later.id).await.expect("known");
+        let known = state(later.id).await.expect("the query succeeds");
         assert_eq!((known.state(), known.posted_amount), (pb::TransferState::Posted, posted));
         assert_eq!(Some(known.ended_sequence), end.position.map(|at| at.sequence));
     }
     let refused = command(Body::Transfer(transfer(ANN, BOB, USD, FUNDS * 2)));
     node.send(refused.clone()).await;
-    let known = state(refused.id).await.expect("known");
+    let known = state(refused.id).await.expect("the query succeeds");
     assert_eq!(known.state(), pb::TransferState::Rejected);
     assert_eq!(known.rejection(), pb::Rejection::InsufficientAvailable);
-    assert_eq!(state(void.id).await.expect_err("a void is no transfer").code(), Code::NotFound);
-    assert_eq!(state(id(u128::MAX)).await.expect_err("unknown").code(), Code::NotFound);
+    assert_eq!(state(void.id).await.expect_err("a void is not a transfer").code(), Code::NotFound);
+    assert_eq!(state(id(u128::MAX)).await.expect_err("the transfer does not exist").code(), Code::NotFound);
     cluster.stop().await;
 }
 
@@ -379,7 +383,7 @@ async fn a_statement_has_what_was_before_in_between_and_after() {
     };
     let all = list(0, 0, false).await;
     let times: Vec<u64> = all.iter().map(|entry| entry.time).collect();
-    assert_eq!(all.last().expect("some").counterparty_ids, [BOB]);
+    assert_eq!(all.last().expect("a posting").counterparty_ids, [BOB]);
     for (from, until) in
         [(0, times[3]), (times[2], 0), (times[2], times[5]), (times[4], times[4]), (1, 2), (u64::MAX, 0)]
     {
@@ -396,7 +400,7 @@ async fn a_statement_has_what_was_before_in_between_and_after() {
     for entry in &all[1..] {
         assert_eq!(balances(entry.time, 0).await, balances(0, entry.sequence - 1).await);
     }
-    assert_eq!(balances(1, 0).await, [], "before everything");
+    assert_eq!(balances(1, 0).await, [], "there are no balances before the first event");
     assert_eq!(balances(u64::MAX, 0).await.len(), balances(0, 0).await.len());
     cluster.stop().await;
 }

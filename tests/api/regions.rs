@@ -1,4 +1,4 @@
-//! Nodes that are far from one another, with the timing that is shipped for them.
+//! A cluster with high latency between its nodes, using the timing of `config/regions.toml`.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -12,10 +12,10 @@ use tokio::time::{Instant, sleep_until};
 
 use super::node::{TestCluster, account, free_address};
 
-/// From one node to another: the round trip is far more than the default timing bears.
+/// The one-way delay between nodes. The round trip is far longer than the default timing tolerates.
 const DELAY: Duration = Duration::from_millis(60);
 
-/// Passes bytes on, each [`DELAY`] after it came.
+/// Forwards bytes, each [`DELAY`] after it arrived.
 async fn delay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin) {
     let (sender, mut under_way) = mpsc::channel::<(Instant, Vec<u8>)>(4_096);
     let take = async move {
@@ -34,13 +34,13 @@ async fn delay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin
                 break;
             }
         }
-        // The other side may be gone already.
+        // The peer may have closed the connection already.
         let _ = to.shutdown().await;
     };
     tokio::join!(take, give);
 }
 
-/// Takes connections to a node in its stead.
+/// Listens at `at` and proxies each connection to `node` with a delay.
 async fn stand_before(node: SocketAddr, at: SocketAddr) {
     let listener = TcpListener::bind(at).await.expect("a free port");
     while let Ok((near, _)) = listener.accept().await {
@@ -55,10 +55,13 @@ async fn stand_before(node: SocketAddr, at: SocketAddr) {
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_in_several_regions_keep_their_leader() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("config/regions.toml");
-    let timing = Config::load(Some(&file), [], &[]).expect("a good configuration").raft;
-    assert!(DELAY * 2 > Config::default().raft.replication().round_trip_max(), "the default would not do");
+    let timing = Config::load(Some(&file), [], &[]).expect("a valid configuration").raft;
+    assert!(
+        DELAY * 2 > Config::default().raft.replication().round_trip_max(),
+        "the delay must exceed the default timing"
+    );
     let cluster = TestCluster::start_with(3, |config| {
-        // Others reach the node where something stands before it.
+        // The proxy takes over the address that the peers know.
         let (known, own) = (config.node.raft_listen, free_address());
         tokio::spawn(stand_before(own, known));
         config.node.raft_listen = own;
@@ -71,6 +74,6 @@ async fn nodes_in_several_regions_keep_their_leader() {
     for id in 100..120 {
         leader.accept(account(id, false)).await;
     }
-    assert_eq!(leader.status().await.term, term, "nobody else was elected");
+    assert_eq!(leader.status().await.term, term, "there was no election");
     cluster.stop().await;
 }

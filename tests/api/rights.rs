@@ -1,5 +1,5 @@
-//! Who may do what, by certificate: every RPC and every kind of command, for every role over every kind of thing. What is
-//! found is the table of docs/operations/security.md.
+//! Authorization by certificate. Tries every RPC and every kind of command with every role on every kind of scope, and
+//! compares the result with the table in docs/operations/security.md.
 
 mod asked;
 mod limits;
@@ -24,20 +24,20 @@ use super::node::{set_up, transfer};
 use super::planning::{asked, firm, line, plan, requirements};
 use super::production::{CART, GLUE, PLANT, SHELF, act, client, create, market, stock};
 
-/// A market and a plant that nobody asks for.
+/// A market and a plant that no request refers to.
 const OTHER_MARKET: u32 = 2;
 const OTHER_PLANT: u32 = 2;
 
 const ROLES: [pb::Role; 4] = [pb::Role::Reader, pb::Role::Trader, pb::Role::Planner, pb::Role::Operator];
 
-/// What a role can be over: what is asked for, and another one of its kind.
+/// Each kind of scope, with the scope that the requests refer to and another one of the same kind.
 const OVER: [(&str, Over, Over); 3] = [
     ("account", Over::AccountId(ANN), Over::AccountId(BOB)),
     ("market", Over::MarketId(MARKET), Over::MarketId(OTHER_MARKET)),
     ("plant", Over::PlantId(PLANT), Over::PlantId(OTHER_PLANT)),
 ];
 
-/// Whether the answer is more than that there is none for this caller.
+/// Returns whether the caller was allowed, that is, the request was neither denied nor redacted to `NOT_FOUND`.
 fn may<T>(answer: Result<T, Status>) -> bool {
     let hidden = [Code::PermissionDenied, Code::Unauthenticated, Code::NotFound];
     answer.err().is_none_or(|status| !hidden.contains(&status.code()))
@@ -49,7 +49,7 @@ macro_rules! walk {
     )*};
 }
 
-/// Every RPC but that of commands, and whether one may.
+/// Calls every RPC except those that send commands, and returns whether each was allowed.
 async fn every_rpc(channel: &Channel, things: &Things) -> BTreeMap<String, bool> {
     let mut found = BTreeMap::new();
     let of = || channel.clone();
@@ -76,9 +76,9 @@ async fn every_rpc(channel: &Channel, things: &Things) -> BTreeMap<String, bool>
     let asked = pb::StreamCandlesRequest { market_id, interval_seconds: 60, from_time: 0 };
     found.insert("StreamCandles".to_owned(), may(books.stream_candles(asked).await));
     let asked = pb::ListLotsRequest { of: Some(pb::list_lots_request::Of::AccountId(SHELF)), ..Ask::ask(things) };
-    found.insert("ListLots of a location".to_owned(), may(production.list_lots(asked).await));
+    found.insert("ListLots by location".to_owned(), may(production.list_lots(asked).await));
     let asked = pb::ListLotsRequest { of: Some(pb::list_lots_request::Of::Lot("G-1".to_owned())), ..Ask::ask(things) };
-    found.insert("ListLots of a number".to_owned(), may(production.list_lots(asked).await));
+    found.insert("ListLots by lot number".to_owned(), may(production.list_lots(asked).await));
     let mut events = pb::event_service_client::EventServiceClient::new(of());
     found.insert("Watch".to_owned(), may(events.watch(pb::WatchRequest { from_sequence: 1, filter: None }).await));
     found
@@ -89,22 +89,22 @@ fn kind(body: &Body) -> String {
     text.split('(').next().unwrap_or_default().to_owned()
 }
 
-/// The kinds of commands that the API has.
+/// Returns the names of all kinds of command in the API.
 fn kinds() -> BTreeSet<String> {
-    let pool = DescriptorPool::decode(counterfoil::proto::FILE_DESCRIPTOR_SET).expect("the build made it");
-    let command = pool.get_message_by_name("counterfoil.v1.Command").expect("there is one");
+    let pool = DescriptorPool::decode(counterfoil::proto::FILE_DESCRIPTOR_SET).expect("valid descriptors");
+    let command = pool.get_message_by_name("counterfoil.v1.Command").expect("the Command message");
     let bodies = command.oneofs().flat_map(|bodies| bodies.fields().collect::<Vec<_>>());
     bodies.filter_map(|body| body.kind().as_message().map(|message| message.name().to_owned())).collect()
 }
 
-/// The RPCs that the API has, but those that give commands.
+/// Returns the names of all RPCs except those that send commands.
 fn rpcs() -> Vec<String> {
-    let pool = DescriptorPool::decode(counterfoil::proto::FILE_DESCRIPTOR_SET).expect("the build made it");
+    let pool = DescriptorPool::decode(counterfoil::proto::FILE_DESCRIPTOR_SET).expect("valid descriptors");
     let services = pool.services().filter(|it| it.package_name() == "counterfoil.v1" && it.name() != "CommandService");
     services.flat_map(|service| service.methods().map(|method| method.name().to_owned()).collect::<Vec<_>>()).collect()
 }
 
-/// Whether one may give each command, of a batch and in a session alike.
+/// Sends every command in a session and in a batch, and returns whether each was allowed.
 async fn may_command(channel: &Channel, things: &Things) -> BTreeMap<String, bool> {
     let mut commands = pb::command_service_client::CommandServiceClient::new(channel.clone());
     let bodies = every_command(things);
@@ -116,12 +116,12 @@ async fn may_command(channel: &Channel, things: &Things) -> BTreeMap<String, boo
         Err(refused) => {
             assert_eq!(refused.code(), Code::PermissionDenied, "{refused}");
             let refused =
-                commands.submit(pb::SubmitRequest { commands: of(bodies) }).await.expect_err("by a call, too");
+                commands.submit(pb::SubmitRequest { commands: of(bodies) }).await.expect_err("a batch is denied too");
             assert_eq!(refused.code(), Code::PermissionDenied, "{refused}");
             names.iter().map(|name| (name.clone(), false)).collect()
         }
         Ok(answers) => {
-            let answer = answers.into_inner().next().await.expect("one").expect("an answer");
+            let answer = answers.into_inner().next().await.expect("a message").expect("a response");
             assert_eq!(answer.error, None);
             let found = |results: &[pb::CommandResult]| -> BTreeMap<String, bool> {
                 let may = results.iter().map(|result| result.rejection() != pb::Rejection::NotAllowed);
@@ -130,15 +130,16 @@ async fn may_command(channel: &Channel, things: &Things) -> BTreeMap<String, boo
             let by_session = found(&answer.results);
             let answer = commands.submit(pb::SubmitRequest { commands: of(bodies) }).await.expect("a batch");
             let by_batch = found(&answer.into_inner().results);
-            // What the session has ended is for everybody to ask for in vain.
+            // The session may have ended an object, and a command on an ended object passes authorization for any
+            // caller.
             assert!(by_session.iter().all(|(name, may)| !may || by_batch[name]), "{by_session:?} {by_batch:?}");
             by_session
         }
     };
-    // Whoever may not switch rights on is refused before the log.
+    // A caller without permission to enable access control is denied before the command reaches the log.
     let enable = command(Body::SetAccess(pb::SetAccess { enabled: true }));
     let enabled = may(commands.execute(pb::ExecuteRequest { command: Some(enable) }).await);
-    // Nobody but a node tells the audit trail.
+    // Only nodes may add audit entries.
     let entry = pb::AddAuditEntry { act: pb::AuditAct::Operated.into(), ..Default::default() };
     let told = commands.execute(pb::ExecuteRequest { command: Some(command(Body::AddAuditEntry(entry))) }).await;
     batch.into_iter().chain([("SetAccess".to_owned(), enabled), ("AddAuditEntry".to_owned(), may(told))]).collect()
@@ -152,7 +153,7 @@ async fn set_role(node: &TestNode, principal: &str, right: pb::Right, granted: b
     act(node, Body::SetRole(pb::SetRole { principal: principal.to_owned(), right: Some(right), granted })).await;
 }
 
-/// Whoever administers gives every other role to itself.
+/// Has the administrator grant itself every other role.
 pub async fn take_every_role(node: &TestNode) {
     node.serves().await;
     for role in ROLES {
@@ -166,7 +167,7 @@ fn channel(known: &Known, name: &str, node: &TestNode) -> Channel {
 
 async fn things(node: &TestNode, purchase: u64, work_order: u64) -> Things {
     let order =
-        node.accept(command(Body::NewOrder(order(ANN, pb::Side::Buy, 1, 1)))).await.order.expect("one").order_id;
+        node.accept(command(Body::NewOrder(order(ANN, pb::Side::Buy, 1, 1)))).await.order.expect("an order").order_id;
     let pending = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 5) }));
     let transfer = pending.id.clone();
     node.accept(pending).await;
@@ -175,10 +176,10 @@ async fn things(node: &TestNode, purchase: u64, work_order: u64) -> Things {
     Things { order, transfer, work_order, plan, purchase }
 }
 
-/// Who may do what, by name: a role with what it is over, or nothing.
+/// Whether each request was allowed, keyed by role and kind of scope, and by which scope of that kind was granted.
 type Matrix = BTreeMap<(String, &'static str), BTreeMap<String, bool>>;
 
-/// What it takes of a role, in a word.
+/// Returns the table cell that describes the scope that `role` needs for the request `what`.
 fn cell(matrix: &Matrix, role: pb::Role, what: &str) -> String {
     let may = |over: &str, which| matrix[&(format!("{role:?}-{over}"), which)][what];
     let kinds: Vec<(&str, bool, bool)> =
@@ -205,7 +206,7 @@ fn cell(matrix: &Matrix, role: pb::Role, what: &str) -> String {
 fn table(matrix: &Matrix, together: &Together) -> String {
     let administrator = &matrix[&("administrator".to_owned(), "asked")];
     let nobody = &matrix[&("nobody".to_owned(), "asked")];
-    assert_eq!(rpcs().iter().find(|rpc| !nobody.contains_key(*rpc)), None, "every RPC is walked");
+    assert_eq!(rpcs().iter().find(|rpc| !nobody.contains_key(*rpc)), None, "every RPC is covered");
     let mut rows = BTreeMap::new();
     for (what, may) in administrator {
         let cells = ROLES.map(|role| cell(matrix, role, what)).join(" | ");
@@ -216,7 +217,7 @@ fn table(matrix: &Matrix, together: &Together) -> String {
         } else {
             ""
         };
-        let everybody = if nobody[what] { " (everybody)" } else { "" };
+        let everybody = if nobody[what] { " (no role required)" } else { "" };
         rows.insert(what, format!("| {what}{everybody} | {cells} | {last} |\n"));
     }
     for (what, rights) in together {
@@ -271,7 +272,7 @@ async fn every_request_and_every_command_takes_what_the_table_says() {
         names.push((format!("{role:?}-everything"), "asked", Some((role, Over::Everything(true)))));
     }
     names.push(("administrator".to_owned(), "asked", Some((pb::Role::Administrator, Over::Everything(true)))));
-    // Those who may end a purchase come last.
+    // Principals that may close a purchase go last.
     names
         .sort_by_key(|(name, which, _)| (name.starts_with("Planner"), *which == "asked", name.ends_with("everything")));
     let mut matrix = Matrix::new();
@@ -281,7 +282,7 @@ async fn every_request_and_every_command_takes_what_the_table_says() {
             grant(node, &principal, role, over).await;
         }
         let channel = channel(&known, &principal, node);
-        // The first is ended by the first that may.
+        // The first principal that is allowed to close the first purchase does so.
         let purchase = purchases[usize::from(name.ends_with("everything"))].purchase_id;
         let things = things(node, purchase, work_order).await;
         let mut found = every_rpc(&channel, &things).await;
@@ -289,15 +290,16 @@ async fn every_request_and_every_command_takes_what_the_table_says() {
         matrix.insert((name, which), found);
     }
     let open = client(node).list_purchases(pb::ListPurchasesRequest { plant_id: PLANT, ..Default::default() }).await;
-    let open = open.expect("a list").into_inner().purchases.pop().expect("one was ordered meanwhile").purchase_id;
+    let open =
+        open.expect("a list").into_inner().purchases.pop().expect("a purchase that was ordered meanwhile").purchase_id;
     let table = table(&matrix, &together(node, &known, &things(node, open, work_order).await).await);
     if !include_str!("../../docs/operations/security.md").contains(&table) {
-        panic!("docs/operations/security.md has another table than this:\n{table}");
+        panic!("the table in docs/operations/security.md should be:\n{table}");
     }
     cluster.stop().await;
 }
 
-/// The next record that a watcher gets, or why there is none any more.
+/// Returns the next records of a watch, or the error that ended it.
 async fn next(stream: &mut tonic::Streaming<pb::WatchResponse>) -> Result<Vec<pb::Record>, Status> {
     loop {
         let answer = stream.message().await?.ok_or_else(|| Status::cancelled("ended"))?;
@@ -324,12 +326,16 @@ async fn a_trader_trades_by_every_node_and_sees_nothing_of_others_until_suspende
         let mut commands = pb::command_service_client::CommandServiceClient::new(channel.clone());
         let mut send = async |body| {
             let answer = commands.execute(pb::ExecuteRequest { command: Some(command(body)) }).await;
-            answer.expect("taken").into_inner().result.expect("a result")
+            answer.expect("the request succeeds").into_inner().result.expect("a result")
         };
         let bought = send(Body::NewOrder(order(ANN, pb::Side::Buy, 1, 100))).await;
         assert_eq!(bought.order.map(|order| order.filled), Some(1), "{bought:?}");
         let moved = send(Body::Transfer(transfer(ANN, BOB, USD, 1))).await;
-        assert_eq!(moved.balances.iter().map(|left| left.account_id).collect::<Vec<_>>(), [ANN], "not what Bob has");
+        assert_eq!(
+            moved.balances.iter().map(|left| left.account_id).collect::<Vec<_>>(),
+            [ANN],
+            "Bob's balance is redacted"
+        );
         let stolen = send(Body::Transfer(transfer(BOB, ANN, USD, 1))).await;
         assert_eq!(stolen.rejection(), pb::Rejection::NotAllowed);
         assert_eq!(stolen.right_missing.and_then(|right| right.over), Some(Over::AccountId(BOB)));
@@ -343,7 +349,7 @@ async fn a_trader_trades_by_every_node_and_sees_nothing_of_others_until_suspende
         let trades = queries.list_trades(asked).await.expect("trades").into_inner().trades;
         assert!(trades.iter().all(|trade| (trade.maker_account_id, trade.maker_order_id) == (0, 0)), "{trades:?}");
         assert!(trades.iter().all(|trade| trade.taker_account_id == ANN));
-        let accounts = queries.list_accounts(pb::ListAccountsRequest::default()).await.expect("some").into_inner();
+        let accounts = queries.list_accounts(pb::ListAccountsRequest::default()).await.expect("a list").into_inner();
         assert_eq!(accounts.accounts.iter().map(|account| account.account_id).collect::<Vec<_>>(), [ANN]);
     }
     let follower = &cluster.nodes[(cluster.leader().await + 1) % 3];
@@ -360,11 +366,15 @@ async fn a_trader_trades_by_every_node_and_sees_nothing_of_others_until_suspende
     });
     assert!(orders.clone().count() > 0 && orders.clone().all(|order| order.account_id == ANN), "{records:?}");
 
-    // One order is left open, and a session and a stream.
+    // Leave an order, a session and a stream open.
     let open = leader.accept(command(Body::NewOrder(order(BOB, pb::Side::Buy, 1, 1)))).await;
     let mut commands = pb::command_service_client::CommandServiceClient::new(channel.clone());
     let resting = command(Body::NewOrder(order(ANN, pb::Side::Buy, 1, 2)));
-    let resting = commands.execute(pb::ExecuteRequest { command: Some(resting) }).await.expect("taken").into_inner();
+    let resting = commands
+        .execute(pb::ExecuteRequest { command: Some(resting) })
+        .await
+        .expect("the request succeeds")
+        .into_inner();
     let resting = resting.result.and_then(|result| result.order).expect("an order").order_id;
     let mut session = commands.session(futures::stream::pending()).await.expect("a session").into_inner();
     act(leader, Body::SuspendPrincipal(pb::SuspendPrincipal { principal: "ann".to_owned(), suspended: true })).await;
@@ -379,10 +389,10 @@ async fn a_trader_trades_by_every_node_and_sees_nothing_of_others_until_suspende
     let asked = |order_id| pb::GetOrderRequest { order: by_order_id(order_id), ..Default::default() };
     let state = async |order_id| {
         let answer = leader.queries().get_order(asked(order_id)).await.expect("an order").into_inner();
-        answer.order.expect("it").status()
+        answer.order.expect("an order").status()
     };
-    assert_eq!(state(resting).await, pb::OrderStatus::Cancelled, "hers is gone");
-    assert_eq!(state(open.order.expect("one").order_id).await, pb::OrderStatus::New, "his is not");
+    assert_eq!(state(resting).await, pb::OrderStatus::Cancelled, "Ann's order is cancelled");
+    assert_eq!(state(open.order.expect("an order").order_id).await, pb::OrderStatus::New, "Bob's order stays open");
     cluster.stop().await;
 }
 
@@ -402,11 +412,11 @@ async fn a_token_stands_for_a_certificate_until_it_is_ended() {
     };
     let token_id = fresh_id();
     node.accept(pb::Command { id: token_id.clone(), linked: false, body: Some(Body::AddToken(add)) }).await;
-    let dial = counterfoil::net::tls::dial_uncertified(&known.nodes.file).expect("an authority");
+    let dial = counterfoil::net::tls::dial_uncertified(&known.nodes.file).expect("a valid CA certificate");
     let client = || Client::over(dial.clone(), &[&node.endpoint], ClientOptions::default()).expect("an endpoint");
     let with = |secret: &str| {
         let id = counterfoil::client::id_to_hex(&token_id);
-        client().with_token(&format!("cf_{id}_{secret}")).expect("letters")
+        client().with_token(&format!("cf_{id}_{secret}")).expect("a valid token")
     };
     let read = async |client: Client, account_id| {
         let answer = client.get_account(api::GetAccountRequest { account_id, consistency: None }).await;
@@ -437,7 +447,7 @@ async fn the_audit_trail_tells_who_did_what_and_who_was_refused() {
     let mut eve = pb::query_service_client::QueryServiceClient::new(channel(&known, "eve", follower));
     for _ in 0..3 {
         let asked = pb::GetAccountRequest { account_id: ANN, ..Default::default() };
-        let refused = eve.get_account(asked).await.expect_err("another's");
+        let refused = eve.get_account(asked).await.expect_err("the account belongs to another principal");
         assert_eq!(refused.code(), Code::PermissionDenied, "{refused}");
     }
     let mut nodes = pb::cluster_service_client::ClusterServiceClient::new(channel(&known, "client", follower));
@@ -454,7 +464,7 @@ async fn the_audit_trail_tells_who_did_what_and_who_was_refused() {
         let asked = pb::ListAuditTrailRequest { page: Some(pb::Page { size: 1_000, ..Default::default() }) };
         let records = match trail.list_audit_trail(asked).await {
             Ok(answer) => answer.into_inner().records,
-            // While the leadership moves.
+            // The request can fail during the leadership transfer.
             Err(_) => Vec::new(),
         };
         let events: Vec<&pb::Event> = records.iter().flat_map(|record| &record.events).collect();
@@ -469,8 +479,8 @@ async fn the_audit_trail_tells_who_did_what_and_who_was_refused() {
             assert!(it.why.contains("reader"), "{}", it.why);
             let has = |is: fn(&pb::event::Body) -> bool| events.iter().any(|it| it.body.as_ref().is_some_and(is));
             assert!(has(|it| matches!(it, pb::event::Body::RoleSet(set) if set.principal == "eve")));
-            assert!(has(|it| matches!(it, pb::event::Body::AssetCreated(_))), "reference data");
-            assert!(!has(|it| matches!(it, pb::event::Body::Transferred(_))), "no transfers");
+            assert!(has(|it| matches!(it, pb::event::Body::AssetCreated(_))), "reference data is audited");
+            assert!(!has(|it| matches!(it, pb::event::Body::Transferred(_))), "transfers are not audited");
             break;
         }
         waited += 1;

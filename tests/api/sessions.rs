@@ -1,4 +1,4 @@
-//! Sessions: pipelined, in order, going on after a bad request.
+//! Sessions: pipelining, ordering, and recovery from an invalid request.
 
 use std::time::{Duration, Instant};
 
@@ -29,7 +29,7 @@ impl TestSession {
     }
 
     pub async fn next(&mut self) -> pb::SessionResponse {
-        self.answers.next().await.expect("an answer").expect("no error of the stream")
+        self.answers.next().await.expect("a response").expect("no stream error")
     }
 }
 
@@ -53,7 +53,7 @@ async fn answers_come_in_the_order_of_the_requests() {
         let mut expected = 1;
         let mut last = 0;
         while let Some(answer) = answers.next().await {
-            let answer = answer.expect("no error of the stream");
+            let answer = answer.expect("no stream error");
             assert_eq!((answer.request_number, answer.error), (expected, None));
             assert_eq!(answer.results.len() as u64, expected % 3 + 1);
             for result in answer.results {
@@ -64,7 +64,7 @@ async fn answers_come_in_the_order_of_the_requests() {
             }
             expected += 1;
         }
-        assert_eq!(expected, REQUESTS + 1, "all answered before the end");
+        assert_eq!(expected, REQUESTS + 1, "every request gets a response before the stream ends");
     };
     tokio::join!(sender, reader);
     cluster.stop().await;
@@ -84,19 +84,19 @@ async fn a_bad_request_is_answered_and_the_session_goes_on() {
 
     let first = session.next().await;
     assert_eq!(first.results.len(), 1);
-    let error = session.next().await.error.expect("refused");
+    let error = session.next().await.error.expect("the request fails");
     assert_eq!((error.status, error.reason.as_str()), (tonic::Code::InvalidArgument as i32, "OUT_OF_RANGE"));
     assert_eq!(error.field, "commands[1].transfer.amount");
-    let error = session.next().await.error.expect("refused");
+    let error = session.next().await.error.expect("the request fails");
     assert_eq!((error.reason.as_str(), error.field.as_str()), ("MISSING", "commands"));
     let last = session.next().await;
     assert_eq!(last.request_number, 4);
     assert!(last.results[0].duplicate);
     let again = pb::CommandResult { duplicate: false, ..last.results[0].clone() };
-    assert_eq!(again, first.results[0], "the answer from the journal is the first one");
+    assert_eq!(again, first.results[0], "the result from the journal equals the original");
 
     drop(session.requests);
-    assert!(session.answers.next().await.is_none(), "a session ends when its requests do");
+    assert!(session.answers.next().await.is_none(), "a session ends when its request stream ends");
     cluster.stop().await;
 }
 
@@ -115,11 +115,11 @@ async fn orders_end_with_the_session_that_calls_for_them() {
     session.send(1, vec![call(true), buy(BOB, 1, 90)]).await;
     assert_eq!(session.next().await.results.len(), 2);
     tokio::time::sleep(Duration::from_millis(2_500)).await;
-    assert_eq!(open().await, 1, "the node calls again");
+    assert_eq!(open().await, 1, "the node renews the timer while the session is open");
     drop(session);
     let begun = Instant::now();
     while open().await > 0 {
-        assert!(begun.elapsed() < TIMEOUT, "nobody calls any more");
+        assert!(begun.elapsed() < TIMEOUT, "the order must be cancelled after the session ends");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     let refused = node.commands().execute(pb::ExecuteRequest { command: Some(call(true)) }).await;

@@ -1,4 +1,4 @@
-//! Streams: without a gap, resumable, and equal to what is read at once.
+//! Streams have no gaps, can be resumed, and agree with the corresponding queries.
 
 use std::collections::BTreeMap;
 
@@ -17,19 +17,19 @@ async fn watch(node: &TestNode, from_sequence: u64, filter: Option<pb::EventFilt
     node.events().watch(asked).await.expect("a stream").into_inner()
 }
 
-/// Everything that a watch tells up to an event.
+/// Collects the records of a watch through the sequence `last`.
 async fn until(stream: &mut Streaming<pb::WatchResponse>, last: u64) -> Vec<pb::Record> {
     let mut records = Vec::new();
     let collect = async {
         loop {
-            let answer = stream.next().await.expect("the stream goes on").expect("no error");
+            let answer = stream.next().await.expect("the stream continues").expect("no error");
             records.extend(answer.records);
             if answer.through_sequence >= last {
                 break;
             }
         }
     };
-    tokio::time::timeout(TIMEOUT, collect).await.expect("the events come");
+    tokio::time::timeout(TIMEOUT, collect).await.expect("the events arrive in time");
     records
 }
 
@@ -37,15 +37,15 @@ fn sequences(records: &[pb::Record]) -> Vec<u64> {
     records.iter().flat_map(|record| &record.events).map(|event| event.sequence).collect()
 }
 
-/// Some trading; the last event's sequence.
+/// Trades for a number of rounds and returns the sequence of the last event.
 async fn trade(node: &TestNode, rounds: u64) -> u64 {
     for number in 0..rounds {
         node.accept(sell(ANN, 3, 500 + number % 5)).await;
-        let order = node.accept(buy(BOB, 2, 498 + number % 7)).await.order.expect("about an order");
+        let order = node.accept(buy(BOB, 2, 498 + number % 7)).await.order.expect("an order in the result");
         if number % 4 == 0 && order.open > 0 {
             node.accept(cancel(BOB, order.order_id)).await;
         }
-        // Some wait, and enter by a later trade.
+        // Add some stop orders, which later trades trigger.
         if number % 5 == 0 {
             let sell = order_at(ANN, pb::Side::Sell, 1, 499);
             node.accept(command(Body::NewOrder(pb::NewOrder { stop_price: 500, ..sell }))).await;
@@ -69,10 +69,10 @@ async fn a_watch_has_no_gap_and_can_be_resumed_anywhere() {
                 *sums.entry((event.sequence, posting.asset_id)).or_insert(0) += posting.amount;
             }
         }
-        assert!(sums.values().all(|sum| *sum == 0), "what an event posts sums to zero");
+        assert!(sums.values().all(|sum| *sum == 0), "each event's postings sum to zero");
     }
     let inside = all.iter().find(|record| record.events.len() > 1).and_then(|record| record.events.last());
-    let inside = inside.expect("some command made more than one event").sequence;
+    let inside = inside.expect("a command with more than one event").sequence;
     for from in [2, last / 2, inside, last] {
         let resumed = until(&mut watch(node, from, None).await, last).await;
         let expected = all.iter().filter_map(|record| {
@@ -80,9 +80,9 @@ async fn a_watch_has_no_gap_and_can_be_resumed_anywhere() {
             record.events.retain(|event| event.sequence >= from);
             (!record.events.is_empty()).then_some(record)
         });
-        assert_eq!(resumed, expected.collect::<Vec<_>>(), "nothing before the event that was asked for");
+        assert_eq!(resumed, expected.collect::<Vec<_>>(), "the stream starts at the requested event");
     }
-    // From now on: nothing old.
+    // Sequence 0 streams only new events.
     let mut next = watch(node, 0, None).await;
     let result = node.accept(command(Body::Transfer(transfer(ANN, BOB, USD, 1)))).await;
     let sequence = result.position.expect("a position").sequence;
@@ -115,12 +115,12 @@ async fn who_is_shown_nothing_hears_how_far_the_looking_has_come() {
     let result = node.accept(command(Body::Transfer(transfer(ANN, BOB, USD, 1)))).await;
     let last = result.position.expect("a position").sequence;
     let filter = pb::EventFilter { account_ids: vec![FEES], ..Default::default() };
-    // Nothing happens behind it that would carry the news.
+    // No later event follows that could carry the progress update.
     assert!(until(&mut watch(node, last, Some(filter)).await, last).await.is_empty());
     cluster.stop().await;
 }
 
-/// Levels as a client keeps them.
+/// A client's copy of the price levels.
 #[derive(Default)]
 struct Levels(BTreeMap<(bool, u64), (u64, u32)>);
 
@@ -151,18 +151,21 @@ async fn the_book_can_be_rebuilt_from_its_stream() {
     trade(node, 10).await;
     let asked = pb::StreamBookRequest { market_id: MARKET };
     let mut stream = node.market().stream_book(asked).await.expect("a stream").into_inner();
-    let Some(Update::Snapshot(snapshot)) = stream.next().await.expect("first").expect("no error").update else {
+    let Some(Update::Snapshot(snapshot)) = stream.next().await.expect("a first message").expect("no error").update
+    else {
         panic!("a snapshot comes first")
     };
     let mut levels = Levels::of(&snapshot);
     let mut previous = snapshot.position.expect("a position").sequence;
     let last = trade(node, 25).await;
-    // The last event may be another one's; the book's last change is what counts.
+    // The last event may not affect the book, so compare with the book's last change.
     let now = pb::GetBookRequest { market_id: MARKET, depth: 1_000, consistency: None };
     let now = node.market().get_book(now).await.expect("a book").into_inner();
     let collect = async {
         while levels.0 != Levels::of(&now).0 || previous < last {
-            let Some(Update::Change(change)) = stream.next().await.expect("goes on").expect("no error").update else {
+            let Some(Update::Change(change)) =
+                stream.next().await.expect("the stream continues").expect("no error").update
+            else {
                 panic!("changes follow")
             };
             assert_eq!(change.previous_sequence, previous, "no gap");
@@ -172,11 +175,11 @@ async fn the_book_can_be_rebuilt_from_its_stream() {
             levels.take(false, &change.asks);
         }
     };
-    tokio::time::timeout(TIMEOUT, collect).await.expect("the stream leads to the book");
+    tokio::time::timeout(TIMEOUT, collect).await.expect("the stream converges to the book");
     cluster.stop().await;
 }
 
-/// Orders as a client keeps them: by side and price, in the order of their queue.
+/// A client's copy of the orders, by side and price, in queue order.
 type Queues = BTreeMap<(i32, u64), Vec<(u64, u64)>>;
 
 fn queues_of(book: &pb::GetOrderBookResponse) -> Queues {
@@ -210,7 +213,8 @@ async fn the_book_by_order_can_be_rebuilt_from_its_stream() {
     trade(node, 10).await;
     let asked = pb::StreamOrderBookRequest { market_id: MARKET };
     let mut stream = node.market().stream_order_book(asked).await.expect("a stream").into_inner();
-    let Some(Update::Snapshot(snapshot)) = stream.next().await.expect("first").expect("no error").update else {
+    let Some(Update::Snapshot(snapshot)) = stream.next().await.expect("a first message").expect("no error").update
+    else {
         panic!("a snapshot comes first")
     };
     let mut queues = queues_of(&snapshot);
@@ -220,7 +224,9 @@ async fn the_book_by_order_can_be_rebuilt_from_its_stream() {
     let now = queues_of(&node.market().get_order_book(asked).await.expect("a book").into_inner());
     let collect = async {
         while previous < last {
-            let Some(Update::Change(change)) = stream.next().await.expect("goes on").expect("no error").update else {
+            let Some(Update::Change(change)) =
+                stream.next().await.expect("the stream continues").expect("no error").update
+            else {
                 panic!("changes follow")
             };
             assert_eq!(change.previous_sequence, previous, "no gap");
@@ -228,7 +234,7 @@ async fn the_book_by_order_can_be_rebuilt_from_its_stream() {
             change.orders.iter().for_each(|order| take(&mut queues, order));
         }
     };
-    tokio::time::timeout(TIMEOUT, collect).await.expect("the changes come");
+    tokio::time::timeout(TIMEOUT, collect).await.expect("the changes arrive in time");
     assert_eq!(queues, now);
     cluster.stop().await;
 }
@@ -240,21 +246,21 @@ async fn trades_are_streamed_from_any_sequence() {
     let half = trade(node, 10).await;
     let last = trade(node, 10).await;
     let asked = pb::ListTradesRequest { market_id: MARKET, ..Default::default() };
-    let known = node.queries().list_trades(asked).await.expect("known").into_inner().trades;
+    let known = node.queries().list_trades(asked).await.expect("the query succeeds").into_inner().trades;
     for from_sequence in [1, half] {
         let asked = pb::StreamTradesRequest { market_id: MARKET, from_sequence };
         let mut stream = node.market().stream_trades(asked).await.expect("a stream").into_inner();
         let mut trades = Vec::new();
         let collect = async {
             loop {
-                let answer = stream.next().await.expect("goes on").expect("no error");
+                let answer = stream.next().await.expect("the stream continues").expect("no error");
                 trades.extend(answer.trades);
                 if answer.through_sequence >= last {
                     break;
                 }
             }
         };
-        tokio::time::timeout(TIMEOUT, collect).await.expect("the trades come");
+        tokio::time::timeout(TIMEOUT, collect).await.expect("the trades arrive in time");
         let expected: Vec<_> = known.iter().filter(|trade| trade.trade_id >= from_sequence).copied().collect();
         assert_eq!(trades, expected);
         assert!(!expected.is_empty());
@@ -262,7 +268,7 @@ async fn trades_are_streamed_from_any_sequence() {
     cluster.stop().await;
 }
 
-/// A reader that asks for a stream and reads nothing of it: HTTP/2 gives the node no room to tell it anything.
+/// The client opens a stream and never reads it, so HTTP/2 flow control prevents the node from sending anything.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
     let change = |config: &mut counterfoil::config::Config| {
@@ -271,7 +277,7 @@ async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
     let cluster = TestCluster::start_with(1, change).await;
     let node = cluster.only();
     super::node::set_up(node).await;
-    // More than one answer holds: who left but the last one lying would have been told everything.
+    // Produce more than one response. If only the last response were unread, the node would have sent everything.
     let moves = || (0..8_000).map(|_| command(Body::Transfer(transfer(ANN, BOB, USD, 1)))).collect();
     node.submit(moves()).await;
 
@@ -280,7 +286,7 @@ async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
     let mut idle = pb::event_service_client::EventServiceClient::new(endpoint.connect_lazy());
     let asked = pb::WatchRequest { from_sequence: 1, filter: None };
     let mut unread = idle.watch(asked.clone()).await.expect("a stream").into_inner();
-    let refused = node.events().watch(asked.clone()).await.expect_err("there is one place");
+    let refused = node.events().watch(asked.clone()).await.expect_err("only one stream is allowed");
     assert_eq!(refused.code(), tonic::Code::ResourceExhausted);
 
     let place = async {
@@ -288,7 +294,7 @@ async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
             tokio::time::sleep(std::time::Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(TIMEOUT, place).await.expect("the place is given back");
+    tokio::time::timeout(TIMEOUT, place).await.expect("the permit is released");
     let end = async {
         while let Some(answer) = unread.next().await {
             if answer.is_err() {
@@ -297,11 +303,11 @@ async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
         }
         false
     };
-    assert!(tokio::time::timeout(TIMEOUT, end).await.expect("it ends"), "the stream is broken, and says so");
+    assert!(tokio::time::timeout(TIMEOUT, end).await.expect("the stream ends"), "the stream ends with an error");
     cluster.stop().await;
 }
 
-/// One that reads all the time is no slow reader, however long nothing happens.
+/// A client that keeps reading is not slow, however long the stream is idle.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_reader_that_waits_for_news_keeps_its_stream() {
     let cluster = TestCluster::start_with(1, |config| config.server.slow_reader_ms = 100).await;
@@ -314,22 +320,23 @@ async fn a_reader_that_waits_for_news_keeps_its_stream() {
             assert!(answer.expect("no error").trades.is_empty());
         }
     });
-    assert!(quiet.await.is_err(), "it goes on");
+    assert!(quiet.await.is_err(), "the stream stays open");
     trade(node, 3).await;
-    let news = async { while stream.next().await.expect("goes on").expect("no error").trades.is_empty() {} };
-    tokio::time::timeout(TIMEOUT, news).await.expect("the trades come");
+    let news =
+        async { while stream.next().await.expect("the stream continues").expect("no error").trades.is_empty() {} };
+    tokio::time::timeout(TIMEOUT, news).await.expect("the trades arrive in time");
     cluster.stop().await;
 }
 
-/// More orders than one look at the state goes through, and more changes than one message holds: read with
-/// a client's default limits.
+/// The book has more orders than one read of the state scans, and more changes than fit in one message. The client uses
+/// its default size limits.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_large_book_is_streamed_listed_and_cancelled_in_parts() {
     use pb::stream_order_book_response::Update;
     const ORDERS: u64 = 64_000;
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
-    // Its number takes as many bytes as one can.
+    // This account id has the longest possible encoding.
     const CAT: u64 = u64::MAX;
     node.accept(account(CAT, false)).await;
     node.accept(command(Body::Transfer(transfer(ISSUER, CAT, AAPL, ORDERS)))).await;
@@ -342,7 +349,8 @@ async fn a_large_book_is_streamed_listed_and_cancelled_in_parts() {
     let mut queues = Queues::new();
     let (mut parts, mut previous) = (0, 0);
     loop {
-        let Some(Update::Snapshot(part)) = stream.next().await.expect("goes on").expect("no error").update else {
+        let Some(Update::Snapshot(part)) = stream.next().await.expect("the stream continues").expect("no error").update
+        else {
             panic!("the snapshot comes first")
         };
         parts += 1;
@@ -354,13 +362,14 @@ async fn a_large_book_is_streamed_listed_and_cancelled_in_parts() {
             break;
         }
     }
-    assert!(parts > 1, "it is larger than one message");
+    assert!(parts > 1, "the snapshot spans several messages");
     assert_eq!(queues.values().map(Vec::len).sum::<usize>() as u64, ORDERS);
     assert!(queues.values().all(|queue| queue.is_sorted()), "oldest first");
     assert_eq!(queues.len(), 700);
 
     let market = pb::ListOrdersRequest { market_id: MARKET, ..Default::default() };
-    let refused = node.queries().list_orders(market.clone()).await.expect_err("too many for one look");
+    let refused =
+        node.queries().list_orders(market.clone()).await.expect_err("the market has too many orders for one scan");
     assert_eq!(refused.code(), tonic::Code::InvalidArgument);
     for descending in [false, true] {
         for include_ended in [false, true] {
@@ -383,7 +392,8 @@ async fn a_large_book_is_streamed_listed_and_cancelled_in_parts() {
     let first = cancelled.position.expect("a position").sequence;
     let (mut changed, mut parts) = (0, 0);
     loop {
-        let Some(Update::Change(part)) = stream.next().await.expect("goes on").expect("no error").update else {
+        let Some(Update::Change(part)) = stream.next().await.expect("the stream continues").expect("no error").update
+        else {
             panic!("changes follow")
         };
         assert_eq!(part.previous_sequence, previous, "no gap");
@@ -396,7 +406,7 @@ async fn a_large_book_is_streamed_listed_and_cancelled_in_parts() {
     }
     assert!(parts > 1 && changed as u64 == ORDERS, "{parts} parts, {changed} orders");
 
-    // All of them ended in one record, which is read once and not for each.
+    // All orders ended in one record, which is read once rather than once per order.
     let page = Some(pb::Page { size: 1_000, token: String::new(), descending: true });
     let asked = pb::ListOrdersRequest { account_id: CAT, include_ended: true, page, ..Default::default() };
     let ended = node.queries().list_orders(asked).await.expect("a page").into_inner().orders;

@@ -1,4 +1,4 @@
-//! Lots that are blocked and recalled, purchase orders, and changed work orders.
+//! Blocked and recalled lots, purchase orders, and changes to work orders.
 
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
@@ -7,7 +7,7 @@ use super::node::{ANN, TestNode, command};
 use super::planning::{asked, firm, line, plan, requirements};
 use super::production::{CART, Client, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, WORKS, YARD, act, client, create, shop};
 
-/// Makes carts of glue.
+/// Makes a lot of carts and returns the work order's id.
 async fn make(node: &TestNode, quantity: u64, lot: &str) -> u64 {
     let work_order_id = create(node, CART, quantity, SHELF).await;
     act(node, Body::ReleaseWorkOrder(pb::ReleaseWorkOrder { work_order_id, partial: false })).await;
@@ -28,7 +28,7 @@ fn said_of(asset_id: u32, lot: &str, change: pb::set_lot::Change) -> Body {
 
 async fn purchase(client: &mut Client, purchase_id: u64) -> pb::Purchase {
     let asked = pb::GetPurchaseRequest { purchase_id, consistency: None };
-    client.get_purchase(asked).await.expect("known").into_inner().purchase.expect("a purchase")
+    client.get_purchase(asked).await.expect("the query succeeds").into_inner().purchase.expect("a purchase")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -42,7 +42,7 @@ async fn a_recall_finds_a_lot_wherever_it_went() {
     act(node, Body::IssueStock(sold)).await;
 
     let recall = pb::GetRecallRequest { asset_id: GLUE, lot: "G-1".to_owned(), consistency: None };
-    let lots = client.get_recall(recall.clone()).await.expect("known").into_inner().lots;
+    let lots = client.get_recall(recall.clone()).await.expect("the query succeeds").into_inner().lots;
     let found: Vec<_> = lots
         .iter()
         .map(|it| {
@@ -59,7 +59,7 @@ async fn a_recall_finds_a_lot_wherever_it_went() {
 
     act(node, said_of(GLUE, "G-1", pb::set_lot::Change::Quarantine("CRACKS".to_owned()))).await;
     act(node, said_of(GLUE, "G-2", pb::set_lot::Change::ExpiresDay(60_000))).await;
-    let lots = client.get_recall(recall).await.expect("known").into_inner().lots;
+    let lots = client.get_recall(recall).await.expect("the query succeeds").into_inner().lots;
     assert!(lots[0].terms.as_ref().is_some_and(|terms| terms.quarantined));
     let listed = |by_day| pb::ListExpiringLotsRequest { plant_id: PLANT, by_day, ..Default::default() };
     for (by_day, expected) in [(59_999, &["G-1"][..]), (60_000, &["G-1", "G-2"])] {
@@ -83,7 +83,7 @@ async fn a_plan_counts_on_what_a_supplier_has_confirmed() {
     firm(node, spring, &found).await;
     let of_plant = || pb::ListPurchasesRequest { plant_id: PLANT, ..Default::default() };
     let planned = listed!(client, list_purchases, purchases, of_plant());
-    let planned = planned.first().expect("glue is missing");
+    let planned = planned.first().expect("a purchase of glue");
 
     let by_hand = pb::PurchaseOrderLine { item_id: WHEEL, quantity: 5, due_day: 20, price: 250, ..Default::default() };
     let glue = pb::PurchaseOrderLine {
@@ -113,7 +113,7 @@ async fn a_plan_counts_on_what_a_supplier_has_confirmed() {
     let advice: Vec<_> = late.advice.iter().filter(|it| it.item_id == GLUE).map(|it| (it.order, it.advice)).collect();
     use pb::order_advice::{Advice, Order};
     assert_eq!(advice, [(Some(Order::PurchaseId(purchase_id)), Some(Advice::ExpediteToDay(30)))]);
-    assert!(late.orders.iter().any(|order| order.item_id == GLUE), "others are ordered in their place");
+    assert!(late.orders.iter().any(|order| order.item_id == GLUE), "a replacement order is planned");
     let expedited = requirements(&mut client, pb::GetRequirementsRequest { expedited: true, ..everything }).await;
     assert!(expedited.orders.iter().all(|order| order.item_id != GLUE));
 
@@ -145,10 +145,11 @@ async fn a_work_order_is_for_more_and_what_was_reported_is_taken_back() {
     let lot = "C-1".to_owned();
     let undone = pb::UndoCompletion { work_order_id, good: 1, lot, ..Default::default() };
     let result = node.accept(command(Body::UndoCompletion(undone))).await;
-    let order = result.work_order.expect("it is about one");
+    let order = result.work_order.expect("a work order in the result");
     assert_eq!((order.quantity, order.completed, order.due_day), (3, 1, 12));
     let shown = pb::GetWorkOrderRequest { work_order_id, consistency: None, with_standard: false };
-    let shown = client.get_work_order(shown).await.expect("known").into_inner().work_order.expect("an order");
+    let shown =
+        client.get_work_order(shown).await.expect("the query succeeds").into_inner().work_order.expect("an order");
     assert_eq!(shown.work_order, Some(order));
     let lines: Vec<_> = shown.lines.iter().map(|it| (it.component_id, it.required, it.issued)).collect();
     assert_eq!(lines, [(WHEEL, 12, 8), (GLUE, 3, 2)]);
@@ -167,7 +168,7 @@ async fn a_customer_gets_what_he_ordered_and_the_stock_is_explained() {
         lines: vec![line(1, WHEEL, 30, 20)],
     };
     let placed = node.accept(command(Body::PlaceCustomerOrder(order))).await;
-    let plan_id = placed.position.expect("it was carried out").sequence;
+    let plan_id = placed.position.expect("the command was applied").sequence;
     let promise = pb::GetPromiseRequest { plant_id: PLANT, item_id: WHEEL, planning_day: 10, consistency: None };
     let promised = client.get_promise(promise).await.expect("an item").into_inner().promised;
     assert_eq!(promised, [pb::Promised { from_day: 10, quantity: 10 }]);
@@ -175,18 +176,22 @@ async fn a_customer_gets_what_he_ordered_and_the_stock_is_explained() {
     let (lot, quantity) = (String::new(), 12);
     let sold = pb::IssueStock { location_id: SHELF, asset_id: WHEEL, quantity, to_account_id: ANN, lot };
     act(node, Body::IssueStock(sold)).await;
-    let shown = client.get_plan(pb::GetPlanRequest { plan_id, consistency: None }).await.expect("known").into_inner();
+    let shown = client
+        .get_plan(pb::GetPlanRequest { plan_id, consistency: None })
+        .await
+        .expect("the query succeeds")
+        .into_inner();
     assert_eq!(shown.plan.map(|plan| plan.customer_account_id), Some(ANN));
     assert_eq!(shown.lines.iter().map(|line| line.delivered).collect::<Vec<_>>(), [12]);
 
     use pb::StockCause::{Issued, Supplied};
     let asked = || pb::ListStockValueRequest { plant_id: PLANT, ..Default::default() };
     let values = listed!(client, list_stock_value, values, asked());
-    let wheels = values.iter().find(|value| value.item_id == WHEEL).expect("there are some");
+    let wheels = values.iter().find(|value| value.item_id == WHEEL).expect("a value for wheels");
     let changes: Vec<_> = wheels.changes.iter().map(|it| (it.cause(), it.quantity, it.value)).collect();
     assert_eq!(changes, [(Supplied, 40, 6_000), (Issued, -12, -1_800)]);
     assert_eq!((wheels.opening_value, wheels.closing_quantity, wheels.closing_value), (0, 28, 4_200));
-    // Nothing has changed since, and before that there was nothing.
+    // A period after all events has no changes, and a period before them has no stock.
     let since = pb::ListStockValueRequest { from_time: u64::MAX, ..asked() };
     let since = client.list_stock_value(since).await.expect("a plant").into_inner().values;
     assert!(since.iter().all(|value| value.changes.is_empty() && value.opening_value == value.closing_value));

@@ -1,4 +1,4 @@
-//! Backups and restores that are killed, and backups that are damaged.
+//! Backups and restores that are killed, and corrupt backups.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -10,7 +10,7 @@ use crate::support::traffic::{
     SMALL, Writers, cluster_of, damage_first_block, execute, expect_balance, fill_journal, transfer,
 };
 
-/// The worker is killed again and again while it makes backups: none is listed that is not whole.
+/// Kills the backup worker repeatedly during backups. No incomplete backup may be listed.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_worker_that_is_killed_leaves_no_half_backup_and_loses_no_good_one() {
     let folder = tempfile::tempdir().unwrap();
@@ -40,7 +40,7 @@ async fn a_worker_that_is_killed_leaves_no_half_backup_and_loses_no_good_one() {
     expect_balance(&new, &channel(&new.endpoints()[0]), answers.len()).await;
 }
 
-/// A bit of an old block flips on the node that makes the backups. It stops, gets the block from another one, and goes on.
+/// Flips a bit in an old journal block on the backup worker. The node stops, fetches the block from a peer and resumes.
 #[tokio::test(flavor = "multi_thread")]
 async fn damage_that_a_backup_comes_upon_is_made_good() {
     let folder = tempfile::tempdir().unwrap();
@@ -51,16 +51,16 @@ async fn damage_that_a_backup_comes_upon_is_made_good() {
     let worker = number(&cluster.back_up("incremental")["node_id"]) as usize - 1;
     damage_first_block(&cluster.members[worker].folder);
     let begun = cluster.ctl(&["backup", "run", "full"]);
-    assert_eq!(number(&begun["node_id"]) as usize - 1, worker, "who did it last does it again");
+    assert_eq!(number(&begun["node_id"]) as usize - 1, worker, "the same node makes the next backup");
     let said = cluster.wait_ended(worker).await;
     assert!(said.contains("00000000.journal is damaged at byte 32"), "{said}");
     cluster.start_node(worker);
     cluster.one_leader_with_all().await;
-    assert!(cluster.logs().contains("the journal is whole again"), "{}", cluster.logs());
+    assert!(cluster.logs().contains("repaired the journal"), "{}", cluster.logs());
     cluster.back_up("full");
 }
 
-/// Nothing can be written: whoever asks, and whomever, hears why, and does not wait for it.
+/// The target is not writable. Every node reports the cause, and the caller does not wait for its timeout.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backup_that_fails_is_told_by_every_node() {
     let folder = tempfile::tempdir().unwrap();
@@ -77,7 +77,7 @@ async fn a_backup_that_fails_is_told_by_every_node() {
     }
 }
 
-/// A restore that is killed at any moment goes on where it was, and no node starts from what it left.
+/// A restore that is killed at any point resumes where it stopped, and no node starts from the partial result.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restore_that_is_killed_goes_on_and_gives_the_same() {
     let folder = tempfile::tempdir().unwrap();
@@ -102,18 +102,18 @@ async fn a_restore_that_is_killed_goes_on_and_gives_the_same() {
         command.args(["restore", "--from", &target, "--config", &config]);
         let mut process = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("the binary runs");
         tokio::time::sleep(patience).await;
-        // One that has ended already cannot be killed.
+        // Killing fails if the process has already exited.
         let _ = process.kill();
-        let ended = process.wait_with_output().expect("it ended");
+        let ended = process.wait_with_output().expect("the process exits");
         if ended.status.success() {
             break;
         }
         let error = String::from_utf8_lossy(&ended.stderr);
         if error.contains("is not empty") && new.members[0].folder.join("IDENTITY").exists() {
-            // The one before was killed behind its last step.
+            // The previous attempt was killed after its last step.
             break;
         }
-        assert!(ended.status.code().is_none(), "it is refused after {killed} kills: {error}");
+        assert!(ended.status.code().is_none(), "the restore failed after {killed} kills: {error}");
         killed += 1;
         if new.members[0].folder.join("RESTORING").exists() && killed % 5 == 0 {
             new.start_node(0);
@@ -121,19 +121,19 @@ async fn a_restore_that_is_killed_goes_on_and_gives_the_same() {
             assert!(log.contains("a restore was begun here and not finished"), "{log}");
         }
     }
-    assert!(killed >= 5, "it was killed {killed} times");
+    assert!(killed >= 5, "the restore was killed only {killed} times");
     let facts = json(&["verify", &new.members[0].folder.display().to_string()]);
     assert!(facts["problems"].as_array().unwrap().is_empty(), "{facts}");
     new.start_node(0);
     new.leader().await;
-    let status = new.status(0).await.expect("it runs");
+    let status = new.status(0).await.expect("the node is running");
     assert_eq!(
         (status.sequence, status.state_digest.as_str()),
         (number(&expected["sequence"]), expected["state_digest"].as_str().unwrap())
     );
 }
 
-/// The node is killed while it removes what is too old: what is listed is good, and the newest good one stays.
+/// Kills the node while it removes expired backups. All listed backups must be valid, and the newest must remain.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_is_killed_while_it_removes_backups_loses_no_good_one() {
     let folder = tempfile::tempdir().unwrap();
@@ -152,7 +152,7 @@ async fn a_node_that_is_killed_while_it_removes_backups_loses_no_good_one() {
             assert!(std::time::Instant::now() < deadline, "no backup was made\n{}", cluster.logs());
             std::thread::sleep(Duration::from_micros(200));
         }
-        // From here on it is checked, and the ones before are removed.
+        // The node now verifies this backup and removes the older ones.
         std::thread::sleep(Duration::from_millis(2 * round as u64));
         cluster.kill(&[0]);
         let verified = json(&["backup", "verify", "--from", &target]);
@@ -169,10 +169,10 @@ async fn a_node_that_is_killed_while_it_removes_backups_loses_no_good_one() {
     let made = cluster.back_up("full");
     let listed = json(&["backup", "list", "--from", &target]);
     let left: Vec<_> = listed["backups"].as_array().unwrap().iter().map(|backup| &backup["id"]).collect();
-    assert_eq!(left, [&made["backup_id"]], "all others are too old");
+    assert_eq!(left, [&made["backup_id"]], "all other backups have expired");
 }
 
-/// Sealed backups need their key, and a restore is refused under the old name.
+/// Encrypted backups require their key, and a restore under the old cluster name is refused.
 #[tokio::test(flavor = "multi_thread")]
 async fn backups_are_sealed_and_not_restored_under_the_old_name() {
     let folder = tempfile::tempdir().unwrap();
@@ -199,7 +199,7 @@ async fn backups_are_sealed_and_not_restored_under_the_old_name() {
     assert!(!good && error.contains("needs a new one"), "{error}");
 }
 
-/// What is done to an object.
+/// The ways in which an object is corrupted.
 const HARMS: [&str; 4] = ["bit", "cut", "missing", "swapped"];
 
 fn spoil(target: &Path, name: &str, harm: &str, other: &str) {
@@ -215,7 +215,8 @@ fn spoil(target: &Path, name: &str, harm: &str, other: &str) {
     std::fs::write(&path, bytes).unwrap();
 }
 
-/// Every object of a chain is damaged in every way: `verify` and `restore` name it, and nothing is restored.
+/// Corrupts every object of a backup chain in every way. `verify` and `restore` must name the object and restore
+/// nothing.
 #[tokio::test(flavor = "multi_thread")]
 async fn every_object_of_a_chain_is_named_when_it_is_damaged() {
     let folder = tempfile::tempdir().unwrap();
@@ -243,7 +244,7 @@ async fn every_object_of_a_chain_is_named_when_it_is_damaged() {
         for name in objects(place) {
             let whole = std::fs::read(folder.path().join(&name)).unwrap();
             let others = objects((place + 1) % backups.len());
-            // Of the last manifest of a chain nothing tells when it is not there.
+            // The loss of a chain's last manifest cannot be detected.
             let harms = HARMS.iter().filter(|harm| **harm != "missing" || name != format!("manifests/{last}"));
             for harm in harms {
                 let other = if name.starts_with("manifests") { &others[0] } else { others.last().unwrap() };
@@ -256,11 +257,14 @@ async fn every_object_of_a_chain_is_named_when_it_is_damaged() {
                 assert!(!good && error.contains(&name), "{name} {harm}: {out}{error}");
                 assert!(error.contains("the newest restorable point is"), "{name} {harm}: {error}");
                 let folder_of_it = &new.members[0].folder;
-                assert!(!folder_of_it.join("IDENTITY").exists(), "{name} {harm}: a node could start from it");
+                assert!(
+                    !folder_of_it.join("IDENTITY").exists(),
+                    "{name} {harm}: a node could start from the failed restore"
+                );
                 harmed += 1;
                 std::fs::write(folder.path().join(&name), &whole).unwrap();
             }
         }
     }
-    assert!(harmed >= 30, "{harmed} objects were damaged");
+    assert!(harmed >= 30, "only {harmed} objects were corrupted");
 }

@@ -1,4 +1,5 @@
-//! Backups of real clusters under load, and what is made from them: the runbooks of docs/operations/backup.md. `harm` kills and damages.
+//! Backs up and restores real clusters under load, following the runbooks in docs/operations/backup.md. The `harm`
+//! module adds kills and corruption.
 
 mod harm;
 
@@ -16,30 +17,30 @@ use crate::support::traffic::{
 use counterfoil::proto::v1::Record;
 use serde_json::Value;
 
-/// A target in this folder, and a schedule that makes the first full backup and leaves the rest to the test.
+/// Returns settings with this backup target and a schedule that makes only the first full backup.
 fn settings(target: &Path) -> String {
     format!(
         "{SMALL}[backup]\ntarget = {target:?}\nfull = \"0 0 1 1 *\"\ndifferential = \"\"\nincremental = \"\"\ntrial = \"\"\n"
     )
 }
 
-/// Runs the built binary with these arguments.
+/// Runs the binary. Returns whether it succeeded, its stdout and its stderr.
 fn run(arguments: &[&str]) -> (bool, String, String) {
     let output = Command::new(env!("CARGO_BIN_EXE_counterfoil")).args(arguments).output().expect("the binary runs");
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     (output.status.success(), text(&output.stdout), text(&output.stderr))
 }
 
-/// As [`run`] with JSON, which must end well.
+/// Like [`run`], but requires success and parses the JSON output.
 fn json(arguments: &[&str]) -> Value {
     let (good, out, error) = run(&[arguments, &["--output", "json"]].concat());
     assert!(good, "{arguments:?}\n{out}{error}");
     serde_json::from_str(&out).unwrap_or_else(|_| panic!("{arguments:?} printed {out}"))
 }
 
-/// A number of the API's JSON, which has 64-bit integers as strings.
+/// Parses a number from the API's JSON, which encodes 64-bit integers as strings.
 fn number(value: &Value) -> u64 {
-    value.as_u64().or_else(|| value.as_str()?.parse().ok()).unwrap_or_else(|| panic!("{value} is no number"))
+    value.as_u64().or_else(|| value.as_str()?.parse().ok()).unwrap_or_else(|| panic!("{value} is not a number"))
 }
 
 impl Cluster {
@@ -53,14 +54,14 @@ impl Cluster {
         json(&[&["ctl", "--endpoint", &endpoints, "--timeout", "30"], arguments].concat())
     }
 
-    /// Makes a backup, and waits until it is complete and checked.
+    /// Makes a backup and waits until it is complete and verified.
     fn back_up(&self, kind: &str) -> Value {
         let made = self.ctl(&["backup", "run", kind, "--wait", "60"]);
         assert_eq!(made["check"]["problem"], "", "{made}");
         made
     }
 
-    /// Waits for the first backup, which the schedule makes.
+    /// Waits for the first scheduled backup.
     async fn first_backup(&self) {
         let deadline = Instant::now() + TIMEOUT;
         while self.ctl(&["backup", "list"])["backups"].as_array().is_none_or(Vec::is_empty) {
@@ -70,19 +71,19 @@ impl Cluster {
     }
 }
 
-/// Restores into the first folder of a cluster that is prepared.
+/// Restores into the data directory of the first node of a prepared cluster.
 fn restore(target: &Path, cluster: &Cluster, arguments: &[&str]) -> Value {
     let (target, config) = (target.display().to_string(), cluster.config(0).display().to_string());
     json(&[&["restore", "--from", &target, "--config", &config], arguments].concat())
 }
 
-/// The state digests that a cluster had, by the last event, with the log entry.
+/// The observed log index and state digest, keyed by the last event's sequence.
 type Seen = BTreeMap<u64, (u64, String)>;
 
-/// Twenty of these, over their whole length.
+/// Returns 20 evenly spaced elements.
 fn spread<T: Copy>(all: Vec<T>) -> Vec<T> {
     const WANTED: usize = 20;
-    assert!(all.len() >= WANTED, "{} points can be compared", all.len());
+    assert!(all.len() >= WANTED, "only {} points can be compared", all.len());
     (0..WANTED).map(|place| all[place * (all.len() - 1) / (WANTED - 1)]).collect()
 }
 
@@ -97,13 +98,13 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
         for _ in 0..10 {
             writers.more(20).await;
             for place in 0..3 {
-                let status = cluster.status(place).await.expect("it runs");
+                let status = cluster.status(place).await.expect("the node is running");
                 seen.insert(status.sequence, (status.applied_index, status.state_digest));
             }
         }
         let made = cluster.back_up(kind);
-        let leader = cluster.status(cluster.leader().await).await.expect("it runs").node_id;
-        assert_ne!(number(&made["node_id"]), leader, "a follower does it: {made}");
+        let leader = cluster.status(cluster.leader().await).await.expect("the node is running").node_id;
+        assert_ne!(number(&made["node_id"]), leader, "a follower makes the backup: {made}");
     }
     let answers = writers.stop().await;
     let backups = cluster.ctl(&["backup", "list"]);
@@ -115,7 +116,7 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
 
     let ending = |record: &Record| record.events.last().unwrap().sequence;
     let index = |record: &Record| record.position.as_ref().unwrap().index;
-    // A status can be later than its last event, by entries that make none; those are not compared.
+    // Skip statuses whose log index is past their last event because of entries that emit no events.
     let by_sequence = seen.iter().filter(|(sequence, (at, _))| {
         records.iter().any(|record| ending(record) == **sequence && index(record) == *at)
     });
@@ -125,7 +126,7 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
         assert_eq!((number(&restored["sequence"]), number(&restored["index"])), (*sequence, *at), "event {sequence}");
         assert_eq!(restored["state_digest"], **digest, "event {sequence}");
     }
-    // The last moment before the next record; nothing may stand between a status and that.
+    // Returns the last instant before the next record, provided that no other log entry lies in between.
     let until = |sequence: u64, at: u64| {
         let next = records.iter().find(|record| ending(record) > sequence)?;
         let time = records.iter().find(|record| ending(record) == sequence)?.time;
@@ -143,7 +144,7 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
     expect_balance(&cluster, &channels[1], answers.len()).await;
 }
 
-/// Lost site: nothing is left but the backups. A new cluster of three is made from them.
+/// The runbook for a lost site: only the backups remain, and a new three-node cluster is built from them.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lost_site_comes_back_as_a_new_cluster_of_any_size() {
     let folder = tempfile::tempdir().unwrap();
@@ -159,12 +160,12 @@ async fn a_lost_site_comes_back_as_a_new_cluster_of_any_size() {
     let mut new = Cluster::prepare("elsewhere", 1, SMALL);
     let restored = restore(folder.path(), &new, &[])["restored"].clone();
     assert_eq!(number(&restored["sequence"]), lost.sequence);
-    // The live state may be later by a command that came twice: that makes no event, but another time.
+    // Compare with the backup, not the live state: a later duplicate command emits no event but advances the time.
     assert_eq!(restored["state_digest"], made["state_digest"]);
     new.start_node(0);
     new.leader().await;
-    let status = new.status(0).await.expect("it runs");
-    assert_ne!(status.cluster_id, lost.cluster_id, "another identity");
+    let status = new.status(0).await.expect("the node is running");
+    assert_ne!(status.cluster_id, lost.cluster_id, "the new cluster has a new id");
     for id in [2, 3] {
         let place = new.start_joining(id);
         let member = &new.members[place];
@@ -183,7 +184,7 @@ async fn a_lost_site_comes_back_as_a_new_cluster_of_any_size() {
     assert!(verified["problems"].as_array().unwrap().is_empty(), "{verified}");
 }
 
-/// Mistaken operation: back to the moment before.
+/// The runbook for a mistaken operation: restore to the point just before it.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_mistaken_operation_is_undone_by_going_back_to_the_moment_before() {
     let folder = tempfile::tempdir().unwrap();
@@ -206,10 +207,10 @@ async fn a_mistaken_operation_is_undone_by_going_back_to_the_moment_before() {
     let node = channel(&new.endpoints()[0]);
     expect_balance(&new, &node, 50).await;
     let again = execute(std::slice::from_ref(&node), transfer(666)).await;
-    assert!(!again.duplicate && again.rejection == 0, "it never happened: {again:?}");
+    assert!(!again.duplicate && again.rejection == 0, "the restored cluster has not seen the command: {again:?}");
 }
 
-/// A bucket takes backups and gives them back, also while it refuses every third call.
+/// Backup and restore work with an S3 bucket, and a backup succeeds even if every third request fails.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_object_store_takes_backups_and_gives_them_back() {
     let store = S3::start().await;

@@ -1,4 +1,4 @@
-//! What the command line takes, what it refuses, and with which exit code; no cluster is needed.
+//! Command-line arguments, usage errors and exit codes. These tests need no cluster.
 
 use std::path::Path;
 use std::process::{Command, Output};
@@ -11,7 +11,7 @@ fn counterfoil(arguments: &[&str]) -> Output {
         .expect("the binary runs")
 }
 
-/// Fails with this exit code, and says something that contains `words`.
+/// Asserts that the command exits with `code` and that its stderr contains `words`.
 fn refuses(arguments: &[&str], code: i32, words: &str) {
     let output = counterfoil(arguments);
     let said = String::from_utf8_lossy(&output.stderr);
@@ -28,7 +28,7 @@ fn every_subcommand_tells_what_it_takes() {
     }
 }
 
-/// What a new node would end with at once.
+/// `config check` reports the errors that would stop a node at startup.
 #[test]
 fn a_configuration_is_checked_with_what_it_names() {
     let check = |settings: &[&str]| {
@@ -46,13 +46,16 @@ fn a_configuration_is_checked_with_what_it_names() {
         ["certificate_file=a", "key_file=b", "node_ca_file=c", "client_ca_file=d"].map(|key| format!("tls.{key}"));
     refused(&files.each_ref().map(String::as_str), "certificates: a: No such file");
     let everywhere = "cluster.members=[{id=1,client_endpoint=\"10.0.0.1:1\",raft_endpoint=\"0.0.0.0:2\"}]";
-    refused(&[everywhere], "not where it is reached");
+    refused(&[everywhere], "is a wildcard listen address");
     let mut without_authorities = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
     without_authorities.args(check(&["backup.target=s3://b/x"])).env_clear().env("SSL_CERT_FILE", "/nowhere");
-    assert!(!without_authorities.output().expect("it runs").status.success(), "the built-in ones are not meant");
+    assert!(
+        !without_authorities.output().expect("the binary runs").status.success(),
+        "there is no fallback to built-in CAs"
+    );
     let good = check(&["backup.target=/nowhere/that/is/there"]);
     assert!(counterfoil(&good.iter().map(String::as_str).collect::<Vec<_>>()).status.success());
-    assert!(!Path::new("/nowhere").exists(), "nothing is made");
+    assert!(!Path::new("/nowhere").exists(), "the check creates no directory");
 }
 
 #[test]
@@ -86,7 +89,7 @@ fn production_takes_dates_quantities_and_lots_that_are_ones() {
             ["ctl", "production", "work-order", "create", "--plant", "W", "--product", "CART", "--quantity", "1"];
         [&create[..], &["--location", "1", "--start", start, "--due", "2026-12-01"]].concat()
     };
-    refuses(&plan("2026-11-31"), 2, "a date is written as");
+    refuses(&plan("2026-11-31"), 2, "expected a date such as");
     refuses(&["ctl", "production", "plant", "calendar", "W", "--weekdays", "mon,day"], 2, "one of mon, tue");
     refuses(&["ctl", "production", "bom", "get", "CART"], 2, "--bom-version");
     refuses(&["ctl", "inventory", "lots", "--asset", "GLUE"], 2, "--location");
@@ -102,7 +105,7 @@ fn two_prices_of_one_order_are_refused() {
 #[test]
 fn a_cluster_that_is_not_there_is_an_error_in_time() {
     let started = std::time::Instant::now();
-    refuses(&["ctl", "--endpoint", "127.0.0.1:1", "--timeout", "1", "cluster", "status"], 1, "no answer within 1s");
+    refuses(&["ctl", "--endpoint", "127.0.0.1:1", "--timeout", "1", "cluster", "status"], 1, "no response within 1s");
     assert!(started.elapsed() < std::time::Duration::from_secs(5));
     for bad in ["http://", "127.0.0.1:7401,garbage", "https://127.0.0.1:7401"] {
         refuses(&["ctl", "--endpoint", bad, "cluster", "status"], 1, "is not an endpoint");
@@ -118,9 +121,9 @@ fn a_missing_file_is_named() {
 
 #[test]
 fn a_configuration_is_checked_and_shown() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let file = folder.path().join("node.toml");
-    let path = |file: &Path| file.to_str().expect("a plain path").to_owned();
+    let path = |file: &Path| file.to_str().expect("a UTF-8 path").to_owned();
     std::fs::write(&file, "[raft]\nheartbeat_ms = 20\n").expect("a file");
     assert!(counterfoil(&["config", "check", "--config", &path(&file)]).status.success());
     let shown = counterfoil(&["config", "show", "--config", &path(&file), "--set", "node.runtime_threads=7"]);
@@ -141,18 +144,25 @@ fn shells_are_given_completions() {
 
 #[test]
 fn a_cluster_of_the_bench_that_cannot_start_says_why() {
-    // The bench's first port. When somebody else has it already, that is just as well.
+    // Occupy the first port that `bench` uses. If another process already has it, the effect is the same.
     let taken = std::net::TcpListener::bind(("127.0.0.1", 17_401));
-    let folder = tempfile::tempdir().expect("a folder");
-    let parent = folder.path().to_str().expect("a plain path");
+    let folder = tempfile::tempdir().expect("a temporary directory");
+    let parent = folder.path().to_str().expect("a UTF-8 path");
     let output = counterfoil(&["bench", "--spawn", "--spawn-in", parent, "--seconds", "1"]);
     drop(taken);
     let said = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(1), "{said}");
     assert!(said.contains("node 1 ended") && said.contains("in use"), "{said}");
-    // What the nodes said is still there.
-    let kept = std::fs::read_dir(folder.path()).expect("the folder").next().expect("a cluster's folder").expect("read");
-    assert!(kept.path().join("node-1.log").exists() && said.contains(kept.path().to_str().expect("plain")), "{said}");
+    // The nodes' logs are kept.
+    let kept = std::fs::read_dir(folder.path())
+        .expect("a readable directory")
+        .next()
+        .expect("the cluster's directory")
+        .expect("a directory entry");
+    assert!(
+        kept.path().join("node-1.log").exists() && said.contains(kept.path().to_str().expect("a UTF-8 path")),
+        "{said}"
+    );
 }
 
 #[test]
@@ -170,7 +180,11 @@ fn the_man_pages_name_every_command() {
         (include_str!("../../packaging/man/counterfoil-ctl.1"), all.find_subcommand("ctl").expect("ctl")),
     ] {
         for name in command.get_subcommands().map(clap::Command::get_name) {
-            assert!(page.contains(&format!(".TP\n.B {name}\n")), "packaging/man lacks `{} {name}`", command.get_name());
+            assert!(
+                page.contains(&format!(".TP\n.B {name}\n")),
+                "packaging/man does not document `{} {name}`",
+                command.get_name()
+            );
         }
     }
 }

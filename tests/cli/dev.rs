@@ -1,4 +1,4 @@
-//! A whole cluster by `counterfoil dev`, used through `ctl`, `replay` and `bench`, with its leader killed.
+//! Starts a cluster with `counterfoil dev`, uses it through `ctl`, `replay` and `bench`, and kills its leader.
 
 use std::path::Path;
 use std::time::Duration;
@@ -6,8 +6,8 @@ use std::time::Duration;
 use nix::sys::signal::{Signal, kill};
 use serde_json::Value;
 
-use crate::support::dev::{Dev, free_ports};
 use crate::cli::recording::Recording;
+use crate::support::dev::{Dev, free_ports};
 
 const BUY: [&str; 11] =
     ["order", "place", "--account", "1001", "--market", "AAPL/USD", "--side", "buy", "--quantity", "10", "--limit"];
@@ -16,7 +16,7 @@ const SELL: [&str; 11] =
 
 #[test]
 fn a_cluster_is_brought_up_traded_on_killed_at_and_picked_up_again() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let port = free_ports();
     let mut dev = Dev::start(folder.path(), port);
     trades_settle(&dev);
@@ -26,7 +26,7 @@ fn a_cluster_is_brought_up_traded_on_killed_at_and_picked_up_again() {
 
     let before = dev.ctl(&["balance", "list", "--account", "1001"]);
     dev.stop();
-    let (code, report, _) = dev.run(&["verify", folder.path().join("node-1").to_str().expect("a plain path")]);
+    let (code, report, _) = dev.run(&["verify", folder.path().join("node-1").to_str().expect("a UTF-8 path")]);
     assert_eq!(code, 0, "{report}");
     let dev = Dev::start(folder.path(), port);
     assert_eq!(dev.ctl(&["balance", "list", "--account", "1001"])["balances"], before["balances"]);
@@ -67,14 +67,14 @@ fn recorded_flow_is_reproduced_while_the_leader_dies(dev: &mut Dev, folder: &Pat
     let recording = Recording::make(11, 300, 20_000);
     let day = folder.join("day.zip");
     recording.write("TEST", &day);
-    let day = day.to_str().expect("a plain path");
-    // Slow enough that the leader dies in the middle: a second of the market in a fifth.
+    let day = day.to_str().expect("a UTF-8 path");
+    // Five times real speed is slow enough that the leader is killed during the replay.
     let play = ["replay", "--format", "lobster", "--check", "--output", "json", "--speed", "5", day];
     let leader = dev.ctl(&["cluster", "status"])["leader_id"].as_u64().expect("a leader");
     let pid = dev.pid_of(leader);
     let killer = std::thread::spawn(move || {
         std::thread::sleep(Duration::from_millis(1_500));
-        kill(pid, Signal::SIGKILL).expect("the leader runs");
+        kill(pid, Signal::SIGKILL).expect("the leader is running");
     });
     let (code, out, error) = dev.run(&play);
     killer.join().expect("the leader was killed");
@@ -87,7 +87,7 @@ fn recorded_flow_is_reproduced_while_the_leader_dies(dev: &mut Dev, folder: &Pat
     assert_eq!(first["book_equal"], true, "{first:#}");
     dev.wait_for(&format!("node {leader}: ended"));
     dev.wait_for(&format!("node {leader}: pid"));
-    // The same day again is the same commands: every one was answered before, with the same answer.
+    // Replaying the same day sends the same commands, so each is a duplicate and returns its original result.
     let (code, out, error) = dev.run(&["replay", "--format", "lobster", "--check", "--output", "json", day]);
     assert_eq!(code, 0, "{out}{error}");
     let again: Value = serde_json::from_str(&out).expect("JSON");
@@ -98,7 +98,7 @@ fn recorded_flow_is_reproduced_while_the_leader_dies(dev: &mut Dev, folder: &Pat
 fn load_is_measured(dev: &Dev) {
     let postings = ["postings", "--read-from", "followers"];
     let standing = ["transfers", "--open-orders", "500"];
-    // Orders are entered once: the second time finds them there.
+    // Open orders are placed only once: the second run finds them in the book.
     for workload in [&standing[..], &standing, &["orders"], &["production"], &postings] {
         let bench = ["bench", "--clients", "2", "--seconds", "1", "--warm-up", "0", "--output", "json", "--workload"];
         let (code, out, error) = dev.run(&[&bench[..], workload].concat());
@@ -108,6 +108,33 @@ fn load_is_measured(dev: &Dev) {
         assert_eq!(report["errors"], 0, "{report:#}");
         assert!(report["latency_us"]["p50"].as_u64() <= report["latency_us"]["max"].as_u64(), "{report:#}");
         let (_, orders, error) = dev.run(&["ctl", "--output", "json", "order", "list", "--account", "1000499"]);
-        assert_eq!(orders.matches("\"limit_price\": 10066").count(), 1, "the last of 500 stays: {orders}{error}");
+        assert_eq!(
+            orders.matches("\"limit_price\": 10066").count(),
+            1,
+            "the last of the 500 orders is still open: {orders}{error}"
+        );
+    }
+}
+
+#[test]
+fn printed_commands_work_in_another_shell() {
+    for arguments in [&[][..], &["--secure"]] {
+        let root = tempfile::tempdir().expect("a temporary directory");
+        let dev = Dev::start_with(&root.path().join("Ann's cluster"), free_ports(), arguments);
+        let commands = dev.suggested_commands();
+        assert_eq!(commands.len(), 3, "{commands:?}");
+        let mut last = String::new();
+        for command in commands {
+            let mut shell = std::process::Command::new("sh");
+            shell
+                .args(["-c", command])
+                .current_dir("/")
+                .env_clear()
+                .envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
+            let output = shell.output().expect("sh runs");
+            assert!(output.status.success(), "{command}: {}", String::from_utf8_lossy(&output.stderr));
+            last = String::from_utf8_lossy(&output.stdout).into_owned();
+        }
+        assert!(last.contains("187.23"), "the book shows the rest of the sell order: {last}");
     }
 }

@@ -1,6 +1,6 @@
-//! Files of parts, imported through the command line into three nodes: small ones, and bills of materials of others, the
-//! InvenTree demo data set and the parts of the open-source rover. Those are not part of this repository: their test
-//! runs when it is asked for.
+//! Imports parts lists into a three-node cluster through the command line. Besides small files, one test uses
+//! third-party bills of materials: the InvenTree demo data set and the open-source rover. Those files are not in this
+//! repository, so that test is ignored by default.
 
 use std::path::{Path, PathBuf};
 
@@ -8,14 +8,14 @@ use serde_json::Value;
 
 use crate::support::dev::{Dev, free_ports};
 
-/// The folder with the files of others.
+/// Returns the directory with the third-party files.
 pub fn data() -> PathBuf {
     std::env::var_os("COUNTERFOIL_BOM_DATA")
-        .expect("COUNTERFOIL_BOM_DATA names the folder: see docs/internals/testing.md")
+        .expect("COUNTERFOIL_BOM_DATA must name the data directory: see docs/internals/testing.md")
         .into()
 }
 
-/// The parts that are bought for a product, how many units of them in thousandths, and what they cost in cents.
+/// Returns the number of purchased parts in a product, their total quantity in thousandths, and their cost in cents.
 fn needs(dev: &Dev, product: &str, quantity: &str) -> (usize, u64, u64) {
     let explode = ["production", "bom", "explode", product, "--quantity", quantity, "--on", "2026-12-01"];
     let answer = dev.ctl(&explode);
@@ -33,8 +33,8 @@ fn needs(dev: &Dev, product: &str, quantity: &str) -> (usize, u64, u64) {
 #[ignore = "requires COUNTERFOIL_BOM_DATA"]
 fn third_party_bills_of_materials_are_imported_once_and_add_up() {
     let data = data();
-    let file = |name: &str| data.join(name).to_str().expect("a plain path").to_owned();
-    let folder = tempfile::tempdir().expect("a folder");
+    let file = |name: &str| data.join(name).to_str().expect("a UTF-8 path").to_owned();
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let mut dev = Dev::start(folder.path(), free_ports());
     let import = ["production", "import", "--plant", "DEMO", "--product", "ROVER"];
     let (bom, stock) = (file("inventree_demo_bom.csv"), file("inventree_demo_stock.csv"));
@@ -44,7 +44,7 @@ fn third_party_bills_of_materials_are_imported_once_and_add_up() {
     let counted = |key: &str| first[key].as_u64().expect("a number");
     assert_eq!((counted("assets_created"), counted("boms_defined"), counted("balances_counted")), (414 + 51, 26, 414));
 
-    // What happens meanwhile stands: the same files are no second count.
+    // Importing the same files again does not count the stock again, so this issue is preserved.
     let location = first["location_id"].to_string();
     let issue = ["inventory", "issue", "--location", &location, "--asset", "Doohickey", "--quantity", "2", "--to", "1"];
     dev.ctl(&issue);
@@ -64,7 +64,7 @@ fn third_party_bills_of_materials_are_imported_once_and_add_up() {
     dev.stop();
 }
 
-/// An import from these files; `None` when it was refused, with what was said.
+/// Imports these files. Returns the JSON output, or `None` if the import failed, and stderr.
 fn import(dev: &Dev, folder: &Path, files: &[(&str, &str, &str)], options: &[&str]) -> (Option<Value>, String) {
     let mut arguments =
         ["ctl", "--output", "json", "production", "import", "--plant", "WORKS"].map(str::to_owned).to_vec();
@@ -81,7 +81,7 @@ fn import(dev: &Dev, folder: &Path, files: &[(&str, &str, &str)], options: &[&st
 fn units_are_converted_or_asked_about(dev: &Dev, folder: &Path) {
     let stock = |name, text| import(dev, folder, &[("--stock", name, text)], &[]);
     let bom = ("--bom", "bread.csv", "Assembly,Part,Qty,Unit\nBread,Flour,0.5,kg\nBread,Bag,1,pcs\n");
-    import(dev, folder, &[bom], &[]).0.expect("imported");
+    import(dev, folder, &[bom], &[]).0.expect("the import succeeds");
     let (done, said) = stock("grams.csv", "Part,On hand,Unit\nFlour,125,g\n");
     assert!(done.is_some(), "{said}");
     let (_, on_hand, _) = dev.run(&["ctl", "--output", "csv", "inventory", "on-hand", "WORKS"]);
@@ -90,7 +90,7 @@ fn units_are_converted_or_asked_about(dev: &Dev, folder: &Path) {
     assert!(done.is_none() && said.contains("--conversion box=12"), "{said}");
 }
 
-/// How many entries of a dry run are to be created, changed and left alone.
+/// Returns how many entries of a dry run would be created, changed and kept.
 fn changes(answer: &Value) -> [usize; 3] {
     let entries = answer["entries"].as_array().expect("entries");
     ["create", "change", "keep"].map(|change| entries.iter().filter(|entry| entry["change"] == change).count())
@@ -98,7 +98,7 @@ fn changes(answer: &Value) -> [usize; 3] {
 
 #[test]
 fn an_import_is_shown_first_and_carried_out_whole_or_not_at_all() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let mut dev = Dev::start(folder.path(), free_ports());
     let bom = (
         "--bom",
@@ -111,24 +111,24 @@ fn an_import_is_shown_first_and_carried_out_whole_or_not_at_all() {
 
     let dry = ["--product", "DOOR", "--dry-run"];
     let (shown, notes) = import(&dev, folder.path(), &[bom, stock], &dry);
-    let shown = shown.expect("shown");
+    let shown = shown.expect("the dry run succeeds");
     assert_eq!((changes(&shown), parts()), ([9, 2, 0], before), "{shown:#}");
-    for note in ["line 6 is a sum", "wood was taken for Wood"] {
+    for note in ["line 6 is a total", "wood was matched to Wood"] {
         assert!(notes.contains(note), "{notes}");
     }
     let (done, _) = import(&dev, folder.path(), &[bom, stock], &dry[..2]);
-    let done = done.expect("imported");
+    let done = done.expect("the import succeeds");
     for key in ["plant_id", "location_id", "assets_created", "items_defined", "boms_defined", "balances_counted"] {
         assert_eq!(done[key], shown[key], "{key}");
     }
     let (again, _) = import(&dev, folder.path(), &[bom, stock], &dry);
-    assert_eq!(changes(&again.expect("shown")), [0, 0, 6]);
+    assert_eq!(changes(&again.expect("the dry run succeeds")), [0, 0, 6]);
     let made_of = dev.ctl(&["production", "bom", "get", "DOOR", "--bom-version", "1"]);
     let quantities: Vec<&Value> =
         made_of["bom"]["lines"].as_array().expect("lines").iter().map(|line| &line["quantity"]).collect();
-    assert_eq!(quantities, [20, 12], "two with a decimal place, and eight and four");
+    assert_eq!(quantities, [20, 12], "2.0 of wood, and 8 + 4 screws");
 
-    // Nothing of a file is done when something of it cannot be.
+    // If any row cannot be imported, no row is.
     let (parts_before, location) = (parts(), done["location_id"].to_string());
     let other = ("--stock", "more.csv", "Part,On hand\nWood,3\nHinge,4\n");
     let (refused, asked) = import(&dev, folder.path(), &[other], &[]);
@@ -142,7 +142,7 @@ fn an_import_is_shown_first_and_carried_out_whole_or_not_at_all() {
     assert_eq!(parts(), parts_before);
     dev.ctl(&["account", "unfreeze", &location]);
     let (skipped, _) = import(&dev, folder.path(), &[other], &["--unknown-parts", "skip"]);
-    assert_eq!((&skipped.expect("imported")["balances_counted"], parts()), (&Value::from(1), parts_before));
+    assert_eq!((&skipped.expect("the import succeeds")["balances_counted"], parts()), (&Value::from(1), parts_before));
     units_are_converted_or_asked_about(&dev, folder.path());
     dev.stop();
 }

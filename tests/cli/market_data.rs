@@ -1,4 +1,4 @@
-//! Market data as a trader follows it by `ctl`, through the death of the node that tells it.
+//! Follows market data with `ctl` while the node that streams it is killed.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::{Child, Stdio};
@@ -8,7 +8,7 @@ use nix::sys::signal::{Signal, kill};
 
 use crate::support::dev::{Dev, TIMEOUT, free_ports};
 
-/// A command that prints until it is dropped.
+/// A running command that streams its output. Dropping it kills the command.
 struct Watching {
     process: Child,
     lines: mpsc::Receiver<String>,
@@ -17,16 +17,16 @@ struct Watching {
 impl Watching {
     fn start(dev: &Dev, line: &str) -> Self {
         let words: Vec<_> = line.split_whitespace().collect();
-        let mut process = dev.command(&words).stdout(Stdio::piped()).spawn().expect("it starts");
+        let mut process = dev.command(&words).stdout(Stdio::piped()).spawn().expect("the process starts");
         let (sender, lines) = mpsc::sync_channel(1_000);
-        let output = BufReader::new(process.stdout.take().expect("its output"));
+        let output = BufReader::new(process.stdout.take().expect("a stdout pipe"));
         std::thread::spawn(move || output.lines().map_while(Result::ok).try_for_each(|line| sender.send(line)));
         Self { process, lines }
     }
 
-    /// Waits for a line that has this in it, and returns those before it.
+    /// Waits for a line that contains `text` and returns the lines before it.
     fn until(&self, text: &str) -> Vec<String> {
-        let next = || Some(self.lines.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("no line has {text:?}")));
+        let next = || Some(self.lines.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("no line contains {text:?}")));
         std::iter::from_fn(next).take_while(|line| !line.contains(text)).collect()
     }
 }
@@ -47,7 +47,7 @@ fn trade(dev: &Dev, price: &str) {
 
 #[test]
 fn market_data_is_followed_through_the_death_of_its_node() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let mut dev = Dev::start(folder.path(), free_ports());
     trade(&dev, "187.01");
     let [book, statistics, candles, trades] = [
@@ -60,13 +60,13 @@ fn market_data_is_followed_through_the_death_of_its_node() {
     for watching in [&book, &statistics, &candles, &trades] {
         watching.until("187.01");
     }
-    // The first endpoint is the one that was asked.
-    kill(dev.pid_of(1), Signal::SIGKILL).expect("the node runs");
+    // The watchers are connected to the first endpoint.
+    kill(dev.pid_of(1), Signal::SIGKILL).expect("the node is running");
     trade(&dev, "187.02");
     for watching in [&book, &statistics, &candles] {
         watching.until("187.02");
     }
-    assert_eq!(trades.until("187.02"), [""; 0], "no trade is told twice");
+    assert_eq!(trades.until("187.02"), [""; 0], "no trade is printed twice");
     drop([book, statistics, candles, trades]);
 
     let (code, _, error) = dev.run(&["ctl", "market", "bands", "AAPL/USD", "--dynamic", "200%"]);

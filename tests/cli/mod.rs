@@ -1,5 +1,4 @@
-//! The command line as a user meets it: its arguments, its replay of recorded order flow, and a whole
-//! cluster by `dev`.
+//! End-to-end tests of the command line: arguments, replay of recorded order flow, and clusters started by `dev`.
 
 mod arguments;
 mod dev;

@@ -1,14 +1,15 @@
-//! A planner's day with what is known of items, places and work centres. The expected figures are worked out by hand.
+//! A planner's workflow with item details, locations and work centres. The expected values are literals, calculated
+//! independently of the product.
 
 use calamine::{Data, Reader as _, Xlsx};
 
-use crate::support::dev::{Dev, free_ports};
 use crate::cli::production::{does, number, refused};
+use crate::support::dev::{Dev, free_ports};
 
 /// A Monday, four weeks before the carts are due.
 const PLAN: &str = "SPRING --on 2027-01-04";
 
-/// The rows of a list, as a spreadsheet gets them.
+/// Runs `ctl` with CSV output and returns the rows without the header.
 fn rows(dev: &Dev, line: &str) -> Vec<String> {
     let (code, said, error) =
         dev.run(&["ctl", "--output", "csv"].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>());
@@ -16,7 +17,8 @@ fn rows(dev: &Dev, line: &str) -> Vec<String> {
     said.lines().skip(1).map(str::to_owned).collect()
 }
 
-/// A plant that makes carts of wheels and glue, an hour each at a press that works four hours a day.
+/// Sets up a plant that makes carts from wheels and glue. Each cart takes an hour on a press that runs four hours a
+/// day.
 fn shop(dev: &Dev) {
     for line in [
         "account create --account-id 20",
@@ -51,7 +53,7 @@ fn shop(dev: &Dev) {
 
 #[test]
 fn a_planner_works_with_units_suppliers_substitutes_capacity_and_costs() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let mut dev = Dev::start(folder.path(), free_ports());
     shop(&dev);
     dev.kill_leader();
@@ -68,15 +70,20 @@ fn items_keep_their_names_and_units(dev: &Dev) {
     assert_eq!(does(dev, "production item get WHEEL")["item"]["details"]["name"], "Rad-Ø200");
     assert_eq!(does(dev, "production item get GLUE")["item"]["fine_cost"], 420_000);
     refused(dev, "production item define --asset WHEEL --source buy --currency USD --cost 0.001");
-    assert_eq!(does(dev, "production item get WHEEL")["item"]["standard_cost"], 200, "what is refused changes nothing");
+    assert_eq!(
+        does(dev, "production item get WHEEL")["item"]["standard_cost"],
+        200,
+        "a failed command changes nothing"
+    );
     let receive = "inventory receive --location 20 --from 33 --asset";
     assert!(refused(dev, &format!("{receive} WHEEL --quantity 2kg")).contains("which has box"));
-    assert!(refused(dev, &format!("{receive} GLUE --quantity 500mg")).contains("no multiple of 0.001 kg"));
+    assert!(refused(dev, &format!("{receive} GLUE --quantity 500mg")).contains("not a multiple of 0.001 kg"));
 }
 
 fn purchases_keep_to_the_supplier_and_spare_what_substitutes_cover(dev: &Dev) {
     let make = "make,CART,10,2027-01-28,2027-02-01,,,";
-    // 40 wheels less 12 in stock are three boxes; less 4 castors they are two, and cost more each.
+    // 40 wheels minus 12 in stock round up to three boxes. With 4 castors as substitutes, two boxes suffice, at a
+    // higher unit price.
     let orders = format!("production plan orders {PLAN}");
     assert_eq!(rows(dev, &orders), [make, "buy,WHEEL,36,2027-01-26,2027-01-28,33,2.10,USD"]);
     assert_eq!(rows(dev, &format!("{orders} --substituted")), [make, "buy,WHEEL,24,2027-01-26,2027-01-28,33,2.50,USD"]);
@@ -86,12 +93,12 @@ fn purchases_keep_to_the_supplier_and_spare_what_substitutes_cover(dev: &Dev) {
         .output()
         .expect("the binary runs");
     let mut workbook = Xlsx::new(std::io::Cursor::new(file.stdout)).expect("a workbook");
-    let sheet = workbook.worksheet_range_at(0).expect("a worksheet").expect("it can be read");
+    let sheet = workbook.worksheet_range_at(0).expect("a worksheet").expect("a readable worksheet");
     assert_eq!([&sheet[(2, 1)], &sheet[(2, 6)]], [&Data::String("WHEEL".to_owned()), &Data::Float(2.1)]);
 }
 
 fn the_schedule_keeps_to_the_hours(dev: &Dev) {
-    // The plan gives the ten hours two of the plant's days of eight.
+    // The plan spreads the ten hours over two of the plant's eight-hour days.
     let load = [
         "PRESS,2027-01-28,4.00,8.00,4.00,4.00",
         "PRESS,2027-01-29,4.00,2.00,,4.00",

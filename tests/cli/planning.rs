@@ -1,28 +1,28 @@
-//! A plan over bills of materials of others, held against an explosion that is written down here: every line of
-//! demand alone, depth first, from the files themselves.
+//! Plans third-party bills of materials and compares the result with a naive reference explosion, which processes each
+//! demand line separately, depth first, directly from the files.
 
 use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use crate::support::dev::{Dev, free_ports};
 use crate::cli::imports::data;
+use crate::support::dev::{Dev, free_ports};
 
-/// Quantities of the files, and of assets of whatever scale, in hundred-thousandths.
+/// The number of decimal places used for all quantities here, whatever the asset's scale.
 const PLACES: u32 = 5;
 
-/// What the files say, by the number or name that they know a part by.
+/// The contents of the files, keyed by the part number or name that they use.
 #[derive(Default)]
 struct Files {
     names: BTreeMap<String, String>,
-    /// What one of a part takes.
+    /// The components and quantities of one unit of each assembly.
     lines: BTreeMap<String, Vec<(String, u64)>>,
     stock: BTreeMap<String, u64>,
-    /// In cents.
+    /// Unit costs in cents.
     costs: BTreeMap<String, u64>,
 }
 
-/// A decimal of the files without its point.
+/// Parses a decimal as a fixed-point integer with `places` decimal places.
 fn fixed(text: &str, places: u32) -> u64 {
     let (whole, part) = text.split_once('.').unwrap_or((text, ""));
     let part = part.trim_end_matches('0');
@@ -63,23 +63,25 @@ impl Files {
         files
     }
 
-    /// The code of each part's asset: its name, or as much of it as fits before its number where several have it.
+    /// Returns each part's asset code: its name or, if the name is not unique, the truncated name followed by the part
+    /// number.
     fn codes(&self, assets: &BTreeMap<String, (u64, u32)>) -> BTreeMap<String, String> {
         let written = |text: &str| text.replace(' ', "-").replace(|letter: char| !letter.is_ascii_graphic(), "_");
         let code = |(part, name): (&String, &String)| {
             let numbered = assets.keys().find(|code| code.ends_with(&format!(".{}", written(part))));
             let code = numbered.cloned().unwrap_or_else(|| written(name));
-            assert!(assets.contains_key(&code), "{part} {name} is none of the assets");
+            assert!(assets.contains_key(&code), "no asset for {part} {name}");
             (part.clone(), code)
         };
         let codes: BTreeMap<String, String> = self.names.iter().map(code).collect();
         let mut all: Vec<&String> = codes.values().collect();
         all.sort_unstable();
-        assert!(all.windows(2).all(|pair| pair[0] != pair[1]), "each part is an asset of its own");
+        assert!(all.windows(2).all(|pair| pair[0] != pair[1]), "each part has its own asset");
         codes
     }
 
-    /// Takes a quantity of a part for a line of demand: what is left in stock first, the rest is made or bought.
+    /// Covers a demand line's requirement for a part: from the remaining stock first, then by making or buying the
+    /// rest.
     fn take(&self, part: &str, quantity: u64, line: u64, taken: &mut Taken) {
         *taken.needed.entry((part.to_owned(), line)).or_default() += quantity;
         let left = taken.left.entry(part.to_owned()).or_insert_with(|| self.stock.get(part).copied().unwrap_or(0));
@@ -101,7 +103,7 @@ impl Files {
     }
 }
 
-/// What lines of demand take, by part and line.
+/// The requirements and orders of the reference explosion, by part and demand line, and the remaining stock.
 #[derive(Default)]
 struct Taken {
     needed: BTreeMap<(String, u64), u64>,
@@ -109,7 +111,7 @@ struct Taken {
     left: BTreeMap<String, u64>,
 }
 
-/// Every asset by code: its id and scale.
+/// Returns the id and scale of every asset, keyed by code.
 fn assets(dev: &Dev) -> BTreeMap<String, (u64, u32)> {
     let all = dev.ctl(&["asset", "list", "--limit", "0"]);
     let all = all["assets"].as_array().expect("assets").iter();
@@ -118,14 +120,14 @@ fn assets(dev: &Dev) -> BTreeMap<String, (u64, u32)> {
 }
 
 fn number(value: &Value) -> u64 {
-    value.as_u64().unwrap_or_else(|| panic!("{value} is no number"))
+    value.as_u64().unwrap_or_else(|| panic!("{value} is not a number"))
 }
 
 fn list(value: &Value) -> &Vec<Value> {
     value.as_array().expect("a list")
 }
 
-/// What pegs say, by the plan's line; they must add up, and all be told apart.
+/// Sums pegs by plan line. Asserts that every peg belongs to `plan` and that they add up to `whole`.
 fn by_line(pegs: &Value, plan: u64, whole: u64) -> BTreeMap<u64, u64> {
     let mut lines = BTreeMap::new();
     for peg in list(pegs) {
@@ -139,7 +141,7 @@ fn by_line(pegs: &Value, plan: u64, whole: u64) -> BTreeMap<u64, u64> {
 const ROVERS: u64 = 25;
 const MASTERS: u64 = 10;
 const MASTER: &str = "113";
-/// 2027-02-01 and 2027-03-01, a Monday each, in days since 1970.
+/// The Mondays 2027-02-01 and 2027-03-01, in days since 1970.
 const DUE: [u64; 2] = [20_850, 20_878];
 
 #[test]
@@ -147,8 +149,8 @@ const DUE: [u64; 2] = [20_850, 20_878];
 fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     let folder = data();
     let files = Files::read(&folder);
-    let file = |name: &str| folder.join(name).to_str().expect("a plain path").to_owned();
-    let scratch = tempfile::tempdir().expect("a folder");
+    let file = |name: &str| folder.join(name).to_str().expect("a UTF-8 path").to_owned();
+    let scratch = tempfile::tempdir().expect("a temporary directory");
     let mut dev = Dev::start(scratch.path(), free_ports());
     let (bom, stock) = (file("inventree_demo_bom.csv"), file("inventree_demo_stock.csv"));
     let rover = file("open_source_rover_bom.csv");
@@ -158,7 +160,7 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     let assets = assets(&dev);
     let codes = files.codes(&assets);
 
-    // What one of each takes, whatever is there.
+    // Explode one master assembly, ignoring stock.
     let mut alone = Taken::default();
     let without = Files { stock: BTreeMap::new(), ..Files::read(&folder) };
     without.take(MASTER, 10_u64.pow(PLACES), 1, &mut alone);
@@ -166,7 +168,7 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     let units: Vec<u64> = parts.map(|(_, quantity)| *quantity).collect();
     assert_eq!((units.len(), units.iter().sum::<u64>()), (72, 3_267 * 10_u64.pow(PLACES)));
 
-    // The plan: masters first, then rovers and more masters on one day.
+    // Plan some master assemblies first, then rovers and more master assemblies on the same later day.
     let created = dev.ctl(&["production", "plan", "create", "--plant", "DEMO", "--name", "SPRING"]);
     let plan = number(&created["position"]["sequence"]);
     let demand = [(1, MASTER, MASTERS - 4, DUE[0]), (2, "ROVER", ROVERS, DUE[1]), (3, MASTER, 4, DUE[1])];
@@ -184,7 +186,7 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     let ask = ["production", "plan", "requirements", "SPRING", "--on", "2027-01-04"];
     let found = dev.ctl(&ask);
     assert!(!["items_truncated", "orders_truncated"].iter().any(|key| found[key] == true));
-    assert_eq!(list(&found["shortages"]).len(), 0, "there is time enough");
+    assert_eq!(list(&found["shortages"]).len(), 0, "the lead times can be met");
     let mut needed = BTreeMap::new();
     let mut ordered = BTreeMap::new();
     let part_of: BTreeMap<u64, (&String, u32)> =
@@ -217,7 +219,7 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     }
     assert_eq!(needed, taken.needed);
     assert_eq!(ordered, taken.ordered);
-    // Stock covered some of it whole and some in part, of what is bought and of what is made.
+    // Stock must cover some requirements fully and some partly, for both purchased and manufactured parts.
     let covered = |made: bool, whole: bool| {
         let of_kind = taken.needed.iter().filter(|((part, _), _)| files.is_made(part) == made);
         let left = of_kind.map(|(key, needed)| (*needed, taken.ordered.get(key).copied().unwrap_or(0)));
@@ -225,7 +227,7 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     };
     let kinds = [covered(true, true), covered(true, false), covered(false, true), covered(false, false)];
     assert!(kinds.iter().all(|count| *count > 0), "{kinds:?}");
-    // What is bought for the rovers is what they cost.
+    // The purchases for the rovers add up to the rovers' cost.
     let cost = |(part, line): &(String, u64), quantity: u64| match files.costs.get(part) {
         Some(cost) if *line == 2 => u128::from(quantity) * u128::from(*cost),
         _ => 0,
@@ -233,10 +235,10 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     let cents: u128 = ordered.iter().map(|(key, quantity)| cost(key, *quantity)).sum();
     assert_eq!(cents, 10_u128.pow(PLACES) * u128::from(ROVERS) * 125_331);
 
-    // Firmed, all of it is under way, and the plan's purchases are what was to be bought.
+    // After firming, everything is on order, and the plan's purchases match the reference.
     let firm = ["production", "plan", "firm", "SPRING", "--on", "2027-01-04", "--location", &location, "--id", "f1"];
     let firmed = dev.ctl(&firm);
-    assert_eq!(dev.ctl(&firm)["position"], firmed["position"], "sent again it is answered, not done again");
+    assert_eq!(dev.ctl(&firm)["position"], firmed["position"], "a retry returns the original result");
     assert_eq!(list(&dev.ctl(&ask)["orders"]).len(), 0);
     let purchases = dev.ctl(&["production", "purchase", "list", "DEMO", "--plan", "SPRING", "--limit", "0"]);
     let mut bought = BTreeMap::new();
@@ -255,7 +257,7 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     dev.stop();
 }
 
-/// A product a day, for so many days that its orders take several commands; they are one firming all the same.
+/// Plans one product per day for so many days that firming takes several commands, which must act as one firming.
 fn firms_more_orders_than_one_command_takes(dev: &Dev, product: &str, location: &str) {
     dev.ctl(&["production", "plan", "create", "--plant", "DEMO", "--name", "SUMMER"]);
     let due = |day: u32| format!("{product}=1,due=2027-{:02}-{:02}", 6 + day / 28, 1 + day % 28);
@@ -264,7 +266,7 @@ fn firms_more_orders_than_one_command_takes(dev: &Dev, product: &str, location: 
     dev.ctl(&[&["production", "plan", "add", "SUMMER"], &demand[..]].concat());
     let shown = dev.ctl(&["production", "plan", "show", "SUMMER"]);
     let lines: Vec<u64> = list(&shown["lines"]).iter().map(|line| number(&line["line_id"])).collect();
-    assert_eq!(lines, (1..=84).collect::<Vec<_>>(), "lines number themselves");
+    assert_eq!(lines, (1..=84).collect::<Vec<_>>(), "lines are numbered automatically");
 
     let ask = ["production", "plan", "requirements", "SUMMER", "--on", "2027-04-01", "--buckets", "1"];
     let to_order = list(&dev.ctl(&ask)["orders"]).len();
@@ -272,15 +274,15 @@ fn firms_more_orders_than_one_command_takes(dev: &Dev, product: &str, location: 
     let before = number(&dev.ctl(&["production", "state", "DEMO"])["planned_count"]);
     let firm = ["production", "plan", "firm", "SUMMER", "--on", "2027-04-01", "--location", location, "--id", "f2"];
     let (code, said, error) = dev.run(&[&["ctl"], &firm[..]].concat());
-    let (made, bought) = said.lines().last().and_then(|line| line.split_once(" to make, ")).expect("a sum");
+    let (made, bought) = said.lines().last().and_then(|line| line.split_once(" to make, ")).expect("a summary line");
     let made: usize = made.trim().parse().expect("a number");
     let bought: usize = bought.trim_end_matches(" to buy").parse().expect("a number");
     assert_eq!((code, made + bought), (0, to_order), "{said}{error}");
     assert_eq!(number(&dev.ctl(&["production", "state", "DEMO"])["planned_count"]), before + made as u64);
     assert_eq!(list(&dev.ctl(&ask)["orders"]).len(), 0);
-    assert_eq!(dev.ctl(&firm)["rejection"], Value::Null, "sent again it is answered as before");
+    assert_eq!(dev.ctl(&firm)["rejection"], Value::Null, "a retry returns the original result");
     let listed = dev.ctl(&["production", "plan", "list", "--plant", "DEMO"]);
     let states: Vec<&Value> = list(&listed["plans"]).iter().map(|plan| &plan["state"]).collect();
     assert_eq!(states, ["FIRMED", "FIRMED"]);
-    assert!(list(&listed["plans"]).iter().all(|plan| plan["firming_computed_at"] == 0), "none is firmed in part");
+    assert!(list(&listed["plans"]).iter().all(|plan| plan["firming_computed_at"] == 0), "no plan is partly firmed");
 }

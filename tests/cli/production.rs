@@ -1,5 +1,4 @@
-//! What a user of production meets who makes mistakes: each is refused, says what is wrong, and leaves nothing
-//! behind.
+//! User errors in production commands. Each must fail with a message that names the problem, and have no effect.
 
 use std::path::Path;
 
@@ -8,15 +7,15 @@ use serde_json::Value;
 use crate::support::dev::{Dev, free_ports};
 
 pub fn number(value: &Value) -> u64 {
-    value.as_u64().unwrap_or_else(|| panic!("{value} is no number"))
+    value.as_u64().unwrap_or_else(|| panic!("{value} is not a number"))
 }
 
-/// Runs `ctl` with what stands in one line.
+/// Runs `ctl` with the whitespace-separated arguments in `line` and returns its JSON output.
 pub fn does(dev: &Dev, line: &str) -> Value {
     dev.ctl(&line.split_whitespace().collect::<Vec<_>>())
 }
 
-/// The same, which must be refused; answers what is said of it.
+/// Runs `ctl` with the arguments in `line`, asserts that it fails, and returns its stderr.
 pub fn refused(dev: &Dev, line: &str) -> String {
     let (code, said, error) = dev.run(&["ctl"].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>());
     assert_ne!(code, 0, "{line}: {said}");
@@ -27,15 +26,15 @@ fn last_event(dev: &Dev) -> u64 {
     number(&does(dev, "asset list")["position"]["sequence"])
 }
 
-/// Writes a file of bills of materials.
+/// Writes a bill-of-materials file and returns its path.
 fn bom(folder: &Path, name: &str, rows: &[&str]) -> String {
     let path = folder.join(name);
     let header = "parent_id,parent,child_id,child,qty,optional,consumable,reference";
     std::fs::write(&path, format!("{header}\n{}\n", rows.join("\n"))).expect("a file");
-    path.to_str().expect("a plain path").to_owned()
+    path.to_str().expect("a UTF-8 path").to_owned()
 }
 
-/// A plant that makes carts of wheels, a market of wheels, and a plan.
+/// Sets up a plant that makes carts from wheels, a market for wheels, and a plan.
 fn shop(dev: &Dev) {
     for line in [
         "account create --account-id 20",
@@ -59,7 +58,7 @@ fn shop(dev: &Dev) {
 
 #[test]
 fn mistakes_are_refused_by_name_and_leave_nothing_behind() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let mut dev = Dev::start(folder.path(), free_ports());
     shop(&dev);
     ids_are_used_once(&dev);
@@ -78,7 +77,11 @@ fn ids_are_used_once(dev: &Dev) {
     assert!(refused(dev, &format!("{firm} --id a1")).contains("ID_REUSED"));
     assert_eq!(last_event(dev), before, "nothing was firmed");
     let firmed = does(dev, &format!("{firm} --id a2"));
-    assert_eq!(does(dev, &format!("{firm} --id a2"))["position"], firmed["position"], "answered before");
+    assert_eq!(
+        does(dev, &format!("{firm} --id a2"))["position"],
+        firmed["position"],
+        "a retry returns the original result"
+    );
     does(dev, "production plan create --plant WORKS --name OTHER --id a3");
     let other = refused(dev, "production plan firm OTHER --on 2027-01-04 --location 20 --id a2");
     assert!(other.contains("ID_REUSED"), "{other}");
@@ -97,7 +100,7 @@ fn a_purchase_is_bought_by_an_order_that_buys_it(dev: &Dev) {
     ] {
         let error = refused(dev, &format!("order place --account 20 --market WHEEL/USD {terms} --purchase {id}"));
         assert!(error.contains(reason), "{terms}: {error}");
-        assert_eq!(purchase(dev)["client_order_id"], "", "{terms} is no link");
+        assert_eq!(purchase(dev)["client_order_id"], "", "{terms} must not link the purchase");
     }
     does(dev, "transfer create --debit 1001 --credit 20 --asset USD --amount 500");
     let buy =
@@ -123,7 +126,7 @@ fn lots_come_back_to_where_they_came_from(dev: &Dev) {
     does(dev, &format!("production work-order create --plant WORKS --product CART --quantity 1 --location 20 {dates}"));
     let list = does(dev, "production work-order list WORKS");
     let orders = list["work_orders"].as_array().expect("orders");
-    let id = number(&orders.last().expect("one")["work_order_id"]);
+    let id = number(&orders.last().expect("a work order")["work_order_id"]);
     does(dev, &format!("production work-order release {id}"));
     does(dev, &format!("production work-order issue {id} --material WHEEL=4,lot=W-1"));
     let of = |lot: &str| format!("production work-order return {id} --material WHEEL=1{lot}");
@@ -134,7 +137,7 @@ fn lots_come_back_to_where_they_came_from(dev: &Dev) {
     does(dev, &format!("production work-order complete {id} --good 1"));
     let state = does(dev, "production state WORKS");
     let short = state["shortages"].as_array().expect("a list").iter().filter(|it| it["work_order_id"] == id).count();
-    assert_eq!(short, 0, "one that is completed lacks nothing: {state:#}");
+    assert_eq!(short, 0, "a completed work order has no shortages: {state:#}");
 }
 
 fn numbers_that_do_not_fit_name_their_item(dev: &Dev) {
@@ -152,23 +155,23 @@ fn numbers_that_do_not_fit_name_their_item(dev: &Dev) {
 }
 
 fn imports_are_checked_whole(dev: &Dev) {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let import = |file: &str| format!("production import --plant WORKS --bom {file}");
     let table = "1,Table,2,Leg,4,False,False,";
     for (rows, wrong) in [
-        (vec![table, "2,Leg,1,Table,1,False,False,"], "would need itself"),
+        (vec![table, "2,Leg,1,Table,1,False,False,"], "contains a cycle"),
         (vec![table, "1,Table,3,Top,x,False,False,"], "line 3, qty: \"x\" is not a number"),
-        (vec![table, "1,Table,3,Top,0,False,False,"], "line 3, qty: is nothing"),
+        (vec![table, "1,Table,3,Top,0,False,False,"], "line 3, qty: must be above 0"),
         (vec![table, "1,Table,3,USD,1,False,False,"], "USD is a currency"),
-        // By what the ledger has besides: a cart needs wheels.
-        (vec![table, "3,WHEEL,4,CART,1,False,False,"], "would need itself"),
+        // This cycle involves a bill that is already in the ledger: a cart needs wheels.
+        (vec![table, "3,WHEEL,4,CART,1,False,False,"], "contains a cycle"),
     ] {
         let before = last_event(dev);
         let error = refused(dev, &import(&bom(folder.path(), "bad.csv", &rows)));
         assert!(error.contains(wrong), "{rows:?}: {error}");
         assert_eq!(last_event(dev), before, "{wrong}: nothing was sent");
     }
-    // What somebody made by hand is used; the same again changes nothing.
+    // The import reuses items that were created manually, and repeating it changes nothing.
     let file = bom(folder.path(), "good.csv", &[table, "1,Table,3,WHEEL,2,False,False,"]);
     let counts = does(dev, &import(&file));
     assert_eq!((number(&counts["assets_created"]), number(&counts["boms_defined"])), (2, 1), "{counts}");
@@ -176,9 +179,9 @@ fn imports_are_checked_whole(dev: &Dev) {
     assert_eq!(number(&does(dev, &import(&file))["boms_defined"]), 0);
 }
 
-/// Of the parts of the import before.
+/// Uses the parts that the previous import created.
 fn an_import_goes_on_when_what_was_refused_is_mended(dev: &Dev) {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let path = folder.path().join("stock.csv");
     std::fs::write(&path, "part_id,part,qty,minimum_stock\n2,Leg,5,0\n").expect("a file");
     let import = format!("production import --plant WORKS --location 20 --stock {}", path.display());
@@ -192,5 +195,5 @@ fn an_import_goes_on_when_what_was_refused_is_mended(dev: &Dev) {
     does(dev, "account unfreeze 20");
     assert_eq!(number(&does(dev, &import)["balances_counted"]), 1);
     assert_eq!(on_hand(), 5);
-    assert_eq!(number(&does(dev, &import)["balances_counted"]), 0, "it was counted before");
+    assert_eq!(number(&does(dev, &import)["balances_counted"]), 0, "the stock has already been counted");
 }

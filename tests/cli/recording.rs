@@ -1,11 +1,11 @@
-//! A made-up trading day in LOBSTER's form: a full book with price-time priority is traded at random,
-//! and recorded through a window of a few levels, as the real files are.
+//! A synthetic trading day in LOBSTER format. Random orders trade in a full price-time priority book, and only the best
+//! few levels are recorded, as in the real files.
 
 use std::collections::BTreeMap;
 use std::io::{Cursor, Write as _};
 use std::path::Path;
 
-/// Levels per side that are recorded.
+/// The number of recorded levels per side.
 pub const DEPTH: usize = 3;
 const ABSENT_ASK: i64 = 9_999_999_999;
 
@@ -17,7 +17,7 @@ struct Order {
     size: u64,
 }
 
-/// The two files' text.
+/// The contents of the message file and the order book file.
 #[derive(Default)]
 pub struct Recording {
     pub messages: String,
@@ -26,10 +26,10 @@ pub struct Recording {
     pub executions: u64,
 }
 
-/// The traded book: orders oldest first.
+/// The full order book, with orders from oldest to newest.
 struct Market {
     orders: Vec<Order>,
-    /// What stands at each price: offers, then bids.
+    /// The total size at each price: asks, then bids.
     sizes: [BTreeMap<u64, u64>; 2],
     next_number: u64,
     random: u64,
@@ -60,7 +60,7 @@ impl Market {
         self.levels(buy).first().map(|level| level.0)
     }
 
-    /// A new order that does not trade.
+    /// Adds an order that does not cross the spread.
     fn enter(&mut self) -> Order {
         let buy = self.below(2) == 0;
         let distance = 1 + self.below(8);
@@ -77,10 +77,10 @@ impl Market {
         order
     }
 
-    /// Takes `size` off the order at this place.
+    /// Reduces the order at index `place` by `size`.
     fn take(&mut self, place: usize, size: u64) -> Order {
         let order = Order { size, ..self.orders[place] };
-        let level = self.sizes[usize::from(order.buy)].get_mut(&order.price).expect("it stands there");
+        let level = self.sizes[usize::from(order.buy)].get_mut(&order.price).expect("the order's level exists");
         *level -= size;
         if *level == 0 {
             self.sizes[usize::from(order.buy)].remove(&order.price);
@@ -92,7 +92,7 @@ impl Market {
         order
     }
 
-    /// One event: its type and what it did.
+    /// Generates one event. Returns its LOBSTER type and the affected order.
     fn step(&mut self) -> (u8, Order) {
         let buy = self.below(2) == 0;
         match self.below(10) {
@@ -115,7 +115,7 @@ impl Market {
 }
 
 impl Recording {
-    /// Trades at random until `events` events were recorded. The market is `before` events old then.
+    /// Runs `before` unrecorded events, then trades at random until `events` events have been recorded.
     pub fn make(seed: u64, before: u64, events: u64) -> Self {
         let mut market = Market { orders: Vec::new(), sizes: Default::default(), next_number: 0, random: seed };
         for _ in 0..before {
@@ -128,7 +128,7 @@ impl Recording {
             let (kind, order) = market.step();
             let was_shown = shown_before[usize::from(!order.buy)].iter().any(|level| level.0 == order.price);
             nanoseconds += 1_000_003;
-            // As the real window: what happens outside of it is left out.
+            // As in the real files, events outside the recorded levels are omitted.
             if was_shown || market.shows(order.buy, order.price) {
                 recording.record(&market, nanoseconds, kind, order);
             }
@@ -153,13 +153,13 @@ impl Recording {
         self.executions += u64::from(kind == 4);
     }
 
-    /// The zip that holds both files.
+    /// Returns a zip archive with both files.
     pub fn zip(&self, ticker: &str) -> Vec<u8> {
         let mut archive = zip::ZipWriter::new(Cursor::new(Vec::new()));
         for (part, text) in [("message", &self.messages), ("orderbook", &self.books)] {
             let name = format!("{ticker}_2012-06-21_34200000_57600000_{part}_{DEPTH}.csv");
             archive.start_file(name, zip::write::SimpleFileOptions::default()).expect("a file in the zip");
-            archive.write_all(text.as_bytes()).expect("its content");
+            archive.write_all(text.as_bytes()).expect("the file is written");
         }
         archive.finish().expect("a zip").into_inner()
     }

@@ -1,16 +1,10 @@
-//! A recorded day against the pure core: the plan's decisions and the check of what came of them. With random
-//! orders, also against a cluster whose leader is killed.
+//! Replays a recorded day against the core alone, to test the planner and the checker. Also replays a day with random
+//! orders against a cluster whose leader is killed.
 
 use std::io::Cursor;
 use std::process::Stdio;
 use std::time::Instant;
 
-use counterfoil::cli::replay::audit::Findings;
-use counterfoil::cli::replay::check::Checker;
-use counterfoil::cli::replay::lobster::{Day, Kind, LobsterError};
-use counterfoil::cli::replay::plan::Planner;
-use counterfoil::cli::replay::random::RandomOrders;
-use counterfoil::cli::replay::stage::Stage;
 use counterfoil::client::api;
 use counterfoil::core::Ledger;
 use counterfoil::core::command::Proposal;
@@ -19,13 +13,19 @@ use counterfoil::core::rules::LEVEL_NEWEST;
 use counterfoil::core::state::MemoryHistory;
 use counterfoil::core::types::{LogIndex, Stamp, Term, Timestamp};
 use counterfoil::proto::convert;
+use counterfoil::replay::audit::Findings;
+use counterfoil::replay::check::Checker;
+use counterfoil::replay::lobster::{Day, Kind, LobsterError};
+use counterfoil::replay::plan::Planner;
+use counterfoil::replay::random::RandomOrders;
+use counterfoil::replay::stage::Stage;
 use nix::sys::signal::{Signal, kill};
 use serde_json::Value;
 
-use crate::support::dev::{Dev, TIMEOUT, free_ports};
 use crate::cli::recording::Recording;
+use crate::support::dev::{Dev, TIMEOUT, free_ports};
 
-/// A cluster without a network: the core, and the conversions in front of it.
+/// The ledger core and the API conversions, without a network.
 #[derive(Default)]
 struct Core {
     ledger: Ledger,
@@ -35,7 +35,7 @@ struct Core {
 }
 
 impl Core {
-    /// One with the newest rules on which the stage is set.
+    /// Creates a core at the newest feature level and applies the setup commands of `stage`.
     fn with(stage: &Stage) -> Self {
         let mut core = Self::default();
         core.propose(&Proposal { level: Some(LEVEL_NEWEST), ..Proposal::new(Timestamp(0), Vec::new()) });
@@ -45,9 +45,9 @@ impl Core {
         core
     }
 
-    /// Carries out one command, and returns its record.
+    /// Applies one command and returns its record.
     fn apply(&mut self, command: &api::Command) -> api::Record {
-        let command = convert::command::command(command).expect("a command of the right shape");
+        let command = convert::command::command(command).expect("a valid command");
         self.propose(&Proposal::new(Timestamp(self.index + 1), vec![command]));
         convert::event::record(self.effects.record(0))
     }
@@ -103,7 +103,7 @@ fn a_recorded_day_is_reproduced() {
         assert_eq!(tally.sides_equal, tally.sides_total, "seed {seed}: {tally:?}");
         assert_eq!(tally.sides_total, 2 * recording.events);
         assert_eq!(tally.executions_known + tally.executions_unknown, recording.executions, "seed {seed}: {tally:?}");
-        assert!(tally.executions_known > 100 && tally.seeds > 0, "seed {seed} shows something: {tally:?}");
+        assert!(tally.executions_known > 100 && tally.seeds > 0, "seed {seed} has too little activity: {tally:?}");
         assert!(tally.makers_differ * 20 <= tally.executions_known, "seed {seed}: {tally:?}");
     }
 }
@@ -113,7 +113,7 @@ fn the_check_sees_a_book_that_differs_and_a_maker_that_was_jumped() {
     let recording = Recording::make(5, 300, 500);
     let mut day = day(&recording);
     let honest = play(&day).tally;
-    // Two orders of one level change places in the record: the market matched the younger one first.
+    // Swap two orders of one level in the recording, as if the market had matched the newer one first.
     let swapped = recording.messages.lines().zip(recording.messages.lines().skip(1)).position(|(one, next)| {
         let field = |line: &str, place: usize| line.split(',').nth(place).unwrap_or_default().to_owned();
         let entered =
@@ -134,7 +134,7 @@ fn the_check_sees_a_book_that_differs_and_a_maker_that_was_jumped() {
     assert!(checker.tally.sides_equal < honest.sides_equal, "{:?}", checker.tally);
 }
 
-/// What the audit finds in a day with random orders, of which it is told the events as `tell` leaves them.
+/// Audits a day with random orders. `tell` may modify each event before the audit sees it.
 fn audited(day: &Day, seed: u32, tell: impl Fn(&mut api::Event)) -> Findings {
     let stage = Stage::with_random(day, None, seed);
     let (mut core, mut planner, mut checker) = (Core::with(&stage), Planner::new(day), Checker::new(day, &stage));
@@ -147,7 +147,7 @@ fn audited(day: &Day, seed: u32, tell: impl Fn(&mut api::Event)) -> Findings {
             checker.record(None, &record);
         }
     }
-    core.ledger.check_invariants().expect("a sound state");
+    core.ledger.check_invariants().expect("the invariants hold");
     checker.audit.expect("the stage has a seed").findings
 }
 
@@ -157,11 +157,11 @@ fn a_day_with_random_orders_keeps_every_invariant() {
     let all = [1, 2, 3].map(|seed| audited(&day, seed, |_| {}));
     for found in &all {
         assert_eq!(found.broken, None, "{found:?}");
-        assert!(found.stops_triggered > 20 && found.slices > found.icebergs, "it shows something: {found:?}");
+        assert!(found.stops_triggered > 20 && found.slices > found.icebergs, "too little activity: {found:?}");
     }
     assert!(all.iter().any(|found| found.band_cancels > 0 && found.auctions > 0), "{all:?}");
-    assert_ne!(all[0], all[1], "another seed is another day");
-    assert_eq!(all[0], audited(&day, 1, |_| {}), "the same seed is the same day");
+    assert_ne!(all[0], all[1], "different seeds give different results");
+    assert_eq!(all[0], audited(&day, 1, |_| {}), "the same seed gives the same result");
 }
 
 #[test]
@@ -196,14 +196,14 @@ fn the_audit_sees_what_is_wrong() {
 #[test]
 fn a_day_with_random_orders_keeps_every_invariant_while_three_leaders_are_killed() {
     const EVENTS: u64 = 6_000;
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let mut dev = Dev::start(folder.path(), free_ports());
     let file = folder.path().join("day.zip");
     Recording::make(3, 300, EVENTS).write("TEST", &file);
-    // At the market's own speed there is some of the day left for each leader.
+    // At real-time speed, the replay lasts long enough for each of the three kills.
     let words =
         ["replay", "--format", "lobster", "--check", "--random-orders", "1", "--speed", "1", "--output", "json"];
-    let replay = dev.command(&words).arg(&file).stdout(Stdio::piped()).spawn().expect("it starts");
+    let replay = dev.command(&words).arg(&file).stdout(Stdio::piped()).spawn().expect("the process starts");
     let begun = Instant::now();
     for round in 1..=3 {
         let leader = loop {
@@ -212,12 +212,12 @@ fn a_day_with_random_orders_keeps_every_invariant_while_three_leaders_are_killed
             if let Some(leader @ 1..) = status["leader_id"].as_u64().filter(|_| is_due) {
                 break leader;
             }
-            assert!(begun.elapsed() < TIMEOUT, "the replay does not go on");
+            assert!(begun.elapsed() < TIMEOUT, "the replay has stalled");
         };
-        kill(dev.pid_of(leader), Signal::SIGKILL).expect("the leader runs");
+        kill(dev.pid_of(leader), Signal::SIGKILL).expect("the leader is running");
         dev.wait_for(&format!("node {leader}: pid"));
     }
-    let ended = replay.wait_with_output().expect("it ends");
+    let ended = replay.wait_with_output().expect("the process exits");
     let report: Value = serde_json::from_slice(&ended.stdout).expect("JSON");
     assert!(ended.status.success(), "{report:#}");
     assert_eq!((&report["book_equal"], &report["assets_sum_to_zero"]), (&true.into(), &true.into()), "{report:#}");
@@ -238,7 +238,7 @@ fn a_day_with_random_orders_keeps_every_invariant_while_three_leaders_are_killed
     dev.stop();
     for node in 1..=3 {
         let folder = folder.path().join(format!("node-{node}"));
-        let (code, report, _) = dev.run(&["verify", folder.to_str().expect("a plain path")]);
+        let (code, report, _) = dev.run(&["verify", folder.to_str().expect("a UTF-8 path")]);
         assert_eq!(code, 0, "{report}");
     }
 }
@@ -257,14 +257,14 @@ fn a_plan_and_its_ids_follow_from_the_file() {
     let commands = plan(&first);
     assert_eq!(commands, plan(&again));
     let ids: std::collections::BTreeSet<_> = commands.iter().map(|command| command.id.clone()).collect();
-    assert_eq!(ids.len(), commands.len(), "each command has an id of its own");
+    assert_eq!(ids.len(), commands.len(), "command ids are unique");
     let other = Stage::new(&first, Some("OTHER"));
-    assert_ne!(other.market_id(), Stage::new(&first, None).market_id(), "another market is another replay");
+    assert_ne!(other.market_id(), Stage::new(&first, None).market_id(), "another symbol gets another market id");
 }
 
 #[test]
 fn what_happens_outside_of_the_book_need_not_name_an_order() {
-    // A hidden execution, a cross as at the opening, and a halt.
+    // A hidden execution, an opening cross and a trading halt.
     let messages = "34200.1,5,0,10,10050,-1\n34200.2,6,-1,44072,10000,-1\n34200.3,7,0,0,-1,-1\n";
     let books = "10100,50,10000,30\n".repeat(3);
     let recording = Recording { messages: messages.to_owned(), books, ..Recording::default() };
@@ -278,7 +278,7 @@ fn what_happens_outside_of_the_book_need_not_name_an_order() {
 fn what_is_no_recording_is_refused_by_line_and_field() {
     let read = |messages: &str, books: &str| {
         let recording = Recording { messages: messages.to_owned(), books: books.to_owned(), ..Recording::default() };
-        Day::read(Cursor::new(recording.zip("TEST"))).map(|_| ()).expect_err("no day").to_string()
+        Day::read(Cursor::new(recording.zip("TEST"))).map(|_| ()).expect_err("the recording is invalid").to_string()
     };
     let row = "10100,50,10000,30,10200,5,9900,1,10300,5,9800,1\n";
     assert_eq!(read("34200.1,1,7,x,10000,1\n", row), r#"messages line 1: size is "x""#);

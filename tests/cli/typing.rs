@@ -1,5 +1,4 @@
-//! What people type, and what they are told: names that are numbers, numbers and times in the forms that people use, and
-//! answers in the words of the command line.
+//! Input and output of `ctl`: numeric names, common ways to write numbers and times, and errors that name the option.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -8,19 +7,19 @@ use serde_json::Value;
 
 use crate::support::dev::{Dev, free_ports};
 
-/// Runs `ctl` with what stands in one line.
+/// Runs `ctl` with the whitespace-separated arguments in `line` and returns its JSON output.
 fn does(dev: &Dev, line: &str) -> Value {
     dev.ctl(&line.split_whitespace().collect::<Vec<_>>())
 }
 
-/// What it prints for people.
+/// Runs `ctl` and returns its human-readable output.
 fn prints(dev: &Dev, line: &str) -> String {
     let (code, said, error) = dev.run(&["ctl"].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>());
     assert_eq!(code, 0, "{line}: {said}{error}");
     said
 }
 
-/// It must be refused with this exit code; answers what is said of it.
+/// Runs `ctl`, asserts that it fails with this exit code, and returns its stderr.
 fn refused(dev: &Dev, code: i32, line: &str) -> String {
     let (ended, said, error) = dev.run(&["ctl"].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>());
     assert_eq!(ended, code, "{line}: {said}{error}");
@@ -29,7 +28,7 @@ fn refused(dev: &Dev, code: i32, line: &str) -> String {
 
 #[test]
 fn what_people_type_is_understood_or_answered_with_its_cause() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let mut dev = Dev::start(folder.path(), free_ports());
     numbers_are_names_first(&dev);
     plants_and_plans_are_named_by_numbers_too(&dev);
@@ -49,7 +48,7 @@ fn asset(dev: &Dev, name: &str) -> u64 {
     does(dev, &format!("asset get {name}"))["asset"]["asset_id"].as_u64().expect("an id")
 }
 
-/// The share 7203 has the id 50, and the id 7203 is another's.
+/// The share with code 7203 has id 50, while id 7203 belongs to another asset.
 fn numbers_are_names_first(dev: &Dev) {
     does(dev, "asset create --asset-id 50 --code 7203 --scale 0 --kind security");
     does(dev, "asset create --asset-id 7203 --code OTHER --scale 2 --kind security");
@@ -59,7 +58,7 @@ fn numbers_are_names_first(dev: &Dev) {
     does(dev, "account create --account-id 71");
     does(dev, "transfer create --debit 70 --credit 71 --asset 7203 --amount 5 --id 70");
     assert_eq!(does(dev, "transfer get 70")["transfer"]["asset_id"], 50);
-    // A table looks up by id, and must not take one for a code.
+    // Tables look assets up by id and must not mistake an id for a code.
     does(dev, "transfer create --debit 70 --credit 71 --asset OTHER --amount 7.25");
     let table = prints(dev, "balance list --account 71");
     assert!(table.contains("OTHER") && table.contains("7.25") && table.contains(" 7203 "), "{table}");
@@ -83,7 +82,7 @@ fn plants_and_plans_are_named_by_numbers_too(dev: &Dev) {
         assert_eq!(does(dev, &format!("production plant get {name}"))["plant"]["plant_id"], id, "{name}");
     }
     assert!(refused(dev, 1, "production plant get works").contains("did you mean WORKS?"));
-    // Parts are called by numbers; the id 7203 is another asset's.
+    // Part codes can be numeric. The id 7203 belongs to another asset.
     does(dev, "production item define --asset 7203 --source buy --currency USD");
     does(dev, "production item define --asset THIRD --source make --currency USD");
     does(dev, "production bom define --product THIRD --line 7203=4");
@@ -92,7 +91,7 @@ fn plants_and_plans_are_named_by_numbers_too(dev: &Dev) {
     let second =
         does(dev, &format!("production plan create --plant WORKS --name {first}"))["position"]["sequence"].clone();
     let shown = |name: &str| does(dev, &format!("production plan show {name}"))["plan"]["plan_id"].to_string();
-    assert_eq!(shown(&first), second.to_string(), "a plan's name");
+    assert_eq!(shown(&first), second.to_string(), "the name takes precedence over the id");
     assert_eq!(
         [shown(&format!("id:{first}")), shown("SPRING"), shown(&second.to_string())],
         [first.clone(), first, second.to_string()]
@@ -150,12 +149,12 @@ fn an_end_is_a_time(dev: &Dev) {
     let placed = does(dev, &format!("{BUY} buy --quantity 1 --limit 1 --expires-in 3600"));
     assert_eq!(placed["order"]["status"], "NEW");
     for (at, told) in
-        [("2099-12-31", "say the time"), ("4102419600000", "milliseconds"), ("soon", "2027-01-31T17:00:00Z")]
+        [("2099-12-31", "no time of day"), ("4102419600000", "milliseconds"), ("soon", "2027-01-31T17:00:00Z")]
     {
         let said = refused(dev, 2, &format!("{BUY} buy --quantity 1 --limit 1 --expires-at {at}"));
         assert!(said.contains("--expires-at") && said.contains(told), "{said}");
     }
-    // What is printed can be typed.
+    // A printed time is valid input.
     let pending = "transfer create --debit 1001 --credit 1002 --asset USD --amount 1 --pending --id 99";
     does(dev, &format!("{pending} --expires-at 2099-12-31T17:00:00Z"));
     let table = prints(dev, "transfer get 99");
@@ -183,7 +182,7 @@ fn an_order_gets_a_new_price_alone(dev: &Dev) {
     assert_eq!((&order()["quantity"], &order()["limit_price"]), (&7.into(), &5_020.into()));
     does(dev, &format!("{replace} --quantity 5"));
     assert_eq!((&order()["quantity"], &order()["limit_price"]), (&5.into(), &5_020.into()));
-    // Sent again it says the same, although the quantity is another by now.
+    // A retry is still a duplicate, although the order's quantity has changed since.
     assert_eq!(does(dev, &format!("{replace} --limit 50.20 --id c2"))["duplicate"], true);
     assert!(refused(dev, 2, replace).contains("--limit"));
 }
@@ -229,7 +228,7 @@ fn long_lists_come_page_by_page(dev: &Dev, folder: &Path) {
     (0..PARTS).for_each(|part| writeln!(rows, "PART-{part},,5,0").expect("a string"));
     let file = folder.join("stock.csv");
     std::fs::write(&file, rows).expect("a file");
-    let import = format!("production import --plant WORKS --stock {}", file.to_str().expect("a plain path"));
+    let import = format!("production import --plant WORKS --stock {}", file.to_str().expect("a UTF-8 path"));
     let location = &does(dev, &import)["location_id"];
     let stock = does(dev, "inventory on-hand WORKS --limit 0");
     assert_eq!((stock["stock"].as_array().map(Vec::len), &stock["next_page_token"]), (Some(PARTS), &"".into()));
@@ -237,11 +236,11 @@ fn long_lists_come_page_by_page(dev: &Dev, folder: &Path) {
     let rows = table.lines().filter(|line| line.starts_with(" PART-")).count();
     assert_eq!((rows, table.matches("on hand").count()), (PARTS, 1));
     let all = does(dev, &format!("balance list --account {location}"));
-    assert_eq!(all["balances"].as_array().map(Vec::len), Some(PARTS), "as ever, without a page");
+    assert_eq!(all["balances"].as_array().map(Vec::len), Some(PARTS), "without a limit, all balances are listed");
     let first = does(dev, &format!("balance list --account {location} --limit 3"));
-    let token = first["next_page_token"].as_str().expect("there is more");
+    let token = first["next_page_token"].as_str().expect("a next page");
     let next = does(dev, &format!("balance list --account {location} --limit 3 --page-token {token}"));
     let pages = [&first, &next].into_iter().flat_map(|page| page["balances"].as_array().expect("a page"));
-    assert!(pages.eq(all["balances"].as_array().expect("all").iter().take(6)));
+    assert!(pages.eq(all["balances"].as_array().expect("a list").iter().take(6)));
     assert_eq!(prints(dev, &format!("balance list --account {location}")).matches("PART-").count(), PARTS);
 }

@@ -1,4 +1,4 @@
-//! A cluster of real processes for tests: the built binary, own ports, own folders, SIGKILL.
+//! A test cluster of real processes. Each node has its own ports and data directory, and can be killed.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -13,25 +13,25 @@ use tonic::transport::{Channel, Endpoint};
 
 use super::ports::free_port;
 
-/// How long a cluster may take to do what it must.
+/// The timeout for every wait on a cluster.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// How a node comes to its cluster.
+/// How a node becomes a member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Birth {
-    /// It is one of those that form it.
+    /// The node is one of the initial members.
     Founder,
-    /// It waits to be added.
+    /// The node waits to be added to an existing cluster.
     Joins,
 }
 
-/// One node: its place on disk and on the network, and its process while it runs.
+/// One node: its data directory, its addresses and, while it runs, its process.
 pub struct Member {
     pub id: u64,
     pub folder: PathBuf,
     pub client_endpoint: String,
     pub raft_endpoint: String,
-    /// What its process finds in its environment besides ours.
+    /// Additional environment variables for the process.
     environment: Vec<(&'static str, PathBuf)>,
     birth: Birth,
     process: Option<Child>,
@@ -45,21 +45,21 @@ impl Member {
         Self { id, folder, client_endpoint, raft_endpoint, environment: Vec::new(), birth, process: None }
     }
 
-    /// The id of its process.
+    /// Returns the process id.
     pub fn process_id(&self) -> u32 {
-        self.process.as_ref().expect("the node runs").id()
+        self.process.as_ref().expect("the node is running").id()
     }
 
-    /// Whether its process was started and not waited for.
+    /// Returns whether the process has been started and not yet reaped.
     pub fn runs(&self) -> bool {
         self.process.is_some()
     }
 }
 
-/// Nodes of one cluster. Dropping it kills them.
+/// The nodes of one cluster. Dropping it kills them.
 pub struct Cluster {
     pub members: Vec<Member>,
-    /// Its name, which is its identity.
+    /// The cluster name, which determines the cluster's identity.
     pub name: String,
     settings: String,
     root: tempfile::TempDir,
@@ -71,7 +71,7 @@ impl Cluster {
         Self::start_in(count, settings, |_| Vec::new()).await
     }
 
-    /// The same with an environment for each node, made of its folder.
+    /// Like [`Self::start`], with environment variables that are derived from each node's data directory.
     pub async fn start_in(
         count: u64,
         settings: &str,
@@ -88,9 +88,9 @@ impl Cluster {
         cluster
     }
 
-    /// A cluster of this name whose nodes have a configuration and do not run yet.
+    /// Writes the configuration files of a cluster without starting its nodes.
     pub fn prepare(name: &str, count: u64, settings: &str) -> Self {
-        let root = tempfile::tempdir().expect("a folder for the cluster");
+        let root = tempfile::tempdir().expect("a temporary directory");
         let members: Vec<Member> = (1..=count).map(|id| Member::new(root.path(), id, Birth::Founder)).collect();
         let cluster = Self { members, name: name.to_owned(), settings: settings.to_owned(), root };
         for place in 0..cluster.members.len() {
@@ -103,7 +103,7 @@ impl Cluster {
         std::fs::write(self.config(place), self.config_text(place)).expect("a config");
     }
 
-    /// Starts another node, which waits to be added; returns its place.
+    /// Starts a new node that waits to be added, and returns its index.
     pub fn start_joining(&mut self, id: u64) -> usize {
         self.members.push(Member::new(self.root.path(), id, Birth::Joins));
         let place = self.members.len() - 1;
@@ -111,15 +111,15 @@ impl Cluster {
         place
     }
 
-    /// Gives a node that does not run other ports.
+    /// Assigns new ports to a stopped node.
     pub fn move_node(&mut self, place: usize) {
         let member = &mut self.members[place];
-        assert!(member.process.is_none(), "the node runs");
+        assert!(member.process.is_none(), "the node must be stopped");
         member.client_endpoint = format!("127.0.0.1:{}", free_port());
         member.raft_endpoint = format!("127.0.0.1:{}", free_port());
     }
 
-    /// A node's configuration file.
+    /// Returns the path of a node's configuration file.
     pub fn config(&self, place: usize) -> PathBuf {
         self.root.path().join(format!("node-{}.toml", self.members[place].id))
     }
@@ -144,20 +144,20 @@ impl Cluster {
         text
     }
 
-    /// Where a node's log lines go.
+    /// Returns the path of a node's log file.
     pub fn log_file(&self, place: usize) -> PathBuf {
         self.root.path().join(format!("node-{}.log", self.members[place].id))
     }
 
-    /// Starts a node that does not run.
+    /// Starts a stopped node.
     pub fn start_node(&mut self, place: usize) {
         self.start_by(place, Command::new(env!("CARGO_BIN_EXE_counterfoil")));
     }
 
-    /// Starts a node that does not run, on a disk that fails the first `times` reads of these files. Needs strace.
+    /// Starts a stopped node and makes the first `times` reads of these files fail. Requires strace.
     pub fn start_node_without(&mut self, place: usize, unreadable: &[PathBuf], times: u32) {
         let mut strace = Command::new("strace");
-        // With -D the node is the child, and what traces it ends with it.
+        // With -D the node is our direct child, and the tracer exits with it.
         strace.args([
             "-D",
             "-f",
@@ -176,7 +176,7 @@ impl Cluster {
         self.start_by(place, strace);
     }
 
-    /// Starts a node that does not run, which may have so many files and connections open.
+    /// Starts a stopped node with a limit on open file descriptors.
     pub fn start_node_with_files(&mut self, place: usize, files: usize) {
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("ulimit -n {files} && exec \"$0\" \"$@\""), env!("CARGO_BIN_EXE_counterfoil")]);
@@ -184,7 +184,7 @@ impl Cluster {
     }
 
     fn start_by(&mut self, place: usize, mut command: Command) {
-        assert!(self.members[place].process.is_none(), "the node runs already");
+        assert!(self.members[place].process.is_none(), "the node is already running");
         self.write_config(place);
         let log = std::fs::OpenOptions::new().create(true).append(true).open(self.log_file(place)).expect("a log file");
         let child = command
@@ -199,36 +199,37 @@ impl Cluster {
         self.members[place].process = Some(child);
     }
 
-    /// The process of a node that runs.
+    /// Returns the process id of a running node.
     pub fn process_id(&self, place: usize) -> u32 {
-        self.members[place].process.as_ref().expect("the node runs").id()
+        self.members[place].process.as_ref().expect("the node is running").id()
     }
 
     fn pid(&self, place: usize) -> Pid {
         Pid::from_raw(self.process_id(place) as i32)
     }
 
-    /// Kills these nodes with SIGKILL, as close to one another as can be.
+    /// Kills these nodes with SIGKILL, as nearly simultaneously as possible.
     pub fn kill(&mut self, places: &[usize]) {
         for &place in places {
-            kill(self.pid(place), Signal::SIGKILL).expect("the process is ours");
+            kill(self.pid(place), Signal::SIGKILL).expect("the signal is sent");
         }
         for &place in places {
-            self.members[place].process.take().expect("the node runs").wait().expect("it ended");
+            self.members[place].process.take().expect("the node is running").wait().expect("the process exits");
         }
     }
 
-    /// Asks a node to stop, and waits until it has; returns whether it ended well.
+    /// Sends SIGTERM to a node and waits for it to exit. Returns whether it exited successfully.
     pub fn terminate(&mut self, place: usize) -> bool {
-        kill(self.pid(place), Signal::SIGTERM).expect("the process is ours");
-        self.members[place].process.take().expect("the node runs").wait().expect("it ended").success()
+        kill(self.pid(place), Signal::SIGTERM).expect("the signal is sent");
+        self.members[place].process.take().expect("the node is running").wait().expect("the process exits").success()
     }
 
-    /// Waits until a node's process ends by itself, and returns its log.
+    /// Waits until a node exits on its own, and returns its log.
     pub async fn wait_ended(&mut self, place: usize) -> String {
         let deadline = Instant::now() + TIMEOUT;
-        while self.members[place].process.as_mut().expect("the node ran").try_wait().expect("a child").is_none() {
-            assert!(Instant::now() < deadline, "the node goes on");
+        while self.members[place].process.as_mut().expect("the node was started").try_wait().expect("a child").is_none()
+        {
+            assert!(Instant::now() < deadline, "the node did not exit");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
         self.members[place].process = None;
@@ -243,14 +244,14 @@ impl Cluster {
         channel(&self.members[place].client_endpoint)
     }
 
-    /// What one node says of the cluster, if it answers.
+    /// Returns a node's status, or `None` if the node does not respond.
     pub async fn status(&self, place: usize) -> Option<GetStatusResponse> {
         let mut client = ClusterServiceClient::new(self.channel(place));
         let answer = tokio::time::timeout(Duration::from_secs(1), client.get_status(GetStatusRequest {})).await;
         answer.ok()?.ok().map(tonic::Response::into_inner)
     }
 
-    /// Waits until a node leads and says so itself; returns its place.
+    /// Waits until a node reports itself as the leader, and returns its index.
     pub async fn leader(&self) -> usize {
         let deadline = Instant::now() + TIMEOUT;
         loop {
@@ -266,7 +267,7 @@ impl Cluster {
         }
     }
 
-    /// Waits until every running node shows the same applied index, sequence and digest; returns it.
+    /// Waits until all running nodes have the same applied index, sequence and digest. Returns one node's status.
     pub async fn one_digest(&self) -> GetStatusResponse {
         let deadline = Instant::now() + TIMEOUT;
         loop {
@@ -287,7 +288,7 @@ impl Cluster {
         }
     }
 
-    /// Waits until every running node follows one leader and has applied what it had committed.
+    /// Waits until there is a leader and every running node has applied what the leader has committed.
     pub async fn one_leader_with_all(&self) {
         let deadline = Instant::now() + TIMEOUT;
         loop {
@@ -300,12 +301,12 @@ impl Cluster {
             if !behind {
                 return;
             }
-            assert!(Instant::now() < deadline, "a node stays behind\n{}", self.logs());
+            assert!(Instant::now() < deadline, "a node did not catch up\n{}", self.logs());
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
 
-    /// The last lines of every node's log, for a failed assertion.
+    /// Returns the last lines of every node's log, for failure messages.
     pub fn logs(&self) -> String {
         let tail = |place: usize| {
             let text = std::fs::read_to_string(self.log_file(place)).unwrap_or_default();
@@ -328,7 +329,7 @@ impl Drop for Cluster {
     }
 }
 
-/// A connection that is made when it is first used, and again after it broke.
+/// Returns a channel that connects on first use and reconnects after a failure.
 pub fn channel(endpoint: &str) -> Channel {
     Endpoint::from_shared(format!("http://{endpoint}"))
         .expect("an endpoint")

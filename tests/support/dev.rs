@@ -1,4 +1,4 @@
-//! A whole cluster of three processes by `counterfoil dev`, for the tests of the command line.
+//! A three-node cluster started by `counterfoil dev`, for command-line tests.
 
 use std::io::{BufRead as _, BufReader};
 use std::net::Ipv4Addr;
@@ -14,7 +14,7 @@ use serde_json::Value;
 
 pub const TIMEOUT: Duration = Duration::from_secs(90);
 
-/// A running `dev`. Dropping it stops it, and with it its nodes.
+/// A running `counterfoil dev`. Dropping it stops the process and its nodes.
 pub struct Dev {
     process: Child,
     lines: mpsc::Receiver<String>,
@@ -24,33 +24,44 @@ pub struct Dev {
 
 impl Dev {
     pub fn start(folder: &Path, port: u16) -> Self {
+        Self::start_with(folder, port, &[])
+    }
+
+    /// Like [`Self::start`], with additional arguments for `dev`.
+    pub fn start_with(folder: &Path, port: u16, arguments: &[&str]) -> Self {
         let mut process = Command::new(env!("CARGO_BIN_EXE_counterfoil"))
             .args(["dev", "--port", &port.to_string(), "--dir"])
             .arg(folder)
+            .args(arguments)
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .spawn()
             .expect("dev starts");
         let (sender, lines) = mpsc::sync_channel(1_000);
-        let output = BufReader::new(process.stdout.take().expect("its output"));
+        let output = BufReader::new(process.stdout.take().expect("a stdout pipe"));
         std::thread::spawn(move || output.lines().map_while(Result::ok).try_for_each(|line| sender.send(line)));
         let mut dev = Self { process, lines, said: Vec::new(), endpoints: String::new() };
         dev.endpoints = dev.wait_for("ready: ").trim_start_matches("ready: ").to_owned();
         dev
     }
 
-    /// The next line that begins so.
+    /// Waits for the next line that begins with `start`, and returns it.
     pub fn wait_for(&mut self, start: &str) -> String {
         let deadline = Instant::now() + TIMEOUT;
         loop {
             let left = deadline.saturating_duration_since(Instant::now());
             let line = self.lines.recv_timeout(left);
-            let line = line.unwrap_or_else(|_| panic!("dev did not say {start:?}, but {:#?}", self.said));
+            let line = line.unwrap_or_else(|_| panic!("dev did not print {start:?}; its output was {:#?}", self.said));
             self.said.push(line.clone());
             if line.starts_with(start) {
                 return line;
             }
         }
+    }
+
+    /// Returns the follow-up commands that `dev` printed.
+    pub fn suggested_commands(&self) -> Vec<&str> {
+        self.said.iter().filter_map(|line| line.strip_prefix("try:")).map(str::trim).collect()
     }
 
     pub fn pid_of(&self, node: u64) -> Pid {
@@ -59,43 +70,43 @@ impl Dev {
         Pid::from_raw(line.split(',').next().and_then(|pid| pid.parse().ok()).expect("a pid"))
     }
 
-    /// Where clients reach the nodes, by their numbers.
+    /// Returns the nodes' client endpoints, in order of node id.
     pub fn endpoints(&self) -> impl Iterator<Item = &str> {
         self.endpoints.split(',')
     }
 
-    /// The command line, aimed at the cluster.
+    /// Returns a `counterfoil` command that connects to this cluster.
     pub fn command(&self, arguments: &[&str]) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
         command.args(arguments).env("COUNTERFOIL_ENDPOINT", &self.endpoints);
         command
     }
 
-    /// Runs the command line against the cluster.
+    /// Runs `counterfoil` against the cluster. Returns the exit code, stdout and stderr.
     pub fn run(&self, arguments: &[&str]) -> (i32, String, String) {
         let output = self.command(arguments).output().expect("the binary runs");
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         (output.status.code().unwrap_or(-1), text(&output.stdout), text(&output.stderr))
     }
 
-    /// Runs `ctl` with JSON output, which must succeed.
+    /// Runs `ctl`, asserts that it succeeds, and returns its JSON output.
     pub fn ctl(&self, arguments: &[&str]) -> Value {
         let (code, out, error) = self.run(&[&["ctl", "--output", "json"], arguments].concat());
         assert_eq!(code, 0, "{arguments:?}: {out}{error}");
-        serde_json::from_str(&out).unwrap_or_else(|_| panic!("{arguments:?}: no JSON: {out}"))
+        serde_json::from_str(&out).unwrap_or_else(|_| panic!("{arguments:?}: invalid JSON: {out}"))
     }
 
-    /// Kills the node that leads; returns its number. `dev` starts it again.
+    /// Kills the leader and returns its id. `dev` restarts it.
     pub fn kill_leader(&self) -> u64 {
         let leader = self.ctl(&["cluster", "status"])["leader_id"].as_u64().expect("a leader");
-        kill(self.pid_of(leader), Signal::SIGKILL).expect("the leader runs");
+        kill(self.pid_of(leader), Signal::SIGKILL).expect("the leader is running");
         leader
     }
 
     pub fn stop(&mut self) {
         let pid = Pid::from_raw(i32::try_from(self.process.id()).expect("a pid"));
-        kill(pid, Signal::SIGTERM).expect("it runs");
-        assert!(self.process.wait().expect("it ends").success(), "{:#?}", self.said);
+        kill(pid, Signal::SIGTERM).expect("dev is running");
+        assert!(self.process.wait().expect("the process exits").success(), "{:#?}", self.said);
     }
 }
 
@@ -108,11 +119,11 @@ impl Drop for Dev {
     }
 }
 
-/// The first of a run of ports that are free, below the range of outgoing connections, and that no other test
-/// of this process was given.
+/// Returns the first port of a free range that no other test in this process has received. The range is below the
+/// ephemeral ports.
 pub fn free_ports() -> u16 {
     static GIVEN: Mutex<Vec<u16>> = Mutex::new(Vec::new());
-    let mut given = GIVEN.lock().expect("no test ends while it holds this");
+    let mut given = GIVEN.lock().expect("the lock is not poisoned");
     let free = |port: u16| net::probe((Ipv4Addr::LOCALHOST, port).into()).is_ok();
     let start = 12_000 + (std::process::id() % 400) as u16 * 10;
     let mut starts = (start..start + 8_000).step_by(10).filter(|&port| port / 10 % 20 < 10);

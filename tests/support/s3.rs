@@ -1,6 +1,6 @@
-//! As much of S3 as a backup target needs, on loopback, objects in memory: put, get, delete and list (ListObjectsV2),
-//! with pages as short as an impatient test wants. It refuses what is not signed with its key's name, and on
-//! request answers some calls as an overloaded store does.
+//! An in-memory mock of the S3 operations that a backup target needs: put, get, delete and list (ListObjectsV2). Pages
+//! are short, to exercise pagination. It denies requests that do not name its access key, and can fail some requests as
+//! an overloaded store would.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -18,21 +18,21 @@ use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpListener;
 
-/// The name of the one bucket.
+/// The name of the only bucket.
 pub const BUCKET: &str = "books";
 
-/// The name of the key that may use it.
+/// The access key id that may use the bucket.
 const ACCESS_KEY: &str = "counterfoil";
 
-/// Objects in an answer to a list.
+/// The number of objects per page of a listing.
 const PAGE: usize = 3;
 
 type Objects = Arc<Mutex<BTreeMap<String, (Bytes, DateTime<Utc>)>>>;
 
-/// The server; it runs as long as the test's runtime.
+/// The mock server, which runs until the test's runtime stops.
 pub struct S3 {
     pub objects: Objects,
-    /// Every so many calls one is refused; none when zero.
+    /// Fails every nth request. Zero disables the failures.
     pub refuse_every: Arc<AtomicU64>,
     address: SocketAddr,
 }
@@ -49,7 +49,7 @@ impl S3 {
                 let shared = shared.clone();
                 tokio::spawn(async move {
                     let service = service_fn(move |request| answer(request, shared.clone()));
-                    // A client that goes away is no matter of ours.
+                    // Ignore client disconnects.
                     let connection = hyper::server::conn::http1::Builder::new();
                     let _ = connection.serve_connection(TokioIo::new(stream), service).await;
                 });
@@ -58,7 +58,7 @@ impl S3 {
         Self { objects, refuse_every, address }
     }
 
-    /// The options of a target in it.
+    /// Returns the options of a backup target on this server.
     pub fn options(&self) -> Vec<String> {
         vec![
             format!("endpoint=http://{}", self.address),
@@ -92,7 +92,7 @@ async fn answer(
         Ok(body) => body.to_bytes(),
         Err(_) => return Ok(plain(StatusCode::BAD_REQUEST, "<Error><Code>IncompleteBody</Code></Error>")),
     };
-    let mut objects = objects.lock().expect("no call panics with the lock");
+    let mut objects = objects.lock().expect("the lock is not poisoned");
     Ok(match method {
         Method::PUT => {
             objects.insert(key, (body.clone(), SystemTime::now().into()));
@@ -106,7 +106,7 @@ async fn answer(
         Method::GET => match objects.get(&key) {
             Some((content, written)) => {
                 let mut response = with_tag(Response::new(Full::from(content.clone())), content);
-                let written = written.to_rfc2822().parse().expect("a date is a header's value");
+                let written = written.to_rfc2822().parse().expect("a valid header value");
                 response.headers_mut().insert("last-modified", written);
                 response
             }
@@ -123,12 +123,12 @@ fn plain(status: StatusCode, text: &'static str) -> Response<Full<Bytes>> {
 }
 
 fn with_tag(mut response: Response<Full<Bytes>>, content: &Bytes) -> Response<Full<Bytes>> {
-    let tag = format!("\"{:08x}\"", crc32c::crc32c(content)).parse().expect("a tag is a header's value");
+    let tag = format!("\"{:08x}\"", crc32c::crc32c(content)).parse().expect("a valid header value");
     response.headers_mut().insert("etag", tag);
     response
 }
 
-/// A parameter of a query, decoded.
+/// Returns a decoded query parameter.
 fn parameter(query: &str, name: &str) -> Option<String> {
     url::form_urlencoded::parse(query.as_bytes()).find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
 }
@@ -141,7 +141,7 @@ fn list(objects: &BTreeMap<String, (Bytes, DateTime<Utc>)>, query: &str) -> Resp
     let mut last = "";
     for (key, (content, written)) in found.by_ref().take(PAGE) {
         let (written, size) = (written.to_rfc3339_opts(SecondsFormat::Millis, true), content.len());
-        // Writing into a string does not fail.
+        // Writing to a string cannot fail.
         let _ = write!(
             text,
             "<Contents><Key>{key}</Key><LastModified>{written}</LastModified><Size>{size}</Size><ETag>x</ETag></Contents>"

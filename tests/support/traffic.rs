@@ -1,4 +1,4 @@
-//! Commands for tests of a running cluster, sent again until they are answered.
+//! Client traffic for tests of a running cluster. Commands are retried until they get a result.
 
 use std::fs::OpenOptions;
 use std::os::unix::fs::FileExt;
@@ -20,18 +20,18 @@ use tonic::transport::Channel;
 
 use super::cluster::{Cluster, TIMEOUT, channel};
 
-/// What a node has, at once: for a cluster whose nodes were seen to be equal.
+/// Reads a node's local state without waiting. Use it after the nodes are known to have converged.
 pub const STALE: Consistency = Consistency { level: Some(consistency::Level::Stale(true)) };
 
 pub const ISSUER: u64 = 1;
 pub const HOLDER: u64 = 2;
 pub const ASSET: u32 = 1;
 
-/// Settings so small that snapshots, purges and catching up by snapshot happen within a test.
+/// Settings with limits so low that snapshots, log purges and snapshot transfers occur within a test.
 pub const SMALL: &str =
     "[raft]\nsnapshot_entries = 300\nkept_entries = 50\n[store]\nlog_segment_mib = 1\nstate_sync_ms = 50\n";
 
-/// A cluster that is ready for [`Writers`], and a channel to each node.
+/// Starts a cluster that is ready for [`Writers`]. Returns it with a channel to each node.
 pub async fn cluster_of(count: u64, settings: &str) -> (Cluster, Vec<Channel>) {
     let cluster = Cluster::start(count, settings).await;
     let channels: Vec<Channel> = cluster.endpoints().iter().map(|endpoint| channel(endpoint)).collect();
@@ -39,7 +39,7 @@ pub async fn cluster_of(count: u64, settings: &str) -> (Cluster, Vec<Channel>) {
     (cluster, channels)
 }
 
-/// The holder has one unit for each acknowledged transfer, and nothing else moved.
+/// Asserts that the holder's balance is exactly one unit per acknowledged transfer.
 pub async fn expect_balance(cluster: &Cluster, node: &Channel, acknowledged: usize) {
     let request =
         ListBalancesRequest { account_id: HOLDER, consistency: Some(STALE), ..ListBalancesRequest::default() };
@@ -55,7 +55,7 @@ pub fn command(number: u128, body: Body) -> Command {
     Command { id: id(number), linked: false, body: Some(body) }
 }
 
-/// A transfer of one unit from the issuer.
+/// Returns a transfer of one unit from the issuer to the holder.
 pub fn transfer(number: u128) -> Command {
     command(
         number,
@@ -69,7 +69,7 @@ pub fn transfer(number: u128) -> Command {
     )
 }
 
-/// Sends one command, to one node after the other, until it is answered.
+/// Sends a command to each node in turn until one returns a result.
 pub async fn execute(channels: &[Channel], command: Command) -> CommandResult {
     let deadline = Instant::now() + TIMEOUT;
     for attempt in 0.. {
@@ -77,27 +77,27 @@ pub async fn execute(channels: &[Channel], command: Command) -> CommandResult {
         let mut request = tonic::Request::new(ExecuteRequest { command: Some(command.clone()) });
         request.set_timeout(Duration::from_secs(2));
         match client.execute(request).await {
-            Ok(answer) => return answer.into_inner().result.expect("an answer holds a result"),
+            Ok(answer) => return answer.into_inner().result.expect("a result"),
             Err(status) if is_passing(status.code()) => {}
-            Err(status) => panic!("refused: {status}"),
+            Err(status) => panic!("request failed: {status}"),
         }
-        assert!(Instant::now() < deadline, "no node answered");
+        assert!(Instant::now() < deadline, "no node returned a result");
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
-    unreachable!("attempts do not end")
+    unreachable!("the loop does not terminate")
 }
 
-/// Makes so many transfers that a node has the first blocks of its journal no longer in memory.
+/// Executes so many transfers that the first journal blocks are evicted from the node's memory.
 pub async fn fill_journal(node: &Channel) {
     let mut client = CommandServiceClient::new(node.clone());
     for request in 1..=20 {
         let commands = (0..8_190).map(|number| transfer(request << 32 | number)).collect();
-        client.submit(SubmitRequest { commands }).await.expect("answered");
+        client.submit(SubmitRequest { commands }).await.expect("the request succeeds");
     }
 }
 
-/// Flips a bit in the first block of the journal in a node's folder, behind the headers of segment and block, also when
-/// the node runs.
+/// Flips a bit in the first journal block of a data directory, after the segment and block headers. The node may be
+/// running.
 pub fn damage_first_block(folder: &Path) {
     let segment = folder.join("journal/00000000.journal");
     let segment = OpenOptions::new().read(true).write(true).open(segment).expect("a segment");
@@ -107,14 +107,14 @@ pub fn damage_first_block(folder: &Path) {
 }
 
 fn is_passing(code: Code) -> bool {
-    // A connection that broke is "unknown" to the transport.
+    // The transport reports a broken connection as `Unknown`.
     matches!(
         code,
         Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled | Code::ResourceExhausted | Code::Unknown
     )
 }
 
-/// An asset, an issuer and a holder.
+/// Creates an asset, an issuer account and a holder account.
 pub async fn set_up(channels: &[Channel]) {
     let asset = CreateAsset { asset_id: ASSET, code: "USD".to_owned(), scale: 2, kind: AssetKind::Currency.into() };
     let account = |account_id, issuer| CreateAccount { account_id, issuer, ..CreateAccount::default() };
@@ -129,7 +129,7 @@ pub async fn set_up(channels: &[Channel]) {
     }
 }
 
-/// Writers that send one transfer after the other until they are stopped.
+/// Concurrent writers that each send one transfer at a time until they are stopped.
 pub struct Writers {
     stop: Arc<AtomicBool>,
     acknowledged: Arc<AtomicU64>,
@@ -152,7 +152,7 @@ impl Writers {
                     let result = execute(&channels, transfer(id)).await;
                     assert_eq!(result.rejection, 0, "{result:?}");
                     acknowledged.fetch_add(1, Ordering::Relaxed);
-                    answers.lock().expect("no writer panics here").push((id, result));
+                    answers.lock().expect("the lock is not poisoned").push((id, result));
                     if stop.load(Ordering::Relaxed) {
                         break;
                     }
@@ -176,17 +176,17 @@ impl Writers {
         }
     }
 
-    /// Lets every writer finish the command it is at, and gives every answer that was had.
+    /// Lets every writer finish its current command, and returns all results.
     pub async fn stop(self) -> Vec<(u128, CommandResult)> {
         self.stop.store(true, Ordering::Relaxed);
         for task in self.tasks {
-            task.await.expect("a writer ends well");
+            task.await.expect("the writer does not panic");
         }
-        std::mem::take(&mut *self.answers.lock().expect("no writer panics here"))
+        std::mem::take(&mut *self.answers.lock().expect("the lock is not poisoned"))
     }
 }
 
-/// Every answer that was given stands: the same command has the same result, once.
+/// Asserts that the node stores the same result for every acknowledged command.
 pub async fn expect_kept(node: &Channel, answers: &[(u128, CommandResult)]) {
     let mut client = QueryServiceClient::new(node.clone());
     for (number, answer) in answers {
@@ -202,7 +202,7 @@ pub async fn expect_kept(node: &Channel, answers: &[(u128, CommandResult)]) {
     }
 }
 
-/// Every record from the first event through `sequence`, from one node. Checks that nothing is missing.
+/// Returns one node's records from the first event through `sequence`, and asserts that there are no gaps.
 pub async fn records_through(node: &Channel, sequence: u64) -> Vec<Record> {
     let mut client = EventServiceClient::new(node.clone()).max_decoding_message_size(64 << 20);
     let request = WatchRequest { from_sequence: 1, filter: None };
@@ -210,8 +210,8 @@ pub async fn records_through(node: &Channel, sequence: u64) -> Vec<Record> {
     let mut records: Vec<Record> = Vec::new();
     let mut next = 1;
     while next <= sequence {
-        let message = tokio::time::timeout(TIMEOUT, stream.message()).await.expect("the stream goes on");
-        for record in message.expect("no error").expect("no end").records {
+        let message = tokio::time::timeout(TIMEOUT, stream.message()).await.expect("the stream continues");
+        for record in message.expect("no error").expect("the stream continues").records {
             for event in &record.events {
                 assert_eq!(event.sequence, next, "a gap in the events");
                 next += 1;

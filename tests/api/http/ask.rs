@@ -1,4 +1,4 @@
-//! A small HTTP client, as programs have it that know nothing of gRPC.
+//! A minimal HTTP client that uses the API as a program without gRPC would.
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
@@ -23,7 +23,7 @@ use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use crate::api::certificates::Known;
 use crate::api::node::{TIMEOUT, TestCluster, free_address};
 
-/// Where the nodes of a cluster serve HTTP, and what is shown to them.
+/// The HTTP addresses of a cluster's nodes, and the credentials to present to them.
 #[derive(Clone, Default)]
 pub struct Web {
     pub addresses: Vec<SocketAddr>,
@@ -42,28 +42,36 @@ impl Web {
             listen(config, &addresses);
             change(config);
         });
-        (cluster.await, Self { addresses: addresses.into_inner().expect("no panic"), ..Self::default() })
+        (
+            cluster.await,
+            Self { addresses: addresses.into_inner().expect("the lock is not poisoned"), ..Self::default() },
+        )
     }
 
-    /// One node that asks for rights.
+    /// Starts one node with access control enabled.
     pub async fn guarded(known: &Known) -> (TestCluster, Self) {
         let addresses = Mutex::default();
         let cluster = known.guarded_with(1, |config| listen(config, &addresses)).await;
-        (cluster, Self { addresses: addresses.into_inner().expect("no panic"), ..Self::default() })
+        (cluster, Self { addresses: addresses.into_inner().expect("the lock is not poisoned"), ..Self::default() })
     }
 
-    /// The same for who shows the certificate of this name, or a token, or nothing.
+    /// Returns a client for the same nodes that presents the certificate for `name`, a token, or no credentials.
     pub fn as_client(&self, known: &Known, name: Option<&str>, token: Option<&str>) -> Self {
-        let certificates = |file| CertificateDer::pem_file_iter(file).expect("a file").map(|it| it.expect("one"));
+        let certificates =
+            |file| CertificateDer::pem_file_iter(file).expect("a file").map(|it| it.expect("a certificate"));
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(certificates(&known.nodes.file));
         let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let client = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions().expect("some");
+        let client = ClientConfig::builder_with_provider(provider)
+            .with_safe_default_protocol_versions()
+            .expect("supported TLS versions");
         let client = client.with_root_certificates(roots);
         let mut client = match name.map(|name| known.named(name)) {
             Some(files) => {
                 let key = PrivateKeyDer::from_pem_file(&files.key).expect("a key");
-                client.with_client_auth_cert(certificates(&files.certificate).collect(), key).expect("they fit")
+                client
+                    .with_client_auth_cert(certificates(&files.certificate).collect(), key)
+                    .expect("the key matches the certificate")
             }
             None => client.with_no_client_auth(),
         };
@@ -77,7 +85,7 @@ impl Web {
         (status, answer)
     }
 
-    /// Whether a stream begins.
+    /// Returns whether a stream can be opened at `path`.
     pub async fn is_open(&self, node: usize, path: &str) -> bool {
         let request = Request::builder().uri(path).body(Full::default()).expect("a request");
         self.open(node, request).await.status() == StatusCode::OK
@@ -93,10 +101,10 @@ impl Web {
         (status, headers, serde_json::from_str(&text).expect("JSON"))
     }
 
-    /// The answer as it stands there.
+    /// Sends a request and returns the response with its body unparsed.
     pub async fn read(&self, node: usize, request: Request<Full<Bytes>>) -> (StatusCode, HeaderMap, String) {
         let (parts, body) = self.open(node, request).await.into_parts();
-        let text = body.collect().await.expect("all of it").to_bytes();
+        let text = body.collect().await.expect("a complete body").to_bytes();
         (parts.status, parts.headers, String::from_utf8(text.to_vec()).expect("text"))
     }
 
@@ -107,7 +115,7 @@ impl Web {
         if let Some(token) = &self.token {
             headers.insert(AUTHORIZATION, format!("Bearer {token}").parse().expect("a token"));
         }
-        let stream = TcpStream::connect(address).await.expect("it listens");
+        let stream = TcpStream::connect(address).await.expect("the node is listening");
         let answer = async {
             match &self.tls {
                 None => exchange(stream, request).await,
@@ -118,14 +126,14 @@ impl Web {
                 }
             }
         };
-        tokio::time::timeout(TIMEOUT, answer).await.expect("an answer in time")
+        tokio::time::timeout(TIMEOUT, answer).await.expect("a response in time")
     }
 }
 
 fn listen(config: &mut Config, addresses: &Mutex<Vec<SocketAddr>>) {
     let address = free_address();
     config.console.listen = address.to_string();
-    addresses.lock().expect("no panic").push(address);
+    addresses.lock().expect("the lock is not poisoned").push(address);
 }
 
 fn post(path: &str, json: &str) -> Request<Full<Bytes>> {
@@ -139,7 +147,7 @@ async fn exchange<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
 ) -> Response<Incoming> {
     let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await.expect("HTTP");
     tokio::spawn(connection);
-    sender.send_request(request).await.expect("an answer")
+    sender.send_request(request).await.expect("a response")
 }
 
 /// A stream of server-sent events.
@@ -157,7 +165,7 @@ impl Events {
         Self::of(web.open(node, request.body(Full::default()).expect("a request")).await)
     }
 
-    /// A page of the console as it goes on.
+    /// Subscribes to the live updates of a console page.
     pub async fn page(web: &Web, node: usize, path: &str) -> Self {
         let request = Request::builder().uri(path).header("accept", "text/event-stream");
         Self::of(web.open(node, request.body(Full::default()).expect("a request")).await)
@@ -175,7 +183,7 @@ impl Events {
         Self { body: answer.into_body(), text: String::new() }
     }
 
-    /// The id and the data of the next event.
+    /// Returns the id and data of the next event.
     pub async fn next(&mut self) -> Option<(Option<u64>, Value)> {
         loop {
             while let Some((event, rest)) = self.text.split_once("\n\n") {
@@ -187,14 +195,14 @@ impl Events {
                     return Some((id, data));
                 }
             }
-            let frame = tokio::time::timeout(TIMEOUT, self.body.frame()).await.expect("something in time")?;
-            let data = frame.expect("no break").into_data().expect("no trailers");
+            let frame = tokio::time::timeout(TIMEOUT, self.body.frame()).await.expect("a frame in time")?;
+            let data = frame.expect("no connection error").into_data().expect("no trailers");
             self.text += std::str::from_utf8(&data).expect("text");
         }
     }
 }
 
-/// Carries messages of gRPC as they are.
+/// A gRPC codec that passes messages through as raw bytes.
 #[derive(Default)]
 pub struct Raw;
 

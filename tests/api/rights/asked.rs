@@ -1,4 +1,4 @@
-//! A request of each RPC and a command of each kind, all about one account, one market and one plant.
+//! A sample request for each RPC and a sample command of each kind. All refer to the same account, market and plant.
 
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
@@ -8,7 +8,7 @@ use crate::api::node::{AAPL, ANN, BOB, MARKET, USD, by_order_id, id, order, tran
 use crate::api::planning::line;
 use crate::api::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, WORKS, YARD, market};
 
-/// What there is to ask for.
+/// The ids of the objects that the samples refer to.
 pub struct Things {
     pub order: u64,
     pub transfer: bytes::Bytes,
@@ -17,7 +17,7 @@ pub struct Things {
     pub purchase: u64,
 }
 
-/// A request for one of these things.
+/// Builds the sample request of an RPC.
 pub trait Ask {
     fn ask(things: &Things) -> Self;
 }
@@ -25,7 +25,7 @@ pub trait Ask {
 macro_rules! requests {
     ($(|$things:ident| $request:ident { $($field:ident: $value:expr),* })*) => {$(
         impl Ask for pb::$request {
-            #[allow(clippy::needless_update, reason = "some fields are all")]
+            #[allow(clippy::needless_update, reason = "some requests set every field")]
             fn ask($things: &Things) -> Self {
                 Self { $($field: $value,)* ..Default::default() }
             }
@@ -96,7 +96,7 @@ requests! {
     |_it| ListAuditTrailRequest {}
 }
 
-/// A command of each kind, about the same things.
+/// Returns one command of each kind.
 pub fn every_command(things: &Things) -> Vec<Body> {
     let (work_order_id, plan_id, purchase_id) = (things.work_order, things.plan, things.purchase);
     let stock = |quantity| (SHELF, WHEEL, quantity, String::new());
@@ -287,7 +287,7 @@ pub fn every_command(things: &Things) -> Vec<Body> {
                 ..Default::default()
             }),
         }),
-        // These end what the others are about.
+        // These come last, because they end the objects that the other commands use.
         Body::VoidPending(pb::VoidPending { transfer_id: things.transfer.clone() }),
         Body::ClosePurchase(pb::ClosePurchase { purchase_id }),
         Body::ClosePlan(pb::ClosePlan { plan_id }),

@@ -1,4 +1,4 @@
-//! What one principal may take of a node: it is told which limit it has met, and the others meet none.
+//! Per-principal rate limits. The error names the limit, and other principals are not affected.
 
 use counterfoil::proto::v1 as pb;
 use futures::{StreamExt as _, TryStreamExt as _};
@@ -32,7 +32,8 @@ async fn who_is_beyond_a_limit_is_told_which_and_holds_nobody_else_back() {
     let (ann, bob) = (channel(&known, "ann", node), channel(&known, "bob", node));
     let pay = |from, to| command(Body::Transfer(transfer(from, to, USD, 1)));
 
-    // The second one is a hundred seconds' worth. What came before the refusal is carried out, though it came with it.
+    // The second request uses 100 seconds of quota. Requests before the error are executed, even if they arrive
+    // together with the request that fails.
     let request = |(request_number, count)| pb::SessionRequest {
         request_number,
         commands: (0..count).map(|_| pay(ANN, BOB)).collect(),
@@ -40,24 +41,25 @@ async fn who_is_beyond_a_limit_is_told_which_and_holds_nobody_else_back() {
     let requests: Vec<_> = (1..).zip([1, 3_000, 1, 100, 1]).map(request).collect();
     let answers =
         CommandServiceClient::new(ann.clone()).session(futures::stream::iter(requests)).await.expect("a session");
-    let answers: Vec<_> = answers.into_inner().try_collect().await.expect("it ends well");
+    let answers: Vec<_> = answers.into_inner().try_collect().await.expect("the session ends cleanly");
     let told = answers.iter().map(|it| (it.results.len(), it.error.as_ref().map_or("", |error| error.reason.as_str())));
     let closed = (0, "SESSION_CLOSED");
     assert_eq!(told.collect::<Vec<_>>(), [(1, ""), (3_000, ""), (0, "OVERLOADED"), closed, closed]);
     let refused = CommandServiceClient::new(ann).execute(pb::ExecuteRequest { command: Some(pay(ANN, BOB)) }).await;
-    assert_beyond("commands a second of this principal", &refused.expect_err("by a call, too"));
+    assert_beyond("commands per second for this principal", &refused.expect_err("a unary call is limited too"));
     let paid =
         CommandServiceClient::new(bob.clone()).execute(pb::ExecuteRequest { command: Some(pay(BOB, ANN)) }).await;
     assert_eq!(
-        paid.expect("his are counted apart").into_inner().result.expect("one").rejection(),
+        paid.expect("Bob has a separate quota").into_inner().result.expect("a result").rejection(),
         pb::Rejection::Unspecified
     );
 
     let watch =
         async || EventServiceClient::new(bob.clone()).watch(pb::WatchRequest { from_sequence: 1, filter: None }).await;
-    let mut open = [watch().await.expect("the first").into_inner(), watch().await.expect("the second").into_inner()];
-    assert_beyond("streams of this principal", &watch().await.expect_err("one too many"));
-    assert!(open[0].next().await.is_some_and(|answer| answer.is_ok()), "those that are open go on");
+    let mut open =
+        [watch().await.expect("the first stream").into_inner(), watch().await.expect("the second stream").into_inner()];
+    assert_beyond("streams for this principal", &watch().await.expect_err("the third stream exceeds the limit"));
+    assert!(open[0].next().await.is_some_and(|answer| answer.is_ok()), "open streams continue");
     drop(open);
     cluster.stop().await;
 }

@@ -1,4 +1,4 @@
-//! What a role lets one see beyond the thing that it is over, and what not even a filter tells.
+//! Visibility: what a role may read outside its scope, and what event filters must not reveal.
 
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
@@ -30,10 +30,10 @@ async fn a_watchers_filter_does_not_tell_whose_orders_were_met() {
         node.accept(sell(BOB, 1, 100)).await;
         node.accept(buy(ANN, 1, 100)).await.position.expect("a position").sequence
     };
-    // Her own record would pass a filter for Bob's account, since it met his order.
+    // Ann's own record would match a filter on Bob's account, because she traded against his order.
     let bought = trade().await;
     for accounts in [&[BOB][..], &[ANN, BOB]] {
-        let refused = watch(accounts, bought).await.expect_err("she may not read his account");
+        let refused = watch(accounts, bought).await.expect_err("Ann may not read Bob's account");
         assert_eq!(refused.code(), Code::PermissionDenied, "{refused}");
     }
     let records = next(&mut watch(&[ANN], bought).await.expect("a stream")).await.expect("records");
@@ -45,7 +45,7 @@ async fn a_watchers_filter_does_not_tell_whose_orders_were_met() {
     });
     assert_eq!(sides.collect::<Vec<_>>(), [(ANN, 0, 0)]);
 
-    // Nor does a stream that she opened while she could read it.
+    // A stream that Ann opened while she could read Bob's account reveals nothing after the role is revoked.
     let over_bob = pb::Right { role: pb::Role::Reader.into(), over: Some(Over::AccountId(BOB)) };
     set_role(node, "ann", over_bob, true).await;
     let mut stream = watch(&[BOB], node.status().await.sequence + 1).await.expect("a stream");
@@ -53,8 +53,8 @@ async fn a_watchers_filter_does_not_tell_whose_orders_were_met() {
     let bought = trade().await;
     let mut through = 0;
     while through < bought {
-        let answer = tokio::time::timeout(TIMEOUT, stream.message()).await.expect("it says how far it has looked");
-        let answer = answer.expect("no error").expect("it goes on");
+        let answer = tokio::time::timeout(TIMEOUT, stream.message()).await.expect("the stream reports its progress");
+        let answer = answer.expect("no error").expect("the stream continues");
         assert_eq!(answer.records, []);
         through = answer.through_sequence;
     }
@@ -97,7 +97,7 @@ async fn a_members_certificate_asks_for_the_status_and_nothing_else() {
     let mut nodes = pb::cluster_service_client::ClusterServiceClient::new(own.clone());
     assert_eq!(nodes.get_status(pb::GetStatusRequest {}).await.expect("a health check").into_inner().leader_id, 1);
     let mut queries = pb::query_service_client::QueryServiceClient::new(own);
-    let refused = queries.list_assets(pb::ListAssetsRequest::default()).await.expect_err("it has no role");
+    let refused = queries.list_assets(pb::ListAssetsRequest::default()).await.expect_err("a member has no role");
     assert_eq!(refused.code(), Code::PermissionDenied, "{refused}");
     cluster.stop().await;
 }
@@ -113,11 +113,11 @@ async fn a_client_that_marks_its_request_as_passed_on_is_in_the_audit_trail_all_
     let mut asked = Request::new(pb::ListAssetsRequest::default());
     asked.metadata_mut().insert("counterfoil-forwarded", "1".parse().expect("a value"));
     let mut eve = pb::query_service_client::QueryServiceClient::new(channel(&known, "eve", node));
-    assert_eq!(eve.list_assets(asked).await.expect_err("she has no role").code(), Code::PermissionDenied);
+    assert_eq!(eve.list_assets(asked).await.expect_err("Eve has no role").code(), Code::PermissionDenied);
     let is_hers = |event: &pb::Event| matches!(&event.body, Some(pb::event::Body::AuditEntryAdded(it)) if it.principal == "eve" && it.what == "ListAssets");
     let noted = async {
         while !next(&mut stream).await.expect("records").iter().flat_map(|record| &record.events).any(is_hers) {}
     };
-    tokio::time::timeout(TIMEOUT, noted).await.expect("the refusal is noted");
+    tokio::time::timeout(TIMEOUT, noted).await.expect("the denial is audited");
     cluster.stop().await;
 }

@@ -1,4 +1,4 @@
-//! Commands that take several rights at once, which no single role over a single thing shows.
+//! Commands that require several permissions at once, which testing one role on one scope cannot reveal.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use crate::api::certificates::Known;
 use crate::api::node::{TestNode, command};
 use crate::api::production::SUPPLIER;
 
-/// The rights of each command that takes more than one, by its row in the table.
+/// The permissions of each command that requires more than one, keyed by table row.
 pub type Together = BTreeMap<String, Vec<pb::Right>>;
 
 pub async fn together(node: &TestNode, known: &Known, things: &Things) -> Together {
@@ -30,14 +30,15 @@ pub async fn together(node: &TestNode, known: &Known, things: &Things) -> Togeth
     found
 }
 
-/// What a command takes: whatever a refusal names is granted until there is none, and each is missed when it is withdrawn.
+/// Returns the permissions that a command requires. Grants each permission that a rejection names until none is
+/// missing, then checks that each one is necessary.
 async fn taken(node: &TestNode, known: &Known, principal: &str, body: &Body) -> Vec<pb::Right> {
-    // Without any role nothing reaches the ledger.
+    // A principal without any role is denied before its command reaches the ledger.
     grant(node, principal, pb::Role::Reader, Over::MarketId(OTHER_MARKET)).await;
     let commands = pb::command_service_client::CommandServiceClient::new(channel(known, principal, node));
     let missing = async || {
         let answer = commands.clone().execute(pb::ExecuteRequest { command: Some(command(body.clone())) }).await;
-        answer.expect("taken").into_inner().result.expect("a result").right_missing
+        answer.expect("the request succeeds").into_inner().result.expect("a result").right_missing
     };
     let mut rights = Vec::new();
     while let Some(right) = missing().await {
@@ -45,7 +46,7 @@ async fn taken(node: &TestNode, known: &Known, principal: &str, body: &Body) -> 
         set_role(node, principal, right, true).await;
         rights.push(right);
     }
-    // The last one was missed when it alone was not there.
+    // The loop above has already shown that the last permission is necessary.
     for &right in rights.iter().rev().skip(1) {
         set_role(node, principal, right, false).await;
         assert_eq!(missing().await, Some(right), "{body:?}");
@@ -54,7 +55,7 @@ async fn taken(node: &TestNode, known: &Known, principal: &str, body: &Body) -> 
     rights
 }
 
-/// All that one role has to be over, in words.
+/// Returns the table cell that lists the scopes on which `role` is required.
 pub fn cell(rights: &[pb::Right], role: pb::Role) -> String {
     let words = rights.iter().filter(|right| right.role() == role).map(|right| match right.over {
         Some(Over::AccountId(SUPPLIER)) => "the supplier's account",
