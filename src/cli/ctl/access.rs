@@ -64,10 +64,11 @@ pub enum Verb {
         expires_in: Option<u64>,
     },
     /// Revoke an access token
-    EndToken {
+    #[command(alias = "end-token")]
+    RevokeToken {
         /// Token id, as shown by `ctl access list`
-        #[arg(value_name = "TOKEN")]
-        token: String,
+        // The field must not be named `token`: clap would merge it with the global `--token` option.
+        token_id: String,
         #[command(flatten)]
         key: Key,
     },
@@ -166,9 +167,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Resume { name, key } => context.execute(key, suspend(name, false)).await,
         Verb::Token { name, expires_in } => token(context, name, expires_in).await,
-        Verb::EndToken { token, key } => {
-            let reason = || format!("{token:?} is not a hexadecimal token id");
-            let id = id_from_hex(&token).ok_or_else(|| CliError::Usage { option: "TOKEN", reason: reason() })?;
+        Verb::RevokeToken { token_id, key } => {
+            let reason = || format!("{token_id:?} is not a hexadecimal token id");
+            let id = id_from_hex(&token_id).ok_or_else(|| CliError::Usage { option: "TOKEN_ID", reason: reason() })?;
             context.execute(key, Body::RemoveToken(api::RemoveToken { token_id: id_to_bytes(id) })).await
         }
         Verb::Enable { key } => context.execute(key, Body::SetAccess(api::SetAccess { enabled: true })).await,
@@ -295,6 +296,26 @@ impl Context {
         match &result.right_missing {
             Some(right) => format!("{reason}: requires the role {}", self.told_right(right).await),
             None => reason,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use crate::cli::Cli;
+
+    #[test]
+    fn the_id_of_a_token_to_revoke_does_not_replace_the_callers_token() {
+        for name in ["revoke-token", "end-token"] {
+            let arguments = ["counterfoil", "ctl", "--token", "cf_1_2", "access", name, "1f"];
+            let matches = Cli::command().try_get_matches_from(arguments).expect("valid arguments");
+            let ctl = matches.subcommand_matches("ctl").expect("ctl");
+            let revoke = ctl.subcommand_matches("access").and_then(|access| access.subcommand_matches("revoke-token"));
+            let token_id = revoke.expect("revoke-token").get_one::<String>("token_id");
+            assert_eq!(token_id.map(String::as_str), Some("1f"));
+            assert_eq!(ctl.get_one::<String>("token").map(String::as_str), Some("cf_1_2"));
         }
     }
 }
