@@ -25,6 +25,15 @@ pub fn descriptor(name: &str) -> prost_reflect::MessageDescriptor {
     pool().get_message_by_name(&format!("counterfoil.v1.{name}")).expect("the API defines this message")
 }
 
+/// Returns the .proto comment of a value of a `counterfoil.v1` enum, joined into one line.
+pub fn enum_comment(name: &str, number: i32) -> Option<String> {
+    let value = pool().get_enum_by_name(&format!("counterfoil.v1.{name}"))?.get_value(number)?;
+    let file = value.parent_file();
+    let locations = &file.file_descriptor_proto().source_code_info.as_ref()?.location;
+    let location = locations.iter().find(|location| location.path.as_slice() == value.path())?;
+    Some(location.leading_comments.as_ref()?.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
 /// Converts a `counterfoil.v1` message to JSON.
 #[must_use]
 pub fn to_json<M: Message>(message: &M) -> Value {

@@ -219,7 +219,7 @@ async fn token(context: &mut Context, principal: String, expires_in: Option<u64>
     let command = api::Command { id: id_to_bytes(id), linked: false, body: Some(Body::AddToken(add)) };
     let result = context.client.execute(command).await?;
     if result.rejection != 0 {
-        return Err(CliError::Rejected(context.told_rejection(&result).await));
+        return Err(super::rejection::error(&context.told_rejection(&result).await, result.rejection, None));
     }
     print(&format!("{TOKEN_PREFIX}{}_{secret}", id_to_hex(&id_to_bytes(id))))
 }

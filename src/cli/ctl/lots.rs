@@ -121,7 +121,7 @@ pub async fn say(context: &Context, asset_id: u32, lot: String, change: Change) 
     let command = api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) };
     match context.client.execute(command).await?.rejection {
         0 => Ok(()),
-        reason => Err(CliError::Rejected(words::rejection(reason))),
+        reason => Err(super::rejection::error(&words::rejection(reason), reason, None)),
     }
 }
 

@@ -25,6 +25,7 @@ mod pages;
 mod policies;
 mod posting;
 mod production;
+mod rejection;
 mod send;
 mod stock_value;
 mod trade;

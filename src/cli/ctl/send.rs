@@ -1,6 +1,6 @@
 //! Sends a command and prints its result.
 
-use super::{Context, Key, print, words};
+use super::{Context, Key, print, rejection, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list, table, time};
 use crate::client::names::Market;
@@ -63,34 +63,49 @@ impl Context {
         body: api::command::Body,
     ) -> Result<api::CommandResult, CliError> {
         let id = key.id.unwrap_or_else(random_id);
-        let item = item_of(&body);
-        let command = api::Command { id: id_to_bytes(id), linked: false, body: Some(body) };
+        let command = api::Command { id: id_to_bytes(id), linked: false, body: Some(body.clone()) };
         let result = self.client.execute(command).await.map_err(|error| send_error(error, id))?;
-        self.report(&result, item).await?;
+        self.report(&result, Some(&body)).await?;
         Ok(result)
     }
 
-    /// Prints the result of a command that was just sent. A rejection names `item`, if there is one. If printing fails
-    /// on a lookup, the error still states that the command has a result.
-    pub async fn report(&mut self, result: &api::CommandResult, item: Option<u32>) -> Result<(), CliError> {
+    /// Prints a command's result. A rejection is returned as an error with an explanation, which includes the item and
+    /// the relevant numbers if `body` is given. If printing fails on a lookup, the error still states that the command
+    /// has a result.
+    pub async fn report(
+        &mut self,
+        result: &api::CommandResult,
+        body: Option<&api::command::Body>,
+    ) -> Result<(), CliError> {
         let printed = self.print_outcome(result).await;
-        match (printed, item) {
-            (Err(CliError::Client(error)), _) => {
+        match printed {
+            Err(CliError::Client(error)) => {
                 let sequence = result.position.map_or(0, |position| position.sequence);
+                let outcome = match result.rejection {
+                    0 => "succeeded".to_owned(),
+                    reason => format!("was rejected with {}", words::rejection(reason)),
+                };
                 Err(CliError::Check(format!(
-                    "the command has a result at sequence {sequence}, but it cannot be displayed: {error}"
+                    "the command {outcome} at sequence {sequence}, but its result cannot be displayed: {error}"
                 )))
             }
-            (Err(CliError::Rejected(reason)), Some(item)) => {
-                let item = self.names.asset_by_id(item).await.map_or_else(|_| item.to_string(), |asset| asset.code);
-                Err(CliError::Rejected(format!("{reason} ({item})")))
+            Err(CliError::Rejected(mut summary)) => {
+                if let Some(item) = body.and_then(item_of) {
+                    let item = self.names.asset_by_id(item).await.map_or_else(|_| item.to_string(), |asset| asset.code);
+                    summary = format!("{summary} ({item})");
+                }
+                let numbers = match body {
+                    Some(body) => self.rejection_numbers(body, result.rejection()).await,
+                    None => None,
+                };
+                Err(rejection::error(&summary, result.rejection, numbers))
             }
-            (printed, _) => printed,
+            printed => printed,
         }
     }
 
-    /// Prints a command's result. A rejection is returned as an error that has its own exit code.
-    pub async fn print_outcome(&mut self, result: &api::CommandResult) -> Result<(), CliError> {
+    /// Prints a command's result. A rejection is returned as an error with only its summary.
+    async fn print_outcome(&mut self, result: &api::CommandResult) -> Result<(), CliError> {
         self.print_result(result).await?;
         match (result.rejection, &result.order) {
             (0, _) => Ok(()),

@@ -5,6 +5,7 @@ use super::super::{Context, Key, print, words};
 use super::day;
 use super::requirements::Trial;
 use crate::cli::CliError;
+use crate::cli::ctl::rejection;
 use crate::client::firming::{self, Firming, FirmingError};
 use crate::client::random_id;
 
@@ -41,7 +42,7 @@ pub async fn run(context: &mut Context, firm: Firm) -> Result<(), CliError> {
     if let Some(id) = firm.key.id
         && let Some(result) = firming::earlier_result(&context.client, &firm.plan, id).await?
     {
-        return context.print_outcome(&result).await;
+        return context.report(&result, None).await;
     }
     let id = firm.key.id.unwrap_or_else(random_id);
     let plan = context.names.plan(&firm.plan).await?;
@@ -58,7 +59,7 @@ pub async fn run(context: &mut Context, firm: Firm) -> Result<(), CliError> {
     };
     let outcome = firming.run(&context.client, &plan, id).await.map_err(|error| match error {
         FirmingError::Client(error) => send_error(error, id),
-        FirmingError::Rejected(rejection) => CliError::Rejected(words::rejection(rejection)),
+        FirmingError::Rejected(reason) => rejection::error(&words::rejection(reason), reason, None),
         error => CliError::Failed(Box::new(error)),
     })?;
     context.report(&outcome.result, None).await?;

@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use super::super::{Context, print};
 use super::day;
+use crate::cli::ctl::rejection;
 use crate::cli::json::to_json;
 use crate::cli::table::{Column, list, table};
 use crate::cli::{CliError, profiles};
@@ -96,7 +97,7 @@ impl From<ImportError> for CliError {
         match error {
             ImportError::Client(error) => Self::Client(error),
             ImportError::InvalidOption { option, reason } => Self::Usage { option, reason },
-            ImportError::Rejected(reason) => Self::Rejected(reason),
+            ImportError::Rejected(reason) => rejection::error_from_message(reason),
             error => Self::Failed(Box::new(error)),
         }
     }

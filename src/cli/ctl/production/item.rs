@@ -183,7 +183,7 @@ async fn define_finely(
         let second = context.client.execute(command(derived_id(&[b"fine cost", &id_to_bytes(id)]), describe)).await?;
         told = if second.rejection == 0 { told } else { second };
     }
-    context.print_outcome(&told).await
+    context.report(&told, None).await
 }
 
 async fn print_costs(context: &mut Context, answer: &api::RollUpCostResponse) -> Result<(), CliError> {
