@@ -228,10 +228,7 @@ fn print_status(status: &api::GetStatusResponse) -> Result<(), CliError> {
     let mut rows = vec![
         ("cluster", ids(status)),
         ("leader", leader),
-        (
-            "reported by",
-            format!("node {}, {}, version {}", status.node_id, words::node_role(status.role), status.version),
-        ),
+        ("reported by", format!("node {}, {}, {}", status.node_id, words::node_role(status.role), version(status))),
         ("feature level", feature_level(status)),
         ("term", status.term.to_string()),
         ("sequence", status.sequence.to_string()),
@@ -268,6 +265,12 @@ fn ids(status: &api::GetStatusResponse) -> String {
         "" => status.cluster_id.clone(),
         ledger => format!("{}, ledger {ledger}", status.cluster_id),
     }
+}
+
+/// Formats the node's version, its commit if it reports one, and the highest feature level that it supports.
+fn version(status: &api::GetStatusResponse) -> String {
+    let commit = if status.commit.is_empty() { String::new() } else { format!("commit {}, ", status.commit) };
+    format!("version {} ({commit}highest feature level {})", status.version, status.feature_level_known)
 }
 
 fn feature_level(status: &api::GetStatusResponse) -> String {

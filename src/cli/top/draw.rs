@@ -14,6 +14,12 @@ use crate::client::health::{Finding, Severity};
 /// The minimum terminal width at which the optional columns are shown.
 const WIDE: u16 = 116;
 
+/// The minimum terminal width at which a node's commit and highest feature level are also shown.
+const VERY_WIDE: u16 = 140;
+
+/// The length of an abbreviated commit id.
+const COMMIT_WIDTH: u16 = 7;
+
 /// The maximum width of a column.
 const CELL_MAX: u16 = 40;
 
@@ -28,23 +34,23 @@ struct Column {
     width: u16,
     /// Whether the column holds numbers, which are right-aligned.
     is_number: bool,
-    /// Whether the column is shown only on wide terminals.
-    is_extra: bool,
+    /// The minimum terminal width at which the column is shown.
+    shown_from: u16,
 }
 
 const fn text(heading: &'static str, width: u16) -> Column {
-    Column { heading, width, is_number: false, is_extra: false }
+    Column { heading, width, is_number: false, shown_from: 0 }
 }
 
 const fn number(heading: &'static str, width: u16) -> Column {
-    Column { heading, width, is_number: true, is_extra: false }
+    Column { heading, width, is_number: true, shown_from: 0 }
 }
 
 const fn extra(column: Column) -> Column {
-    Column { is_extra: true, ..column }
+    Column { shown_from: WIDE, ..column }
 }
 
-const NODES: [Column; 13] = [
+const NODES: [Column; 15] = [
     number("node", 4),
     text("role", 9),
     extra(number("term", 6)),
@@ -57,6 +63,8 @@ const NODES: [Column; 13] = [
     number("fsync", 7),
     number("disk free", 9),
     extra(text("version", 8)),
+    Column { shown_from: VERY_WIDE, ..text("commit", COMMIT_WIDTH) },
+    Column { shown_from: VERY_WIDE, ..number("max level", 9) },
     extra(text("endpoint", 22)),
 ];
 
@@ -105,7 +113,7 @@ fn market_columns(rows: &[[String; MARKETS.len()]], width: u16) -> [Column; MARK
     for (place, column) in columns.iter_mut().enumerate().skip(1) {
         column.width = column.width.max(longest(place));
     }
-    let shown = columns.iter().skip(1).filter(|column| !column.is_extra || width >= WIDE);
+    let shown = columns.iter().skip(1).filter(|column| width >= column.shown_from);
     let room = width.saturating_sub(shown.map(|column| column.width + 1).sum());
     columns[0].width = columns[0].width.max(longest(0).min(room));
     columns
@@ -135,7 +143,7 @@ impl Sheet<'_> {
     fn row(&mut self, columns: &[Column], style: Style, cells: &[String]) {
         let Some(area) = self.take() else { return };
         let mut x = area.x;
-        for (column, cell) in columns.iter().zip(cells).filter(|(column, _)| !column.is_extra || area.width >= WIDE) {
+        for (column, cell) in columns.iter().zip(cells).filter(|(column, _)| area.width >= column.shown_from) {
             let width = column.width.min(area.right().saturating_sub(x));
             let line = Line::styled(cut(cell, width, column.is_number), style);
             let line = if column.is_number { line.right_aligned() } else { line };
@@ -165,6 +173,8 @@ fn node(node: &Node) -> [String; NODES.len()] {
         of(&|told| told.sync.map(duration).unwrap_or_default()),
         of(&|told| told.disk_free.map(bytes).unwrap_or_default()),
         of(&|told| told.version.clone()),
+        of(&|told| told.commit.chars().take(usize::from(COMMIT_WIDTH)).collect()),
+        of(&|told| told.feature_level_max.to_string()),
         node.endpoint.clone(),
     ]
 }

@@ -37,6 +37,10 @@ pub struct Node {
 pub struct Told {
     pub term: u64,
     pub version: String,
+    /// The commit that the node was built from. Empty if the node does not report one.
+    pub commit: String,
+    /// The highest feature level that the node supports.
+    pub feature_level_max: u32,
     /// The number of entries in the cluster's longest log that this node has not applied.
     pub behind: u64,
     /// Calls per second. `None` until there are two responses.
@@ -188,6 +192,8 @@ impl Picture {
                 Told {
                     term: status.term,
                     version: status.version.clone(),
+                    commit: status.commit.clone(),
+                    feature_level_max: status.feature_level_known,
                     behind: longest.saturating_sub(status.applied_index),
                     calls: before.get(&id).and_then(|before| rate(answer, before, |load| load.calls)),
                     sessions: load.sessions,

@@ -41,6 +41,8 @@ fn answers(seconds: u64) -> Answers {
             state_digest: node_id.to_string(),
             members: (1..=3).map(member).collect(),
             version: "0.1.0".to_owned(),
+            commit: "0123456789ab".to_owned(),
+            feature_level_known: 3,
             figures: Some(api::Figures { copies_in_sync: 3, copies_wanted: 3, ..api::Figures::default() }),
             load: Some(load),
             ..api::GetStatusResponse::default()
@@ -142,7 +144,7 @@ fn any_size_can_be_drawn_and_a_wide_one_shows_more() {
         }
     }
     let wide = screen(&picture, 0, (140, 30)).join("\n");
-    for more in ["version", "10.0.0.2:7400", "term", "high"] {
+    for more in ["version", "0.1.0    0123456         3 ", "10.0.0.2:7400", "term", "high"] {
         assert!(wide.contains(more), "{more}\n{wide}");
     }
 }
