@@ -6,7 +6,7 @@
 //! calls: at startup the state store checks that sled uses the override, and refuses to run otherwise.
 //!
 //! sled syncs the same file from several threads at once. Any fdatasync that starts after a call satisfies that call,
-//! so calls are coalesced and only one fdatasync per file runs at a time. The log's own fsyncs then queue after fewer of them.
+//! so calls are coalesced and only one fdatasync per file runs at a time. This reduces the delay for the log's fsyncs.
 
 // This module needs unsafe code. Each use has a SAFETY comment.
 #![allow(unsafe_code)]
