@@ -297,7 +297,7 @@ pub fn repair_books() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
     let damage = Damage {
         scope: Scope::Everything,
-        cause: "a file is damaged at byte 7".to_owned(),
+        cause: "a file is corrupt at byte 7".to_owned(),
         vote: bytes::Bytes::from_static(b"a vote"),
         last: Some(Position { term: Term(2), index: LogIndex(9) }),
     };
