@@ -190,7 +190,7 @@ async fn a_node_moves_to_another_address() {
     cluster.one_leader_with_all().await;
     // Votes and client requests also reach the node at its new address.
     let said = cluster.ctl(&["transfer", &id], true);
-    assert!(said.contains(&format!("node {id} leads")), "{said}");
+    assert!(said.contains(&format!("node {id} is the leader")), "{said}");
     // A new address for the leader is validated like any other.
     let said = cluster.ctl(&["set-address", &id, "--client", "127.0.0.1:9", "--raft", "127.0.0.1:9"], false);
     assert!(said.contains("does not respond"), "{said}");
@@ -310,7 +310,7 @@ async fn a_leader_whose_disk_stalls_hands_over_and_a_node_whose_disk_hangs_ends(
     writers.more(100).await;
     tokio::time::sleep(Duration::from_secs(5)).await;
     let log = std::fs::read_to_string(cluster.log_file(hung)).expect("a log");
-    assert!(log.contains("has not moved for"), "{log}");
+    assert!(log.contains("has made no progress for"), "{log}");
     drop(disk);
     cluster.wait_ended(hung).await;
     cluster.start_node(hung);

@@ -117,7 +117,7 @@ async fn top_prints_one_picture_where_there_is_no_terminal() {
     cluster.all_met().await;
     let shown = cluster.top((leader + 1) % 3);
     assert!(
-        shown.contains(&format!("node {} leads", leader + 1)) && shown.matches(" follower ").count() == 2,
+        shown.contains(&format!("leader: node {},", leader + 1)) && shown.matches(" follower ").count() == 2,
         "{shown}"
     );
     let gone = (leader + 1) % 3;

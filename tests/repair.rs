@@ -123,7 +123,7 @@ async fn a_node_with_damaged_files_is_repaired_by_the_others_under_load() {
             assert!(log.contains(words), "{harm}: the log does not contain {words:?}\n{log}");
         }
         let said = cluster.said_by(victim);
-        assert!(said.contains(&format!("repair            {} in all", repairs[victim])), "{harm}\n{said}");
+        assert!(said.contains(&format!("repair            {} in total", repairs[victim])), "{harm}\n{said}");
         let aside = |name: &str| name.starts_with("damaged-");
         let names = std::fs::read_dir(&data).expect("a directory").flatten().map(|entry| entry.file_name());
         let kept = names.filter(|name| aside(&name.to_string_lossy())).count();
@@ -153,7 +153,7 @@ async fn a_node_whose_disk_gives_an_error_for_what_it_holds_is_repaired_too() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(1_000).await;
-    // Each attempt to read a file is tried three times. The log is read once. The journal is read four times: for the
+    // A read is attempted three times. The log is read once. The journal is read four times: for the
     // state, for two snapshots, and to find its corrupt blocks.
     for (victim, (folder, ending, times)) in [("log", "log", 3), ("journal", "journal", 12)].into_iter().enumerate() {
         cluster.one_leader_with_all().await;
@@ -216,10 +216,10 @@ async fn a_node_under_repair_gives_no_vote_and_gets_none() {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     let said = cluster.said_by(behind);
-    let words = format!("node {} is under repair, without a vote", cluster.members[damaged].id);
+    let words = format!("node {} is under repair and cannot vote", cluster.members[damaged].id);
     assert!(said.contains(&words), "{said}");
     let said = cluster.said_by(damaged);
-    assert!(said.contains("no vote until a leader has brought it up"), "{said}");
+    assert!(said.contains("cannot vote until resynced by a leader; no leader has contacted it yet"), "{said}");
 
     // Restart during the repair: the repair marker must survive.
     cluster.kill(&[damaged]);
@@ -282,7 +282,7 @@ async fn a_damaged_block_of_the_journal_is_mended_in_place() {
     cluster.one_leader_with_all().await;
     let said = cluster.log_of(0);
     for words in
-        ["00000000.journal is damaged at byte 32", "repaired a journal block from another node", "repaired the journal"]
+        ["00000000.journal is corrupt at byte 32", "repaired a journal block from another node", "repaired the journal"]
     {
         assert!(said.contains(words), "the log does not contain {words:?}\n{said}");
     }
@@ -309,7 +309,7 @@ async fn a_cluster_of_one_goes_on_without_a_damaged_block_of_its_journal() {
     };
     first_record().await.expect_err("the block is corrupt");
     let said = cluster.wait_ended(0).await;
-    assert!(said.contains("00000000.journal is damaged at byte 32"), "{said}");
+    assert!(said.contains("00000000.journal is corrupt at byte 32"), "{said}");
     cluster.start_node(0);
     cluster.leader().await;
     for number in 10..13 {

@@ -53,7 +53,7 @@ async fn damage_that_a_backup_comes_upon_is_made_good() {
     let begun = cluster.ctl(&["backup", "run", "full"]);
     assert_eq!(number(&begun["node_id"]) as usize - 1, worker, "the same node makes the next backup");
     let said = cluster.wait_ended(worker).await;
-    assert!(said.contains("00000000.journal is damaged at byte 32"), "{said}");
+    assert!(said.contains("00000000.journal is corrupt at byte 32"), "{said}");
     cluster.start_node(worker);
     cluster.one_leader_with_all().await;
     assert!(cluster.logs().contains("repaired the journal"), "{}", cluster.logs());
@@ -118,7 +118,7 @@ async fn a_restore_that_is_killed_goes_on_and_gives_the_same() {
         if new.members[0].folder.join("RESTORING").exists() && killed % 5 == 0 {
             new.start_node(0);
             let log = new.wait_ended(0).await;
-            assert!(log.contains("a restore was begun here and not finished"), "{log}");
+            assert!(log.contains("marks an unfinished restore"), "{log}");
         }
     }
     assert!(killed >= 5, "the restore was killed only {killed} times");
@@ -189,7 +189,7 @@ async fn backups_are_sealed_and_not_restored_under_the_old_name() {
     cluster.back_up("incremental");
     let (target, key) = (target.display().to_string(), key.display().to_string());
     let (good, _, error) = run(&["backup", "list", "--from", &target]);
-    assert!(!good && error.contains("no key is given"), "{error}");
+    assert!(!good && error.contains("no key was given"), "{error}");
     let sealed = ["--from", &target, "--key-file", &key];
     json(&[&["backup", "verify", "--trial"], &sealed[..]].concat());
 

@@ -1,5 +1,5 @@
-//! Backs up and restores real clusters under load, following the runbooks in docs/operations/backup.md. The `harm`
-//! module adds kills and corruption.
+//! Backs up and restores real clusters under load, following the runbooks in docs/operations/backup.md. A submodule
+//! adds kills and corruption.
 
 mod harm;
 

@@ -70,7 +70,7 @@ fn market_data_is_followed_through_the_death_of_its_node() {
     drop([book, statistics, candles, trades]);
 
     let (code, _, error) = dev.run(&["ctl", "market", "bands", "AAPL/USD", "--dynamic", "200%"]);
-    assert!(code == 2 && error.contains("100% at most"), "{error}");
+    assert!(code == 2 && error.contains("cannot exceed 100%"), "{error}");
     let (code, _, error) = dev.run(&["ctl", "market", "bands", "AAPL/USD", "--static", "10%"]);
     assert!(code == 0 && error.contains("until AAPL/USD has had an auction"), "{error}");
     dev.stop();

@@ -161,7 +161,7 @@ fn an_end_is_a_time(dev: &Dev) {
     assert!(table.contains("2099-12-31 17:00:00.000 UTC"), "{table}");
     let arguments: Vec<&str> = ["ctl"].into_iter().chain(pending.split_whitespace()).collect();
     let (code, said, error) = dev.run(&[&arguments[..], &["--expires-at", "2099-12-31 17:00:00.000 UTC"]].concat());
-    assert!(code == 0 && said.contains("answered before"), "{said}{error}");
+    assert!(code == 0 && said.contains("duplicate request"), "{said}{error}");
 }
 
 fn a_refusal_names_the_option(dev: &Dev) {
@@ -171,7 +171,7 @@ fn a_refusal_names_the_option(dev: &Dev) {
         "{said}"
     );
     let said = refused(dev, 1, "order list --account 1001 --page-token x");
-    assert!(said.contains("--page-token is not a token"), "{said}");
+    assert!(said.contains("--page-token is not a valid page token"), "{said}");
 }
 
 fn an_order_gets_a_new_price_alone(dev: &Dev) {
