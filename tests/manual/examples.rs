@@ -1,137 +1,136 @@
-//! The worked example of docs/guides/production.md, run as it stands there: every command of its console blocks
-//! in order, against three nodes, with the leader killed where the page does it. What the page shows is what
-//! the command line prints, but for random ids, times and places in the log.
+//! Runs the `console` blocks of the manual, in order, against a `dev` cluster, and compares the output with the page.
 //!
-//! `UPDATE_GOLDEN=1 cargo test --test cli worked_example` writes what it prints now.
+//! Random ids, times and log positions are not compared. A command that has no output on the page only has to succeed.
 
 use std::fmt::Write as _;
-use std::path::Path;
 
+use super::{is_updating, root};
 use crate::support::dev::{Dev, free_ports};
 
-/// One command and what is printed below it.
+/// A command, and the output that the page shows for it.
 struct Step {
     command: String,
-    shown: String,
+    output: String,
 }
 
-/// The page, in parts: text that stays, and blocks that are run.
 enum Part {
     Text(String),
     Console(Vec<Step>),
 }
 
-fn page() -> (std::path::PathBuf, Vec<Part>) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/guides/production.md");
-    let text = std::fs::read_to_string(&path).expect("the page");
+fn parse(page: &str) -> Vec<Part> {
     let mut parts = Vec::new();
-    let mut plain = String::new();
-    let mut block: Option<Vec<Step>> = None;
-    for line in text.lines() {
-        match &mut block {
-            None => {
-                let _ = writeln!(plain, "{line}");
-                if line == "```console" {
-                    parts.push(Part::Text(std::mem::take(&mut plain)));
-                    block = Some(Vec::new());
-                }
+    let mut rest = page;
+    while let Some((text, after)) = rest.split_once("```console\n") {
+        let (block, after) = after.split_once("```\n").expect("the block ends");
+        let mut steps: Vec<Step> = Vec::new();
+        for line in block.lines() {
+            match (line.strip_prefix("$ "), steps.last_mut()) {
+                (Some(command), _) => steps.push(Step { command: command.to_owned(), output: String::new() }),
+                (None, Some(step)) if step.command.ends_with('\\') => step.command += &format!("\n{line}"),
+                (None, Some(step)) => step.output += &format!("{line}\n"),
+                (None, None) => panic!("a block must begin with a command: {line}"),
             }
-            Some(_) if line == "```" => {
-                parts.extend(block.take().map(Part::Console));
-                let _ = writeln!(plain, "{line}");
-            }
-            Some(steps) => match line.strip_prefix("$ ") {
-                Some(command) => steps.push(Step { command: command.to_owned(), shown: String::new() }),
-                None => {
-                    let step = steps.last_mut().expect("a block begins with a command");
-                    if step.command.ends_with('\\') {
-                        let _ = write!(step.command, "\n{line}");
-                    } else {
-                        let _ = writeln!(step.shown, "{line}");
-                    }
-                }
-            },
         }
+        parts.extend([Part::Text(text.to_owned()), Part::Console(steps)]);
+        rest = after;
     }
-    assert!(block.is_none(), "a block does not end");
-    parts.push(Part::Text(plain));
-    (path, parts)
+    parts.push(Part::Text(rest.to_owned()));
+    parts
 }
 
-/// A line as its words, without what differs from run to run.
-fn words(line: &str) -> Vec<String> {
-    let mut words: Vec<String> = line.split_whitespace().map(str::to_owned).collect();
-    for place in 0..words.len() {
-        let word = words[place].as_str();
+fn render(parts: &[Part]) -> String {
+    let mut page = String::new();
+    for part in parts {
+        match part {
+            Part::Text(text) => page += text,
+            Part::Console(steps) => {
+                page += "```console\n";
+                for Step { command, output } in steps {
+                    let _ = write!(page, "$ {command}\n{output}");
+                }
+                page += "```\n";
+            }
+        }
+    }
+    page
+}
+
+/// Splits a line into words, and masks those that differ from run to run.
+fn stable_words(line: &str) -> Vec<&str> {
+    let mut words: Vec<&str> = line.split_whitespace().collect();
+    for index in 0..words.len() {
+        let word = words[index];
         let is_id = word.len() == 32 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
         let is_time = word.len() == 12 && word.matches(':').count() == 2;
         if is_time {
-            words[place - 1] = "DATE".to_owned();
+            words[index - 1] = "DATE";
         }
-        if is_id || is_time || place > 0 && ["term", "index"].contains(&words[place - 1].as_str()) {
-            words[place] = "VARIES".to_owned();
+        if is_id || is_time || index > 0 && ["term", "index"].contains(&words[index - 1]) {
+            words[index] = "VARIES";
         }
     }
     words
 }
 
-fn same(shown: &str, printed: &str) -> bool {
-    let lines = |text: &str| text.trim_end().lines().map(words).collect::<Vec<_>>();
-    lines(shown) == lines(printed)
+fn is_equivalent(expected: &str, actual: &str) -> bool {
+    expected.trim_end().lines().map(stable_words).eq(actual.trim_end().lines().map(stable_words))
 }
 
-fn print(dev: &Dev, command: &str) -> String {
-    let plain = command.replace("\\\n", " ");
-    let arguments: Vec<&str> = plain.split_whitespace().collect();
+/// Runs a step and returns its output. It may be rejected only if the page shows output for it.
+fn execute(dev: &Dev, Step { command, output }: &Step) -> String {
+    let line = command.replace("\\\n", " ");
+    let arguments: Vec<&str> = line.split_whitespace().take_while(|word| *word != "#").collect();
     assert_eq!(arguments[0], "counterfoil", "{command}");
-    let (code, out, error) = dev.run(&arguments[1..]);
-    let refused = error.starts_with("counterfoil: refused");
-    assert_eq!(code, if refused { 3 } else { 0 }, "{command}\n{out}{error}");
-    out + &error
+    let (code, stdout, stderr) = dev.run(&arguments[1..]);
+    assert!(code == 0 || code == 3 && !output.is_empty(), "{command}: exit code {code}\n{stdout}{stderr}");
+    stdout + &stderr
 }
 
-#[test]
-fn the_worked_example_goes_as_the_page_says_although_the_leader_dies() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let mut dev = Dev::start(folder.path(), free_ports());
-    let (path, mut parts) = page();
-    let update = std::env::var_os("UPDATE_GOLDEN").is_some();
+/// Runs the page at `path`, and returns the numbers of commands and of killed leaders.
+fn run_page(path: &str) -> (usize, usize) {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let mut dev = Dev::start(directory.path(), free_ports());
+    let path = root().join(path);
+    let mut parts = parse(&std::fs::read_to_string(&path).expect("the page"));
     let (mut commands, mut killed) = (0, Vec::new());
-    for step in parts.iter_mut().flat_map(|part| match part {
-        Part::Text(_) => [].iter_mut(),
-        Part::Console(steps) => steps.iter_mut(),
-    }) {
-        if step.command.starts_with("kill -9 ") {
-            killed.push(dev.kill_leader());
-            continue;
+    for part in &mut parts {
+        let Part::Console(steps) = part else { continue };
+        for step in steps {
+            if step.command.starts_with("kill -9 ") {
+                killed.push(dev.kill_leader());
+                continue;
+            }
+            let actual = execute(&dev, step);
+            commands += 1;
+            if !step.output.is_empty() && !is_equivalent(&step.output, &actual) {
+                assert!(is_updating(), "{}\nexpected:\n{}actual:\n{actual}", step.command, step.output);
+                step.output = format!("{}\n", actual.trim_end());
+            }
         }
-        let printed = print(&dev, &step.command);
-        commands += 1;
-        // A command that shows nothing is one whose answer is of no interest there.
-        if step.shown.is_empty() || same(&step.shown, &printed) {
-            continue;
-        }
-        assert!(update, "{}\nshows\n{}and prints\n{printed}", step.command, step.shown);
-        step.shown = format!("{}\n", printed.trim_end());
     }
-    assert!(commands > 30 && killed.len() == 1, "the page was read: {commands} commands, killed {killed:?}");
-    for node in killed {
+    for node in &killed {
         dev.wait_for(&format!("node {node}: ended"));
         dev.wait_for(&format!("node {node}: pid"));
     }
     dev.stop();
-    if update {
-        let text = parts.iter().fold(String::new(), |mut text, part| {
-            match part {
-                Part::Text(plain) => text += plain,
-                Part::Console(steps) => {
-                    for Step { command, shown } in steps {
-                        let _ = write!(text, "$ {command}\n{shown}");
-                    }
-                }
-            }
-            text
-        });
-        std::fs::write(path, text).expect("the page is written");
+    if is_updating() {
+        std::fs::write(path, render(&parts)).expect("the page is written");
     }
+    (commands, killed.len())
+}
+
+#[test]
+fn the_tour_runs_as_shown() {
+    assert!(matches!(run_page("docs/getting-started/tour.md"), (5.., 1)));
+}
+
+#[test]
+fn the_payments_guide_runs_as_shown() {
+    assert!(matches!(run_page("docs/guides/payments.md"), (10.., 0)));
+}
+
+#[test]
+fn the_production_guide_runs_as_shown() {
+    assert!(matches!(run_page("docs/guides/production.md"), (30.., 1)));
 }
