@@ -12,13 +12,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::boms::BomEntry;
 use super::items::ItemEntry;
 use super::mrp::{
-    self, Advice, Cause, Network, NetworkError, PlanError, Presence, Receipt, Schedule, Scheduling, Situation, Stock,
+    self, Advice, Network, NetworkError, PlanError, Presence, Receipt, Schedule, Scheduling, Situation, Stock,
     Workshop,
 };
 use super::query::WorkOrderView;
 use super::records::WorkOrder;
 use super::substitution::{self, Proposed};
-use crate::command::{DemandLine, DemandPeg, OrderToFirm, Substitute, Supplier};
+use crate::command::{DemandLine, Substitute, Supplier};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::types::{
@@ -256,25 +256,6 @@ impl Inquiry {
             substitutes,
             procurement,
             schedule,
-        })
-    }
-}
-
-impl Requirements {
-    /// Returns the planned orders in the form needed for firming, with their pegs to plan lines. Each order lists at
-    /// most `pegs_max` lines; further pegs are omitted.
-    pub fn orders_to_firm(&self, pegs_max: usize) -> impl Iterator<Item = OrderToFirm> {
-        let pegging = self.plan.pegging(pegs_max);
-        self.plan.orders().map(move |(index, order)| {
-            let mut pegs: Vec<DemandPeg> = Vec::new();
-            for share in pegging.causes_of_order(index) {
-                let Cause::Demand(demand) = share.cause else { continue };
-                if let Some(Asker::Line(plan, line)) = self.askers.get(demand as usize) {
-                    pegs.push(DemandPeg { plan: *plan, line: *line, quantity: share.quantity });
-                }
-            }
-            let mrp::PlannedOrder { item, quantity, release, due, .. } = order;
-            OrderToFirm { item, version: order.version.map(BomVersion), quantity, release, due, pegs }
         })
     }
 }

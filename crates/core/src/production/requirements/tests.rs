@@ -1,7 +1,7 @@
 //! Tests of requirements calculations on the ledger of a small shop.
 
 use super::*;
-use crate::command::{Body, CreatePlan, FirmPlan, ReleaseWorkOrder, SetPlanLines};
+use crate::command::{Body, CreatePlan, FirmPlan, OrderToFirm, ReleaseWorkOrder, SetPlanLines};
 use crate::shop::{AXLE, CART, GLUE, PLANT, SHELF, Shop, WHEEL, cart, code};
 use crate::types::OverIssue;
 
@@ -26,7 +26,11 @@ fn orders(requirements: &Requirements) -> Vec<(AssetId, u64)> {
 
 fn firm(shop: &mut Shop, plan: PlanId) {
     let requirements = ask(shop, Some(plan));
-    let orders = requirements.orders_to_firm(FirmPlan::ORDER_PEGS).collect();
+    let unpegged = |(_, order): (_, mrp::PlannedOrder)| {
+        let mrp::PlannedOrder { item, quantity, release, due, .. } = order;
+        OrderToFirm { item, version: order.version.map(BomVersion), quantity, release, due, pegs: Vec::new() }
+    };
+    let orders = requirements.plan.orders().map(unpegged).collect();
     shop.accept(Body::FirmPlan(FirmPlan {
         plan,
         computed_at: requirements.computed_at,
@@ -58,10 +62,12 @@ fn every_order_says_which_line_it_is_for() {
     let mut shop = Shop::stocked();
     let plan = planned(&mut shop, 8);
     let requirements = ask(&shop, Some(plan));
-    for ((_, order), to_firm) in requirements.plan.orders().zip(requirements.orders_to_firm(1)) {
-        let line = PlanLineId(1);
-        assert_eq!(to_firm.pegs, [DemandPeg { plan, line, quantity: order.quantity }]);
-        assert_eq!(to_firm.version.is_some(), order.item == CART);
+    assert_eq!(requirements.askers, [Asker::Line(plan, PlanLineId(1))]);
+    let pegging = requirements.plan.pegging(1);
+    for (index, order) in requirements.plan.orders() {
+        let pegs: Vec<_> = pegging.causes_of_order(index).into_iter().map(|share| (share.cause, share.quantity)).collect();
+        assert_eq!(pegs, [(mrp::Cause::Demand(0), order.quantity)]);
+        assert_eq!(order.version.is_some(), order.item == CART);
     }
 }
 
