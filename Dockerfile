@@ -1,14 +1,16 @@
-# Builds the daemon from source and puts it alone into an empty image.
+# Builds a static binary and puts it into an empty image.
 FROM rust:1.95-bookworm AS build
 WORKDIR /source
 COPY . .
+# The build context has no .git. Pass --build-arg COUNTERFOIL_COMMIT=$(git rev-parse HEAD) for `--version` to show the commit.
+ARG COUNTERFOIL_COMMIT
 RUN RUSTFLAGS="-C target-feature=+crt-static" \
     cargo ship --target "$(rustc -vV | sed -n 's/^host: //p')" \
     && mkdir -p /image/data \
     && strip -o /image/counterfoil target/*-linux-gnu/release/counterfoil
 
 FROM scratch
-# The authorities of the world's certificates: without any, no backup goes to a store that is reached by https.
+# The public CA certificates, which backups to an HTTPS object store require.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 COPY --from=build /image/counterfoil /counterfoil
 COPY --from=build --chown=65532:65532 /image/data /data

@@ -1,6 +1,6 @@
-//! Counterfoil: a replicated trading ledger. ARCHITECTURE.md is the map.
+//! Counterfoil, a replicated trading ledger. ARCHITECTURE.md describes the code.
 //!
-//! The layers are crates of their own; here they stand under their names, with the command line above them.
+//! This crate holds the command line, and re-exports the libraries in crates/ under short names.
 
 pub mod cli;
 #[cfg(any(test, feature = "testing"))]
@@ -14,6 +14,7 @@ pub use counterfoil_machine as machine;
 pub use counterfoil_net as net;
 pub use counterfoil_node::{self as node, config, telemetry};
 pub use counterfoil_proto as proto;
+pub use counterfoil_replay as replay;
 pub use counterfoil_replication as replication;
 pub use counterfoil_server as server;
 pub use counterfoil_store as store;

@@ -1,17 +1,16 @@
-//! The daemon and everything around it, in one binary.
+//! The `counterfoil` binary: the daemon, its command-line client and its tools.
 
 use clap::Parser as _;
 
-// What one thread makes, another lets go of: a message, a proposal, a block of the journal. glibc's allocator gives
-// memory back to the kernel and asks for it again in the middle of that; docs/reference/performance.md has both beside each other.
+// Messages, proposals and journal blocks are allocated by one thread and freed by another. Under that pattern glibc's
+// allocator keeps returning memory to the kernel and requesting it again. docs/reference/performance.md compares the two.
 #[cfg(feature = "jemalloc")]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
-/// How the allocator works: memory in pages of 2 MiB where the kernel has them, since commands touch records all over it
-/// and a processor knows the places of few pages; and what was let go of stays for a minute, since it is needed again.
-/// `_RJEM_MALLOC_CONF` in the environment says otherwise.
-// SAFETY: jemalloc declares this name, as a pointer to such bytes that end with a zero.
+/// jemalloc's options. Transparent huge pages reduce TLB misses, because commands touch records all over memory. Freed
+/// memory is kept for a minute, because it is soon needed again. `_RJEM_MALLOC_CONF` in the environment overrides both.
+// SAFETY: jemalloc declares this symbol as a pointer to a NUL-terminated string.
 #[cfg(feature = "jemalloc")]
 #[allow(unsafe_code)]
 #[unsafe(export_name = "_rjem_malloc_conf")]

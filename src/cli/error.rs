@@ -1,4 +1,4 @@
-//! Why a command of the command line failed.
+//! The errors of the command line, and their exit codes.
 
 use std::path::PathBuf;
 
@@ -6,76 +6,63 @@ use crate::client::ClientError;
 use crate::config::ConfigError;
 use crate::core::decimal::DecimalError;
 
-/// What went wrong, in words for people.
+/// The reason why a subcommand failed.
 #[derive(Debug, thiserror::Error)]
 pub enum CliError {
-    /// The cluster gave no answer, or refused the request.
+    /// The cluster did not respond, or returned an error.
     #[error(transparent)]
     Client(#[from] ClientError),
-    /// The ledger refused the command.
-    #[error("refused: {0}")]
+    /// The ledger rejected the command.
+    #[error("rejected: {0}")]
     Rejected(String),
-    /// A value of the command line makes no sense.
+    /// An option has an invalid value.
     #[error("{option}: {reason}")]
     Usage {
-        /// The option.
+        /// The option's name.
         option: &'static str,
-        /// What is wrong with it.
+        /// Why the value is invalid.
         reason: String,
     },
-    /// A number of the command line is not one, or has too many decimal places.
+    /// An option's value is not a number, or has too many decimal places.
     #[error("{option} {text:?}: {source}")]
     Decimal {
-        /// The option.
+        /// The option's name.
         option: &'static str,
-        /// What was given.
+        /// The value as it was typed.
         text: String,
-        /// What is wrong with it.
+        /// Why the value is invalid.
         source: DecimalError,
     },
-    /// The configuration is bad.
+    /// The configuration is invalid.
     #[error(transparent)]
     Config(#[from] ConfigError),
-    /// A node stopped on a fault.
+    /// A node stopped because of a fault.
     #[error("the node stopped: {0}")]
     Node(String),
-    /// A file or folder cannot be used.
+    /// A file or directory could not be read or written.
     #[error("{path}: {source}")]
     File {
-        /// Which.
+        /// The file or directory.
         path: PathBuf,
-        /// Why.
+        /// The cause.
         source: std::io::Error,
     },
-    /// A process or a runtime cannot be started.
-    #[error("cannot start: {0}")]
+    /// A process or the async runtime could not be started.
+    #[error("failed to start: {0}")]
     Start(std::io::Error),
-    /// Standard output cannot be written.
-    #[error("cannot write: {0}")]
+    /// Standard output could not be written.
+    #[error("failed to write the output: {0}")]
     Output(#[from] std::io::Error),
-    /// A recorded day cannot be read.
-    #[error("{path}: {source}")]
-    Recording {
-        /// The file.
-        path: PathBuf,
-        /// Why.
-        source: super::replay::lobster::LobsterError,
-    },
-    /// A file of parts or stock cannot be used.
-    #[error("{path}: {source}")]
-    PartsFile {
-        /// The file.
-        path: PathBuf,
-        /// Why.
-        source: super::ctl::PartsFileError,
-    },
-    /// Something that was checked is not as it should be.
+    /// A check found a problem.
     #[error("{0}")]
     Check(String),
+    /// A library operation failed.
+    #[error(transparent)]
+    Failed(Box<dyn std::error::Error + Send + Sync>),
 }
 
 impl CliError {
-    /// See the module's list.
+    /// Returns the process's exit code: 2 for a usage error, 3 for a rejection, and 1 otherwise.
     #[must_use]
     pub fn exit_code(&self) -> u8 {
         match self {

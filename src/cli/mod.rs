@@ -1,6 +1,6 @@
-//! The command line: one file or folder per subcommand. May call everything below it.
+//! The command line. Each subcommand parses its options, calls a library and prints the result.
 //!
-//! Exit codes: 0 done, 1 failed, 2 bad usage, 3 the ledger refused a command.
+//! Exit codes: 0 success, 1 failure, 2 usage error, 3 the ledger rejected a command.
 
 mod args;
 mod backup;
@@ -10,19 +10,13 @@ mod chaos;
 mod completions;
 mod config;
 mod ctl;
-mod dates;
 mod dev;
 mod error;
-mod fixture;
-mod fixture_plant;
 pub mod json;
-mod names;
-mod numbers;
 mod process;
 mod profiles;
-mod quantities;
 mod recover;
-pub mod replay;
+mod replay;
 mod restore;
 mod serve;
 mod table;
@@ -31,14 +25,24 @@ mod verify;
 mod workbook;
 
 use std::process::ExitCode;
+use std::sync::LazyLock;
 
 use clap::{CommandFactory as _, Parser, Subcommand};
 
 pub use error::CliError;
 
+use crate::core::rules::LEVEL_NEWEST;
+use crate::server::build_info;
+
+/// The commit that build.rs recorded.
+const COMMIT: &str = env!("COUNTERFOIL_BUILD_COMMIT");
+
+static VERSION: LazyLock<String> =
+    LazyLock::new(|| format!("{} (commit {COMMIT}, highest feature level {LEVEL_NEWEST})", build_info::VERSION));
+
 /// A replicated trading ledger.
 #[derive(Debug, Parser)]
-#[command(name = "counterfoil", version, about, propagate_version = true, max_term_width = 100)]
+#[command(name = "counterfoil", version = VERSION.as_str(), about, propagate_version = true, max_term_width = 100)]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -46,37 +50,38 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Run a cluster on this machine, with demo assets, accounts and a market
+    /// Run a local cluster with demo assets, accounts and markets
     Dev(dev::Args),
     /// Run one node
     Serve(serve::Args),
-    /// Make the certificates of a cluster and its clients, and renew them
+    /// Issue and renew TLS certificates for nodes and clients
     Certs(certs::Args),
-    /// Check or show a configuration
+    /// Validate or print a node's configuration
     #[command(subcommand)]
     Config(config::Args),
-    /// Do everything that the API does
+    /// Send commands and queries to a cluster, and administer it
     Ctl(ctl::Args),
     Top(top::Args),
-    /// Play recorded order flow into a market, and check what the cluster made of it
+    /// Replay recorded order flow into a market and check the result
     Replay(replay::Args),
-    /// Drive a cluster, and print throughput and latency
+    /// Measure a cluster's throughput and latency
     Bench(bench::Args),
-    /// Kill, pause and cut off nodes while clients trade, and say whether anything was lost
+    /// Kill, pause and partition nodes under load, and check that nothing was lost
     Chaos(Box<chaos::Args>),
-    /// Check the data folder of a node that is not running, or a folder of backups
+    /// Check the data directory of a stopped node, or a directory of backups
     Verify(verify::Args),
     Backup(backup::Args),
     Restore(restore::Args),
-    /// Make one folder that is left the whole of a new cluster, when a majority is gone for ever
+    /// Create a new cluster from one surviving node after the quorum is permanently lost
     Recover(recover::Args),
-    /// Print a shell's completions; in bash: source <(counterfoil completions bash)
+    /// Print a shell completion script; in bash: source <(counterfoil completions bash)
     Completions(completions::Args),
 }
 
-/// Runs the command line, and says on standard error what went wrong.
+/// Runs the subcommand, and prints any error to standard error.
 #[must_use]
 pub fn run(cli: Cli) -> ExitCode {
+    build_info::set_commit(COMMIT);
     let done = match cli.command {
         Command::Dev(args) => dev::run(args),
         Command::Serve(args) => serve::run(&args),
@@ -95,7 +100,7 @@ pub fn run(cli: Cli) -> ExitCode {
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,
-        // A reader that has seen enough, such as `head`, is no failure.
+        // It is not an error when a reader such as `head` closes the pipe.
         Err(CliError::Output(error)) if error.kind() == std::io::ErrorKind::BrokenPipe => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("counterfoil: {error}");
@@ -104,14 +109,14 @@ pub fn run(cli: Cli) -> ExitCode {
     }
 }
 
-/// What a subcommand prints for `-h`.
+/// Returns the `-h` text of a subcommand.
 fn help_of(subcommand: &str) -> String {
     let mut all = Cli::command();
     all.build();
     all.find_subcommand_mut(subcommand).map(|command| command.render_help().to_string()).unwrap_or_default()
 }
 
-/// The async runtime of a command that is a client.
+/// Runs a client subcommand on a single-threaded runtime.
 fn block_on<T>(work: impl Future<Output = Result<T, CliError>>) -> Result<T, CliError> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::Start)?;
     runtime.block_on(work)

@@ -33,7 +33,6 @@ IN_WHOLE_UNITS = [
     ("in the smallest unit of ", "in "),
     ("in its currency's smallest unit", "in its currency"),
     ("in quote units", "in the quote asset"),
-    ("In quote units", "In the quote asset"),
 ]
 
 

@@ -25,6 +25,7 @@ mod links;
 mod opening;
 mod otlp;
 mod own_id;
+pub mod restore;
 mod startup;
 mod survey;
 mod tasks;

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use tonic::{Code, Request, Response, Status};
 
+use crate::build_info;
 use crate::ChangeLogFilter;
 use crate::auth::audit::saying;
 use crate::errors::Refusal;
@@ -70,7 +71,8 @@ impl Cluster {
             snapshot_index: index(status.snapshot),
             purged_index: index(status.purged),
             members: members(&status),
-            version: env!("CARGO_PKG_VERSION").to_owned(),
+            version: build_info::VERSION.to_owned(),
+            commit: build_info::commit().to_owned(),
             time: time.0,
             figures: Some(figures(&status.measured)),
             repair: repair(&status.repair),

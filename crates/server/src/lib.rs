@@ -18,6 +18,7 @@ pub mod admission;
 pub mod auth;
 mod backup;
 mod batch;
+pub mod build_info;
 mod cancel_on_disconnect;
 mod cluster;
 mod commands;

@@ -425,7 +425,7 @@ mod tests {
     /// The messages were captured in a cluster of that release, during leader changes and a catch-up by snapshot.
     #[test]
     fn messages_of_the_first_release_are_understood_and_written_alike() {
-        for line in include_str!("../../../../tests/released/messages.txt").lines() {
+        for line in include_str!("../../../../tests/released/9098fec/raft-messages.txt").lines() {
             let (message, hex) = line.rsplit_once(' ').unwrap();
             let digits = hex.as_bytes().chunks(2).map(|digits| std::str::from_utf8(digits).unwrap());
             let bytes: Vec<u8> = digits.map(|digits| u8::from_str_radix(digits, 16).unwrap()).collect();

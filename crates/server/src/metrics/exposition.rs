@@ -6,6 +6,8 @@ use std::path::PathBuf;
 use tonic::Code;
 
 use super::page::{Labels, Page, Value};
+use crate::build_info;
+use counterfoil_core::rules::LEVEL_NEWEST;
 use crate::load::Load;
 use crate::metrics::counters::Became;
 use counterfoil_machine as machine;
@@ -33,8 +35,12 @@ pub struct Moment<'a> {
 pub fn render(moment: &Moment) -> String {
     let Moment { status, load, principals, backups, certificates } = *moment;
     let mut page = Page::new("counterfoil");
-    let version = ("version", env!("CARGO_PKG_VERSION").to_owned());
-    page.gauges("build_info", "Running version", [(vec![version], Value::Whole(1))]);
+    let build = vec![
+        ("version", build_info::VERSION.to_owned()),
+        ("commit", build_info::commit().to_owned()),
+        ("feature_level_known", LEVEL_NEWEST.to_string()),
+    ];
+    page.gauges("build_info", "Version, commit and highest feature level of this build", [(build, Value::Whole(1))]);
     log(&mut page, status);
     cluster(&mut page, status);
     page.count("repairs", "Repairs of this node's data directory from its peers", status.repair.count);

@@ -114,8 +114,22 @@ fn every_figure_is_told() {
         assert!(text.contains(&format!("{line}\n")) || line.starts_with('#') && text.contains(line), "{line}\n{text}");
     }
     assert!(text.ends_with("# EOF\n"));
-    for released in include_str!("../../../../tests/released/shape/metrics.txt").lines() {
-        assert!(text.contains(&format!("# TYPE {released}\n")), "released metric {released} is missing\n{text}");
+}
+
+#[test]
+fn released_metrics_keep_their_types_and_labels() {
+    let text = page();
+    let releases = [
+        include_str!("../../../../tests/released/9098fec/metrics.txt"),
+        include_str!("../../../../tests/released/3854503/metrics.txt"),
+    ];
+    for line in releases.iter().flat_map(|release| release.lines()) {
+        let [name, kind, labels @ ..] = &line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
+        let (_, family) = text.split_once(&format!("# TYPE {name} {kind}\n")).unwrap_or_else(|| panic!("{line} is missing"));
+        let sample = family.lines().find(|line| !line.starts_with('#')).expect("a sample");
+        for label in labels {
+            assert!(sample.contains(&format!("{{{label}=")) || sample.contains(&format!(",{label}=")), "{line}: {sample}");
+        }
     }
 }
 

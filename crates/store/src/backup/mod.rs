@@ -31,6 +31,7 @@ mod s3;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod vault;
+pub mod verify;
 pub mod write;
 
 use chrono::{DateTime, NaiveDateTime, SecondsFormat, Utc};
