@@ -4,7 +4,7 @@
 use std::process::{Command, Stdio};
 
 use crate::support::cluster::{Cluster, channel};
-use crate::support::traffic::{Writers, expect_kept, set_up};
+use crate::support::traffic::{Writers, assert_results_stored, set_up};
 use serde_json::Value;
 
 fn counterfoil(arguments: &[&str]) -> (Option<i32>, String, String) {
@@ -21,50 +21,50 @@ fn counterfoil(arguments: &[&str]) -> (Option<i32>, String, String) {
 fn drill(arguments: &[&str]) -> Value {
     let (code, out, error) = counterfoil(&[&["chaos", "--output", "json"], arguments].concat());
     assert_eq!(code, Some(0), "{arguments:?}: {out}{error}");
-    let told: Value = serde_json::from_str(&out).expect("JSON");
-    assert_eq!((&told["verdict"], &told["linearizable"]), (&Value::from("ok"), &Value::from(true)), "{out}");
+    let report: Value = serde_json::from_str(&out).expect("JSON");
+    assert_eq!((&report["verdict"], &report["linearizable"]), (&Value::from("ok"), &Value::from(true)), "{out}");
     for none in ["lost", "duplicated", "misread"] {
-        assert_eq!(told[none], 0, "{out}");
+        assert_eq!(report[none], 0, "{out}");
     }
-    told
+    report
 }
 
 #[test]
-fn every_fault_in_turn_loses_nothing() {
-    let told =
+fn no_kind_of_fault_loses_data() {
+    let report =
         drill(&["--scenario", "all", "--seconds", "1", "--hold-ms", "1000", "--calm-ms", "300", "--rate", "400"]);
-    assert!(told["faults"].as_object().is_some_and(|faults| faults.len() == 14), "{told}");
+    assert!(report["faults"].as_object().is_some_and(|faults| faults.len() == 14), "{report}");
 }
 
 #[test]
-fn others_lead_while_the_leader_stands_still_or_hears_nobody() {
+fn another_node_takes_over_from_a_paused_or_partitioned_leader() {
     for scenario in ["pause", "one-way"] {
-        let told = drill(&["--scenario", scenario, "--seconds", "1", "--hold-ms", "5000", "--rate", "400"]);
+        let report = drill(&["--scenario", scenario, "--seconds", "1", "--hold-ms", "5000", "--rate", "400"]);
         // Every fault of these scenarios targets the current leader, so each must cause a leader change.
-        let faults = told["inflicted"].as_array().expect("a list of faults").len() as u64;
-        let changes = told["leader_changes"].as_u64().expect("a number");
-        assert!(faults > 0 && changes >= faults, "{scenario}: {changes} leader changes for {faults} faults: {told}");
+        let faults = report["inflicted"].as_array().expect("a list of faults").len() as u64;
+        let changes = report["leader_changes"].as_u64().expect("a number");
+        assert!(faults > 0 && changes >= faults, "{scenario}: {changes} leader changes for {faults} faults: {report}");
     }
 }
 
 #[test]
-fn stock_and_work_orders_are_conserved_although_the_leader_dies() {
+fn stock_and_work_orders_are_conserved_across_leader_kills() {
     let faults = ["--scenario", "kill-leader", "--kills", "3", "--calm-ms", "1500", "--rate", "200"];
     drill(&[&["--workload", "inventory"], &faults[..]].concat());
 }
 
 /// Counts the node processes whose configuration file is in this directory.
-fn nodes_in(folder: &str) -> usize {
+fn nodes_in(dir: &str) -> usize {
     let processes = std::fs::read_dir("/proc").expect("/proc is readable").filter_map(Result::ok);
     let commands = processes.filter_map(|process| std::fs::read(process.path().join("cmdline")).ok());
-    commands.filter(|command| String::from_utf8_lossy(command).contains(&format!("serve\0--config\0{folder}"))).count()
+    commands.filter(|command| String::from_utf8_lossy(command).contains(&format!("serve\0--config\0{dir}"))).count()
 }
 
 #[test]
-fn a_drill_that_is_told_to_end_leaves_no_node_behind() {
+fn terminated_chaos_run_leaves_no_node_running() {
     use nix::sys::signal::{Signal, kill};
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let path = folder.path().to_str().expect("a path");
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let path = dir.path().to_str().expect("a path");
     let mut drill = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
     drill.args(["chaos", "--scenario", "pause", "--seconds", "60", "--dir", path]);
     let mut drill = drill.stdin(Stdio::null()).stderr(Stdio::null()).spawn().expect("the binary runs");
@@ -79,9 +79,9 @@ fn a_drill_that_is_told_to_end_leaves_no_node_behind() {
 }
 
 #[test]
-fn what_cannot_be_done_is_said() {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let path = folder.path().to_str().expect("a path");
+fn unsupported_options_are_explained() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let path = dir.path().to_str().expect("a path");
     let (code, _, error) = counterfoil(&["chaos", "--dev", path]);
     assert!(code == Some(2) && error.contains("holds no cluster"), "{error}");
     let (code, _, error) = counterfoil(&["chaos", "--endpoint", "127.0.0.1:1", "--scenario", "kill-leader"]);
@@ -92,7 +92,7 @@ fn what_cannot_be_done_is_said() {
 
 /// The kill command does nothing, so the absence of data loss proves nothing.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_drill_without_its_fault_is_void() {
+async fn run_whose_fault_has_no_effect_is_inconclusive() {
     let cluster = Cluster::start(3, "").await;
     let endpoints = cluster.endpoints().join(",");
     let none = ["--kill-command", "true", "--start-command", "true", "--kills", "1", "--hold-ms", "300"];
@@ -102,7 +102,7 @@ async fn a_drill_without_its_fault_is_void() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_disk_that_fails_stops_its_node_and_loses_nothing() {
+async fn disk_failure_stops_the_node_and_loses_no_data() {
     if !crate::support::tools::has_strace() {
         return;
     }
@@ -121,12 +121,12 @@ async fn a_disk_that_fails_stops_its_node_and_loses_nothing() {
         .stderr(Stdio::null())
         .spawn()
         .expect("strace starts");
-    let log = cluster.wait_ended(victim).await;
+    let log = cluster.wait_for_exit(victim).await;
     strace.wait().expect("strace exits with the node");
     assert!(log.contains("Input/output error") && log.contains("log"), "the log does not name the failure\n{log}");
     writers.more(200).await;
     cluster.start_node(victim);
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
-    expect_kept(&channels[victim], &answers).await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[victim], &acked).await;
 }

@@ -57,7 +57,7 @@ fn every_dependency_is_locked_from_the_registry_and_freely_licensed() {
 }
 
 #[test]
-fn a_licence_expression_is_read() {
+fn licence_expressions_are_evaluated() {
     let allowed = BTreeSet::from(["MIT".to_owned(), "Apache-2.0".to_owned()]);
     assert!(permitted("MIT OR GPL-3.0", &allowed));
     assert!(permitted("(GPL-3.0 OR MIT) AND Apache-2.0", &allowed));

@@ -4,9 +4,9 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::support::cluster::Cluster;
-use crate::support::traffic::{SMALL, Writers, cluster_of, expect_balance, expect_kept};
+use crate::support::traffic::{SMALL, Writers, assert_balance, assert_results_stored, cluster_of};
 
-fn copy_folder(from: &Path, to: &Path) {
+fn copy_dir(from: &Path, to: &Path) {
     let done = Command::new("cp").arg("-a").arg(from).arg(to).status().expect("cp runs");
     assert!(done.success(), "{} was not copied", from.display());
 }
@@ -19,78 +19,78 @@ async fn a_node_that_lost_its_disk_is_refused_under_its_old_id() {
     // This node would bootstrap the cluster if the cluster did not exist yet.
     cluster.kill(&[0]);
     writers.more(100).await;
-    std::fs::remove_dir_all(&cluster.members[0].folder).expect("a directory");
+    std::fs::remove_dir_all(&cluster.members[0].dir).expect("a directory");
     for _ in 0..2 {
         cluster.start_node(0);
-        let log = cluster.wait_ended(0).await;
+        let log = cluster.wait_for_exit(0).await;
         assert!(log.contains("node 1 is registered with disk"), "{log}");
         assert!(log.contains("ctl cluster replace 1 NEW-ID"), "the error must name the remedy: {log}");
     }
     writers.more(200).await;
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
-    expect_kept(&channels[1], &answers).await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[1], &acked).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_whose_disk_was_put_back_stops_and_the_leader_goes_on() {
+async fn node_with_a_rolled_back_disk_stops_and_the_leader_continues() {
     let (mut cluster, channels) = cluster_of(3, "").await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     writers.more(200).await;
     let leader = cluster.leader().await;
     let victim = (leader + 1) % 3;
-    let folder = cluster.members[victim].folder.clone();
+    let dir = cluster.members[victim].dir.clone();
     let older = cluster.root().join("older");
 
     assert!(cluster.terminate(victim), "the node did not shut down cleanly\n{}", cluster.logs());
-    copy_folder(&folder, &older);
+    copy_dir(&dir, &older);
     cluster.start_node(victim);
-    cluster.one_leader_with_all().await;
+    cluster.wait_until_caught_up().await;
     writers.more(500).await;
     cluster.kill(&[victim]);
-    std::fs::remove_dir_all(&folder).expect("a directory");
-    std::fs::rename(&older, &folder).expect("a directory");
+    std::fs::remove_dir_all(&dir).expect("a directory");
+    std::fs::rename(&older, &dir).expect("a directory");
     cluster.start_node(victim);
-    let log = cluster.wait_ended(victim).await;
+    let log = cluster.wait_for_exit(victim).await;
     assert!(log.contains("was rolled back to an older state"), "{log}");
     assert!(log.contains("ctl cluster replace"), "the error must name the remedy: {log}");
 
     writers.more(200).await;
     assert_eq!(cluster.leader().await, leader, "the leader must not change\n{}", cluster.logs());
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
-    expect_kept(&channels[leader], &answers).await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[leader], &acked).await;
 }
 
-/// Runs the binary, asserts that it succeeds or fails as `ends_well` specifies, and returns its output.
-fn run(arguments: &[&str], ends_well: bool) -> String {
+/// Runs the binary, asserts that it succeeds or fails as `should_succeed` specifies, and returns its output.
+fn run(arguments: &[&str], should_succeed: bool) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_counterfoil")).args(arguments).output().expect("the binary runs");
-    let said = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    assert_eq!(output.status.success(), ends_well, "{arguments:?}\n{said}");
-    said
+    let printed = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert_eq!(output.status.success(), should_succeed, "{arguments:?}\n{printed}");
+    printed
 }
 
 impl Cluster {
     /// Runs `ctl cluster` with these arguments and the endpoints of all running nodes.
-    fn ctl(&self, arguments: &[&str], ends_well: bool) -> String {
-        let running = self.members.iter().filter(|member| member.runs());
+    fn ctl(&self, arguments: &[&str], should_succeed: bool) -> String {
+        let running = self.members.iter().filter(|member| member.is_running());
         let endpoints = running.map(|member| member.client_endpoint.clone()).collect::<Vec<_>>().join(",");
-        run(&[&["ctl", "--endpoint", &endpoints, "--timeout", "30", "cluster"], arguments].concat(), ends_well)
+        run(&[&["ctl", "--endpoint", &endpoints, "--timeout", "30", "cluster"], arguments].concat(), should_succeed)
     }
 
     /// Runs `ctl cluster` with a node's addresses appended to the arguments.
-    fn ctl_with_addresses(&self, arguments: &[&str], place: usize, ends_well: bool) -> String {
-        let member = &self.members[place];
+    fn ctl_with_addresses(&self, arguments: &[&str], index: usize, should_succeed: bool) -> String {
+        let member = &self.members[index];
         let addresses = ["--client", &member.client_endpoint, "--raft", &member.raft_endpoint];
-        self.ctl(&[arguments, &addresses].concat(), ends_well)
+        self.ctl(&[arguments, &addresses].concat(), should_succeed)
     }
 
     /// Stops a removed node and drops it from the list of members.
-    fn forget(&mut self, place: usize) {
-        if self.members[place].runs() {
-            self.kill(&[place]);
+    fn forget(&mut self, index: usize) {
+        if self.members[index].is_running() {
+            self.kill(&[index]);
         }
-        self.members.remove(place);
+        self.members.remove(index);
     }
 
     /// Returns the ids of all voters according to the leader.
@@ -101,48 +101,48 @@ impl Cluster {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn three_nodes_become_five_and_three_again_under_load() {
+async fn cluster_grows_to_five_nodes_and_shrinks_to_three_under_load() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(500).await;
     for id in [4, 5] {
-        let place = cluster.start_joining(id);
-        let said = cluster.ctl_with_addresses(&["add", &id.to_string(), "--promote"], place, true);
-        assert!(said.contains("voter"), "{said}");
+        let index = cluster.start_joining(id);
+        let printed = cluster.ctl_with_addresses(&["add", &id.to_string(), "--promote"], index, true);
+        assert!(printed.contains("voter"), "{printed}");
         writers.more(200).await;
     }
     assert_eq!(cluster.voters().await, [1, 2, 3, 4, 5]);
     writers.more(200).await;
-    cluster.one_leader_with_all().await;
+    cluster.wait_until_caught_up().await;
 
     // One of the removed nodes is the leader, which transfers leadership first.
     let leader = cluster.leader().await;
-    for place in [leader, (leader + 1) % 3] {
-        let id = cluster.members[place].id.to_string();
+    for index in [leader, (leader + 1) % 3] {
+        let id = cluster.members[index].id.to_string();
         cluster.ctl(&["remove", &id], true);
         writers.more(200).await;
     }
-    let gone: Vec<u64> = [leader, (leader + 1) % 3].map(|place| cluster.members[place].id).to_vec();
-    for id in &gone {
-        let place = cluster.members.iter().position(|member| member.id == *id).expect("the node is in the list");
-        cluster.forget(place);
+    let removed: Vec<u64> = [leader, (leader + 1) % 3].map(|index| cluster.members[index].id).to_vec();
+    for id in &removed {
+        let index = cluster.members.iter().position(|member| member.id == *id).expect("the node is in the list");
+        cluster.forget(index);
     }
     let voters = cluster.voters().await;
     assert_eq!(voters.len(), 3, "{voters:?}");
-    let place = cluster.start_joining(gone[0]);
-    let said = cluster.ctl_with_addresses(&["add", &gone[0].to_string()], place, false);
-    assert!(said.contains("ids are never reused"), "{said}");
-    cluster.forget(place);
+    let index = cluster.start_joining(removed[0]);
+    let printed = cluster.ctl_with_addresses(&["add", &removed[0].to_string()], index, false);
+    assert!(printed.contains("ids are never reused"), "{printed}");
+    cluster.forget(index);
 
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
     let last = cluster.members.len() - 1;
-    expect_kept(&cluster.channel(last), &answers).await;
-    expect_balance(&cluster, &cluster.channel(last), answers.len()).await;
+    assert_results_stored(&cluster.channel(last), &acked).await;
+    assert_balance(&cluster, &cluster.channel(last), acked.len()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_dead_node_is_replaced_and_a_change_that_would_stand_still_is_refused() {
+async fn dead_node_is_replaced_and_a_change_that_loses_quorum_is_refused() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(500).await;
@@ -150,26 +150,26 @@ async fn a_dead_node_is_replaced_and_a_change_that_would_stand_still_is_refused(
     let alive = (dead + 1) % 3;
     let (dead_id, alive_id) = (cluster.members[dead].id.to_string(), cluster.members[alive].id.to_string());
     cluster.kill(&[dead]);
-    std::fs::remove_dir_all(&cluster.members[dead].folder).expect("a directory");
+    std::fs::remove_dir_all(&cluster.members[dead].dir).expect("a directory");
     writers.more(200).await;
     tokio::time::sleep(std::time::Duration::from_millis(700)).await;
-    let said = cluster.ctl(&["remove", &alive_id], false);
-    assert!(said.contains("that is not a majority"), "{said}");
-    let said = cluster.ctl_with_addresses(&["replace", &alive_id, &alive_id], alive, false);
-    assert!(said.contains("cannot replace itself"), "{said}");
+    let printed = cluster.ctl(&["remove", &alive_id], false);
+    assert!(printed.contains("that is not a majority"), "{printed}");
+    let printed = cluster.ctl_with_addresses(&["replace", &alive_id, &alive_id], alive, false);
+    assert!(printed.contains("cannot replace itself"), "{printed}");
 
-    let place = cluster.start_joining(7);
-    let said = cluster.ctl_with_addresses(&["replace", &dead_id, "7"], place, true);
-    assert!(!said.contains("learner"), "{said}");
+    let index = cluster.start_joining(7);
+    let printed = cluster.ctl_with_addresses(&["replace", &dead_id, "7"], index, true);
+    assert!(!printed.contains("learner"), "{printed}");
     let mut expected: Vec<u64> = vec![1, 2, 3, 7];
     expected.retain(|id| id.to_string() != dead_id);
     assert_eq!(cluster.voters().await, expected);
     writers.more(200).await;
     cluster.forget(dead);
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
-    expect_kept(&cluster.channel(2), &answers).await;
-    expect_balance(&cluster, &cluster.channel(2), answers.len()).await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&cluster.channel(2), &acked).await;
+    assert_balance(&cluster, &cluster.channel(2), acked.len()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -181,38 +181,38 @@ async fn a_node_moves_to_another_address() {
     let id = cluster.members[moves].id.to_string();
     assert!(cluster.terminate(moves), "the node did not shut down cleanly\n{}", cluster.logs());
     cluster.move_node(moves);
-    let said = cluster.ctl_with_addresses(&["set-address", &id], moves, false);
-    assert!(said.contains("does not respond"), "the node must be running at the new address: {said}");
+    let printed = cluster.ctl_with_addresses(&["set-address", &id], moves, false);
+    assert!(printed.contains("does not respond"), "the node must be running at the new address: {printed}");
     cluster.start_node(moves);
-    let said = cluster.ctl_with_addresses(&["set-address", &id], moves, true);
-    assert!(said.contains(&cluster.members[moves].raft_endpoint), "{said}");
+    let printed = cluster.ctl_with_addresses(&["set-address", &id], moves, true);
+    assert!(printed.contains(&cluster.members[moves].raft_endpoint), "{printed}");
     writers.more(200).await;
-    cluster.one_leader_with_all().await;
+    cluster.wait_until_caught_up().await;
     // Votes and client requests also reach the node at its new address.
-    let said = cluster.ctl(&["transfer", &id], true);
-    assert!(said.contains(&format!("node {id} is the leader")), "{said}");
+    let printed = cluster.ctl(&["transfer", &id], true);
+    assert!(printed.contains(&format!("node {id} is the leader")), "{printed}");
     // A new address for the leader is validated like any other.
-    let said = cluster.ctl(&["set-address", &id, "--client", "127.0.0.1:9", "--raft", "127.0.0.1:9"], false);
-    assert!(said.contains("does not respond"), "{said}");
-    let said = cluster.ctl_with_addresses(&["set-address", &id], moves, true);
-    assert!(said.contains(&cluster.members[moves].raft_endpoint), "{said}");
+    let printed = cluster.ctl(&["set-address", &id, "--client", "127.0.0.1:9", "--raft", "127.0.0.1:9"], false);
+    assert!(printed.contains("does not respond"), "{printed}");
+    let printed = cluster.ctl_with_addresses(&["set-address", &id], moves, true);
+    assert!(printed.contains(&cluster.members[moves].raft_endpoint), "{printed}");
     let taken = cluster.members[(moves + 1) % 3].client_endpoint.clone();
     let own = cluster.members[moves].raft_endpoint.clone();
-    let said = cluster.ctl(&["set-address", &id, "--client", &taken, "--raft", &own], false);
-    assert!(said.contains("already"), "{said}");
+    let printed = cluster.ctl(&["set-address", &id, "--client", &taken, "--raft", &own], false);
+    assert!(printed.contains("already"), "{printed}");
     writers.more(200).await;
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
-    expect_kept(&cluster.channel(moves), &answers).await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&cluster.channel(moves), &acked).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn one_folder_that_is_left_becomes_a_new_cluster() {
+async fn recover_builds_a_new_cluster_from_one_data_directory() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     writers.more(1_000).await;
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
     cluster.kill(&[0, 1, 2]);
 
     let config = cluster.root().join("node-2.toml");
@@ -220,12 +220,12 @@ async fn one_folder_that_is_left_becomes_a_new_cluster() {
     let renamed = ["--config", config, "--set", "cluster.name=test-2"];
     let before = run(&[&["recover"], &renamed[..], &["--dry-run", "--output", "json"]].concat(), true);
     assert!(before.contains("\"recovered\": false"), "{before}");
-    let said = run(&["recover", "--config", config, "--i-accept-data-loss"], false);
-    assert!(said.contains("needs a new name"), "{said}");
-    let said = run(&[&["recover"], &renamed[..]].concat(), false);
-    assert!(said.contains("--i-accept-data-loss"), "data loss must be accepted explicitly: {said}");
-    let said = run(&[&["recover"], &renamed[..], &["--i-accept-data-loss"]].concat(), true);
-    assert!(said.contains("Possible data loss"), "{said}");
+    let printed = run(&["recover", "--config", config, "--i-accept-data-loss"], false);
+    assert!(printed.contains("needs a new name"), "{printed}");
+    let printed = run(&[&["recover"], &renamed[..]].concat(), false);
+    assert!(printed.contains("--i-accept-data-loss"), "data loss must be accepted explicitly: {printed}");
+    let printed = run(&[&["recover"], &renamed[..], &["--i-accept-data-loss"]].concat(), true);
+    assert!(printed.contains("Possible data loss"), "{printed}");
     run(&[&["recover"], &renamed[..], &["--i-accept-data-loss"]].concat(), false);
 
     // A node with the old cluster name is not part of the new cluster and finds no leader.
@@ -239,24 +239,24 @@ async fn one_folder_that_is_left_becomes_a_new_cluster() {
     cluster.kill(&[0]);
     // With the new cluster name, its data directory is refused.
     cluster.start_node(0);
-    let log = cluster.wait_ended(0).await;
+    let log = cluster.wait_for_exit(0).await;
     assert!(log.contains("belongs to cluster"), "{log}");
 
     cluster.forget(2);
     cluster.forget(0);
     for id in [4, 5] {
-        let place = cluster.start_joining(id);
-        cluster.ctl_with_addresses(&["add", &id.to_string(), "--promote"], place, true);
+        let index = cluster.start_joining(id);
+        cluster.ctl_with_addresses(&["add", &id.to_string(), "--promote"], index, true);
     }
     let more = Writers::start(&cluster.endpoints(), 4, 100);
     more.more(200).await;
     let later = more.stop().await;
-    cluster.one_digest().await;
-    for place in 0..3 {
-        expect_kept(&cluster.channel(place), &answers).await;
-        expect_kept(&cluster.channel(place), &later).await;
+    cluster.wait_for_same_digest().await;
+    for index in 0..3 {
+        assert_results_stored(&cluster.channel(index), &acked).await;
+        assert_results_stored(&cluster.channel(index), &later).await;
     }
-    expect_balance(&cluster, &cluster.channel(2), answers.len() + later.len()).await;
+    assert_balance(&cluster, &cluster.channel(2), acked.len() + later.len()).await;
 }
 
 /// Delays every fsync of a process until it is dropped.
@@ -281,7 +281,7 @@ impl Drop for SlowDisk {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leader_whose_disk_stalls_hands_over_and_a_node_whose_disk_hangs_ends() {
+async fn slow_disk_transfers_leadership_and_hung_disk_stops_the_node() {
     use std::time::Duration;
     if !crate::support::tools::has_strace() {
         return;
@@ -303,7 +303,7 @@ async fn a_leader_whose_disk_stalls_hands_over_and_a_node_whose_disk_hangs_ends(
     writers.more(200).await;
     drop(disk);
     writers.more(100).await;
-    cluster.one_leader_with_all().await;
+    cluster.wait_until_caught_up().await;
 
     let hung = (cluster.leader().await + 1) % 3;
     let disk = SlowDisk::of(cluster.members[hung].process_id(), Duration::from_secs(20));
@@ -312,16 +312,16 @@ async fn a_leader_whose_disk_stalls_hands_over_and_a_node_whose_disk_hangs_ends(
     let log = std::fs::read_to_string(cluster.log_file(hung)).expect("a log");
     assert!(log.contains("has made no progress for"), "{log}");
     drop(disk);
-    cluster.wait_ended(hung).await;
+    cluster.wait_for_exit(hung).await;
     cluster.start_node(hung);
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
-    expect_kept(&channels[hung], &answers).await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[hung], &acked).await;
 }
 
 /// Flips one bit in every 512 bytes of every file in a directory.
-fn damage(folder: &Path) {
-    for entry in std::fs::read_dir(folder).expect("a directory") {
+fn flip_bits(dir: &Path) {
+    for entry in std::fs::read_dir(dir).expect("a directory") {
         let file = entry.expect("an entry").path();
         let mut bytes = std::fs::read(&file).expect("a file");
         bytes.iter_mut().step_by(512).for_each(|byte| *byte ^= 4);
@@ -331,50 +331,50 @@ fn damage(folder: &Path) {
 
 /// A node that has lost its vote cannot be repaired. It reports this and is replaced by a new node.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_whose_log_and_vote_are_damaged_says_which_file_and_is_replaced() {
+async fn node_with_corrupt_log_and_vote_names_the_file_and_is_replaced() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     writers.more(1_000).await;
-    cluster.one_leader_with_all().await;
+    cluster.wait_until_caught_up().await;
     let leader = cluster.leader().await;
     let victim = (leader + 1) % 3;
-    let folder = cluster.members[victim].folder.clone();
+    let dir = cluster.members[victim].dir.clone();
     cluster.kill(&[victim]);
-    damage(&folder.join("log"));
-    std::fs::write(folder.join("VOTE"), b"").expect("a file");
+    flip_bits(&dir.join("log"));
+    std::fs::write(dir.join("VOTE"), b"").expect("a file");
     cluster.start_node(victim);
-    let said = cluster.wait_ended(victim).await;
-    let log = folder.join("log").display().to_string();
-    assert!(said.contains(&format!("{log}/")), "the error does not name the corrupt file\n{said}");
+    let printed = cluster.wait_for_exit(victim).await;
+    let log = dir.join("log").display().to_string();
+    assert!(printed.contains(&format!("{log}/")), "the error does not name the corrupt file\n{printed}");
     assert!(
-        said.contains("vote is not known for certain"),
-        "the error does not explain why repair is impossible\n{said}"
+        printed.contains("vote is not known for certain"),
+        "the error does not explain why repair is impossible\n{printed}"
     );
-    let place = cluster.start_joining(7);
+    let index = cluster.start_joining(7);
     let dead = cluster.members[victim].id.to_string();
-    cluster.ctl_with_addresses(&["replace", &dead, "7"], place, true);
+    cluster.ctl_with_addresses(&["replace", &dead, "7"], index, true);
     cluster.forget(victim);
     writers.more(200).await;
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
-    for place in 0..3 {
-        expect_kept(&cluster.channel(place), &answers).await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    for index in 0..3 {
+        assert_results_stored(&cluster.channel(index), &acked).await;
     }
-    expect_balance(&cluster, &cluster.channel(0), answers.len()).await;
+    assert_balance(&cluster, &cluster.channel(0), acked.len()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_is_replaced_at_its_own_address_by_one_command() {
     let (mut cluster, _channels) = cluster_of(3, "").await;
-    let said = cluster.ctl(&["replace", "3", "103"], false);
-    assert!(said.contains("node 3 already uses the address"), "the old node is still running there: {said}");
+    let printed = cluster.ctl(&["replace", "3", "103"], false);
+    assert!(printed.contains("node 3 already uses the address"), "the old node is still running there: {printed}");
     cluster.kill(&[2]);
-    std::fs::remove_dir_all(&cluster.members[2].folder).expect("a directory");
+    std::fs::remove_dir_all(&cluster.members[2].dir).expect("a directory");
     cluster.members[2].id = 103;
     cluster.start_node(2);
     for _ in 0..2 {
         cluster.ctl(&["replace", "3", "103"], true);
     }
     assert_eq!(cluster.voters().await, [1, 2, 103]);
-    cluster.one_digest().await;
+    cluster.wait_for_same_digest().await;
 }

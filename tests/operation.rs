@@ -12,8 +12,8 @@ use tonic_health::pb::health_client::HealthClient;
 
 impl Cluster {
     /// Runs `ctl cluster status` against one node. Returns whether it succeeded, and its output.
-    fn told(&self, place: usize, arguments: &[&str]) -> (bool, String) {
-        let endpoint = &self.members[place].client_endpoint;
+    fn cluster_status(&self, index: usize, arguments: &[&str]) -> (bool, String) {
+        let endpoint = &self.members[index].client_endpoint;
         let output = Command::new(env!("CARGO_BIN_EXE_counterfoil"))
             .args(["ctl", "--endpoint", endpoint, "--timeout", "10", "cluster", "status"])
             .args(arguments)
@@ -23,8 +23,8 @@ impl Cluster {
     }
 
     /// Runs `top` against one node and returns its output.
-    fn top(&self, place: usize) -> String {
-        let endpoint = &self.members[place].client_endpoint;
+    fn top(&self, index: usize) -> String {
+        let endpoint = &self.members[index].client_endpoint;
         let output = Command::new(env!("CARGO_BIN_EXE_counterfoil"))
             .args(["top", "--endpoint", endpoint, "--every", "0.2"])
             .output()
@@ -33,40 +33,40 @@ impl Cluster {
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
-    async fn health(&self, place: usize, service: &str) -> Option<i32> {
-        let asked = HealthCheckRequest { service: service.to_owned() };
-        let answer = HealthClient::new(channel(&self.members[place].client_endpoint)).check(asked).await;
-        answer.ok().map(|answer| answer.into_inner().status)
+    async fn health(&self, index: usize, service: &str) -> Option<i32> {
+        let query = HealthCheckRequest { service: service.to_owned() };
+        let response = HealthClient::new(channel(&self.members[index].client_endpoint)).check(query).await;
+        response.ok().map(|response| response.into_inner().status)
     }
 
-    async fn expect_health(&self, place: usize, expected: ServingStatus) {
+    async fn expect_health(&self, index: usize, expected: ServingStatus) {
         let deadline = Instant::now() + TIMEOUT;
-        while self.health(place, "").await != Some(expected as i32) {
-            assert!(Instant::now() < deadline, "node {place} did not become {expected:?}\n{}", self.logs());
+        while self.health(index, "").await != Some(expected as i32) {
+            assert!(Instant::now() < deadline, "node {index} did not become {expected:?}\n{}", self.logs());
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
 
     /// Waits until every node has had contact with every other node.
-    async fn all_met(&self) {
+    async fn wait_for_contact(&self) {
         let deadline = Instant::now() + TIMEOUT;
-        for place in 0..self.members.len() {
+        for index in 0..self.members.len() {
             let has_met = |status: api::GetStatusResponse| {
                 let mut others = status.members.iter().filter(|member| member.node_id != status.node_id);
                 others.all(|member| member.silence_ms.is_some())
             };
-            while !self.status(place).await.is_some_and(has_met) {
-                assert!(Instant::now() < deadline, "node {place} has not had contact with all peers\n{}", self.logs());
+            while !self.status(index).await.is_some_and(has_met) {
+                assert!(Instant::now() < deadline, "node {index} has not had contact with all peers\n{}", self.logs());
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
         }
     }
 
     /// Waits until a node's log contains `words`.
-    async fn expect_logged(&self, place: usize, words: &str) {
+    async fn expect_logged(&self, index: usize, words: &str) {
         let deadline = Instant::now() + TIMEOUT;
-        while !std::fs::read_to_string(self.log_file(place)).unwrap_or_default().contains(words) {
-            assert!(Instant::now() < deadline, "node {place} did not log {words:?}\n{}", self.logs());
+        while !std::fs::read_to_string(self.log_file(index)).unwrap_or_default().contains(words) {
+            assert!(Instant::now() < deadline, "node {index} did not log {words:?}\n{}", self.logs());
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
@@ -74,62 +74,62 @@ impl Cluster {
 
 /// A node that waits for its peers is live but not ready, both at startup and after the loss of a majority.
 #[tokio::test(flavor = "multi_thread")]
-async fn who_cannot_serve_says_so_and_lives() {
+async fn node_without_quorum_is_live_but_not_serving() {
     let mut cluster = Cluster::prepare("test", 5, SMALL);
     cluster.start_node(0);
     cluster.expect_health(0, ServingStatus::NotServing).await;
-    assert!(!cluster.told(0, &[]).0);
-    assert!(cluster.told(0, &["--alive"]).0);
-    (1..5).for_each(|place| cluster.start_node(place));
+    assert!(!cluster.cluster_status(0, &[]).0);
+    assert!(cluster.cluster_status(0, &["--alive"]).0);
+    (1..5).for_each(|index| cluster.start_node(index));
     let leader = cluster.leader().await;
-    for place in 0..5 {
-        cluster.expect_health(place, ServingStatus::Serving).await;
+    for index in 0..5 {
+        cluster.expect_health(index, ServingStatus::Serving).await;
     }
-    assert!(cluster.told(0, &[]).0);
+    assert!(cluster.cluster_status(0, &[]).0);
     // Keep the leader and one follower.
-    let gone: Vec<usize> = (0..5).filter(|place| *place != leader).take(3).collect();
-    let left = (0..5).find(|place| *place != leader && !gone.contains(place)).expect("a surviving follower");
-    cluster.kill(&gone);
-    for place in [leader, left] {
-        cluster.expect_health(place, ServingStatus::NotServing).await;
+    let killed: Vec<usize> = (0..5).filter(|index| *index != leader).take(3).collect();
+    let left = (0..5).find(|index| *index != leader && !killed.contains(index)).expect("a surviving follower");
+    cluster.kill(&killed);
+    for index in [leader, left] {
+        cluster.expect_health(index, ServingStatus::NotServing).await;
     }
     // The leader keeps trying to reach a majority. Those attempts must not make it appear ready.
     for _ in 0..30 {
-        for place in [leader, left] {
-            assert_eq!(cluster.health(place, "").await, Some(ServingStatus::NotServing as i32), "{}", cluster.logs());
-            assert_eq!(cluster.health(place, "liveness").await, Some(ServingStatus::Serving as i32));
+        for index in [leader, left] {
+            assert_eq!(cluster.health(index, "").await, Some(ServingStatus::NotServing as i32), "{}", cluster.logs());
+            assert_eq!(cluster.health(index, "liveness").await, Some(ServingStatus::Serving as i32));
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    assert!(!cluster.told(leader, &[]).0 && !cluster.told(left, &[]).0);
-    gone.iter().for_each(|place| cluster.start_node(*place));
-    for place in 0..5 {
-        cluster.expect_health(place, ServingStatus::Serving).await;
+    assert!(!cluster.cluster_status(leader, &[]).0 && !cluster.cluster_status(left, &[]).0);
+    killed.iter().for_each(|index| cluster.start_node(*index));
+    for index in 0..5 {
+        cluster.expect_health(index, ServingStatus::Serving).await;
     }
 }
 
 /// `top` connects to one node and shows all nodes, including a dead one.
 #[tokio::test(flavor = "multi_thread")]
-async fn top_prints_one_picture_where_there_is_no_terminal() {
+async fn top_prints_one_snapshot_without_a_terminal() {
     let mut cluster = Cluster::prepare("test", 3, SMALL);
-    (0..3).for_each(|place| cluster.start_node(place));
+    (0..3).for_each(|index| cluster.start_node(index));
     let leader = cluster.leader().await;
-    cluster.all_met().await;
+    cluster.wait_for_contact().await;
     let shown = cluster.top((leader + 1) % 3);
     assert!(
         shown.contains(&format!("leader: node {},", leader + 1)) && shown.matches(" follower ").count() == 2,
         "{shown}"
     );
-    let gone = (leader + 1) % 3;
-    cluster.kill(&[gone]);
+    let killed = (leader + 1) % 3;
+    cluster.kill(&[killed]);
     let shown = cluster.top(leader);
-    assert!(shown.contains(&format!("node {} is not responding", gone + 1)), "{shown}");
+    assert!(shown.contains(&format!("node {} is not responding", killed + 1)), "{shown}");
 }
 
 /// One node's configuration omits a member, so the cluster forms without it. Both the omitted node and a node whose
 /// configuration lists it report the problem.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_member_that_never_came_is_named() {
+async fn member_that_never_joined_is_reported() {
     let mut cluster = Cluster::prepare("test", 3, SMALL);
     let third = cluster.members.pop().expect("a third member");
     cluster.start_node(0);
@@ -140,52 +140,52 @@ async fn a_member_that_never_came_is_named() {
     cluster.expect_logged(1, "a node is missing: it is configured here but is not a member").await;
     let status = cluster.status(1).await.expect("the node is running");
     assert_eq!(status.absent.iter().map(|absent| absent.node_id).collect::<Vec<_>>(), [3], "{status:?}");
-    let (serves, table) = cluster.told(2, &[]);
+    let (serves, table) = cluster.cluster_status(2, &[]);
     assert!(!serves && table.contains("missing") && table.contains("ctl cluster add"), "{table}");
 }
 
 /// Each remaining node logs one line when a follower dies, and one when it returns.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_follower_that_dies_is_one_line_and_an_orderly_stop_no_error() {
+async fn dead_follower_logs_one_line_and_clean_shutdown_logs_no_error() {
     let mut cluster = Cluster::start(3, SMALL).await;
     let leader = cluster.leader().await;
     let follower = (leader + 1) % 3;
-    cluster.one_leader_with_all().await;
-    cluster.all_met().await;
-    let before: Vec<usize> = (0..3).map(|place| cluster.lines(place).len()).collect();
+    cluster.wait_until_caught_up().await;
+    cluster.wait_for_contact().await;
+    let before: Vec<usize> = (0..3).map(|index| cluster.lines(index).len()).collect();
     cluster.kill(&[follower]);
     let id = cluster.members[follower].id;
     let lost = format!("a node is missing: it has stopped responding node={id}");
-    let others: Vec<usize> = (0..3).filter(|place| *place != follower).collect();
-    for place in &others {
-        cluster.expect_logged(*place, &lost).await;
+    let others: Vec<usize> = (0..3).filter(|index| *index != follower).collect();
+    for index in &others {
+        cluster.expect_logged(*index, &lost).await;
     }
-    for place in &others {
-        let said = cluster.lines(*place).split_off(before[*place]);
-        assert_eq!(said.len(), 1, "{said:#?}");
+    for index in &others {
+        let printed = cluster.lines(*index).split_off(before[*index]);
+        assert_eq!(printed.len(), 1, "{printed:#?}");
     }
     cluster.start_node(follower);
-    for place in &others {
-        cluster.expect_logged(*place, &format!("a missing node is back node={id}")).await;
+    for index in &others {
+        cluster.expect_logged(*index, &format!("a missing node is back node={id}")).await;
     }
-    cluster.one_leader_with_all().await;
-    for place in [leader, follower, 3 - leader - follower] {
-        assert!(cluster.terminate(place));
-        let said = cluster.lines(place);
-        assert!(!said.iter().any(|line| line.contains("ERROR")), "{said:#?}");
+    cluster.wait_until_caught_up().await;
+    for index in [leader, follower, 3 - leader - follower] {
+        assert!(cluster.terminate(index));
+        let printed = cluster.lines(index);
+        assert!(!printed.iter().any(|line| line.contains("ERROR")), "{printed:#?}");
     }
 }
 
 impl Cluster {
-    fn lines(&self, place: usize) -> Vec<String> {
-        let text = std::fs::read_to_string(self.log_file(place)).unwrap_or_default();
+    fn lines(&self, index: usize) -> Vec<String> {
+        let text = std::fs::read_to_string(self.log_file(index)).unwrap_or_default();
         text.lines().map(ToOwned::to_owned).collect()
     }
 }
 
 /// Two nodes that each formed their own cluster have the same cluster name. A client must not switch between them.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_stays_with_the_ledger_that_it_began_with() {
+async fn client_stays_with_its_original_ledger() {
     let mut apart = Vec::new();
     for _ in 0..2 {
         apart.push(cluster_of(1, SMALL).await.0);
@@ -211,8 +211,8 @@ async fn a_client_stays_with_the_ledger_that_it_began_with() {
     let list = || client.list_assets(api::ListAssetsRequest::default());
     list().await.expect("the first cluster responds");
     apart[0].kill(&[0]);
-    let refused = list().await.expect_err("the client does not fail over to the other ledger");
-    assert!(matches!(&refused, ClientError::Deadline { .. }), "{refused}");
+    let failure = list().await.expect_err("the client does not fail over to the other ledger");
+    assert!(matches!(&failure, ClientError::Deadline { .. }), "{failure}");
     apart[0].start_node(0);
     apart[0].leader().await;
     list().await.expect("the first cluster is back");

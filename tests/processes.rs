@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::support::traffic::{
-    SMALL, Writers, cluster_of, execute, expect_balance, expect_kept, records_through, transfer,
+    SMALL, Writers, assert_balance, assert_results_stored, cluster_of, execute, records_through, transfer,
 };
 use counterfoil::client::{Client, ClientOptions, Session, SessionOptions, api};
 
@@ -15,20 +15,20 @@ async fn all_nodes_killed_at_once_under_load_keep_every_acknowledged_command() {
     for _ in 0..3 {
         writers.more(400).await;
         cluster.kill(&[0, 1, 2]);
-        for place in 0..3 {
-            cluster.start_node(place);
+        for index in 0..3 {
+            cluster.start_node(index);
         }
         cluster.leader().await;
     }
     writers.more(100).await;
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
-    expect_kept(&channels[0], &answers).await;
-    expect_balance(&cluster, &channels[1], answers.len()).await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[0], &acked).await;
+    assert_balance(&cluster, &channels[1], acked.len()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_killed_leader_is_replaced_and_nothing_is_lost_or_doubled() {
+async fn killed_leader_is_replaced_and_nothing_is_lost_or_duplicated() {
     let (mut cluster, channels) = cluster_of(3, "").await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     for _ in 0..3 {
@@ -38,20 +38,20 @@ async fn a_killed_leader_is_replaced_and_nothing_is_lost_or_doubled() {
         writers.more(200).await;
         cluster.start_node(leader);
     }
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
-    expect_kept(&channels[2], &answers).await;
-    expect_balance(&cluster, &channels[0], answers.len()).await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[2], &acked).await;
+    assert_balance(&cluster, &channels[0], acked.len()).await;
 }
 
 /// Sends a request in a session and asserts that its commands are accepted. Returns the request number and the result's
 /// term.
 async fn accept(session: &mut Session, commands: Vec<api::Command>) -> (u64, u64) {
     session.sender.send(commands).await.expect("the session continues");
-    let answer = session.receiver.next().await.expect("the session continues").expect("a response");
-    let results = answer.results.expect("results");
+    let response = session.receiver.next().await.expect("the session continues").expect("a response");
+    let results = response.results.expect("results");
     assert!(results.iter().all(|result| result.rejection == 0), "{results:?}");
-    (answer.request_number, results[0].position.expect("a position").term)
+    (response.request_number, results[0].position.expect("a position").term)
 }
 
 /// Waits for a matching event on an account from a term after `term`.
@@ -66,7 +66,7 @@ async fn expect_event(client: &Client, account_id: u64, term: u64, is_it: impl F
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn in_a_failover_who_is_gone_loses_the_orders_and_who_stays_keeps_them() {
+async fn failover_cancels_the_orders_of_disconnected_sessions_only() {
     use crate::support::traffic::{ASSET, HOLDER, ISSUER, command};
     use api::command::Body;
     use api::event::Body as Event;
@@ -113,7 +113,7 @@ async fn in_a_failover_who_is_gone_loses_the_orders_and_who_stays_keeps_them() {
 
     // After a leadership transfer the former leader stays connected, but can no longer renew the timer.
     cluster.start_node(leader);
-    cluster.one_leader_with_all().await;
+    cluster.wait_until_caught_up().await;
     let (number, term) = accept(&mut stays, vec![call(17, HOLDER, 1)]).await;
     assert_eq!(number, 3, "the session's internal requests are hidden from its user");
     client.transfer_leadership(api::TransferLeadershipRequest::default()).await.expect("the transfer succeeds");
@@ -121,7 +121,7 @@ async fn in_a_failover_who_is_gone_loses_the_orders_and_who_stays_keeps_them() {
 }
 
 #[tokio::test]
-async fn a_session_that_had_nothing_to_send_for_longer_than_its_deadline_goes_on() {
+async fn session_survives_being_idle_for_longer_than_its_deadline() {
     let (cluster, _channels) = cluster_of(1, "").await;
     let client = Client::new(&cluster.endpoints(), ClientOptions::default()).expect("a client");
     let long = Duration::from_secs(100);
@@ -135,24 +135,24 @@ async fn a_session_that_had_nothing_to_send_for_longer_than_its_deadline_goes_on
 
 /// Idle client connections must not use up the file descriptors that the log and the state store need.
 #[tokio::test(flavor = "multi_thread")]
-async fn idle_connections_leave_the_store_its_files() {
+async fn idle_connections_do_not_exhaust_file_descriptors() {
     const FILES: usize = 200;
     let (mut cluster, channels) = cluster_of(1, SMALL).await;
     cluster.kill(&[0]);
-    cluster.start_node_with_files(0, FILES);
+    cluster.start_node_with_fd_limit(0, FILES);
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(200).await;
     let connect = |_| std::net::TcpStream::connect(&cluster.members[0].client_endpoint).expect("the node is listening");
     let idle: Vec<_> = (0..FILES).map(connect).collect();
     writers.more(2_000).await;
-    let answers = writers.stop().await;
+    let acked = writers.stop().await;
     drop(idle);
-    expect_kept(&channels[0], &answers).await;
+    assert_results_stored(&channels[0], &acked).await;
     assert!(cluster.terminate(0), "the node did not shut down cleanly\n{}", cluster.logs());
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_survivor_without_a_majority_names_no_leader() {
+async fn survivor_without_a_majority_reports_no_leader() {
     let (mut cluster, _channels) = cluster_of(3, "").await;
     let leader = cluster.leader().await;
     let (other, survivor) = ((leader + 1) % 3, (leader + 2) % 3);
@@ -165,9 +165,9 @@ async fn a_survivor_without_a_majority_names_no_leader() {
 }
 
 /// Waits until the node reports a leader or, if `named` is false, no leader.
-async fn expect_named(cluster: &crate::support::cluster::Cluster, place: usize, named: bool) {
+async fn expect_named(cluster: &crate::support::cluster::Cluster, index: usize, named: bool) {
     let differs = |status: api::GetStatusResponse| (status.leader_id != 0) != named;
-    let settled = async { while cluster.status(place).await.is_none_or(differs) {} };
+    let settled = async { while cluster.status(index).await.is_none_or(differs) {} };
     tokio::time::timeout(crate::support::cluster::TIMEOUT, settled).await.expect("the node updates its leader in time");
 }
 
@@ -183,9 +183,9 @@ async fn a_node_that_missed_purged_log_catches_up_by_snapshot_under_load() {
     }
     cluster.start_node(away);
     writers.more(200).await;
-    let answers = writers.stop().await;
-    let status = cluster.one_digest().await;
-    expect_kept(&channels[away], &answers).await;
+    let acked = writers.stop().await;
+    let status = cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[away], &acked).await;
     // The journal also contains the events of the log entries that the node never received.
     let here = records_through(&channels[away], status.sequence).await;
     let there = records_through(&channels[(away + 1) % 3], status.sequence).await;
@@ -195,30 +195,33 @@ async fn a_node_that_missed_purged_log_catches_up_by_snapshot_under_load() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_state_store_that_is_deleted_or_damaged_is_rebuilt() {
+async fn deleted_or_corrupt_state_store_is_rebuilt() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     writers.more(1_000).await;
-    let answers = writers.stop().await;
+    let acked = writers.stop().await;
 
-    type Harm = (&'static str, fn(&Path));
-    let harms: [Harm; 3] =
-        [("deleted", |state| std::fs::remove_dir_all(state).expect("a directory")), ("damaged", damage), ("cut", cut)];
-    for (place, (harm, inflict)) in harms.into_iter().enumerate() {
-        cluster.kill(&[place]);
-        inflict(&cluster.members[place].folder.join("state"));
-        cluster.start_node(place);
-        let result = execute(&channels, transfer(1_000 + place as u128)).await;
-        assert_eq!(result.rejection, 0, "{harm}: {result:?}");
-        cluster.one_digest().await;
-        expect_kept(&channels[place], &answers).await;
+    type Corruption = (&'static str, fn(&Path));
+    let corruptions: [Corruption; 3] = [
+        ("deleted", |state| std::fs::remove_dir_all(state).expect("a directory")),
+        ("damaged", flip_bits),
+        ("cut", truncate_files),
+    ];
+    for (index, (corruption, inflict)) in corruptions.into_iter().enumerate() {
+        cluster.kill(&[index]);
+        inflict(&cluster.members[index].dir.join("state"));
+        cluster.start_node(index);
+        let result = execute(&channels, transfer(1_000 + index as u128)).await;
+        assert_eq!(result.rejection, 0, "{corruption}: {result:?}");
+        cluster.wait_for_same_digest().await;
+        assert_results_stored(&channels[index], &acked).await;
     }
-    expect_balance(&cluster, &channels[0], answers.len() + 3).await;
+    assert_balance(&cluster, &channels[0], acked.len() + 3).await;
 }
 
-fn files_below(folder: &Path) -> Vec<PathBuf> {
+fn files_below(dir: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("a directory") {
+    for entry in std::fs::read_dir(dir).expect("a directory") {
         let path = entry.expect("an entry").path();
         if path.is_dir() { files.append(&mut files_below(&path)) } else { files.push(path) }
     }
@@ -226,8 +229,8 @@ fn files_below(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Flips one bit in every 512 bytes of every file.
-fn damage(folder: &Path) {
-    for file in files_below(folder) {
+fn flip_bits(dir: &Path) {
+    for file in files_below(dir) {
         let mut bytes = std::fs::read(&file).expect("a file");
         bytes.iter_mut().step_by(512).for_each(|byte| *byte ^= 4);
         std::fs::write(&file, bytes).expect("a file");
@@ -235,59 +238,59 @@ fn damage(folder: &Path) {
 }
 
 /// Truncates every file to half its length.
-fn cut(folder: &Path) {
-    for file in files_below(folder) {
+fn truncate_files(dir: &Path) {
+    for file in files_below(dir) {
         let bytes = std::fs::read(&file).expect("a file");
         std::fs::write(&file, &bytes[..bytes.len() / 2]).expect("a file");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_clean_shutdown_moves_leadership_first() {
+async fn clean_shutdown_transfers_leadership_first() {
     let (mut cluster, channels) = cluster_of(3, "").await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(200).await;
     let leader = cluster.leader().await;
     assert!(cluster.terminate(leader), "the node did not shut down cleanly\n{}", cluster.logs());
     writers.more(200).await;
-    let answers = writers.stop().await;
+    let acked = writers.stop().await;
     cluster.start_node(leader);
-    cluster.one_digest().await;
-    expect_kept(&channels[leader], &answers).await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[leader], &acked).await;
     let log = std::fs::read_to_string(cluster.log_file(leader)).expect("a log");
     assert!(log.contains("leadership transferred"), "the node did not transfer leadership\n{log}");
 }
 
 /// Finds Debian's libfaketime, which shifts the wall clock of a process.
 fn faketime() -> Option<PathBuf> {
-    let folders = std::fs::read_dir("/usr/lib").ok()?.filter_map(Result::ok);
-    folders.map(|folder| folder.path().join("faketime/libfaketimeMT.so.1")).find(|library| library.exists())
+    let dirs = std::fs::read_dir("/usr/lib").ok()?.filter_map(Result::ok);
+    dirs.map(|dir| dir.path().join("faketime/libfaketimeMT.so.1")).find(|library| library.exists())
 }
 
 /// Returns the file from which a node's process reads its clock offset on every clock read.
-fn clock_of(folder: &Path) -> PathBuf {
-    folder.with_extension("clock")
+fn clock_of(dir: &Path) -> PathBuf {
+    dir.with_extension("clock")
 }
 
-fn set_clock(folder: &Path, off_by: &str) {
+fn set_clock(dir: &Path, off_by: &str) {
     // Replace the file atomically, because the process may read it at any time.
-    let fresh = folder.with_extension("clock-fresh");
+    let fresh = dir.with_extension("clock-fresh");
     std::fs::write(&fresh, off_by).expect("a file");
-    std::fs::rename(fresh, clock_of(folder)).expect("a file");
+    std::fs::rename(fresh, clock_of(dir)).expect("a file");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn clocks_that_jump_lose_nothing_and_no_record_is_earlier_than_the_last() {
+async fn clock_jumps_lose_nothing_and_record_times_never_decrease() {
     let Some(library) = faketime() else {
         crate::support::tools::skip_without("libfaketime");
         return;
     };
-    let mut cluster = crate::support::cluster::Cluster::start_in(3, SMALL, |folder| {
-        set_clock(folder, "+0");
+    let mut cluster = crate::support::cluster::Cluster::start_in(3, SMALL, |dir| {
+        set_clock(dir, "+0");
         let switch = || PathBuf::from("1");
         vec![
             ("LD_PRELOAD", library.clone()),
-            ("FAKETIME_TIMESTAMP_FILE", clock_of(folder)),
+            ("FAKETIME_TIMESTAMP_FILE", clock_of(dir)),
             ("FAKETIME_NO_CACHE", switch()),
             ("FAKETIME_DONT_FAKE_MONOTONIC", switch()),
         ]
@@ -300,16 +303,16 @@ async fn clocks_that_jump_lose_nothing_and_no_record_is_earlier_than_the_last() 
     for off_by in ["+7200", "-7200", "+30", "-86400"] {
         writers.more(200).await;
         let leader = cluster.leader().await;
-        set_clock(&cluster.members[leader].folder, off_by);
+        set_clock(&cluster.members[leader].dir, off_by);
         writers.more(200).await;
         cluster.kill(&[leader]);
         writers.more(200).await;
         cluster.start_node(leader);
     }
-    let answers = writers.stop().await;
-    let status = cluster.one_digest().await;
-    expect_kept(&channels[0], &answers).await;
-    expect_balance(&cluster, &channels[1], answers.len()).await;
+    let acked = writers.stop().await;
+    let status = cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[0], &acked).await;
+    assert_balance(&cluster, &channels[1], acked.len()).await;
     let times: Vec<u64> =
         records_through(&channels[2], status.sequence).await.iter().map(|record| record.time).collect();
     assert!(times.is_sorted(), "record times went backwards");
@@ -318,14 +321,14 @@ async fn clocks_that_jump_lose_nothing_and_no_record_is_earlier_than_the_last() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_folder_of_another_node_is_refused() {
+async fn data_directory_of_another_node_is_refused() {
     let (mut cluster, _) = cluster_of(3, "").await;
     cluster.kill(&[0, 1]);
-    let (first, second) = (cluster.members[0].folder.clone(), cluster.members[1].folder.clone());
+    let (first, second) = (cluster.members[0].dir.clone(), cluster.members[1].dir.clone());
     std::fs::remove_dir_all(&first).expect("a directory");
     std::fs::rename(&second, &first).expect("a directory");
     cluster.start_node(0);
-    let log = cluster.wait_ended(0).await;
+    let log = cluster.wait_for_exit(0).await;
     assert!(log.contains("belongs to node 2"), "{log}");
     tokio::time::sleep(Duration::from_millis(10)).await;
 }

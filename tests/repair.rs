@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use crate::support::cluster::{Cluster, TIMEOUT};
 use crate::support::traffic::{
-    SMALL, Writers, cluster_of, damage_first_block, execute, expect_balance, expect_kept, fill_journal,
+    SMALL, Writers, assert_balance, assert_results_stored, cluster_of, corrupt_first_block, execute, fill_journal,
     records_through, transfer,
 };
 use counterfoil::proto::v1::event_service_client::EventServiceClient;
@@ -15,11 +15,11 @@ use counterfoil::proto::v1::{Repair, WatchRequest};
 use tonic::Code;
 
 /// How long to check that no leader is elected. This is many times the maximum election timeout.
-const NOBODY_FOR: Duration = Duration::from_secs(5);
+const NO_ELECTION_PERIOD: Duration = Duration::from_secs(5);
 
-fn files(folder: &Path) -> Vec<PathBuf> {
+fn files(dir: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("a directory") {
+    for entry in std::fs::read_dir(dir).expect("a directory") {
         let path = entry.expect("an entry").path();
         if path.is_dir() { found.append(&mut files(&path)) } else { found.push(path) }
     }
@@ -27,8 +27,8 @@ fn files(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Flips one bit in every 512 bytes of every file.
-fn flip(folder: &Path) {
-    for file in files(folder) {
+fn flip_bits(dir: &Path) {
+    for file in files(dir) {
         let mut bytes = std::fs::read(&file).expect("a file");
         bytes.iter_mut().step_by(512).for_each(|byte| *byte ^= 4);
         std::fs::write(&file, bytes).expect("a file");
@@ -36,32 +36,32 @@ fn flip(folder: &Path) {
 }
 
 /// Truncates every file to half its length.
-fn cut(folder: &Path) {
-    for file in files(folder) {
+fn truncate_files(dir: &Path) {
+    for file in files(dir) {
         let bytes = std::fs::read(&file).expect("a file");
         std::fs::write(&file, &bytes[..bytes.len() / 2]).expect("a file");
     }
 }
 
-fn remove(folder: &Path) {
-    std::fs::remove_dir_all(folder).expect("a directory");
+fn remove(dir: &Path) {
+    std::fs::remove_dir_all(dir).expect("a directory");
 }
 
 /// Runs the binary, asserts that it succeeds, and returns its output.
 fn run(arguments: &[&str]) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_counterfoil")).args(arguments).output().expect("the binary runs");
-    let said = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    assert!(output.status.success(), "{arguments:?}\n{said}");
-    said
+    let printed = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert!(output.status.success(), "{arguments:?}\n{printed}");
+    printed
 }
 
 impl Cluster {
     /// Returns the output of `ctl cluster status` for one node.
-    fn said_by(&self, place: usize) -> String {
+    fn status_output(&self, index: usize) -> String {
         run(&[
             "ctl",
             "--endpoint",
-            &self.members[place].client_endpoint,
+            &self.members[index].client_endpoint,
             "--timeout",
             "10",
             "cluster",
@@ -71,10 +71,10 @@ impl Cluster {
     }
 
     /// Waits until a node has completed `count` repairs and none is in progress.
-    async fn repaired(&self, place: usize, count: u64) -> Repair {
+    async fn repaired(&self, index: usize, count: u64) -> Repair {
         let deadline = Instant::now() + TIMEOUT;
         loop {
-            let repair = self.status(place).await.and_then(|status| status.repair);
+            let repair = self.status(index).await.and_then(|status| status.repair);
             if let Some(repair) = repair.filter(|repair| !repair.under_way && repair.count == count) {
                 return repair;
             }
@@ -83,70 +83,73 @@ impl Cluster {
         }
     }
 
-    fn log_of(&self, place: usize) -> String {
-        std::fs::read_to_string(self.log_file(place)).expect("a log")
+    fn log_of(&self, index: usize) -> String {
+        std::fs::read_to_string(self.log_file(index)).expect("a log")
     }
 }
 
-type Harm = (&'static str, &'static [&'static str], fn(&Path));
+type Corruption = (&'static str, &'static [&'static str], fn(&Path));
 
 /// The runbook "Disk corruption" in docs/operations/cluster.md.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_with_damaged_files_is_repaired_by_the_others_under_load() {
-    let harms: [Harm; 6] = [
-        ("bit flips in the log", &["log"], flip),
-        ("truncated log", &["log"], cut),
+async fn node_with_corrupt_files_is_repaired_from_its_peers_under_load() {
+    let corruptions: [Corruption; 6] = [
+        ("bit flips in the log", &["log"], flip_bits),
+        ("truncated log", &["log"], truncate_files),
         ("deleted log", &["log"], remove),
-        ("bit flips in the journal", &["journal"], flip),
-        ("truncated journal", &["journal"], cut),
-        ("bit flips in the state and snapshots", &["state", "snapshots"], flip),
+        ("bit flips in the journal", &["journal"], flip_bits),
+        ("truncated journal", &["journal"], truncate_files),
+        ("bit flips in the state and snapshots", &["state", "snapshots"], flip_bits),
     ];
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(1_000).await;
     let mut repairs = [0; 3];
-    for (round, (harm, folders, inflict)) in harms.into_iter().enumerate() {
-        cluster.one_leader_with_all().await;
+    for (round, (corruption, dirs, inflict)) in corruptions.into_iter().enumerate() {
+        cluster.wait_until_caught_up().await;
         // Rotate through the nodes, so that leaders are affected too.
         let victim = round % 3;
-        let data = cluster.members[victim].folder.clone();
+        let data = cluster.members[victim].dir.clone();
         cluster.kill(&[victim]);
-        folders.iter().for_each(|folder| inflict(&data.join(folder)));
+        dirs.iter().for_each(|dir| inflict(&data.join(dir)));
         cluster.start_node(victim);
         repairs[victim] += 1;
         let repair = cluster.repaired(victim, repairs[victim]).await;
-        assert!(repair.damage.contains(folders[0]), "{harm}: {repair:?}");
-        assert!(data.join(&repair.aside).is_dir(), "{harm}: the corrupt files are kept");
-        assert!(repair.entries + repair.bytes > 0 && repair.from_node_id > 0, "{harm}: {repair:?}");
+        assert!(repair.damage.contains(dirs[0]), "{corruption}: {repair:?}");
+        assert!(data.join(&repair.aside).is_dir(), "{corruption}: the corrupt files are kept");
+        assert!(repair.entries + repair.bytes > 0 && repair.from_node_id > 0, "{corruption}: {repair:?}");
         let log = cluster.log_of(victim);
         for words in ["WARN", "under repair: the corrupt files were moved aside", "repair completed"] {
-            assert!(log.contains(words), "{harm}: the log does not contain {words:?}\n{log}");
+            assert!(log.contains(words), "{corruption}: the log does not contain {words:?}\n{log}");
         }
-        let said = cluster.said_by(victim);
-        assert!(said.contains(&format!("repair            {} in total", repairs[victim])), "{harm}\n{said}");
+        let printed = cluster.status_output(victim);
+        assert!(
+            printed.contains(&format!("repair            {} in total", repairs[victim])),
+            "{corruption}\n{printed}"
+        );
         let aside = |name: &str| name.starts_with("damaged-");
         let names = std::fs::read_dir(&data).expect("a directory").flatten().map(|entry| entry.file_name());
         let kept = names.filter(|name| aside(&name.to_string_lossy())).count();
-        assert_eq!(kept, 1, "{harm}: only one directory of corrupt files is kept");
+        assert_eq!(kept, 1, "{corruption}: only one directory of corrupt files is kept");
         writers.more(200).await;
     }
-    let answers = writers.stop().await;
-    let status = cluster.one_digest().await;
+    let acked = writers.stop().await;
+    let status = cluster.wait_for_same_digest().await;
     let first = records_through(&channels[0], status.sequence).await;
-    for (place, channel) in channels.iter().enumerate() {
-        expect_kept(channel, &answers).await;
-        assert!(records_through(channel, status.sequence).await == first, "node {place} has a different journal");
+    for (index, channel) in channels.iter().enumerate() {
+        assert_results_stored(channel, &acked).await;
+        assert!(records_through(channel, status.sequence).await == first, "node {index} has a different journal");
     }
-    expect_balance(&cluster, &channels[1], answers.len()).await;
-    for place in 0..3 {
-        assert!(cluster.terminate(place), "the node did not shut down cleanly\n{}", cluster.logs());
-        run(&["verify", &cluster.members[place].folder.display().to_string()]);
+    assert_balance(&cluster, &channels[1], acked.len()).await;
+    for index in 0..3 {
+        assert!(cluster.terminate(index), "the node did not shut down cleanly\n{}", cluster.logs());
+        run(&["verify", &cluster.members[index].dir.display().to_string()]);
     }
 }
 
 /// Simulates bad sectors: the files exist, but reading them fails.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_whose_disk_gives_an_error_for_what_it_holds_is_repaired_too() {
+async fn node_with_read_errors_is_repaired() {
     if !crate::support::tools::has_strace() {
         return;
     }
@@ -155,42 +158,42 @@ async fn a_node_whose_disk_gives_an_error_for_what_it_holds_is_repaired_too() {
     writers.more(1_000).await;
     // A read is attempted three times. The log is read once. The journal is read four times: for the
     // state, for two snapshots, and to find its corrupt blocks.
-    for (victim, (folder, ending, times)) in [("log", "log", 3), ("journal", "journal", 12)].into_iter().enumerate() {
-        cluster.one_leader_with_all().await;
-        let data = cluster.members[victim].folder.clone();
+    for (victim, (dir, ending, times)) in [("log", "log", 3), ("journal", "journal", 12)].into_iter().enumerate() {
+        cluster.wait_until_caught_up().await;
+        let data = cluster.members[victim].dir.clone();
         cluster.kill(&[victim]);
         let of_kind = |path: &PathBuf| path.extension().is_some_and(|found| found == ending);
-        let unreadable: Vec<PathBuf> = files(&data.join(folder)).into_iter().filter(of_kind).collect();
-        cluster.start_node_without(victim, &unreadable, times);
+        let unreadable: Vec<PathBuf> = files(&data.join(dir)).into_iter().filter(of_kind).collect();
+        cluster.start_node_with_read_errors(victim, &unreadable, times);
         let repair = cluster.repaired(victim, 1).await;
-        assert!(repair.damage.contains(folder) && repair.damage.contains("Input/output error"), "{repair:?}");
-        assert!(data.join(&repair.aside).join(folder).is_dir(), "the unreadable files are kept: {repair:?}");
+        assert!(repair.damage.contains(dir) && repair.damage.contains("Input/output error"), "{repair:?}");
+        assert!(data.join(&repair.aside).join(dir).is_dir(), "the unreadable files are kept: {repair:?}");
         writers.more(200).await;
     }
-    let answers = writers.stop().await;
-    cluster.one_digest().await;
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
     for channel in &channels {
-        expect_kept(channel, &answers).await;
+        assert_results_stored(channel, &acked).await;
     }
 }
 
 /// Two nodes acknowledge entries that the third never receives. Then one of the two is corrupted and the other is down.
 /// If the corrupt node voted for the third, or was elected by it, those entries would be lost.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_under_repair_gives_no_vote_and_gets_none() {
+async fn node_under_repair_neither_votes_nor_is_elected() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(200).await;
-    cluster.one_leader_with_all().await;
+    cluster.wait_until_caught_up().await;
     let leader = cluster.leader().await;
-    let (damaged, behind) = ((leader + 1) % 3, (leader + 2) % 3);
+    let (corrupt, behind) = ((leader + 1) % 3, (leader + 2) % 3);
     cluster.kill(&[behind]);
     writers.more(1_000).await;
-    cluster.kill(&[damaged, leader]);
-    for folder in ["log", "state", "snapshots", "journal"] {
-        remove(&cluster.members[damaged].folder.join(folder));
+    cluster.kill(&[corrupt, leader]);
+    for dir in ["log", "state", "snapshots", "journal"] {
+        remove(&cluster.members[corrupt].dir.join(dir));
     }
-    cluster.start_node(damaged);
+    cluster.start_node(corrupt);
     cluster.start_node(behind);
 
     let under_repair = |status: Option<counterfoil::proto::v1::GetStatusResponse>| {
@@ -198,15 +201,15 @@ async fn a_node_under_repair_gives_no_vote_and_gets_none() {
         repair.is_some_and(|repair| repair.under_way && repair.goal_index == 0)
     };
     let deadline = Instant::now() + TIMEOUT;
-    while !under_repair(cluster.status(damaged).await) {
+    while !under_repair(cluster.status(corrupt).await) {
         assert!(Instant::now() < deadline, "the repair did not start\n{}", cluster.logs());
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    let until = Instant::now() + NOBODY_FOR;
+    let until = Instant::now() + NO_ELECTION_PERIOD;
     while Instant::now() < until {
-        for place in [damaged, behind] {
-            let led_by = cluster.status(place).await.map_or(0, |status| status.leader_id);
-            let elected = [damaged, behind].map(|place| cluster.members[place].id).contains(&led_by);
+        for index in [corrupt, behind] {
+            let led_by = cluster.status(index).await.map_or(0, |status| status.leader_id);
+            let elected = [corrupt, behind].map(|index| cluster.members[index].id).contains(&led_by);
             assert!(
                 !elected,
                 "node {led_by} was elected although acknowledged entries are missing\n{}",
@@ -215,27 +218,27 @@ async fn a_node_under_repair_gives_no_vote_and_gets_none() {
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    let said = cluster.said_by(behind);
-    let words = format!("node {} is under repair and cannot vote", cluster.members[damaged].id);
-    assert!(said.contains(&words), "{said}");
-    let said = cluster.said_by(damaged);
-    assert!(said.contains("cannot vote until resynced by a leader; no leader has contacted it yet"), "{said}");
+    let printed = cluster.status_output(behind);
+    let words = format!("node {} is under repair and cannot vote", cluster.members[corrupt].id);
+    assert!(printed.contains(&words), "{printed}");
+    let printed = cluster.status_output(corrupt);
+    assert!(printed.contains("cannot vote until resynced by a leader; no leader has contacted it yet"), "{printed}");
 
     // Restart during the repair: the repair marker must survive.
-    cluster.kill(&[damaged]);
-    cluster.start_node(damaged);
+    cluster.kill(&[corrupt]);
+    cluster.start_node(corrupt);
     cluster.start_node(leader);
-    let repair = cluster.repaired(damaged, 1).await;
+    let repair = cluster.repaired(corrupt, 1).await;
     assert_eq!(repair.from_node_id, cluster.members[leader].id, "no other node had all entries");
     writers.more(200).await;
-    let answers = writers.stop().await;
-    let status = cluster.one_digest().await;
+    let acked = writers.stop().await;
+    let status = cluster.wait_for_same_digest().await;
     for channel in &channels {
-        expect_kept(channel, &answers).await;
+        assert_results_stored(channel, &acked).await;
     }
-    let here = records_through(&channels[damaged], status.sequence).await;
+    let here = records_through(&channels[corrupt], status.sequence).await;
     assert!(here == records_through(&channels[leader], status.sequence).await, "the journals differ");
-    expect_balance(&cluster, &channels[damaged], answers.len()).await;
+    assert_balance(&cluster, &channels[corrupt], acked.len()).await;
 }
 
 /// A node with a corrupt log stops with an explanation if it has also lost its vote or has no peers.
@@ -243,78 +246,78 @@ async fn a_node_under_repair_gives_no_vote_and_gets_none() {
 async fn a_node_that_cannot_be_repaired_stops_and_keeps_its_files() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
     cluster.kill(&[0]);
-    let data = cluster.members[0].folder.clone();
-    flip(&data.join("log"));
+    let data = cluster.members[0].dir.clone();
+    flip_bits(&data.join("log"));
     let mut vote = std::fs::read(data.join("VOTE")).expect("the vote");
     vote.iter_mut().step_by(64).for_each(|byte| *byte ^= 1);
     std::fs::write(data.join("VOTE"), vote).expect("the vote");
     for _ in 0..2 {
         cluster.start_node(0);
-        let said = cluster.wait_ended(0).await;
-        assert!(said.contains("vote is not known for certain"), "{said}");
-        assert!(said.contains(&format!("{}/", data.join("log").display())), "{said}");
+        let printed = cluster.wait_for_exit(0).await;
+        assert!(printed.contains("vote is not known for certain"), "{printed}");
+        assert!(printed.contains(&format!("{}/", data.join("log").display())), "{printed}");
     }
     assert!(!data.join("REPAIR").exists(), "no repair was started");
 
     let (mut alone, _) = cluster_of(1, SMALL).await;
     alone.kill(&[0]);
-    flip(&alone.members[0].folder.join("log"));
+    flip_bits(&alone.members[0].dir.join("log"));
     alone.start_node(0);
-    let said = alone.wait_ended(0).await;
-    assert!(said.contains("no other voter to repair it from"), "{said}");
-    assert!(!alone.members[0].folder.join("REPAIR").exists(), "no repair was started");
+    let printed = alone.wait_for_exit(0).await;
+    assert!(printed.contains("no other voter to repair it from"), "{printed}");
+    assert!(!alone.members[0].dir.join("REPAIR").exists(), "no repair was started");
 }
 
 /// Flips one bit in an old journal block. Only that block is fetched from a peer, before startup continues.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_damaged_block_of_the_journal_is_mended_in_place() {
+async fn corrupt_journal_block_is_repaired_in_place() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(2_000).await;
-    cluster.one_leader_with_all().await;
-    let segment = cluster.members[0].folder.join("journal/00000000.journal");
+    cluster.wait_until_caught_up().await;
+    let segment = cluster.members[0].dir.join("journal/00000000.journal");
     cluster.kill(&[0]);
     let good = std::fs::read(&segment).expect("a segment");
     // The index is recent, so startup rebuilds it from the journal and finds the corruption.
-    damage_first_block(&cluster.members[0].folder);
+    corrupt_first_block(&cluster.members[0].dir);
     cluster.start_node(0);
     writers.more(100).await;
-    cluster.one_leader_with_all().await;
-    let said = cluster.log_of(0);
+    cluster.wait_until_caught_up().await;
+    let printed = cluster.log_of(0);
     for words in
         ["00000000.journal is corrupt at byte 32", "repaired a journal block from another node", "repaired the journal"]
     {
-        assert!(said.contains(words), "the log does not contain {words:?}\n{said}");
+        assert!(printed.contains(words), "the log does not contain {words:?}\n{printed}");
     }
-    let mended = std::fs::read(&segment).expect("a segment");
-    assert!(mended.starts_with(&good), "the segment is restored byte for byte");
+    let repaired_bytes = std::fs::read(&segment).expect("a segment");
+    assert!(repaired_bytes.starts_with(&good), "the segment is restored byte for byte");
     assert!(cluster.status(0).await.expect("the node is running").repair.is_none(), "the node never gave up its vote");
-    let answers = writers.stop().await;
-    let status = cluster.one_digest().await;
+    let acked = writers.stop().await;
+    let status = cluster.wait_for_same_digest().await;
     let here = records_through(&channels[0], status.sequence).await;
     assert!(here == records_through(&channels[1], status.sequence).await, "the journals differ");
-    expect_kept(&channels[0], &answers).await;
+    assert_results_stored(&channels[0], &acked).await;
 }
 
 /// A single node has no peer from which to fetch a corrupt block. Once the node has established that, reads of the
 /// block return an error and no longer stop the node.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_one_goes_on_without_a_damaged_block_of_its_journal() {
+async fn single_node_keeps_running_with_a_corrupt_journal_block() {
     let (mut cluster, channels) = cluster_of(1, SMALL).await;
     fill_journal(&channels[0]).await;
-    damage_first_block(&cluster.members[0].folder);
+    corrupt_first_block(&cluster.members[0].dir);
     let first_record = async || {
         let mut client = EventServiceClient::new(channels[0].clone());
         client.watch(WatchRequest { from_sequence: 1, filter: None }).await?.into_inner().message().await
     };
     first_record().await.expect_err("the block is corrupt");
-    let said = cluster.wait_ended(0).await;
-    assert!(said.contains("00000000.journal is corrupt at byte 32"), "{said}");
+    let printed = cluster.wait_for_exit(0).await;
+    assert!(printed.contains("00000000.journal is corrupt at byte 32"), "{printed}");
     cluster.start_node(0);
     cluster.leader().await;
     for number in 10..13 {
-        let refused = first_record().await.expect_err("the block is still corrupt");
-        assert_eq!(refused.code(), Code::Internal, "{refused}");
+        let failure = first_record().await.expect_err("the block is still corrupt");
+        assert_eq!(failure.code(), Code::Internal, "{failure}");
         assert_eq!(execute(&channels, transfer(number)).await.rejection, 0);
     }
     assert!(cluster.terminate(0), "the node did not shut down cleanly\n{}", cluster.logs());

@@ -65,18 +65,18 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-fn sources(folders: &[&str]) -> Vec<Source> {
+fn sources(dirs: &[&str]) -> Vec<Source> {
     let mut files = Vec::new();
-    for folder in folders {
-        walk(&root().join(folder), &mut files);
+    for dir in dirs {
+        walk(&root().join(dir), &mut files);
     }
     files.sort();
     assert!(!files.is_empty(), "no source files were found");
     files.into_iter().map(|file| read(&file)).collect()
 }
 
-fn walk(folder: &Path, files: &mut Vec<PathBuf>) {
-    for entry in std::fs::read_dir(folder).into_iter().flatten() {
+fn walk(dir: &Path, files: &mut Vec<PathBuf>) {
+    for entry in std::fs::read_dir(dir).into_iter().flatten() {
         let path = entry.expect("a readable directory").path();
         if path.is_dir() && !path.is_symlink() {
             walk(&path, files);
@@ -151,7 +151,7 @@ fn only_the_store_touches_files() {
     ];
     let mut problems = Vec::new();
     for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {
-        if allowed.iter().any(|place| source.path.starts_with(place)) {
+        if allowed.iter().any(|prefix| source.path.starts_with(prefix)) {
             continue;
         }
         for word in ["std::fs", "tokio::fs", "File::open", "File::create", "OpenOptions"] {
@@ -164,7 +164,7 @@ fn only_the_store_touches_files() {
 }
 
 #[test]
-fn what_can_be_simulated_goes_by_the_machine() {
+fn simulated_code_uses_the_machine_abstraction() {
     // The command line and its tools are never simulated. The store's tests use real threads, and sled always does.
     let allowed = [
         "src/cli/",
@@ -182,7 +182,7 @@ fn what_can_be_simulated_goes_by_the_machine() {
     let words = ["SystemTime::now", "task::spawn_blocking", "thread::spawn", "thread::Builder", "Condvar"];
     let mut problems = Vec::new();
     for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {
-        if allowed.iter().any(|place| source.path.starts_with(place)) {
+        if allowed.iter().any(|prefix| source.path.starts_with(prefix)) {
             continue;
         }
         for word in words {
@@ -218,7 +218,7 @@ fn every_queue_has_a_bound() {
 }
 
 #[test]
-fn nothing_is_left_open() {
+fn no_placeholders_are_left() {
     let words = ["todo!", "unimplemented!", "dbg!", concat!("TO", "DO"), concat!("FIX", "ME"), concat!("XX", "X")];
     let mut problems = Vec::new();
     for source in sources(&["src", "crates", "tests"]).iter().filter(|source| source.path != "tests/tidy.rs") {
@@ -232,7 +232,7 @@ fn nothing_is_left_open() {
 }
 
 #[test]
-fn a_file_is_one_room() {
+fn files_are_at_most_600_lines() {
     let mut problems = Vec::new();
     for source in sources(&["src", "crates", "tests"]) {
         let lines = source.text.lines().count();
@@ -244,7 +244,7 @@ fn a_file_is_one_room() {
 }
 
 #[test]
-fn a_file_begins_with_what_it_is_for() {
+fn every_file_starts_with_a_module_comment() {
     let mut problems = Vec::new();
     for source in sources(&["src", "crates", "tests"]) {
         if !source.text.starts_with("//!") {
@@ -255,7 +255,7 @@ fn a_file_begins_with_what_it_is_for() {
 }
 
 #[test]
-fn a_word_is_found_only_as_a_whole() {
+fn only_whole_words_match() {
     assert_eq!(lines_with("let operand = 1;\nuse rand::Rng;", "rand"), [2]);
     assert_eq!(lines_with("x.unwrap();\nx.unwrap_or(1);", ".unwrap()"), [1]);
     assert!(lines_with("use std::fs_extra;", "std::fs").is_empty());

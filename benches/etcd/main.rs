@@ -27,11 +27,11 @@ struct Request {
 
 /// Any response. Its fields are ignored.
 #[derive(Clone, PartialEq, prost::Message)]
-struct Answer {}
+struct Response {}
 
 /// etcd's `StatusRequest`.
 #[derive(Clone, PartialEq, prost::Message)]
-struct Ask {}
+struct StatusRequest {}
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct Status {
@@ -50,12 +50,12 @@ struct Header {
 type Failure = Box<dyn Error + Send + Sync>;
 
 /// Returns whether the node at `url` is the leader.
-async fn leads(url: &str) -> Result<bool, Failure> {
+async fn is_leader(url: &str) -> Result<bool, Failure> {
     let mut etcd = Grpc::new(Endpoint::from_shared(url.to_owned())?.connect().await?);
     etcd.ready().await?;
-    let codec = tonic_prost::ProstCodec::<Ask, Status>::default();
+    let codec = tonic_prost::ProstCodec::<StatusRequest, Status>::default();
     let method = PathAndQuery::from_static("/etcdserverpb.Maintenance/Status");
-    let status = etcd.unary(tonic::Request::new(Ask {}), method, codec).await?.into_inner();
+    let status = etcd.unary(tonic::Request::new(StatusRequest {}), method, codec).await?.into_inner();
     Ok(status.header.is_some_and(|header| header.member_id == status.leader))
 }
 
@@ -81,7 +81,7 @@ async fn client(
             return Ok(latencies);
         }
         etcd.ready().await?;
-        let codec = tonic_prost::ProstCodec::<Request, Answer>::default();
+        let codec = tonic_prost::ProstCodec::<Request, Response>::default();
         etcd.unary(tonic::Request::new(request), PathAndQuery::from_static(method), codec).await?;
         if asked >= start {
             latencies.record(u64::try_from(asked.elapsed().as_micros())?)?;
@@ -97,7 +97,7 @@ async fn main() -> Result<(), Failure> {
     let (clients, seconds): (usize, u64) = (clients.parse()?, seconds.parse()?);
     let mut asked = Vec::new();
     for url in urls {
-        if what != "put" || leads(url).await? {
+        if what != "put" || is_leader(url).await? {
             asked.push(url);
         }
     }

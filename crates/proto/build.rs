@@ -130,9 +130,9 @@ fn holds_lists<'a>(messages: &[&'a DescriptorProto], name: &str, above: &mut Vec
     found
 }
 
-/// Adds every .proto file under `folder` to `files`.
-fn collect(folder: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
-    for entry in std::fs::read_dir(folder)? {
+/// Adds every .proto file under `directory` to `files`.
+fn collect(directory: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
+    for entry in std::fs::read_dir(directory)? {
         let path = entry?.path();
         if path.is_dir() {
             collect(&path, files)?;

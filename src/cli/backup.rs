@@ -13,7 +13,7 @@ use super::table::{Column, table, time};
 use crate::machine;
 use crate::node::cluster_id_of;
 use crate::store::backup::check::survey;
-use crate::store::backup::encryption::SealKey;
+use crate::store::backup::encryption::EncryptionKey;
 use crate::store::backup::objects::{Options, open_vault};
 use crate::store::backup::plan::Catalogue;
 use crate::store::backup::vault::Vault;
@@ -124,7 +124,7 @@ pub fn run(args: Args) -> Result<(), CliError> {
     match args.verb {
         Verb::Key => {
             let mut out = std::io::stdout().lock();
-            out.write_all(SealKey::generate().to_text().as_bytes())?;
+            out.write_all(EncryptionKey::generate().to_text().as_bytes())?;
             Ok(out.flush()?)
         }
         Verb::List { target, output } => list(&target, output),

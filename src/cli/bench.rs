@@ -9,7 +9,7 @@ use counterfoil_bench::{BenchError, Latency, Options, Phase, PlannerReport, Repo
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::args::{Connection, Output};
-use super::process::Ending;
+use super::process::ShutdownSignal;
 use super::table::list;
 use super::{CliError, block_on};
 use crate::client::{Client, ClientOptions};
@@ -177,8 +177,8 @@ async fn bench(args: &Args, bar: &ProgressBar) -> Result<Report, CliError> {
         }
     };
     if args.spawn {
-        let mut ending = Ending::listen()?;
-        return Ok(counterfoil_bench::run_spawned(&options, &args.spawn_in, ending.told(), &progress).await?);
+        let mut shutdown_signal = ShutdownSignal::listen()?;
+        return Ok(counterfoil_bench::run_spawned(&options, &args.spawn_in, shutdown_signal.recv(), &progress).await?);
     }
     // Invalid connection options are reported here, before `connect` uses them.
     let client = args.connection.client()?;

@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn of_a_oneof_the_member_that_is_set_appears() {
+    fn only_the_set_member_of_a_oneof_appears() {
         let order = api::NewOrder {
             side: api::Side::Buy.into(),
             pricing: Some(api::new_order::Pricing::LimitPrice(7)),

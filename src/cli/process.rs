@@ -7,15 +7,15 @@ use super::CliError;
 
 /// A listener for shutdown signals: SIGINT (Ctrl-C), SIGTERM, and SIGHUP (the terminal was closed).
 #[derive(Debug)]
-pub struct Ending {
+pub struct ShutdownSignal {
     terminate: unix::Signal,
     interrupt: unix::Signal,
     /// `None` if the process is meant to outlive its terminal.
     hangup: Option<unix::Signal>,
 }
 
-impl Ending {
-    /// Starts listening. A signal that arrives before [`Self::told`] is called is not lost.
+impl ShutdownSignal {
+    /// Starts listening. A signal that arrives before [`Self::recv`] is called is not lost.
     pub fn listen() -> Result<Self, CliError> {
         let of = |kind| unix::signal(kind).map_err(CliError::Start);
         let hangup = if is_ignored(Signal::SIGHUP) { None } else { Some(of(SignalKind::hangup())?) };
@@ -23,7 +23,7 @@ impl Ending {
     }
 
     /// Waits for a shutdown signal.
-    pub async fn told(&mut self) {
+    pub async fn recv(&mut self) {
         tokio::select! {
             _ = self.terminate.recv() => {}
             _ = self.interrupt.recv() => {}

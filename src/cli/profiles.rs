@@ -36,34 +36,34 @@ pub struct Profile {
 /// Returns the path of `file` in Counterfoil's per-user configuration directory.
 pub fn configuration(file: &str) -> Option<PathBuf> {
     let of = |name: &str| machine::environment().find(|(key, _)| key == name).map(|(_, value)| PathBuf::from(value));
-    let folder = of("XDG_CONFIG_HOME").filter(|path| path.is_absolute());
-    Some(folder.or_else(|| of("HOME").map(|home| home.join(".config")))?.join("counterfoil").join(file))
+    let dir = of("XDG_CONFIG_HOME").filter(|path| path.is_absolute());
+    Some(dir.or_else(|| of("HOME").map(|home| home.join(".config")))?.join("counterfoil").join(file))
 }
 
 /// Loads the profile with the given name.
 pub fn load(name: &str) -> Result<Profile, CliError> {
     let path = configuration(FILE)
-        .ok_or_else(|| wrong("cannot locate profiles.toml: set HOME or XDG_CONFIG_HOME".to_owned()))?;
+        .ok_or_else(|| usage_error("cannot locate profiles.toml: set HOME or XDG_CONFIG_HOME".to_owned()))?;
     read(&path, name)
 }
 
-fn wrong(reason: String) -> CliError {
+fn usage_error(reason: String) -> CliError {
     CliError::Usage { option: "--profile", reason }
 }
 
 fn read(path: &Path, name: &str) -> Result<Profile, CliError> {
     let file = |source| CliError::File { path: path.to_owned(), source };
     if std::fs::metadata(path).map_err(file)?.permissions().mode() & OTHERS != 0 {
-        return Err(wrong(format!(
+        return Err(usage_error(format!(
             "{0} may contain secrets but is accessible to other users: run chmod 600 {0}",
             path.display()
         )));
     }
     let text = std::fs::read_to_string(path).map_err(file)?;
     let mut profiles: BTreeMap<String, Profile> =
-        toml::from_str(&text).map_err(|error| wrong(format!("{}: {error}", path.display())))?;
+        toml::from_str(&text).map_err(|error| usage_error(format!("{}: {error}", path.display())))?;
     let known = || profiles.keys().cloned().collect::<Vec<_>>().join(", ");
-    let missing = wrong(format!("{} has no profile {name:?}; available profiles: {}", path.display(), known()));
+    let missing = usage_error(format!("{} has no profile {name:?}; available profiles: {}", path.display(), known()));
     profiles.remove(name).ok_or(missing)
 }
 
@@ -72,9 +72,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_profile_is_read_by_its_owner_alone() {
-        let folder = tempfile::tempdir().expect("a temporary directory");
-        let path = folder.path().join("profiles.toml");
+    fn the_profiles_file_must_be_private() {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let path = dir.path().join("profiles.toml");
         std::fs::write(&path, "[books]\nendpoint = [\"10.0.0.1:7400\"]\ntoken = \"cf_1_2\"\n").expect("written");
         let allow = |mode| std::fs::set_permissions(&path, std::fs::Permissions::from_mode(mode)).expect("set");
         allow(0o640);

@@ -108,7 +108,7 @@ fn print(args: &Args, report: &Report) -> Result<(), CliError> {
         writeln!(out, "{:#}", serde_json::to_value(report).unwrap_or_default())?;
         return Ok(());
     }
-    let Counts { events, commands, duplicates, rejected, seeds, .. } = report.tally;
+    let Counts { events, commands, duplicates, rejected, seeds, .. } = report.counts;
     let mut rows = vec![
         ("market", report.market.clone()),
         ("events", events.to_string()),
@@ -126,14 +126,14 @@ fn print(args: &Args, report: &Report) -> Result<(), CliError> {
         ));
         rows.push(("invariants hold", format!("{}, in {} records", word(audit.broken.is_none()), audit.records)));
     } else if report.checked {
-        let tally = &report.tally;
-        rows.push(("sides equal", share(tally.sides_equal, tally.sides_total)));
-        rows.push(("makers equal", share(tally.makers_equal, tally.executions_known)));
-        rows.push(("makers differ", share(tally.makers_differ, tally.executions_known)));
-        rows.push(("executions of unknown orders", tally.executions_unknown.to_string()));
+        let counts = &report.counts;
+        rows.push(("sides equal", share(counts.sides_equal, counts.sides_total)));
+        rows.push(("makers equal", share(counts.makers_equal, counts.executions_known)));
+        rows.push(("makers differ", share(counts.makers_differ, counts.executions_known)));
+        rows.push(("executions of unknown orders", counts.executions_unknown.to_string()));
     }
     if report.checked {
-        rows.push(("foreign records", report.tally.foreign_records.to_string()));
+        rows.push(("foreign records", report.counts.foreign_records.to_string()));
         rows.push(("queried book matches", word(report.book_equal.unwrap_or_default())));
     }
     rows.push(("assets sum to zero", word(report.assets_sum_to_zero)));

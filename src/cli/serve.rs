@@ -6,7 +6,7 @@ use sd_notify::NotifyState;
 
 use super::CliError;
 use super::args::ConfigSource;
-use super::process::Ending;
+use super::process::ShutdownSignal;
 use crate::config::Config;
 use crate::node::Node;
 use crate::telemetry;
@@ -48,13 +48,13 @@ fn end_on_panic() {
 }
 
 async fn serve(config: Config) -> Result<(), CliError> {
-    let mut ending = Ending::listen()?;
+    let mut shutdown_signal = ShutdownSignal::listen()?;
     let node = Node::start(config).await.map_err(|error| CliError::Node(error.to_string()))?;
     // Do not wait for a leader: an election requires other nodes, whose start may be waiting for this node's.
     notify(NotifyState::Ready);
     tokio::select! {
         stopped = node.stopped() => return stopped.map_err(|error| CliError::Node(error.to_string())),
-        () = ending.told() => {}
+        () = shutdown_signal.recv() => {}
     }
     tracing::info!("received a shutdown signal");
     notify(NotifyState::Stopping);

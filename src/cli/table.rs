@@ -115,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_looks_like_a_formula_is_text_for_a_spreadsheet() {
+    fn csv_escapes_formulas() {
         let columns = [Column::Text("lot"), Column::Number("amount")];
         let rows = |text: &str, number: &str| vec![vec![text.to_owned(), number.to_owned()]];
         let mut sheet = Sheet::default();
@@ -133,13 +133,13 @@ mod tests {
     }
 
     #[test]
-    fn numbers_stand_to_the_right() {
+    fn numbers_are_right_aligned() {
         let text = table(&[Column::Text("asset"), Column::Number("posted")], [vec!["USD".into(), "1.50".into()]]);
         assert!(text.contains("asset") && text.lines().any(|line| line.trim_end().ends_with("1.50")), "{text}");
     }
 
     #[test]
-    fn a_table_in_parts_has_its_headings_once_and_its_columns_below_each_other() {
+    fn an_incremental_table_has_one_header_and_aligned_columns() {
         let columns = [Column::Text("asset"), Column::Number("posted")];
         let row = |code: &str, posted: &str| vec![code.to_owned(), posted.to_owned()];
         let rows = [row("STEEL-PLATE", "1.50"), row("USD", "20.00")];

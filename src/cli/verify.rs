@@ -28,7 +28,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     if backup::holds_backups(&args.folder) {
         return backup::verify_in(&args.folder, args.output);
     }
-    let report = verify::verify_folder(&Disk::real(), &args.folder)
+    let report = verify::verify_data_dir(&Disk::real(), &args.folder)
         .map_err(|error| CliError::Check(format!("{}: {error}", args.folder.display())))?;
     let mut out = std::io::stdout().lock();
     if args.output == Output::Json {

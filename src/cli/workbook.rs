@@ -21,19 +21,19 @@ impl Table {
     /// # Errors
     /// Returns an error if the rows exceed the limits of a worksheet.
     pub fn add(&mut self, columns: &[Column], rows: impl IntoIterator<Item = Vec<String>>) -> Result<(), XlsxError> {
-        for (place, column) in (0..).zip(columns) {
+        for (index, column) in (0..).zip(columns) {
             let (heading, align) = match column {
                 Column::Text(heading) => (heading, FormatAlign::Left),
                 Column::Number(heading) => (heading, FormatAlign::Right),
             };
-            self.sheet.write_string_with_format(0, place, *heading, &Format::new().set_bold().set_align(align))?;
+            self.sheet.write_string_with_format(0, index, *heading, &Format::new().set_bold().set_align(align))?;
         }
         for row in rows {
             self.rows += 1;
-            for ((place, column), text) in (0..).zip(columns).zip(row) {
+            for ((index, column), text) in (0..).zip(columns).zip(row) {
                 match number(&text).filter(|_| matches!(column, Column::Number(_))) {
-                    Some((number, format)) => self.sheet.write_number_with_format(self.rows, place, number, &format)?,
-                    None => self.sheet.write_string(self.rows, place, text)?,
+                    Some((number, format)) => self.sheet.write_number_with_format(self.rows, index, number, &format)?,
+                    None => self.sheet.write_string(self.rows, index, text)?,
                 };
             }
         }

@@ -95,7 +95,7 @@ pub const DECODERS: &[Decoder] = &[
     Decoder { name: "index_run", decode: store::index_run, seeds: seeds::index_runs, memory: PLAIN },
     Decoder { name: "identity", decode: store::identity, seeds: seeds::identities, memory: PLAIN },
     Decoder { name: "vote_copy", decode: store::vote_copy, seeds: seeds::vote_copies, memory: PLAIN },
-    Decoder { name: "repair_book", decode: store::repair_book, seeds: seeds::repair_books, memory: PLAIN },
+    Decoder { name: "repair_book", decode: store::repair_history, seeds: seeds::repair_histories, memory: PLAIN },
     Decoder { name: "config", decode: config, seeds: configs, memory: PACKED },
     Decoder { name: "lobster", decode: lobster_day, seeds: lobster_days, memory: PACKED },
 ];

@@ -47,18 +47,18 @@ unsafe impl GlobalAlloc for Counting {
         unsafe { System.alloc_zeroed(layout) }
     }
 
-    unsafe fn dealloc(&self, place: *mut u8, layout: Layout) {
+    unsafe fn dealloc(&self, pointer: *mut u8, layout: Layout) {
         count(-(layout.size() as isize));
         // SAFETY: as above.
-        unsafe { System.dealloc(place, layout) }
+        unsafe { System.dealloc(pointer, layout) }
     }
 
-    unsafe fn realloc(&self, place: *mut u8, layout: Layout, size: usize) -> *mut u8 {
+    unsafe fn realloc(&self, pointer: *mut u8, layout: Layout, size: usize) -> *mut u8 {
         // Both blocks exist briefly if the allocation moves.
         count(size as isize);
         count(-(layout.size() as isize));
         // SAFETY: as above.
-        unsafe { System.realloc(place, layout, size) }
+        unsafe { System.realloc(pointer, layout, size) }
     }
 }
 
@@ -118,7 +118,7 @@ fn mutate(seeds: &[Vec<u8>], random: &mut Rng) -> Vec<u8> {
 }
 
 #[test]
-fn no_decoder_panics_or_takes_more_memory_than_its_input_is_worth() {
+fn decoders_do_not_panic_or_exceed_their_memory_limit() {
     let cases = std::env::var(CASES).map_or(CASES_DEFAULT, |cases| cases.parse().expect("a number"));
     for decoder in DECODERS {
         let seeds = (decoder.seeds)();

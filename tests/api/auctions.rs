@@ -6,22 +6,22 @@ use pb::command::Body;
 use super::node::{ANN, BOB, MARKET, TestCluster, TestNode, buy, command, order, sell};
 
 async fn market(node: &TestNode) -> pb::Market {
-    let asked = pb::GetMarketRequest { key: Some(pb::get_market_request::Key::MarketId(MARKET)), consistency: None };
-    node.queries().get_market(asked).await.expect("a market").into_inner().market.expect("a market")
+    let query = pb::GetMarketRequest { key: Some(pb::get_market_request::Key::MarketId(MARKET)), consistency: None };
+    node.queries().get_market(query).await.expect("a market").into_inner().market.expect("a market")
 }
 
 async fn statistics(node: &TestNode) -> pb::MarketStatistics {
-    let asked = pb::GetStatisticsRequest { market_id: MARKET, consistency: None };
-    node.market().get_statistics(asked).await.expect("a response").into_inner().statistics.expect("statistics")
+    let query = pb::GetStatisticsRequest { market_id: MARKET, consistency: None };
+    node.market().get_statistics(query).await.expect("a response").into_inner().statistics.expect("statistics")
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_an_iceberg_order_hides_its_owner_alone_sees() {
+async fn hidden_iceberg_quantity_is_visible_only_to_its_owner() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let iceberg = pb::NewOrder { display_quantity: 2, ..order(ANN, pb::Side::Sell, 7, 100) };
     let entered = node.accept(command(Body::NewOrder(iceberg))).await.order.expect("an order");
-    let asked = pb::GetBookRequest { market_id: MARKET, ..Default::default() };
+    let query = pb::GetBookRequest { market_id: MARKET, ..Default::default() };
     let mut book = node.market().stream_order_book(pb::StreamOrderBookRequest { market_id: MARKET }).await;
     let book = book.as_mut().expect("a stream").get_mut();
     let Some(pb::stream_order_book_response::Update::Snapshot(first)) =
@@ -32,7 +32,7 @@ async fn what_an_iceberg_order_hides_its_owner_alone_sees() {
     assert_eq!(first.asks.iter().map(|ask| ask.open).collect::<Vec<_>>(), [2]);
 
     node.accept(buy(BOB, 3, 100)).await;
-    let level = node.market().get_book(asked).await.expect("a book").into_inner().asks[0];
+    let level = node.market().get_book(query).await.expect("a book").into_inner().asks[0];
     assert_eq!((level.quantity, level.order_count), (1, 1), "one unit of the second slice remains");
     let Some(pb::stream_order_book_response::Update::Change(change)) =
         book.message().await.expect("no stream error").expect("a message").update
@@ -48,7 +48,7 @@ async fn what_an_iceberg_order_hides_its_owner_alone_sees() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_auction_is_told_as_it_stands_and_ends_at_one_price() {
+async fn auction_reports_an_indicative_price_and_uncrosses_at_one_price() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let phase =

@@ -10,38 +10,38 @@ async fn statistics_and_candles_follow_the_trades() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let mut market = node.market();
-    let asked = pb::StreamStatisticsRequest { market_id: MARKET };
-    let mut statistics = market.stream_statistics(asked).await.expect("a stream").into_inner();
+    let query = pb::StreamStatisticsRequest { market_id: MARKET };
+    let mut statistics = market.stream_statistics(query).await.expect("a stream").into_inner();
     let first =
         statistics.message().await.expect("no stream error").expect("a message").statistics.expect("statistics");
     assert_eq!((first.day, first.last_price, first.best_ask), (None, 0, None));
-    let asked = pb::StreamCandlesRequest { market_id: MARKET, interval_seconds: 86_400, from_time: 1 };
-    let mut days = market.stream_candles(asked).await.expect("a stream").into_inner();
+    let query = pb::StreamCandlesRequest { market_id: MARKET, interval_seconds: 86_400, from_time: 1 };
+    let mut days = market.stream_candles(query).await.expect("a stream").into_inner();
 
     node.accept(sell(ANN, 5, 101)).await;
     node.accept(sell(ANN, 5, 99)).await;
     let last = node.accept(buy(BOB, 8, 101)).await.position.expect("a position").sequence;
-    let asked = pb::ListCandlesRequest { market_id: MARKET, interval_seconds: 86_400, ..Default::default() };
-    let listed = market.list_candles(asked).await.expect("a list").into_inner().candles;
+    let query = pb::ListCandlesRequest { market_id: MARKET, interval_seconds: 86_400, ..Default::default() };
+    let listed = market.list_candles(query).await.expect("a list").into_inner().candles;
     let [day] = listed.as_slice() else { panic!("{listed:?}") };
     assert_eq!((day.open, day.high, day.low, day.close), (99, 101, 99, 101));
     assert_eq!((day.quantity, day.notional, day.trades), (8, 5 * 99 + 3 * 101, 2));
 
     let now = loop {
-        let told = statistics.message().await.expect("no stream error").expect("a message");
-        if told.through_sequence >= last {
-            break told.statistics.expect("statistics");
+        let update = statistics.message().await.expect("no stream error").expect("a message");
+        if update.through_sequence >= last {
+            break update.statistics.expect("statistics");
         }
     };
     assert_eq!((now.day, now.last_price), (Some(*day), 101));
     assert_eq!(now.best_ask, Some(pb::BookLevel { price: 101, quantity: 2, order_count: 1 }));
-    let asked = pb::GetStatisticsRequest { market_id: MARKET, consistency: None };
-    assert_eq!(market.get_statistics(asked).await.expect("a response").into_inner().statistics, Some(now));
+    let query = pb::GetStatisticsRequest { market_id: MARKET, consistency: None };
+    assert_eq!(market.get_statistics(query).await.expect("a response").into_inner().statistics, Some(now));
     while days.message().await.expect("no stream error").expect("a message").candles.last() != Some(day) {}
 
     let wrong = pb::ListCandlesRequest { market_id: MARKET, interval_seconds: 7, ..Default::default() };
-    let refused = market.list_candles(wrong).await.expect_err("the interval is not supported");
-    assert!(refused.message().contains("interval_seconds"), "{refused}");
+    let failure = market.list_candles(wrong).await.expect_err("the interval is not supported");
+    assert!(failure.message().contains("interval_seconds"), "{failure}");
     let unknown = pb::StreamStatisticsRequest { market_id: 99 };
     assert_eq!(market.stream_statistics(unknown).await.expect_err("no such market").code(), Code::NotFound);
     cluster.stop().await;

@@ -28,12 +28,12 @@ const HOST: &str = "127.0.0.1";
 const CLIENT: &str = "client";
 
 /// A certificate authority (CA) whose certificate is stored in a file.
-pub struct Authority {
+pub struct CertificateAuthority {
     issuer: CertifiedIssuer<'static, KeyPair>,
     pub file: PathBuf,
 }
 
-impl Authority {
+impl CertificateAuthority {
     fn new(file: PathBuf) -> Self {
         let mut params = CertificateParams::new(Vec::new()).expect("valid parameters");
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -44,7 +44,7 @@ impl Authority {
     }
 
     /// Creates an intermediate CA that is signed by this one, as a company's root CA would sign it.
-    fn below(&self, file: PathBuf) -> Self {
+    fn intermediate(&self, file: PathBuf) -> Self {
         let mut params = CertificateParams::new(Vec::new()).expect("valid parameters");
         params.distinguished_name.push(DnType::CommonName, "below");
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -54,13 +54,13 @@ impl Authority {
         Self { issuer, file }
     }
 
-    /// Writes a certificate and key for `host` to `folder`. Returns the files, with `accepted` as the trusted CA.
-    fn issue(&self, host: &str, folder: &Path, accepted: &Self) -> TlsFiles {
+    /// Writes a certificate and key for `host` to `dir`. Returns the files, with `accepted` as the trusted CA.
+    fn issue(&self, host: &str, dir: &Path, accepted: &Self) -> TlsFiles {
         let key = KeyPair::generate().expect("a key");
         let params = CertificateParams::new(vec![host.to_owned()]).expect("a name");
         let signed = params.signed_by(&key, &self.issuer).expect("signing succeeds");
-        std::fs::create_dir_all(folder).expect("a directory");
-        let (certificate, key_file) = (folder.join("certificate.pem"), folder.join("key.pem"));
+        std::fs::create_dir_all(dir).expect("a directory");
+        let (certificate, key_file) = (dir.join("certificate.pem"), dir.join("key.pem"));
         std::fs::write(&key_file, key.serialize_pem()).expect("the file is written");
         // Append the issuer's certificate for peers that trust only the root CA.
         std::fs::write(&certificate, signed.pem() + &self.issuer.pem()).expect("the file is written");
@@ -73,38 +73,38 @@ pub fn dial(files: TlsFiles) -> Dial {
 }
 
 /// Separate CAs for nodes and clients.
-pub struct Known {
-    folder: tempfile::TempDir,
-    pub nodes: Authority,
-    clients: Authority,
+pub struct TestPki {
+    dir: tempfile::TempDir,
+    pub nodes: CertificateAuthority,
+    clients: CertificateAuthority,
 }
 
-impl Known {
+impl TestPki {
     pub fn new() -> Self {
-        let folder = tempfile::tempdir().expect("a temporary directory");
-        let authority = |name: &str| Authority::new(folder.path().join(name));
-        Self { nodes: authority("nodes.pem"), clients: authority("clients.pem"), folder }
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let authority = |name: &str| CertificateAuthority::new(dir.path().join(name));
+        Self { nodes: authority("nodes.pem"), clients: authority("clients.pem"), dir }
     }
 
     /// Creates CAs where the node CA has signed the client CA.
-    fn below_one_root() -> Self {
-        let known = Self::new();
-        let clients = known.nodes.below(known.clients.file.clone());
-        Self { clients, ..known }
+    fn with_shared_root() -> Self {
+        let pki = Self::new();
+        let clients = pki.nodes.intermediate(pki.clients.file.clone());
+        Self { clients, ..pki }
     }
 
     fn client(&self) -> TlsFiles {
-        self.named(CLIENT)
+        self.client_named(CLIENT)
     }
 
     /// Issues a client certificate with this name.
-    pub fn named(&self, name: &str) -> TlsFiles {
-        self.clients.issue(name, &self.folder.path().join(name), &self.nodes)
+    pub fn client_named(&self, name: &str) -> TlsFiles {
+        self.clients.issue(name, &self.dir.path().join(name), &self.nodes)
     }
 
     /// Issues a node certificate for the members' host.
     pub fn member(&self) -> TlsFiles {
-        self.nodes.issue(HOST, &self.folder.path().join("member"), &self.nodes)
+        self.nodes.issue(HOST, &self.dir.path().join("member"), &self.nodes)
     }
 
     async fn cluster(&self, count: u64) -> TestCluster {
@@ -112,12 +112,12 @@ impl Known {
     }
 
     /// Starts a cluster with access control enabled. Its default connections belong to the administrator.
-    pub async fn guarded(&self, count: u64) -> TestCluster {
-        self.guarded_with(count, |_| {}).await
+    pub async fn with_access_control(&self, count: u64) -> TestCluster {
+        self.with_access_control_and(count, |_| {}).await
     }
 
-    /// Like [`Self::guarded`], but applies `change` to each node's configuration.
-    pub async fn guarded_with(&self, count: u64, change: impl Fn(&mut Config)) -> TestCluster {
+    /// Like [`Self::with_access_control`], but applies `change` to each node's configuration.
+    pub async fn with_access_control_and(&self, count: u64, change: impl Fn(&mut Config)) -> TestCluster {
         self.cluster_with(count, |config| {
             config.cluster.administrator = CLIENT.to_owned();
             config.tls.admit_tokens = true;
@@ -127,8 +127,8 @@ impl Known {
     }
 
     async fn cluster_with(&self, count: u64, change: impl Fn(&mut Config)) -> TestCluster {
-        let node = self.nodes.issue(HOST, &self.folder.path().join("node"), &self.nodes);
-        TestCluster::start_over(dial(self.client()), count, |config| {
+        let node = self.nodes.issue(HOST, &self.dir.path().join("node"), &self.nodes);
+        TestCluster::start_with_dial(dial(self.client()), count, |config| {
             config.tls.certificate_file.clone_from(&node.certificate);
             config.tls.key_file.clone_from(&node.key);
             config.tls.node_ca_file.clone_from(&self.nodes.file);
@@ -140,16 +140,16 @@ impl Known {
 }
 
 /// Requests a node's status. Returns the error code if the request fails.
-async fn ask(dial: &Dial, endpoint: &str) -> Result<(), Code> {
+async fn request_status(dial: &Dial, endpoint: &str) -> Result<(), Code> {
     let endpoint = Endpoint::from_shared(format!("http://{endpoint}")).expect("an address").timeout(TIMEOUT);
     let mut client = ClusterServiceClient::new(dial(endpoint));
     client.get_status(pb::GetStatusRequest {}).await.map(drop).map_err(|status| status.code())
 }
 
 /// Connects over TLS without a client certificate, and reads the first bytes that the node sends.
-async fn without_certificate(known: &Known, endpoint: &str) -> std::io::Result<usize> {
+async fn without_certificate(pki: &TestPki, endpoint: &str) -> std::io::Result<usize> {
     let mut roots = RootCertStore::empty();
-    roots.add(known.nodes.issuer.der().clone()).expect("a valid CA certificate");
+    roots.add(pki.nodes.issuer.der().clone()).expect("a valid CA certificate");
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let client = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
@@ -163,9 +163,9 @@ async fn without_certificate(known: &Known, endpoint: &str) -> std::io::Result<u
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_by_certificate_trades_and_lets_in_whom_it_knows() {
-    let known = Known::new();
-    let cluster = known.cluster(3).await;
+async fn tls_cluster_serves_only_clients_with_a_trusted_certificate() {
+    let pki = TestPki::new();
+    let cluster = pki.cluster(3).await;
     let leader = cluster.leader().await;
     // Send through a follower, which presents its own certificate to the leader.
     let follower = &cluster.nodes[(leader + 1) % 3];
@@ -174,67 +174,70 @@ async fn a_cluster_by_certificate_trades_and_lets_in_whom_it_knows() {
     assert_eq!(follower.accept(buy(BOB, 5, 100)).await.order.map(|order| order.filled), Some(5));
 
     let endpoint = &follower.endpoint;
-    assert_eq!(ask(&dial(known.client()), endpoint).await, Ok(()));
-    assert!(ask(&dial_tcp(), endpoint).await.is_err(), "plaintext is refused");
-    let stranger = Authority::new(known.folder.path().join("stranger.pem"));
-    let strange = stranger.issue("client", &known.folder.path().join("strange"), &known.nodes);
-    assert!(ask(&dial(strange), endpoint).await.is_err(), "a certificate from an unknown CA is refused");
-    assert!(without_certificate(&known, endpoint).await.is_err(), "TLS without a client certificate is refused");
+    assert_eq!(request_status(&dial(pki.client()), endpoint).await, Ok(()));
+    assert!(request_status(&dial_tcp(), endpoint).await.is_err(), "plaintext is refused");
+    let stranger = CertificateAuthority::new(pki.dir.path().join("stranger.pem"));
+    let strange = stranger.issue("client", &pki.dir.path().join("strange"), &pki.nodes);
+    assert!(request_status(&dial(strange), endpoint).await.is_err(), "a certificate from an unknown CA is refused");
+    assert!(without_certificate(&pki, endpoint).await.is_err(), "TLS without a client certificate is refused");
     let by_name = format!("localhost:{}", endpoint.rsplit_once(':').expect("a port").1);
     assert!(
-        ask(&dial(known.client()), &by_name).await.is_err(),
+        request_status(&dial(pki.client()), &by_name).await.is_err(),
         "the node's certificate does not match this host name"
     );
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_is_no_node() {
-    only_nodes_are_heard_by_nodes(&Known::new()).await;
+async fn client_certificate_is_refused_on_the_raft_port() {
+    assert_raft_port_accepts_only_nodes(&TestPki::new()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_is_no_node_though_its_authority_comes_from_theirs() {
-    only_nodes_are_heard_by_nodes(&Known::below_one_root()).await;
+async fn client_certificate_is_refused_on_the_raft_port_even_if_the_node_ca_signed_the_client_ca() {
+    assert_raft_port_accepts_only_nodes(&TestPki::with_shared_root()).await;
 }
 
-async fn only_nodes_are_heard_by_nodes(known: &Known) {
-    let cluster = known.cluster(1).await;
-    assert_eq!(ask(&dial(known.client()), &cluster.only().endpoint).await, Ok(()), "clients are served");
+async fn assert_raft_port_accepts_only_nodes(pki: &TestPki) {
+    let cluster = pki.cluster(1).await;
+    assert_eq!(request_status(&dial(pki.client()), &cluster.only().endpoint).await, Ok(()), "clients are served");
     let raft_endpoint = cluster.only().status().await.members[0].raft_endpoint.clone();
-    let node = known.nodes.issue(HOST, &known.folder.path().join("other"), &known.nodes);
-    for (files, is_node) in [(node, true), (known.client(), false)] {
+    let node = pki.nodes.issue(HOST, &pki.dir.path().join("other"), &pki.nodes);
+    for (files, is_node) in [(node, true), (pki.client(), false)] {
         let endpoint = Endpoint::from_shared(format!("http://{raft_endpoint}")).expect("an address").timeout(TIMEOUT);
         let mut client = RaftServiceClient::new(dial(files)(endpoint));
-        let answer = client.get_state(raft::GetStateRequest::default()).await;
+        let response = client.get_state(raft::GetStateRequest::default()).await;
         // A node's request passes authentication and then fails validation, because it is empty.
-        let heard = answer.err().is_some_and(|status| status.code() == Code::InvalidArgument);
-        assert_eq!(heard, is_node);
+        let authenticated = response.err().is_some_and(|status| status.code() == Code::InvalidArgument);
+        assert_eq!(authenticated, is_node);
     }
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn renewed_certificates_are_used_without_a_restart() {
-    let known = Known::new();
-    let cluster = known.cluster(1).await;
+    let pki = TestPki::new();
+    let cluster = pki.cluster(1).await;
     let endpoint = cluster.only().endpoint.clone();
-    assert_eq!(ask(&dial(known.client()), &endpoint).await, Ok(()));
-    let leaver = known.clients.issue("leaver", &known.folder.path().join("leaver"), &known.nodes);
+    assert_eq!(request_status(&dial(pki.client()), &endpoint).await, Ok(()));
+    let old_client = pki.clients.issue("leaver", &pki.dir.path().join("leaver"), &pki.nodes);
     // Replace both CAs and their certificates in the same files.
-    let renewed = Known {
-        nodes: Authority::new(known.nodes.file.clone()),
-        clients: Authority::new(known.clients.file.clone()),
-        folder: known.folder,
+    let renewed = TestPki {
+        nodes: CertificateAuthority::new(pki.nodes.file.clone()),
+        clients: CertificateAuthority::new(pki.clients.file.clone()),
+        dir: pki.dir,
     };
-    renewed.nodes.issue(HOST, &renewed.folder.path().join("node"), &renewed.nodes);
+    renewed.nodes.issue(HOST, &renewed.dir.path().join("node"), &renewed.nodes);
     let new = dial(renewed.client());
     let deadline = Instant::now() + TIMEOUT;
-    while let Err(code) = ask(&new, &endpoint).await {
+    while let Err(code) = request_status(&new, &endpoint).await {
         assert!(Instant::now() < deadline, "{code:?}");
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
     // This client trusts the new node CA, but its own certificate is from the old client CA.
-    assert!(ask(&dial(leaver), &endpoint).await.is_err(), "a certificate from the replaced CA is refused");
+    assert!(
+        request_status(&dial(old_client), &endpoint).await.is_err(),
+        "a certificate from the replaced CA is refused"
+    );
     cluster.stop().await;
 }

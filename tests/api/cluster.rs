@@ -9,19 +9,19 @@ use tonic_types::StatusExt;
 use super::node::{ANN, BOB, TIMEOUT, TestCluster, USD, buy, command, sell, set_up, transfer};
 use super::sessions::TestSession;
 
-fn move_one() -> pb::Command {
+fn transfer_one() -> pb::Command {
     command(Body::Transfer(transfer(ANN, BOB, USD, 1)))
 }
 
-async fn bobs_money(cluster: &TestCluster, place: usize, level: pb::consistency::Level) -> i64 {
+async fn bobs_money(cluster: &TestCluster, index: usize, level: pb::consistency::Level) -> i64 {
     let consistency = Some(pb::Consistency { level: Some(level) });
-    let asked = pb::ListBalancesRequest { account_id: BOB, at_sequence: 0, consistency, page: None, at_time: 0 };
-    let answer = cluster.nodes[place].queries().list_balances(asked).await.expect("a response").into_inner();
-    answer.balances.iter().find(|balance| balance.asset_id == USD).expect("a balance").posted
+    let query = pb::ListBalancesRequest { account_id: BOB, at_sequence: 0, consistency, page: None, at_time: 0 };
+    let response = cluster.nodes[index].queries().list_balances(query).await.expect("a response").into_inner();
+    response.balances.iter().find(|balance| balance.asset_id == USD).expect("a balance").posted
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn any_node_takes_commands_and_reads_what_is_committed() {
+async fn any_node_accepts_commands_and_serves_committed_reads() {
     use pb::consistency::Level;
     let cluster = TestCluster::start(3).await;
     let leader = cluster.leader().await;
@@ -29,23 +29,23 @@ async fn any_node_takes_commands_and_reads_what_is_committed() {
     let other = (leader + 2) % 3;
     set_up(&cluster.nodes[follower]).await;
 
-    let sent = move_one();
+    let sent = transfer_one();
     let first = cluster.nodes[follower].accept(sent.clone()).await;
     let before = bobs_money(&cluster, other, Level::Linearizable(true)).await;
-    for place in [leader, other, follower] {
-        let again = cluster.nodes[place].send(sent.clone()).await;
-        assert_eq!(pb::CommandResult { duplicate: false, ..again }, first, "node {place}");
+    for index in [leader, other, follower] {
+        let again = cluster.nodes[index].send(sent.clone()).await;
+        assert_eq!(pb::CommandResult { duplicate: false, ..again }, first, "node {index}");
     }
     for count in 1..=20 {
-        let result = cluster.nodes[follower].accept(move_one()).await;
+        let result = cluster.nodes[follower].accept(transfer_one()).await;
         assert_eq!(bobs_money(&cluster, other, Level::Linearizable(true)).await, before + count);
         let sequence = result.position.expect("a position").sequence;
         assert_eq!(bobs_money(&cluster, follower, Level::AtLeastSequence(sequence)).await, before + count);
     }
     let ahead = Level::AtLeastSequence(1 << 40);
     let consistency = Some(pb::Consistency { level: Some(ahead) });
-    let asked = pb::GetAccountRequest { account_id: BOB, consistency };
-    let late = cluster.nodes[other].queries().get_account(asked).await.expect_err("the sequence is never reached");
+    let query = pb::GetAccountRequest { account_id: BOB, consistency };
+    let late = cluster.nodes[other].queries().get_account(query).await.expect_err("the sequence is never reached");
     assert_eq!(late.code(), Code::DeadlineExceeded);
 
     let mut session = TestSession::open(&cluster.nodes[other]).await;
@@ -56,8 +56,8 @@ async fn any_node_takes_commands_and_reads_what_is_committed() {
     drop(session);
 
     let bad = pb::ExecuteRequest { command: Some(pb::Command::default()) };
-    let refused = cluster.nodes[follower].commands().execute(bad).await.expect_err("a bad command");
-    let details = refused.get_error_details();
+    let failure = cluster.nodes[follower].commands().execute(bad).await.expect_err("a bad command");
+    let details = failure.get_error_details();
     assert_eq!(
         details.error_info().map(|info| info.reason.as_str()),
         Some("MISSING"),
@@ -67,16 +67,16 @@ async fn any_node_takes_commands_and_reads_what_is_committed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn leadership_moves_and_the_nodes_agree() {
+async fn nodes_agree_after_a_leadership_transfer() {
     let cluster = TestCluster::start(3).await;
     let leader = cluster.leader().await;
     set_up(&cluster.nodes[leader]).await;
     let target = (leader + 1) % 3;
     let follower = ClusterServiceClient::new(cluster.nodes[target].channel.clone());
-    let asked = pb::TransferLeadershipRequest { node_id: target as u64 + 1 };
-    let refused = follower.clone().transfer_leadership(asked).await.expect_err("a follower cannot transfer leadership");
-    assert_eq!(refused.code(), Code::Unavailable);
-    let details = refused.get_error_details();
+    let query = pb::TransferLeadershipRequest { node_id: target as u64 + 1 };
+    let failure = follower.clone().transfer_leadership(query).await.expect_err("a follower cannot transfer leadership");
+    assert_eq!(failure.code(), Code::Unavailable);
+    let details = failure.get_error_details();
     let info = details.error_info().expect("every error has ErrorInfo");
     assert_eq!(
         (info.reason.as_str(), info.metadata.get("leader")),
@@ -84,10 +84,10 @@ async fn leadership_moves_and_the_nodes_agree() {
     );
 
     let mut client = ClusterServiceClient::new(cluster.nodes[leader].channel.clone());
-    let moved = client.transfer_leadership(asked).await.expect("the transfer succeeds").into_inner();
+    let moved = client.transfer_leadership(query).await.expect("the transfer succeeds").into_inner();
     assert_eq!(moved.leader_id, target as u64 + 1);
     assert_eq!(cluster.leader().await, target);
-    cluster.nodes[leader].accept(move_one()).await;
+    cluster.nodes[leader].accept(transfer_one()).await;
 
     let agreed = async {
         loop {
@@ -117,29 +117,29 @@ async fn a_session_through_a_follower_ends_when_the_leader_changes() {
     set_up(&cluster.nodes[leader]).await;
     let (follower, target) = ((leader + 1) % 3, (leader + 2) % 3);
     let mut session = TestSession::open(&cluster.nodes[follower]).await;
-    session.send(1, vec![move_one()]).await;
+    session.send(1, vec![transfer_one()]).await;
     assert_eq!(session.next().await.results.len(), 1);
 
     let mut client = ClusterServiceClient::new(cluster.nodes[leader].channel.clone());
-    let asked = pb::TransferLeadershipRequest { node_id: target as u64 + 1 };
-    client.transfer_leadership(asked).await.expect("the transfer succeeds");
+    let query = pb::TransferLeadershipRequest { node_id: target as u64 + 1 };
+    client.transfer_leadership(query).await.expect("the transfer succeeds");
     // The session is idle, so the former leader would never send anything.
-    let end = tokio::time::timeout(TIMEOUT, session.answers.message()).await.expect("the session ends");
-    let refused = end.expect_err("the session ends with an error");
-    let details = refused.get_error_details();
+    let end = tokio::time::timeout(TIMEOUT, session.responses.message()).await.expect("the session ends");
+    let failure = end.expect_err("the session ends with an error");
+    let details = failure.get_error_details();
     let reason = details.error_info().map(|info| info.reason.clone());
-    assert_eq!((refused.code(), reason.as_deref()), (Code::Unavailable, Some("NOT_LEADER")));
+    assert_eq!((failure.code(), reason.as_deref()), (Code::Unavailable, Some("NOT_LEADER")));
     cluster.stop().await;
 }
 
 /// A session is bound to a term. After that term it is closed, even if the same node is the leader again.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_session_of_a_term_that_is_over_is_closed() {
+async fn session_is_closed_after_its_term_ends() {
     let cluster = TestCluster::start(3).await;
     let leader = cluster.leader().await;
     set_up(&cluster.nodes[leader]).await;
     let mut session = TestSession::open(&cluster.nodes[leader]).await;
-    session.send(1, vec![move_one()]).await;
+    session.send(1, vec![transfer_one()]).await;
     assert_eq!(session.next().await.results.len(), 1);
     let target = (leader + 1) % 3;
     let there_and_back = async {
@@ -158,7 +158,7 @@ async fn a_session_of_a_term_that_is_over_is_closed() {
     let reason = async {
         loop {
             number += 1;
-            session.send(number, vec![move_one()]).await;
+            session.send(number, vec![transfer_one()]).await;
             let error = session.next().await.error.expect("the session's term has ended");
             // The node returns NOT_LEADER until it accepts commands again.
             if error.reason != "NOT_LEADER" {
@@ -169,7 +169,7 @@ async fn a_session_of_a_term_that_is_over_is_closed() {
     let reason = tokio::time::timeout(TIMEOUT, reason).await.expect("the session is closed in time");
     assert_eq!(reason, ("SESSION_CLOSED".to_owned(), Code::Aborted as i32));
     let mut again = TestSession::open(&cluster.nodes[leader]).await;
-    again.send(1, vec![move_one()]).await;
+    again.send(1, vec![transfer_one()]).await;
     assert_eq!(again.next().await.error, None);
     cluster.stop().await;
 }
@@ -180,35 +180,35 @@ async fn a_linearizable_read_waits_for_a_leader() {
     let mut cluster = TestCluster::start(3).await;
     let leader = cluster.leader().await;
     set_up(&cluster.nodes[leader]).await;
-    for place in [(leader + 1) % 3, (leader + 2) % 3] {
-        cluster.nodes[place].node.take().expect("the node is running").shutdown().await;
+    for index in [(leader + 1) % 3, (leader + 2) % 3] {
+        cluster.nodes[index].node.take().expect("the node is running").shutdown().await;
     }
     let started = std::time::Instant::now();
-    let asked = pb::GetAccountRequest { account_id: BOB, consistency: None };
-    let refused = cluster.nodes[leader].queries().get_account(asked).await.expect_err("there is no leader");
-    let details = refused.get_error_details();
+    let query = pb::GetAccountRequest { account_id: BOB, consistency: None };
+    let failure = cluster.nodes[leader].queries().get_account(query).await.expect_err("there is no leader");
+    let details = failure.get_error_details();
     let reason = details.error_info().map(|info| info.reason.clone());
-    assert_eq!((refused.code(), reason.as_deref()), (Code::Unavailable, Some("NOT_LEADER")), "{refused}");
+    assert_eq!((failure.code(), reason.as_deref()), (Code::Unavailable, Some("NOT_LEADER")), "{failure}");
     assert!(started.elapsed() >= std::time::Duration::from_secs(2), "the read must wait: {:?}", started.elapsed());
     assert!(started.elapsed() < std::time::Duration::from_secs(8), "the wait must be bounded");
     let consistency = Some(pb::Consistency { level: Some(pb::consistency::Level::Stale(true)) });
-    let asked = pb::GetAccountRequest { account_id: BOB, consistency };
-    cluster.nodes[leader].queries().get_account(asked).await.expect("a stale read needs no leader");
+    let query = pb::GetAccountRequest { account_id: BOB, consistency };
+    cluster.nodes[leader].queries().get_account(query).await.expect("a stale read needs no leader");
     cluster.stop().await;
 }
 
 /// An overloaded node is still alive.
 #[tokio::test(flavor = "multi_thread")]
-async fn health_is_told_under_overload() {
+async fn health_check_succeeds_under_overload() {
     use tonic_health::pb::{HealthCheckRequest, health_client::HealthClient};
     let cluster = TestCluster::start_with(1, |config| config.server.calls = 1).await;
     let node = cluster.only();
     let consistency = Some(pb::Consistency { level: Some(pb::consistency::Level::AtLeastSequence(1 << 40)) });
-    let asked = pb::GetAccountRequest { account_id: BOB, consistency };
+    let query = pb::GetAccountRequest { account_id: BOB, consistency };
     let mut queries = node.queries();
     // Retry if the polling request below took the only permit first.
     let waiting = tokio::spawn(async move {
-        while let Err(status) = queries.get_account(asked).await {
+        while let Err(status) = queries.get_account(query).await {
             if status.code() != Code::ResourceExhausted {
                 break;
             }
@@ -216,8 +216,8 @@ async fn health_is_told_under_overload() {
     });
     let full = async {
         loop {
-            let asked = pb::GetAccountRequest { account_id: BOB, consistency: None };
-            match node.queries().get_account(asked).await {
+            let query = pb::GetAccountRequest { account_id: BOB, consistency: None };
+            match node.queries().get_account(query).await {
                 Err(status) if status.code() == Code::ResourceExhausted => break,
                 _ => tokio::time::sleep(std::time::Duration::from_millis(10)).await,
             }
@@ -239,24 +239,24 @@ async fn health_and_reflection_are_served() {
     use tonic_reflection::pb::v1::server_reflection_request::MessageRequest;
     use tonic_reflection::pb::v1::server_reflection_response::MessageResponse;
     let cluster = TestCluster::start(1).await;
-    cluster.only().serves().await;
+    cluster.only().wait_until_serving().await;
     let channel = cluster.only().channel.clone();
     for service in ["", "counterfoil.v1.CommandService", "counterfoil.v1.QueryService"] {
-        let asked = HealthCheckRequest { service: service.to_owned() };
-        let answer = HealthClient::new(channel.clone()).check(asked).await.expect("a response").into_inner();
-        assert_eq!(answer.status(), ServingStatus::Serving, "{service:?}");
+        let query = HealthCheckRequest { service: service.to_owned() };
+        let response = HealthClient::new(channel.clone()).check(query).await.expect("a response").into_inner();
+        assert_eq!(response.status(), ServingStatus::Serving, "{service:?}");
     }
-    let asked = ServerReflectionRequest {
+    let query = ServerReflectionRequest {
         host: String::new(),
         message_request: Some(MessageRequest::ListServices(String::new())),
     };
-    let mut answers = ServerReflectionClient::new(channel)
-        .server_reflection_info(futures::stream::iter([asked]))
+    let mut responses = ServerReflectionClient::new(channel)
+        .server_reflection_info(futures::stream::iter([query]))
         .await
         .expect("a response")
         .into_inner();
-    let answer = answers.message().await.expect("no error").expect("a response");
-    let Some(MessageResponse::ListServicesResponse(list)) = answer.message_response else {
+    let response = responses.message().await.expect("no error").expect("a response");
+    let Some(MessageResponse::ListServicesResponse(list)) = response.message_response else {
         panic!("expected a list of services")
     };
     let names: Vec<String> = list.service.into_iter().map(|service| service.name).collect();

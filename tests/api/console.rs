@@ -12,10 +12,10 @@ use hyper::{Request, StatusCode};
 use pb::command::Body;
 use pb::right::Over;
 
-use super::certificates::Known;
-use super::http::ask::{Events, Web};
+use super::certificates::TestPki;
+use super::http::client::{Events, HttpClient};
 use super::node::{ANN, MARKET, TIMEOUT, cancel, command, fresh_id, sell, set_up};
-use super::rights::{grant, take_every_role};
+use super::rights::{grant, grant_all_roles};
 
 /// Builds a browser's GET request with this cookie.
 fn page(path: &str, cookie: &str) -> Request<Full<Bytes>> {
@@ -36,8 +36,8 @@ fn header(headers: &HeaderMap, name: impl hyper::header::AsHeaderName) -> String
 const ORDER: &str = "market=AAPL%2FUSD&account=1&side=sell&quantity=2&price=1.07";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_rights_it_reads_and_gives_no_commands() {
-    let (cluster, web) = Web::start(1).await;
+async fn console_is_read_only_without_access_control() {
+    let (cluster, web) = HttpClient::start(1).await;
     let node = cluster.only();
     set_up(node).await;
     let script = pb::CreateAsset { asset_id: 70, code: "<script>x()</script>".to_owned(), ..Default::default() };
@@ -80,10 +80,10 @@ async fn until(what: &str, holds: impl AsyncFn() -> bool) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_follower_shows_all_members_and_knows_after_a_restart_who_led() {
+async fn follower_shows_all_members_and_keeps_leadership_history_after_restart() {
     let configs = Mutex::new(Vec::new());
     let (mut cluster, web) =
-        Web::start_with(3, |config| configs.lock().expect("not poisoned").push(config.clone())).await;
+        HttpClient::start_with(3, |config| configs.lock().expect("not poisoned").push(config.clone())).await;
     let asked = (cluster.leader().await + 1) % 3;
     let config = configs.into_inner().expect("not poisoned").swap_remove(asked);
     let status = cluster.nodes[asked].status().await;
@@ -104,8 +104,8 @@ async fn a_follower_shows_all_members_and_knows_after_a_restart_who_led() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_page_goes_on_as_a_stream_of_its_parts() {
-    let (cluster, web) = Web::start(1).await;
+async fn page_streams_updates_to_its_parts() {
+    let (cluster, web) = HttpClient::start(1).await;
     set_up(cluster.only()).await;
     let mut parts = Events::page(&web, 0, &format!("/markets/{MARKET}")).await;
     let mut until = async |id: &str, text: &str| loop {
@@ -121,11 +121,11 @@ async fn a_page_goes_on_as_a_stream_of_its_parts() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_signs_in_with_a_token_gives_a_command_once() {
-    let known = Known::new();
-    let (cluster, web) = Web::guarded(&known).await;
+async fn form_submitted_after_token_sign_in_applies_once() {
+    let known = TestPki::new();
+    let (cluster, web) = HttpClient::with_access_control(&known).await;
     let node = cluster.only();
-    take_every_role(node).await;
+    grant_all_roles(node).await;
     set_up(node).await;
     for over in [Over::AccountId(ANN), Over::MarketId(MARKET)] {
         grant(node, "ann", pb::Role::Trader, over).await;

@@ -1,6 +1,6 @@
 //! The HTTP and JSON API: every method, stream resumption, errors, certificates and tokens.
 
-pub mod ask;
+pub mod client;
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ use tonic::codegen::http::uri::PathAndQuery;
 use tonic_types::StatusExt as _;
 
 use super::node::{ANN, BOB, FUNDS, MARKET, TIMEOUT, USD, command, sell, set_up, transfer};
-use ask::{Events, Raw, Web};
+use client::{Events, HttpClient, Raw};
 
 /// The path that streams all events.
 const WATCH: &str = "/v1/EventService/Watch?fromSequence=1";
@@ -30,7 +30,7 @@ fn order(id: &str) -> Value {
 }
 
 /// Returns a request that is valid for most methods: it names Ann's account and the market.
-fn asked(method: &MethodDescriptor) -> DynamicMessage {
+fn sample_request(method: &MethodDescriptor) -> DynamicMessage {
     let mut message = DynamicMessage::new(method.input());
     let known = [("account_id", prost_reflect::Value::U64(ANN)), ("market_id", prost_reflect::Value::U32(MARKET))];
     for (name, value) in known {
@@ -42,8 +42,8 @@ fn asked(method: &MethodDescriptor) -> DynamicMessage {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_call_says_the_same_by_http_as_by_grpc() {
-    let (cluster, web) = Web::start(1).await;
+async fn every_method_returns_the_same_over_http_and_grpc() {
+    let (cluster, web) = HttpClient::start(1).await;
     let node = cluster.only();
     set_up(node).await;
     node.accept(sell(ANN, 5, 100)).await;
@@ -51,11 +51,11 @@ async fn every_call_says_the_same_by_http_as_by_grpc() {
     let services = pool.services().filter(|service| service.package_name() == "counterfoil.v1");
     let methods: Vec<_> = services.flat_map(|service| service.methods().collect::<Vec<_>>()).collect();
     assert!(methods.len() > 50, "the descriptors were read");
-    let mut answered = 0;
+    let mut succeeded = 0;
     for method in methods {
         let name = method.full_name();
         let path = format!("/v1/{}/{}", method.parent_service().name(), method.name());
-        let request = asked(&method);
+        let request = sample_request(&method);
         let text = serde_json::to_string(&request).expect("JSON");
         if method.is_client_streaming() {
             assert_eq!(web.post(0, &path, &text).await.0, StatusCode::NOT_IMPLEMENTED, "{name}");
@@ -79,37 +79,38 @@ async fn every_call_says_the_same_by_http_as_by_grpc() {
         client.ready().await.expect("the channel is ready");
         let request = tonic::Request::new(Bytes::from(request.encode_to_vec()));
         match client.unary(request, grpc, Raw).await {
-            Ok(answer) => {
+            Ok(response) => {
                 assert_eq!(status, StatusCode::OK, "{name}: {by_http}");
-                let answer = DynamicMessage::decode(method.output(), answer.into_inner()).expect("a valid response");
-                let by_grpc = serde_json::to_value(&answer).expect("JSON");
+                let response =
+                    DynamicMessage::decode(method.output(), response.into_inner()).expect("a valid response");
+                let by_grpc = serde_json::to_value(&response).expect("JSON");
                 // The status includes the current time, so two responses differ.
                 if method.name() != "GetStatus" {
                     assert_eq!(by_http, by_grpc, "{name}");
                 }
-                answered += 1;
+                succeeded += 1;
             }
-            Err(refused) => {
-                let details = refused.get_error_details();
+            Err(failure) => {
+                let details = failure.get_error_details();
                 let reason = details.error_info().expect("every error has ErrorInfo").reason.clone();
                 assert_eq!(
                     (&by_http["reason"], &by_http["message"]),
-                    (&json!(reason), &json!(refused.message())),
+                    (&json!(reason), &json!(failure.message())),
                     "{name}"
                 );
                 assert!(status.is_client_error() || status.is_server_error(), "{name}: {status}");
             }
         }
     }
-    assert!(answered > 15, "only {answered} calls succeeded");
+    assert!(succeeded > 15, "only {succeeded} calls succeeded");
     let (status, document) = web.get(0, "/v1/openapi.json").await;
     assert_eq!((status, &document["openapi"]), (StatusCode::OK, &json!("3.1.0")));
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_order_through_any_node_is_seen_in_the_book_and_the_balance() {
-    let (cluster, web) = Web::start(3).await;
+async fn order_sent_to_any_node_appears_in_the_book_and_the_balance() {
+    let (cluster, web) = HttpClient::start(3).await;
     set_up(&cluster.nodes[cluster.leader().await]).await;
     let book = format!("/v1/MarketDataService/StreamBook?marketId={MARKET}");
     for node in 0..3 {
@@ -124,21 +125,21 @@ async fn an_order_through_any_node_is_seen_in_the_book_and_the_balance() {
         let (id, snapshot) = events.next().await.expect("a snapshot");
         assert!(id.is_some() && snapshot.get("snapshot").is_some(), "{snapshot}");
         let id = format!("{}", node + 1);
-        let (status, answer) = web.post(node, "/v1/CommandService/Execute", &order(&id).to_string()).await;
+        let (status, response) = web.post(node, "/v1/CommandService/Execute", &order(&id).to_string()).await;
         assert_eq!(
-            (status, &answer["result"]["order"]["status"]),
+            (status, &response["result"]["order"]["status"]),
             (StatusCode::OK, &json!("ORDER_STATUS_NEW")),
-            "{answer}"
+            "{response}"
         );
         let (id_then, change) = events.next().await.expect("a change");
         assert_eq!(change["change"]["bids"][0]["quantity"], json!(((node + 1) * 2).to_string()), "{change}");
-        assert_eq!(id_then, answer["result"]["position"]["sequence"].as_str().and_then(|text| text.parse().ok()));
+        assert_eq!(id_then, response["result"]["position"]["sequence"].as_str().and_then(|text| text.parse().ok()));
         // A retry that spells the same id differently is a duplicate.
         let again = order(&format!("{:032x}", node + 1));
-        let (_, answer) = web.post((node + 1) % 3, "/v1/CommandService/Execute", &again.to_string()).await;
-        assert_eq!(answer["result"]["duplicate"], json!(true), "{answer}");
-        let (status, answer) = web.get(node, &format!("/v1/QueryService/GetAccount?accountId={BOB}")).await;
-        let balances = answer["balances"].as_array().expect("a list");
+        let (_, response) = web.post((node + 1) % 3, "/v1/CommandService/Execute", &again.to_string()).await;
+        assert_eq!(response["result"]["duplicate"], json!(true), "{response}");
+        let (status, response) = web.get(node, &format!("/v1/QueryService/GetAccount?accountId={BOB}")).await;
+        let balances = response["balances"].as_array().expect("a list");
         let dollars = balances.iter().find(|balance| balance["assetId"] == json!(USD)).expect("a USD balance");
         assert_eq!((status, &dollars["posted"]), (StatusCode::OK, &json!(FUNDS.to_string())));
         assert_ne!(dollars["reserved"], Value::Null);
@@ -147,8 +148,8 @@ async fn an_order_through_any_node_is_seen_in_the_book_and_the_balance() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stream_is_taken_up_again_and_ends_with_the_node() {
-    let (cluster, web) = Web::start(1).await;
+async fn stream_can_be_resumed_and_ends_on_shutdown() {
+    let (cluster, web) = HttpClient::start(1).await;
     set_up(cluster.only()).await;
     let mut events = Events::get(&web, 0, WATCH, None).await;
     let (id, first) = events.next().await.expect("past events");
@@ -173,9 +174,9 @@ async fn a_stream_is_taken_up_again_and_ends_with_the_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_reader_that_reads_nothing_loses_its_place() {
+async fn stalled_reader_releases_its_stream_permit() {
     let change = |config: &mut Config| (config.server.streams, config.server.slow_reader_ms) = (1, 300);
-    let (cluster, web) = Web::start_with(1, change).await;
+    let (cluster, web) = HttpClient::start_with(1, change).await;
     set_up(cluster.only()).await;
     // Produce more data than the kernel buffers for one connection.
     for _ in 0..3 {
@@ -186,24 +187,24 @@ async fn a_reader_that_reads_nothing_loses_its_place() {
     let request = format!("GET {WATCH} HTTP/1.1\r\nhost: {}\r\n\r\n", web.addresses[0]);
     idle.write_all(request.as_bytes()).await.expect("the request is sent");
     idle.readable().await.expect("the response starts");
-    let (status, refusal) = web.get(0, WATCH).await;
+    let (status, error_body) = web.get(0, WATCH).await;
     assert_eq!(
-        (status, &refusal["reason"]),
+        (status, &error_body["reason"]),
         (StatusCode::TOO_MANY_REQUESTS, &json!("OVERLOADED")),
         "only one stream is allowed"
     );
-    let place = async {
+    let permit_released = async {
         while !web.is_open(0, WATCH).await {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(TIMEOUT, place).await.expect("the permit is released");
+    tokio::time::timeout(TIMEOUT, permit_released).await.expect("the permit is released");
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_cannot_be_is_refused_in_words() {
-    let (cluster, web) = Web::start_with(1, |config| config.server.message_mib = 1).await;
+async fn invalid_requests_return_descriptive_errors() {
+    let (cluster, web) = HttpClient::start_with(1, |config| config.server.message_mib = 1).await;
     set_up(cluster.only()).await;
     let execute = "/v1/CommandService/Execute";
     let large = |unit: &str| format!("{{\"commands\":[{}{{}}]}}", unit.repeat((1 << 20) / unit.len() - 10));
@@ -227,13 +228,13 @@ async fn what_cannot_be_is_refused_in_words() {
         ("/v1/CommandService/Submit", &" ".repeat((1 << 20) + 1), 413, "MESSAGE_TOO_LARGE", "", "1048576"),
         ("/v1/QueryService/GetAccount?accountId=7", "{}", 400, "MALFORMED", "", "GET"),
     ] {
-        let (was, refusal) = web.post(0, path, text).await;
+        let (actual, error_body) = web.post(0, path, text).await;
         assert_eq!(
-            (was.as_u16(), &refusal["reason"], &refusal["field"]),
+            (actual.as_u16(), &error_body["reason"], &error_body["field"]),
             (status, &json!(reason), &json!(field)),
-            "{refusal}"
+            "{error_body}"
         );
-        assert!(refusal["message"].as_str().is_some_and(|message| message.contains(word)), "{refusal}");
+        assert!(error_body["message"].as_str().is_some_and(|message| message.contains(word)), "{error_body}");
     }
     let unknown = web.get(0, "/v1/QueryService/GetAccount?accountId=777").await;
     assert_eq!((unknown.0, &unknown.1["code"]), (StatusCode::NOT_FOUND, &json!("NOT_FOUND")));
@@ -244,8 +245,8 @@ async fn what_cannot_be_is_refused_in_words() {
 
 /// Cross-site request forgery: no request that a browser sends for a page of another origin may execute a command.
 #[tokio::test(flavor = "multi_thread")]
-async fn another_page_gives_no_commands() {
-    let (cluster, web) = Web::start(1).await;
+async fn cross_origin_requests_cannot_execute_commands() {
+    let (cluster, web) = HttpClient::start(1).await;
     set_up(cluster.only()).await;
     let path = "/v1/CommandService/Execute";
     let request = |method: Method, host: &str, kind: &str| {
@@ -261,8 +262,8 @@ async fn another_page_gives_no_commands() {
         (request(Method::GET, &own, "application/json"), 405),
         (request(Method::POST, "example.com", "application/json"), 403),
     ] {
-        let (was, headers, refusal) = web.send(0, request).await;
-        assert_eq!(was.as_u16(), status, "{refusal}");
+        let (actual, headers, error_body) = web.send(0, request).await;
+        assert_eq!(actual.as_u16(), status, "{error_body}");
         assert!(!headers.keys().any(|name| name.as_str().starts_with("access-control")), "{headers:?}");
     }
     let (_, book) = web.get(0, &format!("/v1/MarketDataService/GetBook?marketId={MARKET}")).await;
@@ -271,18 +272,18 @@ async fn another_page_gives_no_commands() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_asks_by_http_has_the_same_rights() {
-    let known = super::certificates::Known::new();
-    let (cluster, web) = Web::guarded(&known).await;
+async fn access_control_applies_to_http() {
+    let known = super::certificates::TestPki::new();
+    let (cluster, web) = HttpClient::with_access_control(&known).await;
     let path = "/v1/AccessService/GetCaller";
     let (status, caller) = web.as_client(&known, Some("client"), None).get(0, path).await;
     assert_eq!((status, &caller["principal"]), (StatusCode::OK, &json!("client")), "{caller}");
     let administers = "/v1/AccessService/ListPrincipals";
     assert_eq!(web.as_client(&known, Some("client"), None).get(0, administers).await.0, StatusCode::OK);
-    let (status, refusal) = web.as_client(&known, Some("bob"), None).get(0, administers).await;
-    assert_eq!((status, &refusal["reason"]), (StatusCode::FORBIDDEN, &json!("RIGHT_MISSING")), "{refusal}");
-    let (status, refusal) = web.as_client(&known, None, None).get(0, administers).await;
-    assert_eq!((status, &refusal["reason"]), (StatusCode::UNAUTHORIZED, &json!("UNAUTHENTICATED")), "{refusal}");
+    let (status, error_body) = web.as_client(&known, Some("bob"), None).get(0, administers).await;
+    assert_eq!((status, &error_body["reason"]), (StatusCode::FORBIDDEN, &json!("RIGHT_MISSING")), "{error_body}");
+    let (status, error_body) = web.as_client(&known, None, None).get(0, administers).await;
+    assert_eq!((status, &error_body["reason"]), (StatusCode::UNAUTHORIZED, &json!("UNAUTHENTICATED")), "{error_body}");
     let (status, _) = web.as_client(&known, None, Some("cft_1_2")).get(0, administers).await;
     assert_eq!(status, StatusCode::UNAUTHORIZED, "an invalid token");
     cluster.stop().await;

@@ -11,10 +11,10 @@ macro_rules! listed {
                 let page = Some(pb::Page { size: 2, token, descending });
                 let mut request = $request;
                 request.page.clone_from(&page);
-                let answer = $client.$call(request).await.expect("a page").into_inner();
-                assert!(answer.$items.len() <= 2 && answer.position.is_some());
-                all.extend(answer.$items);
-                token = answer.next_page_token;
+                let response = $client.$call(request).await.expect("a page").into_inner();
+                assert!(response.$items.len() <= 2 && response.position.is_some());
+                all.extend(response.$items);
+                token = response.next_page_token;
                 if token.is_empty() {
                     break;
                 }
@@ -35,7 +35,7 @@ mod certificates;
 mod cluster;
 mod commands;
 mod console;
-mod endings;
+mod end_reasons;
 mod http;
 mod input;
 mod monitoring;

@@ -15,17 +15,17 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 
-use super::http::ask::Web;
+use super::http::http_request::HttpClient;
 use super::node::{ANN, BOB, TIMEOUT, TestCluster, USD, buy, command, free_address, sell, set_up, transfer};
 
 /// Sends an HTTP request and returns the status code and body.
-async fn ask(address: SocketAddr, method: &str, path: &str) -> (u16, String) {
+async fn http_request(address: SocketAddr, method: &str, path: &str) -> (u16, String) {
     let mut stream = TcpStream::connect(address).await.expect("the node is listening");
     let request = format!("{method} {path} HTTP/1.1\r\nhost: {address}\r\nconnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await.expect("the request is sent");
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).await.expect("text");
-    let (head, text) = answer.split_once("\r\n\r\n").expect("a header section");
+    let mut response = String::new();
+    stream.read_to_string(&mut response).await.expect("text");
+    let (head, text) = response.split_once("\r\n\r\n").expect("a header section");
     (head.split(' ').nth(1).and_then(|code| code.parse().ok()).expect("a status"), text.to_owned())
 }
 
@@ -33,7 +33,7 @@ async fn ask(address: SocketAddr, method: &str, path: &str) -> (u16, String) {
 async fn expect_ready(address: SocketAddr, expected: (u16, &str)) {
     let deadline = Instant::now() + TIMEOUT;
     loop {
-        let (status, text) = ask(address, "GET", "/readyz").await;
+        let (status, text) = http_request(address, "GET", "/readyz").await;
         if (status, text.trim()) == expected {
             return;
         }
@@ -43,7 +43,7 @@ async fn expect_ready(address: SocketAddr, expected: (u16, &str)) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_without_a_majority_lives_and_is_not_ready() {
+async fn node_without_a_majority_is_live_but_not_ready() {
     let addresses = [free_address(), free_address(), free_address()];
     let listen = |config: &mut counterfoil::config::Config| {
         config.telemetry.metrics_listen = addresses[config.node.id as usize - 1].to_string();
@@ -56,10 +56,10 @@ async fn a_node_without_a_majority_lives_and_is_not_ready() {
         node.node.take().expect("the node is running").shutdown().await;
     }
     expect_ready(addresses[0], (503, "this node knows no leader that can reach a majority")).await;
-    assert_eq!(ask(addresses[0], "GET", "/livez").await, (200, "ok\n".to_owned()));
-    assert_eq!(ask(addresses[0], "HEAD", "/livez").await, (200, String::new()));
-    assert_eq!(ask(addresses[0], "GET", "/").await.0, 404);
-    assert_eq!(ask(addresses[0], "POST", "/metrics").await.0, 405);
+    assert_eq!(http_request(addresses[0], "GET", "/livez").await, (200, "ok\n".to_owned()));
+    assert_eq!(http_request(addresses[0], "HEAD", "/livez").await, (200, String::new()));
+    assert_eq!(http_request(addresses[0], "GET", "/").await.0, 404);
+    assert_eq!(http_request(addresses[0], "POST", "/metrics").await.0, 405);
     cluster.stop().await;
 }
 
@@ -76,7 +76,7 @@ async fn calls_and_commands_are_counted() {
     let too_much = transfer(ANN, BOB, USD, u64::MAX / 4);
     assert_ne!(node.send(command(pb::command::Body::Transfer(too_much))).await.rejection, 0);
 
-    let (status, text) = ask(address, "GET", "/metrics").await;
+    let (status, text) = http_request(address, "GET", "/metrics").await;
     assert_eq!(status, 200);
     for line in [
         "counterfoil_commands_total{kind=\"new_order\",result=\"accepted\"} 2",
@@ -163,9 +163,9 @@ async fn a_trace_follows_a_command_across_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_by_http_asks_for_a_trace_too() {
+async fn http_client_can_request_a_trace() {
     let (address, mut spans) = collector().await;
-    let (cluster, web) = Web::start_with(1, |config| {
+    let (cluster, web) = HttpClient::start_with(1, |config| {
         config.telemetry.traces_endpoint = format!("http://{address}");
         config.telemetry.traces_one_in = 1_000_000;
     })

@@ -53,7 +53,7 @@ pub struct TestNode {
 /// A cluster of in-process nodes and their temporary data directory.
 pub struct TestCluster {
     pub nodes: Vec<TestNode>,
-    _folder: tempfile::TempDir,
+    _dir: tempfile::TempDir,
 }
 
 impl TestCluster {
@@ -64,12 +64,12 @@ impl TestCluster {
 
     /// Like [`Self::start`], but applies `change` to each node's configuration.
     pub async fn start_with(count: u64, change: impl Fn(&mut Config)) -> Self {
-        Self::start_over(dial_tcp(), count, change).await
+        Self::start_with_dial(dial_tcp(), count, change).await
     }
 
     /// Like [`Self::start_with`], but the test's connections use `dial`.
-    pub async fn start_over(dial: Dial, count: u64, change: impl Fn(&mut Config)) -> Self {
-        let folder = tempfile::tempdir().expect("a temporary directory");
+    pub async fn start_with_dial(dial: Dial, count: u64, change: impl Fn(&mut Config)) -> Self {
+        let dir = tempfile::tempdir().expect("a temporary directory");
         let endpoint = || format!("127.0.0.1:{}", free_port());
         let member = |id| MemberConfig { id, client_endpoint: endpoint(), raft_endpoint: endpoint() };
         let members: Vec<MemberConfig> = (1..=count).map(member).collect();
@@ -77,7 +77,7 @@ impl TestCluster {
         for member in &members {
             let mut config = Config::default();
             config.node.id = member.id;
-            config.node.data_dir = folder.path().join(member.id.to_string());
+            config.node.data_dir = dir.path().join(member.id.to_string());
             config.node.client_listen = member.client_endpoint.parse().expect("an address");
             config.node.raft_listen = member.raft_endpoint.parse().expect("an address");
             config.cluster.name = "test".to_owned();
@@ -89,7 +89,7 @@ impl TestCluster {
             let channel = dial(Endpoint::from_shared(uri).expect("an address"));
             nodes.push(TestNode { node: Some(node), endpoint: member.client_endpoint.clone(), channel });
         }
-        let cluster = Self { nodes, _folder: folder };
+        let cluster = Self { nodes, _dir: dir };
         cluster.leader().await;
         cluster
     }
@@ -110,10 +110,10 @@ impl TestCluster {
                 known.push(node.status().await.leader_id);
             }
             if known[0] != 0 && known.iter().all(|id| *id == known[0]) {
-                let place = known[0] as usize - 1;
-                let role = self.nodes[place].status().await.role();
+                let index = known[0] as usize - 1;
+                let role = self.nodes[index].status().await.role();
                 if role == pb::NodeRole::Leader {
-                    return place;
+                    return index;
                 }
             }
             assert!(Instant::now() < deadline, "no leader: {known:?}");
@@ -158,7 +158,7 @@ impl TestNode {
         loop {
             let mut client = ClusterServiceClient::new(self.channel.clone());
             match client.get_status(pb::GetStatusRequest {}).await {
-                Ok(answer) => return answer.into_inner(),
+                Ok(response) => return response.into_inner(),
                 // A node that has just started may not have applied the caller's roles yet.
                 Err(status) => {
                     assert!(status.code() == Code::PermissionDenied && Instant::now() < deadline, "{status}")
@@ -169,12 +169,12 @@ impl TestNode {
     }
 
     /// Waits until the node serves clients. The leader of a new cluster must first receive responses from its peers.
-    pub async fn serves(&self) {
+    pub async fn wait_until_serving(&self) {
         let deadline = Instant::now() + TIMEOUT;
         loop {
-            let asked = HealthCheckRequest { service: String::new() };
-            let answer = HealthClient::new(self.channel.clone()).check(asked).await.expect("a response").into_inner();
-            if answer.status == ServingStatus::Serving as i32 {
+            let query = HealthCheckRequest { service: String::new() };
+            let response = HealthClient::new(self.channel.clone()).check(query).await.expect("a response").into_inner();
+            if response.status == ServingStatus::Serving as i32 {
                 return;
             }
             assert!(Instant::now() < deadline, "the node is not serving");
@@ -184,8 +184,8 @@ impl TestNode {
 
     /// Submits a batch and returns its results.
     pub async fn submit(&self, commands: Vec<pb::Command>) -> Vec<pb::CommandResult> {
-        let answer = self.commands().submit(pb::SubmitRequest { commands }).await;
-        answer.expect("the request succeeds").into_inner().results
+        let response = self.commands().submit(pb::SubmitRequest { commands }).await;
+        response.expect("the request succeeds").into_inner().results
     }
 
     /// Executes a command, asserts that it is accepted, and returns its result.
@@ -197,8 +197,8 @@ impl TestNode {
 
     /// Executes a command and returns its result, which may be a rejection.
     pub async fn send(&self, command: pb::Command) -> pb::CommandResult {
-        let answer = self.commands().execute(pb::ExecuteRequest { command: Some(command) }).await;
-        answer.expect("the request succeeds").into_inner().result.expect("a result")
+        let response = self.commands().execute(pb::ExecuteRequest { command: Some(command) }).await;
+        response.expect("the request succeeds").into_inner().result.expect("a result")
     }
 }
 
@@ -294,8 +294,8 @@ pub async fn set_up(node: &TestNode) {
     let deadline = Instant::now() + TIMEOUT;
     let results = loop {
         match node.commands().submit(pb::SubmitRequest { commands: commands.clone() }).await {
-            Ok(answer) => break answer.into_inner().results,
-            Err(refused) => assert!(Instant::now() < deadline, "{refused}"),
+            Ok(response) => break response.into_inner().results,
+            Err(failure) => assert!(Instant::now() < deadline, "{failure}"),
         }
         tokio::time::sleep(Duration::from_millis(20)).await;
     };

@@ -35,23 +35,23 @@ fn of_line(plan_id: u64, line_id: u32, quantity: u64) -> pb::RequirementPeg {
 
 /// Checks the invariants of every response: pegs add up, and demand is covered by stock, scheduled receipts or planned
 /// orders.
-fn check(answer: &pb::GetRequirementsResponse) {
+fn check(response: &pb::GetRequirementsResponse) {
     let sum = |pegs: &[pb::RequirementPeg], unpegged: u64| pegs.iter().map(|peg| peg.quantity).sum::<u64>() + unpegged;
-    for item in &answer.items {
+    for item in &response.items {
         let mut left = item.available;
         for bucket in &item.buckets {
             assert_eq!(sum(&bucket.pegs, bucket.unpegged), bucket.gross, "{item:?}");
             left = left + bucket.scheduled + bucket.planned_receipts - bucket.gross;
             assert_eq!(left, bucket.projected, "{item:?}");
         }
-        let of_item = answer.orders.iter().filter(|order| order.item_id == item.item_id);
+        let of_item = response.orders.iter().filter(|order| order.item_id == item.item_id);
         let ordered: u64 = item.buckets.iter().map(|bucket| bucket.planned_receipts).sum();
         assert_eq!(of_item.map(|order| order.quantity).sum::<u64>(), ordered);
     }
-    for order in &answer.orders {
+    for order in &response.orders {
         assert_eq!(sum(&order.pegs, order.unpegged), order.quantity, "{order:?}");
     }
-    assert_eq!(answer.position.map(|position| position.sequence), Some(answer.computed_at));
+    assert_eq!(response.position.map(|position| position.sequence), Some(response.computed_at));
 }
 
 fn order_to_firm(order: &pb::PlannedOrder) -> pb::OrderToFirm {
@@ -84,7 +84,7 @@ pub async fn firm(node: &TestNode, plan_id: u64, found: &pb::GetRequirementsResp
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_plan_requires_is_pegged_to_its_lines_and_firmed() {
+async fn plan_requirements_are_pegged_to_lines_and_firmed() {
     let cluster = shop().await;
     let node = cluster.only();
     let mut client = client(node);
@@ -131,8 +131,8 @@ async fn what_a_plan_requires_is_pegged_to_its_lines_and_firmed() {
     let receipt = pb::PurchaseReceipt { from_account_id: SUPPLIER, lot: String::new() };
     let purchase_id = listed[0].purchase_id;
     act(node, Body::ReceivePurchase(pb::ReceivePurchase { purchase_id, quantity: 16, receipt: Some(receipt) })).await;
-    let gone = client.get_purchase(pb::GetPurchaseRequest { purchase_id, consistency: None }).await;
-    assert_eq!(gone.expect_err("the purchase was received in full").code(), Code::NotFound);
+    let received_in_full = client.get_purchase(pb::GetPurchaseRequest { purchase_id, consistency: None }).await;
+    assert_eq!(received_in_full.expect_err("the purchase was received in full").code(), Code::NotFound);
     let purchase_id = listed[1].purchase_id;
     let other = client.get_purchase(pb::GetPurchaseRequest { purchase_id, consistency: None }).await;
     assert_eq!(other.expect("the purchase is open").into_inner().purchase.as_ref(), Some(&listed[1]));
@@ -143,7 +143,7 @@ async fn what_a_plan_requires_is_pegged_to_its_lines_and_firmed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_state_of_a_plant_has_its_plans_and_what_is_to_be_bought() {
+async fn production_state_includes_plans_and_purchases() {
     let cluster = shop().await;
     let node = cluster.only();
     let mut client = client(node);
@@ -185,7 +185,7 @@ async fn the_state_of_a_plant_has_its_plans_and_what_is_to_be_bought() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn trades_of_an_order_that_is_linked_are_receipts_of_its_purchase() {
+async fn trades_of_a_linked_order_are_receipts_of_its_purchase() {
     let cluster = shop().await;
     let node = cluster.only();
     let mut client = client(node);
@@ -221,8 +221,8 @@ async fn trades_of_an_order_that_is_linked_are_receipts_of_its_purchase() {
     act(node, order(SUPPLIER, pb::Side::Sell, 4)).await;
     assert_eq!(client.get_purchase(get).await.expect_err("the purchase was received in full").code(), Code::NotFound);
     let bad = command(Body::LinkPurchase(pb::LinkPurchase { purchase_id, client_order_id: vec![1; 3].into() }));
-    let refused = node.commands().execute(pb::ExecuteRequest { command: Some(bad) }).await;
-    assert_eq!(refused.expect_err("the id is too short").code(), Code::InvalidArgument);
+    let failure = node.commands().execute(pb::ExecuteRequest { command: Some(bad) }).await;
+    assert_eq!(failure.expect_err("the id is too short").code(), Code::InvalidArgument);
     cluster.stop().await;
 }
 
@@ -266,7 +266,7 @@ async fn plans_are_shown_with_their_lines_until_they_are_closed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_what_if_says_what_is_short_and_when_it_can_be_had() {
+async fn what_if_reports_shortages_and_feasible_days() {
     let cluster = shop().await;
     let node = cluster.only();
     let mut client = client(node);
@@ -294,16 +294,16 @@ async fn a_what_if_says_what_is_short_and_when_it_can_be_had() {
     let shortages = requirements(&mut client, pb::GetRequirementsRequest { parts, ..request.clone() }).await;
     assert_eq!((shortages.items.len(), shortages.orders.len(), &shortages.shortages), (0, 0, &found.shortages));
 
-    let refused = |request: pb::GetRequirementsRequest| {
+    let failure = |request: pb::GetRequirementsRequest| {
         let mut client = client.clone();
         async move { client.get_requirements(request).await.expect_err("the request fails").code() }
     };
-    assert_eq!(refused(asked(0)).await, Code::InvalidArgument);
-    assert_eq!(refused(asked(999)).await, Code::NotFound);
-    assert_eq!(refused(pb::GetRequirementsRequest { plant_id: 99, ..request.clone() }).await, Code::NotFound);
+    assert_eq!(failure(asked(0)).await, Code::InvalidArgument);
+    assert_eq!(failure(asked(999)).await, Code::NotFound);
+    assert_eq!(failure(pb::GetRequirementsRequest { plant_id: 99, ..request.clone() }).await, Code::NotFound);
     let versions = vec![pb::ChosenVersion { product_id: CART, version: 9 }];
-    assert_eq!(refused(pb::GetRequirementsRequest { versions, ..request.clone() }).await, Code::FailedPrecondition);
+    assert_eq!(failure(pb::GetRequirementsRequest { versions, ..request.clone() }).await, Code::FailedPrecondition);
     let what_if = vec![line(1, 999, 1, 15)];
-    assert_eq!(refused(pb::GetRequirementsRequest { what_if, ..request }).await, Code::NotFound);
+    assert_eq!(failure(pb::GetRequirementsRequest { what_if, ..request }).await, Code::NotFound);
     cluster.stop().await;
 }

@@ -160,7 +160,7 @@ async fn pods_start_in_any_order_and_are_found_at_their_new_addresses() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_pod_that_loses_its_volume_gets_the_vote_under_a_new_id_each_time() {
+async fn pod_that_loses_its_volume_rejoins_as_a_voter_with_a_new_id() {
     let mut pods = Pods::started([0, 2, 1], true).await;
     for (ordinal, id, voters) in [(0, 101, [2, 3, 101]), (1, 102, [3, 101, 102]), (0, 201, [3, 102, 201])] {
         pods.lose_volume(ordinal).await;
@@ -173,7 +173,7 @@ async fn a_pod_that_loses_its_volume_gets_the_vote_under_a_new_id_each_time() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_empty_pod_that_starts_before_the_others_learns_of_its_loss_from_them() {
+async fn empty_pod_that_starts_first_learns_of_its_data_loss_from_peers() {
     let mut pods = Pods::started([1, 0, 2], true).await;
     pods.lose_volume(0).await;
     pods.stop_all().await;
@@ -187,7 +187,7 @@ async fn an_empty_pod_that_starts_before_the_others_learns_of_its_loss_from_them
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn two_empty_pods_of_three_get_no_vote_and_form_no_cluster() {
+async fn two_empty_pods_of_three_neither_vote_nor_form_a_cluster() {
     let mut pods = Pods::started([0, 1, 2], true).await;
     pods.lose_volume(0).await;
     pods.lose_volume(1).await;

@@ -147,16 +147,16 @@ fn set(work_order_id: u64, change: pb::WorkOrderChange) -> Body {
 }
 
 async fn detail(client: &mut Client, work_order_id: u64) -> pb::WorkOrderDetail {
-    let asked = pb::GetWorkOrderRequest { work_order_id, consistency: None, with_standard: false };
-    client.get_work_order(asked).await.expect("the query succeeds").into_inner().work_order.expect("an order")
+    let query = pb::GetWorkOrderRequest { work_order_id, consistency: None, with_standard: false };
+    client.get_work_order(query).await.expect("the query succeeds").into_inner().work_order.expect("an order")
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_defined_is_shown_as_it_was_defined() {
+async fn master_data_is_returned_as_defined() {
     let cluster = shop().await;
     let mut client = client(cluster.only());
-    let asked = pb::GetPlantRequest { plant_id: PLANT, consistency: None };
-    let plant = client.get_plant(asked).await.expect("the query succeeds").into_inner().plant.expect("a plant");
+    let query = pb::GetPlantRequest { plant_id: PLANT, consistency: None };
+    let plant = client.get_plant(query).await.expect("the query succeeds").into_inner().plant.expect("a plant");
     assert_eq!((plant.name.as_str(), &plant.location_ids[..]), ("WEST", &[SHELF, YARD][..]));
     assert_eq!((plant.weekdays, plant.holidays.len()), (127, 0), "a plant without a calendar works every day");
     assert_eq!(listed!(client, list_plants, plants, pb::ListPlantsRequest::default()), [plant]);
@@ -164,8 +164,8 @@ async fn what_is_defined_is_shown_as_it_was_defined() {
     let items = listed!(client, list_items, items, pb::ListItemsRequest::default());
     assert_eq!(items.iter().map(|item| item.asset_id).collect::<Vec<_>>(), [CART, WHEEL, GLUE, FLEET]);
     for item in items {
-        let asked = pb::GetItemRequest { asset_id: item.asset_id, consistency: None };
-        assert_eq!(client.get_item(asked).await.expect("the query succeeds").into_inner().item, Some(item));
+        let query = pb::GetItemRequest { asset_id: item.asset_id, consistency: None };
+        assert_eq!(client.get_item(query).await.expect("the query succeeds").into_inner().item, Some(item));
     }
 
     let of_cart = || pb::ListBomsRequest { product_id: CART, ..Default::default() };
@@ -173,11 +173,11 @@ async fn what_is_defined_is_shown_as_it_was_defined() {
     assert_eq!(boms.iter().map(|bom| (bom.version, bom.from_day)).collect::<Vec<_>>(), [(1, 1), (2, 20)]);
     assert_eq!(boms[0].operations.iter().map(|o| o.work_centre.as_str()).collect::<Vec<_>>(), ["SAW", "PAINT"]);
     use pb::get_bom_request::Key;
-    for (key, place) in [(Key::Version(1), 0), (Key::Version(2), 1), (Key::OnDay(19), 0), (Key::OnDay(20), 1)] {
-        let asked = pb::GetBomRequest { product_id: CART, key: Some(key), consistency: None };
+    for (key, index) in [(Key::Version(1), 0), (Key::Version(2), 1), (Key::OnDay(19), 0), (Key::OnDay(20), 1)] {
+        let query = pb::GetBomRequest { product_id: CART, key: Some(key), consistency: None };
         assert_eq!(
-            client.get_bom(asked).await.expect("the query succeeds").into_inner().bom.as_ref(),
-            Some(&boms[place])
+            client.get_bom(query).await.expect("the query succeeds").into_inner().bom.as_ref(),
+            Some(&boms[index])
         );
     }
     let uses = pb::ListWhereUsedRequest { component_id: WHEEL, ..Default::default() };
@@ -188,7 +188,7 @@ async fn what_is_defined_is_shown_as_it_was_defined() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_there_is_not_is_named() {
+async fn unknown_ids_and_malformed_requests_return_errors() {
     let cluster = shop().await;
     let mut client = client(cluster.only());
     let bom = |key| pb::GetBomRequest { product_id: CART, key, consistency: None };
@@ -213,8 +213,8 @@ async fn what_there_is_not_is_named() {
     codes.push(
         client.get_production_state(pb::GetProductionStateRequest { plant_id: 9, consistency: None }).await.map(drop),
     );
-    for (place, code) in codes.into_iter().enumerate() {
-        assert_eq!(code.expect_err("the id is unknown").code(), Code::NotFound, "request {place}");
+    for (index, code) in codes.into_iter().enumerate() {
+        assert_eq!(code.expect_err("the id is unknown").code(), Code::NotFound, "request {index}");
     }
 
     let mut codes = Vec::new();
@@ -225,8 +225,8 @@ async fn what_there_is_not_is_named() {
     codes.push(client.trace_lot(trace(GLUE, "", pb::TraceDirection::Forward)).await.map(drop));
     let state = pb::ListWorkOrdersRequest { plant_id: PLANT, state: 77, ..Default::default() };
     codes.push(client.list_work_orders(state).await.map(drop));
-    for (place, code) in codes.into_iter().enumerate() {
-        assert_eq!(code.expect_err("the request is malformed").code(), Code::InvalidArgument, "request {place}");
+    for (index, code) in codes.into_iter().enumerate() {
+        assert_eq!(code.expect_err("the request is malformed").code(), Code::InvalidArgument, "request {index}");
     }
     cluster.stop().await;
 }
@@ -278,7 +278,7 @@ async fn stock_is_shown_by_item_location_and_lot() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_work_order_is_shown_open_and_ended_alike() {
+async fn work_order_details_are_kept_after_it_closes() {
     let cluster = shop().await;
     let node = cluster.only();
     let mut client = client(node);
@@ -319,7 +319,7 @@ async fn a_work_order_is_shown_open_and_ended_alike() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn work_orders_are_listed_by_state_and_product_and_summed_up() {
+async fn work_orders_are_filtered_by_state_and_product_and_summarized() {
     let cluster = shop().await;
     let node = cluster.only();
     let mut client = client(node);
@@ -361,8 +361,8 @@ async fn work_orders_are_listed_by_state_and_product_and_summed_up() {
     let closed = pb::ListWorkOrdersRequest { state: pb::WorkOrderState::Closed.into(), ..of_plant() };
     assert!(client.list_work_orders(closed).await.expect("a page").into_inner().work_orders.is_empty());
 
-    let asked = pb::GetProductionStateRequest { plant_id: PLANT, consistency: None };
-    let state = client.get_production_state(asked).await.expect("the query succeeds").into_inner();
+    let query = pb::GetProductionStateRequest { plant_id: PLANT, consistency: None };
+    let state = client.get_production_state(query).await.expect("the query succeeds").into_inner();
     let counts = (state.planned_count, state.released_count, state.in_progress_count, state.held_count);
     assert_eq!(counts, (2, 2, 1, 1));
     assert_eq!(state.work_orders.len(), 5);
@@ -421,9 +421,10 @@ async fn a_lot_is_traced_through_work_orders_and_trades() {
     act(node, complete(fleet, 1, "F-1")).await;
 
     let mut found = async |asset_id, lot: &str, direction| {
-        let answer = client.trace_lot(trace(asset_id, lot, direction)).await.expect("the query succeeds").into_inner();
-        assert!(!answer.truncated);
-        answer.lots
+        let response =
+            client.trace_lot(trace(asset_id, lot, direction)).await.expect("the query succeeds").into_inner();
+        assert!(!response.truncated);
+        response.lots
     };
     let names = |lots: &[pb::TracedLot]| {
         lots.iter().map(|it| (it.lot.clone(), it.depth, it.by_work_order_id)).collect::<Vec<_>>()

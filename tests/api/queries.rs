@@ -18,11 +18,11 @@ macro_rules! pages {
             let page = Some(pb::Page { size: 3, token, descending: $descending });
             let mut request = $request;
             request.page.clone_from(&page);
-            let answer = $node.queries().$call(request).await.expect("a page").into_inner();
-            assert!(answer.$items.len() <= 3, "the page size is respected");
-            assert!(answer.position.is_some());
-            all.extend(answer.$items);
-            token = answer.next_page_token;
+            let response = $node.queries().$call(request).await.expect("a page").into_inner();
+            assert!(response.$items.len() <= 3, "the page size is respected");
+            assert!(response.position.is_some());
+            all.extend(response.$items);
+            token = response.next_page_token;
             if token.is_empty() {
                 break all;
             }
@@ -42,9 +42,9 @@ macro_rules! both_ways {
 }
 
 async fn order_of(node: &TestNode, order_id: u64) -> (pb::Order, Vec<pb::Trade>) {
-    let asked = pb::GetOrderRequest { account_id: 0, order: by_order_id(order_id), consistency: None };
-    let answer = node.queries().get_order(asked).await.expect("the query succeeds").into_inner();
-    (answer.order.expect("an order"), answer.fills)
+    let query = pb::GetOrderRequest { account_id: 0, order: by_order_id(order_id), consistency: None };
+    let response = node.queries().get_order(query).await.expect("the query succeeds").into_inner();
+    (response.order.expect("an order"), response.fills)
 }
 
 fn order_id(result: &pb::CommandResult) -> u64 {
@@ -61,19 +61,19 @@ async fn reference_data_is_found_by_id_and_name_and_listed() {
     use pb::get_asset_request::Key;
     let mut assets = Vec::new();
     for key in [Key::AssetId(AAPL), Key::Code("AAPL".to_owned())] {
-        let asked = pb::GetAssetRequest { key: Some(key), consistency: None };
-        assets.push(queries.get_asset(asked).await.expect("the query succeeds").into_inner().asset);
+        let query = pb::GetAssetRequest { key: Some(key), consistency: None };
+        assets.push(queries.get_asset(query).await.expect("the query succeeds").into_inner().asset);
     }
     assert_eq!(assets[0], assets[1]);
     assert_eq!(assets[0].as_ref().map(|asset| (asset.asset_id, asset.scale)), Some((AAPL, 0)));
-    let asked = pb::GetAssetRequest { key: Some(Key::Code("GOLD".to_owned())), consistency: None };
-    assert_eq!(queries.get_asset(asked).await.expect_err("the asset does not exist").code(), Code::NotFound);
+    let query = pb::GetAssetRequest { key: Some(Key::Code("GOLD".to_owned())), consistency: None };
+    assert_eq!(queries.get_asset(query).await.expect_err("the asset does not exist").code(), Code::NotFound);
 
     use pb::get_market_request::Key as MarketKey;
     for key in [MarketKey::MarketId(MARKET), MarketKey::Symbol("AAPL/USD".to_owned())] {
-        let asked = pb::GetMarketRequest { key: Some(key), consistency: None };
+        let query = pb::GetMarketRequest { key: Some(key), consistency: None };
         let market =
-            queries.get_market(asked).await.expect("the query succeeds").into_inner().market.expect("a market");
+            queries.get_market(query).await.expect("the query succeeds").into_inner().market.expect("a market");
         assert_eq!((market.base_asset_id, market.quote_asset_id, market.taker_fee), (AAPL, USD, 1_000));
         assert_eq!(market.phase(), pb::Phase::Continuous);
     }
@@ -89,20 +89,20 @@ async fn reference_data_is_found_by_id_and_name_and_listed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_account_shows_what_holds_its_reservations() {
+async fn account_lists_the_holds_behind_its_reservations() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let ask = node.accept(sell(ANN, 10, 500)).await;
     let pending = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 70) }));
     node.accept(pending.clone()).await;
-    let asked = pb::GetAccountRequest { account_id: ANN, consistency: None };
-    let answer = node.queries().get_account(asked).await.expect("the query succeeds").into_inner();
-    assert!(!answer.holds_truncated);
+    let query = pb::GetAccountRequest { account_id: ANN, consistency: None };
+    let response = node.queries().get_account(query).await.expect("the query succeeds").into_inner();
+    assert!(!response.holds_truncated);
     use pb::hold::Holder;
-    let holds: Vec<_> = answer.holds.iter().map(|hold| (hold.asset_id, hold.amount, hold.holder.clone())).collect();
+    let holds: Vec<_> = response.holds.iter().map(|hold| (hold.asset_id, hold.amount, hold.holder.clone())).collect();
     let expected = [(AAPL, 10, Some(Holder::OrderId(order_id(&ask)))), (USD, 70, Some(Holder::TransferId(pending.id)))];
     assert_eq!(holds, expected);
-    for balance in answer.balances {
+    for balance in response.balances {
         let held: i64 = expected.iter().filter(|hold| hold.0 == balance.asset_id).map(|hold| hold.1).sum();
         assert_eq!((balance.reserved, balance.available), (held, balance.posted - held));
     }
@@ -110,7 +110,7 @@ async fn an_account_shows_what_holds_its_reservations() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn orders_are_shown_open_and_ended_alike() {
+async fn open_and_ended_orders_can_be_queried() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let ask = sell(ANN, 10, 500);
@@ -146,24 +146,24 @@ async fn orders_are_shown_open_and_ended_alike() {
 
     use pb::order_reference::Reference;
     let order = Some(pb::OrderReference { reference: Some(Reference::ClientOrderId(ask.id.clone())) });
-    let asked = pb::GetOrderRequest { account_id: ANN, order: order.clone(), consistency: None };
-    let by_client_id = node.queries().get_order(asked).await.expect("the query succeeds").into_inner();
+    let query = pb::GetOrderRequest { account_id: ANN, order: order.clone(), consistency: None };
+    let by_client_id = node.queries().get_order(query).await.expect("the query succeeds").into_inner();
     assert_eq!(by_client_id.order, Some(ended));
     for (account_id, order) in [(BOB, order), (BOB, by_order_id(maker)), (0, by_order_id(1)), (0, by_order_id(9_999))] {
-        let asked = pb::GetOrderRequest { account_id, order, consistency: None };
+        let query = pb::GetOrderRequest { account_id, order, consistency: None };
         assert_eq!(
-            node.queries().get_order(asked).await.expect_err("the account has no such order").code(),
+            node.queries().get_order(query).await.expect_err("the account has no such order").code(),
             Code::NotFound
         );
     }
-    let asked = pb::GetCommandResultRequest {
+    let query = pb::GetCommandResultRequest {
         scope: pb::CommandScope::Trading.into(),
         account_id: ANN,
         id: ask.id,
         consistency: None,
     };
-    let answer = node.queries().get_command_result(asked).await.expect("the query succeeds").into_inner();
-    assert_eq!(answer.result.and_then(|result| result.order).map(|order| order.order_id), Some(maker));
+    let response = node.queries().get_command_result(query).await.expect("the query succeeds").into_inner();
+    assert_eq!(response.result.and_then(|result| result.order).map(|order| order.order_id), Some(maker));
     cluster.stop().await;
 }
 
@@ -268,7 +268,7 @@ async fn the_postings_of_a_wide_account_are_listed_in_both_directions() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn balances_can_be_asked_at_any_past_sequence() {
+async fn balances_can_be_queried_at_any_past_sequence() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let mut known = Vec::new();
@@ -277,26 +277,26 @@ async fn balances_can_be_asked_at_any_past_sequence() {
             0 => node.accept(command(Body::Transfer(transfer(ANN, BOB, USD, number)))).await,
             _ => node.accept(buy(ANN, number, 10)).await,
         };
-        let asked =
+        let query =
             pb::ListBalancesRequest { account_id: ANN, at_sequence: 0, consistency: None, page: None, at_time: 0 };
-        let now = node.queries().list_balances(asked).await.expect("the query succeeds").into_inner();
+        let now = node.queries().list_balances(query).await.expect("the query succeeds").into_inner();
         let sequence = now.position.expect("a position").sequence;
         assert!(sequence >= result.position.expect("a position").sequence);
         known.push((sequence, now.balances));
     }
     for (at_sequence, balances) in known {
-        let asked = pb::ListBalancesRequest { account_id: ANN, at_sequence, consistency: None, page: None, at_time: 0 };
-        let then = node.queries().list_balances(asked).await.expect("the query succeeds").into_inner();
+        let query = pb::ListBalancesRequest { account_id: ANN, at_sequence, consistency: None, page: None, at_time: 0 };
+        let then = node.queries().list_balances(query).await.expect("the query succeeds").into_inner();
         assert_eq!(then.balances, balances, "after event {at_sequence}");
         assert_eq!(then.position.map(|position| position.sequence), Some(at_sequence));
     }
-    let asked = pb::ListBalancesRequest { account_id: ANN, at_sequence: 1, consistency: None, page: None, at_time: 0 };
-    assert!(node.queries().list_balances(asked).await.expect("the query succeeds").into_inner().balances.is_empty());
+    let query = pb::ListBalancesRequest { account_id: ANN, at_sequence: 1, consistency: None, page: None, at_time: 0 };
+    assert!(node.queries().list_balances(query).await.expect("the query succeeds").into_inner().balances.is_empty());
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn balances_come_all_at_once_or_page_by_page() {
+async fn balances_are_returned_with_or_without_pagination() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     for asset_id in 100..110 {
@@ -306,21 +306,21 @@ async fn balances_come_all_at_once_or_page_by_page() {
     }
     let last = node.status().await.sequence;
     for at_sequence in [0, last - 5] {
-        let asked = pb::ListBalancesRequest { account_id: ANN, at_sequence, ..Default::default() };
-        let all = node.queries().list_balances(asked.clone()).await.expect("the query succeeds").into_inner();
+        let query = pb::ListBalancesRequest { account_id: ANN, at_sequence, ..Default::default() };
+        let all = node.queries().list_balances(query.clone()).await.expect("the query succeeds").into_inner();
         assert!(all.balances.len() > 7 && all.next_page_token.is_empty(), "without a page, all balances are returned");
-        assert_eq!(both_ways!(node, list_balances, balances, asked.clone()), all.balances);
+        assert_eq!(both_ways!(node, list_balances, balances, query.clone()), all.balances);
     }
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn transfers_tell_their_state() {
+async fn transfers_report_their_state() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let state = async |transfer_id: bytes::Bytes| {
-        let asked = pb::GetTransferRequest { transfer_id, consistency: None };
-        node.queries().get_transfer(asked).await.map(|answer| answer.into_inner())
+        let query = pb::GetTransferRequest { transfer_id, consistency: None };
+        node.queries().get_transfer(query).await.map(|response| response.into_inner())
     };
     let now = command(Body::Transfer(pb::Transfer { code: 7, ..transfer(ANN, BOB, USD, 5) }));
     node.accept(now.clone()).await;
@@ -339,8 +339,8 @@ async fn transfers_tell_their_state() {
     assert_eq!(Some(known.ended_sequence), end.position.map(|at| at.sequence));
     assert_eq!(known.ended_at, end.time);
     let listed = async |account_id, code| {
-        let asked = pb::ListTransfersRequest { account_id, code, ..Default::default() };
-        let transfers = both_ways!(node, list_transfers, transfers, asked.clone());
+        let query = pb::ListTransfersRequest { account_id, code, ..Default::default() };
+        let transfers = both_ways!(node, list_transfers, transfers, query.clone());
         transfers.iter().map(|it| (it.state(), it.transfer.as_ref().expect("a transfer").amount)).collect::<Vec<_>>()
     };
     assert_eq!(listed(BOB, 7).await, [(pb::TransferState::Posted, 5)]);
@@ -358,9 +358,9 @@ async fn transfers_tell_their_state() {
         assert_eq!((known.state(), known.posted_amount), (pb::TransferState::Posted, posted));
         assert_eq!(Some(known.ended_sequence), end.position.map(|at| at.sequence));
     }
-    let refused = command(Body::Transfer(transfer(ANN, BOB, USD, FUNDS * 2)));
-    node.send(refused.clone()).await;
-    let known = state(refused.id).await.expect("the query succeeds");
+    let failure = command(Body::Transfer(transfer(ANN, BOB, USD, FUNDS * 2)));
+    node.send(failure.clone()).await;
+    let known = state(failure.id).await.expect("the query succeeds");
     assert_eq!(known.state(), pb::TransferState::Rejected);
     assert_eq!(known.rejection(), pb::Rejection::InsufficientAvailable);
     assert_eq!(state(void.id).await.expect_err("a void is not a transfer").code(), Code::NotFound);
@@ -369,17 +369,17 @@ async fn transfers_tell_their_state() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_statement_has_what_was_before_in_between_and_after() {
+async fn postings_and_balances_can_be_queried_by_time() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     for amount in 1..=6 {
         node.accept(command(Body::Transfer(transfer(ANN, BOB, USD, amount)))).await;
     }
-    let asked = pb::ListPostingsRequest { account_id: ANN, asset_id: USD, ..Default::default() };
+    let query = pb::ListPostingsRequest { account_id: ANN, asset_id: USD, ..Default::default() };
     let list = async |from_time, until_time, descending| {
         let page = Some(pb::Page { descending, ..Default::default() });
-        let asked = pb::ListPostingsRequest { from_time, until_time, page, ..asked.clone() };
-        node.queries().list_postings(asked).await.expect("a list").into_inner().postings
+        let query = pb::ListPostingsRequest { from_time, until_time, page, ..query.clone() };
+        node.queries().list_postings(query).await.expect("a list").into_inner().postings
     };
     let all = list(0, 0, false).await;
     let times: Vec<u64> = all.iter().map(|entry| entry.time).collect();
@@ -394,8 +394,8 @@ async fn a_statement_has_what_was_before_in_between_and_after() {
         assert_eq!(list(from, until, true).await, expected, "{from} to {until} backwards");
     }
     let balances = async |at_time, at_sequence| {
-        let asked = pb::ListBalancesRequest { account_id: ANN, at_time, at_sequence, ..Default::default() };
-        node.queries().list_balances(asked).await.expect("a list").into_inner().balances
+        let query = pb::ListBalancesRequest { account_id: ANN, at_time, at_sequence, ..Default::default() };
+        node.queries().list_balances(query).await.expect("a list").into_inner().balances
     };
     for entry in &all[1..] {
         assert_eq!(balances(entry.time, 0).await, balances(0, entry.sequence - 1).await);

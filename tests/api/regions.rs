@@ -17,8 +17,8 @@ const DELAY: Duration = Duration::from_millis(60);
 
 /// Forwards bytes, each [`DELAY`] after it arrived.
 async fn delay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin) {
-    let (sender, mut under_way) = mpsc::channel::<(Instant, Vec<u8>)>(4_096);
-    let take = async move {
+    let (sender, mut in_flight) = mpsc::channel::<(Instant, Vec<u8>)>(4_096);
+    let receive = async move {
         let mut buffer = vec![0; 64 << 10];
         while let Ok(count @ 1..) = from.read(&mut buffer).await {
             let arrives = Instant::now() + DELAY;
@@ -27,8 +27,8 @@ async fn delay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin
             }
         }
     };
-    let give = async {
-        while let Some((arrives, bytes)) = under_way.recv().await {
+    let forward = async {
+        while let Some((arrives, bytes)) = in_flight.recv().await {
             sleep_until(arrives).await;
             if to.write_all(&bytes).await.is_err() {
                 break;
@@ -37,11 +37,11 @@ async fn delay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin
         // The peer may have closed the connection already.
         let _ = to.shutdown().await;
     };
-    tokio::join!(take, give);
+    tokio::join!(receive, forward);
 }
 
 /// Listens at `at` and proxies each connection to `node` with a delay.
-async fn stand_before(node: SocketAddr, at: SocketAddr) {
+async fn run_proxy(node: SocketAddr, at: SocketAddr) {
     let listener = TcpListener::bind(at).await.expect("a free port");
     while let Ok((near, _)) = listener.accept().await {
         tokio::spawn(async move {
@@ -63,13 +63,13 @@ async fn nodes_in_several_regions_keep_their_leader() {
     let cluster = TestCluster::start_with(3, |config| {
         // The proxy takes over the address that the peers know.
         let (known, own) = (config.node.raft_listen, free_address());
-        tokio::spawn(stand_before(own, known));
+        tokio::spawn(run_proxy(own, known));
         config.node.raft_listen = own;
         config.raft = timing.clone();
     });
     let cluster = cluster.await;
     let leader = &cluster.nodes[cluster.leader().await];
-    leader.serves().await;
+    leader.wait_until_serving().await;
     let term = leader.status().await.term;
     for id in 100..120 {
         leader.accept(account(id, false)).await;

@@ -1,10 +1,10 @@
 //! Authorization by certificate. Tries every RPC and every kind of command with every role on every kind of scope, and
 //! compares the result with the table in docs/operations/security.md.
 
-mod asked;
 mod limits;
-mod sight;
+mod samples;
 mod together;
+mod visibility;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,9 +16,9 @@ use prost_reflect::DescriptorPool;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
 
-use self::asked::{Ask, Things, every_command};
-use self::together::{Together, together};
-use super::certificates::{Known, dial};
+use self::samples::{Objects, SampleRequest, every_command};
+use self::together::{CompoundPermissions, together};
+use super::certificates::{TestPki, dial};
 use super::node::{ANN, BOB, MARKET, TestNode, USD, account, by_order_id, command, fresh_id, order};
 use super::node::{set_up, transfer};
 use super::planning::{asked, firm, line, plan, requirements};
@@ -38,49 +38,53 @@ const OVER: [(&str, Over, Over); 3] = [
 ];
 
 /// Returns whether the caller was allowed, that is, the request was neither denied nor redacted to `NOT_FOUND`.
-fn may<T>(answer: Result<T, Status>) -> bool {
+fn allowed<T>(reply: Result<T, Status>) -> bool {
     let hidden = [Code::PermissionDenied, Code::Unauthenticated, Code::NotFound];
-    answer.err().is_none_or(|status| !hidden.contains(&status.code()))
+    reply.err().is_none_or(|status| !hidden.contains(&status.code()))
 }
 
 macro_rules! walk {
-    ($client:expr, $things:expr, $found:expr; $($(#[$doc:meta])* $rpc:ident($request:ident) -> $response:ident;)*) => {$(
-        $found.insert(stringify!($request).trim_end_matches("Request").to_owned(), may($client.$rpc(pb::$request::ask($things)).await));
+    ($client:expr, $objects:expr, $found:expr; $($(#[$doc:meta])* $rpc:ident($request:ident) -> $response:ident;)*) => {$(
+        $found.insert(stringify!($request).trim_end_matches("Request").to_owned(), allowed($client.$rpc(pb::$request::sample($objects)).await));
     )*};
 }
 
 /// Calls every RPC except those that send commands, and returns whether each was allowed.
-async fn every_rpc(channel: &Channel, things: &Things) -> BTreeMap<String, bool> {
+async fn every_rpc(channel: &Channel, objects: &Objects) -> BTreeMap<String, bool> {
     let mut found = BTreeMap::new();
     let of = || channel.clone();
     let mut queries = pb::query_service_client::QueryServiceClient::new(of());
-    counterfoil::proto::query_calls!(walk queries, things, found);
+    counterfoil::proto::query_calls!(walk queries, objects, found);
     let mut production = pb::production_service_client::ProductionServiceClient::new(of());
-    counterfoil::proto::production_calls!(walk production, things, found);
+    counterfoil::proto::production_calls!(walk production, objects, found);
     let mut books = pb::market_data_service_client::MarketDataServiceClient::new(of());
-    counterfoil::proto::marketdata_calls!(walk books, things, found);
+    counterfoil::proto::marketdata_calls!(walk books, objects, found);
     let mut cluster = pb::cluster_service_client::ClusterServiceClient::new(of());
-    counterfoil::proto::cluster_calls!(walk cluster, things, found);
+    counterfoil::proto::cluster_calls!(walk cluster, objects, found);
     let mut backups = pb::backup_service_client::BackupServiceClient::new(of());
-    counterfoil::proto::backup_calls!(walk backups, things, found);
+    counterfoil::proto::backup_calls!(walk backups, objects, found);
     let mut access = pb::access_service_client::AccessServiceClient::new(of());
-    counterfoil::proto::access_calls!(walk access, things, found);
+    counterfoil::proto::access_calls!(walk access, objects, found);
     let market_id = MARKET;
-    found.insert("StreamBook".to_owned(), may(books.stream_book(pb::StreamBookRequest { market_id }).await));
+    found.insert("StreamBook".to_owned(), allowed(books.stream_book(pb::StreamBookRequest { market_id }).await));
     let asked = pb::StreamOrderBookRequest { market_id };
-    found.insert("StreamOrderBook".to_owned(), may(books.stream_order_book(asked).await));
+    found.insert("StreamOrderBook".to_owned(), allowed(books.stream_order_book(asked).await));
     let asked = pb::StreamTradesRequest { market_id, from_sequence: 1 };
-    found.insert("StreamTrades".to_owned(), may(books.stream_trades(asked).await));
+    found.insert("StreamTrades".to_owned(), allowed(books.stream_trades(asked).await));
     let asked = pb::StreamStatisticsRequest { market_id };
-    found.insert("StreamStatistics".to_owned(), may(books.stream_statistics(asked).await));
+    found.insert("StreamStatistics".to_owned(), allowed(books.stream_statistics(asked).await));
     let asked = pb::StreamCandlesRequest { market_id, interval_seconds: 60, from_time: 0 };
-    found.insert("StreamCandles".to_owned(), may(books.stream_candles(asked).await));
-    let asked = pb::ListLotsRequest { of: Some(pb::list_lots_request::Of::AccountId(SHELF)), ..Ask::ask(things) };
-    found.insert("ListLots by location".to_owned(), may(production.list_lots(asked).await));
-    let asked = pb::ListLotsRequest { of: Some(pb::list_lots_request::Of::Lot("G-1".to_owned())), ..Ask::ask(things) };
-    found.insert("ListLots by lot number".to_owned(), may(production.list_lots(asked).await));
+    found.insert("StreamCandles".to_owned(), allowed(books.stream_candles(asked).await));
+    let asked =
+        pb::ListLotsRequest { of: Some(pb::list_lots_request::Of::AccountId(SHELF)), ..SampleRequest::sample(objects) };
+    found.insert("ListLots by location".to_owned(), allowed(production.list_lots(asked).await));
+    let asked = pb::ListLotsRequest {
+        of: Some(pb::list_lots_request::Of::Lot("G-1".to_owned())),
+        ..SampleRequest::sample(objects)
+    };
+    found.insert("ListLots by lot number".to_owned(), allowed(production.list_lots(asked).await));
     let mut events = pb::event_service_client::EventServiceClient::new(of());
-    found.insert("Watch".to_owned(), may(events.watch(pb::WatchRequest { from_sequence: 1, filter: None }).await));
+    found.insert("Watch".to_owned(), allowed(events.watch(pb::WatchRequest { from_sequence: 1, filter: None }).await));
     found
 }
 
@@ -105,44 +109,48 @@ fn rpcs() -> Vec<String> {
 }
 
 /// Sends every command in a session and in a batch, and returns whether each was allowed.
-async fn may_command(channel: &Channel, things: &Things) -> BTreeMap<String, bool> {
+async fn allowed_commands(channel: &Channel, objects: &Objects) -> BTreeMap<String, bool> {
     let mut commands = pb::command_service_client::CommandServiceClient::new(channel.clone());
-    let bodies = every_command(things);
+    let bodies = every_command(objects);
     let names: Vec<String> = bodies.iter().map(kind).collect();
     let of = |bodies: Vec<Body>| bodies.into_iter().map(command).collect::<Vec<_>>();
     let request = pb::SessionRequest { request_number: 1, commands: of(bodies.clone()) };
     let session = commands.session(futures::stream::iter([request])).await;
     let batch = match session {
-        Err(refused) => {
-            assert_eq!(refused.code(), Code::PermissionDenied, "{refused}");
-            let refused =
+        Err(failure) => {
+            assert_eq!(failure.code(), Code::PermissionDenied, "{failure}");
+            let failure =
                 commands.submit(pb::SubmitRequest { commands: of(bodies) }).await.expect_err("a batch is denied too");
-            assert_eq!(refused.code(), Code::PermissionDenied, "{refused}");
+            assert_eq!(failure.code(), Code::PermissionDenied, "{failure}");
             names.iter().map(|name| (name.clone(), false)).collect()
         }
-        Ok(answers) => {
-            let answer = answers.into_inner().next().await.expect("a message").expect("a response");
-            assert_eq!(answer.error, None);
+        Ok(responses) => {
+            let reply = responses.into_inner().next().await.expect("a message").expect("a response");
+            assert_eq!(reply.error, None);
             let found = |results: &[pb::CommandResult]| -> BTreeMap<String, bool> {
-                let may = results.iter().map(|result| result.rejection() != pb::Rejection::NotAllowed);
-                names.iter().cloned().zip(may).collect()
+                let allowed = results.iter().map(|result| result.rejection() != pb::Rejection::NotAllowed);
+                names.iter().cloned().zip(allowed).collect()
             };
-            let by_session = found(&answer.results);
-            let answer = commands.submit(pb::SubmitRequest { commands: of(bodies) }).await.expect("a batch");
-            let by_batch = found(&answer.into_inner().results);
+            let by_session = found(&reply.results);
+            let reply = commands.submit(pb::SubmitRequest { commands: of(bodies) }).await.expect("a batch");
+            let by_batch = found(&reply.into_inner().results);
             // The session may have ended an object, and a command on an ended object passes authorization for any
             // caller.
-            assert!(by_session.iter().all(|(name, may)| !may || by_batch[name]), "{by_session:?} {by_batch:?}");
+            assert!(by_session.iter().all(|(name, allowed)| !allowed || by_batch[name]), "{by_session:?} {by_batch:?}");
             by_session
         }
     };
     // A caller without permission to enable access control is denied before the command reaches the log.
     let enable = command(Body::SetAccess(pb::SetAccess { enabled: true }));
-    let enabled = may(commands.execute(pb::ExecuteRequest { command: Some(enable) }).await);
+    let enabled = allowed(commands.execute(pb::ExecuteRequest { command: Some(enable) }).await);
     // Only nodes may add audit entries.
     let entry = pb::AddAuditEntry { act: pb::AuditAct::Operated.into(), ..Default::default() };
-    let told = commands.execute(pb::ExecuteRequest { command: Some(command(Body::AddAuditEntry(entry))) }).await;
-    batch.into_iter().chain([("SetAccess".to_owned(), enabled), ("AddAuditEntry".to_owned(), may(told))]).collect()
+    let audit_result =
+        commands.execute(pb::ExecuteRequest { command: Some(command(Body::AddAuditEntry(entry))) }).await;
+    batch
+        .into_iter()
+        .chain([("SetAccess".to_owned(), enabled), ("AddAuditEntry".to_owned(), allowed(audit_result))])
+        .collect()
 }
 
 pub async fn grant(node: &TestNode, principal: &str, role: pb::Role, over: Over) {
@@ -154,18 +162,18 @@ async fn set_role(node: &TestNode, principal: &str, right: pb::Right, granted: b
 }
 
 /// Has the administrator grant itself every other role.
-pub async fn take_every_role(node: &TestNode) {
-    node.serves().await;
+pub async fn grant_all_roles(node: &TestNode) {
+    node.wait_until_serving().await;
     for role in ROLES {
         grant(node, "client", role, Over::Everything(true)).await;
     }
 }
 
-fn channel(known: &Known, name: &str, node: &TestNode) -> Channel {
-    dial(known.named(name))(Endpoint::from_shared(format!("http://{}", node.endpoint)).expect("an address"))
+fn channel(pki: &TestPki, name: &str, node: &TestNode) -> Channel {
+    dial(pki.client_named(name))(Endpoint::from_shared(format!("http://{}", node.endpoint)).expect("an address"))
 }
 
-async fn things(node: &TestNode, purchase: u64, work_order: u64) -> Things {
+async fn objects(node: &TestNode, purchase: u64, work_order: u64) -> Objects {
     let order =
         node.accept(command(Body::NewOrder(order(ANN, pb::Side::Buy, 1, 1)))).await.order.expect("an order").order_id;
     let pending = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 5) }));
@@ -173,7 +181,7 @@ async fn things(node: &TestNode, purchase: u64, work_order: u64) -> Things {
     node.accept(pending).await;
     let name = format!("P{order}");
     let plan = plan(node, &name, vec![line(1, CART, 1, 20)]).await;
-    Things { order, transfer, work_order, plan, purchase }
+    Objects { order, transfer, work_order, plan, purchase }
 }
 
 /// Whether each request was allowed, keyed by role and kind of scope, and by which scope of that kind was granted.
@@ -181,10 +189,10 @@ type Matrix = BTreeMap<(String, &'static str), BTreeMap<String, bool>>;
 
 /// Returns the table cell that describes the scope that `role` needs for the request `what`.
 fn cell(matrix: &Matrix, role: pb::Role, what: &str) -> String {
-    let may = |over: &str, which| matrix[&(format!("{role:?}-{over}"), which)][what];
+    let allowed = |over: &str, which| matrix[&(format!("{role:?}-{over}"), which)][what];
     let kinds: Vec<(&str, bool, bool)> =
-        OVER.iter().map(|(over, ..)| (*over, may(over, "asked"), may(over, "other"))).collect();
-    let everything = may("everything", "asked");
+        OVER.iter().map(|(over, ..)| (*over, allowed(over, "asked"), allowed(over, "other"))).collect();
+    let everything = allowed("everything", "asked");
     assert!(
         kinds.iter().all(|(_, asked, other)| (*asked || !other) && (everything || !asked)),
         "{what}: {over:?}",
@@ -203,22 +211,22 @@ fn cell(matrix: &Matrix, role: pb::Role, what: &str) -> String {
     }
 }
 
-fn table(matrix: &Matrix, together: &Together) -> String {
+fn table(matrix: &Matrix, together: &CompoundPermissions) -> String {
     let administrator = &matrix[&("administrator".to_owned(), "asked")];
-    let nobody = &matrix[&("nobody".to_owned(), "asked")];
-    assert_eq!(rpcs().iter().find(|rpc| !nobody.contains_key(*rpc)), None, "every RPC is covered");
+    let no_role = &matrix[&("nobody".to_owned(), "asked")];
+    assert_eq!(rpcs().iter().find(|rpc| !no_role.contains_key(*rpc)), None, "every RPC is covered");
     let mut rows = BTreeMap::new();
-    for (what, may) in administrator {
+    for (what, allowed) in administrator {
         let cells = ROLES.map(|role| cell(matrix, role, what)).join(" | ");
-        let last = if *may && cells.contains("any |") {
+        let last = if *allowed && cells.contains("any |") {
             "any"
-        } else if *may {
+        } else if *allowed {
             "everything"
         } else {
             ""
         };
-        let everybody = if nobody[what] { " (no role required)" } else { "" };
-        rows.insert(what, format!("| {what}{everybody} | {cells} | {last} |\n"));
+        let unrestricted = if no_role[what] { " (no role required)" } else { "" };
+        rows.insert(what, format!("| {what}{unrestricted} | {cells} | {last} |\n"));
     }
     for (what, rights) in together {
         let cells = ROLES.map(|role| together::cell(rights, role)).join(" | ");
@@ -230,11 +238,11 @@ fn table(matrix: &Matrix, together: &Together) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_request_and_every_command_takes_what_the_table_says() {
-    let known = Known::new();
-    let cluster = known.guarded(1).await;
+async fn permissions_match_the_documented_table() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(1).await;
     let node = cluster.only();
-    take_every_role(node).await;
+    grant_all_roles(node).await;
     set_up(node).await;
     stock(node).await;
     for (id, issuer) in [(110, false), (111, true)] {
@@ -261,7 +269,7 @@ async fn every_request_and_every_command_takes_what_the_table_says() {
     let purchases = purchases.expect("a list").into_inner().purchases;
     let purchase = purchases[0].purchase_id;
     let work_order = create(node, CART, 1, SHELF).await;
-    assert_eq!(kinds().len(), every_command(&things(node, purchase, work_order).await).len() + 2, "{:?}", kinds());
+    assert_eq!(kinds().len(), every_command(&objects(node, purchase, work_order).await).len() + 2, "{:?}", kinds());
 
     let mut names = vec![("nobody".to_owned(), "asked", None)];
     for role in ROLES {
@@ -281,18 +289,18 @@ async fn every_request_and_every_command_takes_what_the_table_says() {
         if let Some((role, over)) = right {
             grant(node, &principal, role, over).await;
         }
-        let channel = channel(&known, &principal, node);
+        let channel = channel(&pki, &principal, node);
         // The first principal that is allowed to close the first purchase does so.
         let purchase = purchases[usize::from(name.ends_with("everything"))].purchase_id;
-        let things = things(node, purchase, work_order).await;
-        let mut found = every_rpc(&channel, &things).await;
-        found.extend(may_command(&channel, &things).await);
+        let objects = objects(node, purchase, work_order).await;
+        let mut found = every_rpc(&channel, &objects).await;
+        found.extend(allowed_commands(&channel, &objects).await);
         matrix.insert((name, which), found);
     }
     let open = client(node).list_purchases(pb::ListPurchasesRequest { plant_id: PLANT, ..Default::default() }).await;
     let open =
         open.expect("a list").into_inner().purchases.pop().expect("a purchase that was ordered meanwhile").purchase_id;
-    let table = table(&matrix, &together(node, &known, &things(node, open, work_order).await).await);
+    let table = table(&matrix, &together(node, &pki, &objects(node, open, work_order).await).await);
     if !include_str!("../../docs/operations/security.md").contains(&table) {
         panic!("the table in docs/operations/security.md should be:\n{table}");
     }
@@ -302,19 +310,19 @@ async fn every_request_and_every_command_takes_what_the_table_says() {
 /// Returns the next records of a watch, or the error that ended it.
 async fn next(stream: &mut tonic::Streaming<pb::WatchResponse>) -> Result<Vec<pb::Record>, Status> {
     loop {
-        let answer = stream.message().await?.ok_or_else(|| Status::cancelled("ended"))?;
-        if !answer.records.is_empty() {
-            return Ok(answer.records);
+        let reply = stream.message().await?.ok_or_else(|| Status::cancelled("ended"))?;
+        if !reply.records.is_empty() {
+            return Ok(reply.records);
         }
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_trader_trades_by_every_node_and_sees_nothing_of_others_until_suspended() {
-    let known = Known::new();
-    let cluster = known.guarded(3).await;
+async fn trader_uses_any_node_and_sees_only_own_data_until_suspended() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(3).await;
     let leader = &cluster.nodes[cluster.leader().await];
-    take_every_role(leader).await;
+    grant_all_roles(leader).await;
     set_up(leader).await;
     grant(leader, "ann", pb::Role::Trader, Over::AccountId(ANN)).await;
     grant(leader, "ann", pb::Role::Trader, Over::MarketId(MARKET)).await;
@@ -322,11 +330,11 @@ async fn a_trader_trades_by_every_node_and_sees_nothing_of_others_until_suspende
     for node in &cluster.nodes {
         let sequence = leader.status().await.sequence;
         let consistency = Some(pb::Consistency { level: Some(pb::consistency::Level::AtLeastSequence(sequence)) });
-        let channel = channel(&known, "ann", node);
+        let channel = channel(&pki, "ann", node);
         let mut commands = pb::command_service_client::CommandServiceClient::new(channel.clone());
         let mut send = async |body| {
-            let answer = commands.execute(pb::ExecuteRequest { command: Some(command(body)) }).await;
-            answer.expect("the request succeeds").into_inner().result.expect("a result")
+            let reply = commands.execute(pb::ExecuteRequest { command: Some(command(body)) }).await;
+            reply.expect("the request succeeds").into_inner().result.expect("a result")
         };
         let bought = send(Body::NewOrder(order(ANN, pb::Side::Buy, 1, 100))).await;
         assert_eq!(bought.order.map(|order| order.filled), Some(1), "{bought:?}");
@@ -353,7 +361,7 @@ async fn a_trader_trades_by_every_node_and_sees_nothing_of_others_until_suspende
         assert_eq!(accounts.accounts.iter().map(|account| account.account_id).collect::<Vec<_>>(), [ANN]);
     }
     let follower = &cluster.nodes[(cluster.leader().await + 1) % 3];
-    let channel = channel(&known, "ann", follower);
+    let channel = channel(&pki, "ann", follower);
     let mut events = pb::event_service_client::EventServiceClient::new(channel.clone());
     let watch = pb::WatchRequest { from_sequence: 1, filter: None };
     let mut stream = events.watch(watch).await.expect("a stream").into_inner();
@@ -388,8 +396,8 @@ async fn a_trader_trades_by_every_node_and_sees_nothing_of_others_until_suspende
     assert_eq!(ended.code(), Code::PermissionDenied, "{ended}");
     let asked = |order_id| pb::GetOrderRequest { order: by_order_id(order_id), ..Default::default() };
     let state = async |order_id| {
-        let answer = leader.queries().get_order(asked(order_id)).await.expect("an order").into_inner();
-        answer.order.expect("an order").status()
+        let reply = leader.queries().get_order(asked(order_id)).await.expect("an order").into_inner();
+        reply.order.expect("an order").status()
     };
     assert_eq!(state(resting).await, pb::OrderStatus::Cancelled, "Ann's order is cancelled");
     assert_eq!(state(open.order.expect("an order").order_id).await, pb::OrderStatus::New, "Bob's order stays open");
@@ -397,12 +405,12 @@ async fn a_trader_trades_by_every_node_and_sees_nothing_of_others_until_suspende
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_stands_for_a_certificate_until_it_is_ended() {
+async fn token_replaces_a_certificate_until_it_is_revoked() {
     use counterfoil::client::{Client, ClientError, ClientOptions, api};
-    let known = Known::new();
-    let cluster = known.guarded(1).await;
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(1).await;
     let node = cluster.only();
-    take_every_role(node).await;
+    grant_all_roles(node).await;
     set_up(node).await;
     grant(node, "ann", pb::Role::Reader, Over::AccountId(ANN)).await;
     let add = pb::AddToken {
@@ -412,15 +420,15 @@ async fn a_token_stands_for_a_certificate_until_it_is_ended() {
     };
     let token_id = fresh_id();
     node.accept(pb::Command { id: token_id.clone(), linked: false, body: Some(Body::AddToken(add)) }).await;
-    let dial = counterfoil::net::tls::dial_uncertified(&known.nodes.file).expect("a valid CA certificate");
+    let dial = counterfoil::net::tls::dial_uncertified(&pki.nodes.file).expect("a valid CA certificate");
     let client = || Client::over(dial.clone(), &[&node.endpoint], ClientOptions::default()).expect("an endpoint");
     let with = |secret: &str| {
         let id = counterfoil::client::id_to_hex(&token_id);
         client().with_token(&format!("cf_{id}_{secret}")).expect("a valid token")
     };
     let read = async |client: Client, account_id| {
-        let answer = client.get_account(api::GetAccountRequest { account_id, consistency: None }).await;
-        match answer {
+        let reply = client.get_account(api::GetAccountRequest { account_id, consistency: None }).await;
+        match reply {
             Ok(_) => Code::Ok,
             Err(ClientError::Refused(refusal)) => refusal.code,
             Err(error) => panic!("{error}"),
@@ -436,25 +444,25 @@ async fn a_token_stands_for_a_certificate_until_it_is_ended() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_audit_trail_tells_who_did_what_and_who_was_refused() {
-    let known = Known::new();
-    let cluster = known.guarded(3).await;
+async fn audit_trail_records_actions_and_denials() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(3).await;
     let leader = cluster.leader().await;
     let (leader, follower) = (&cluster.nodes[leader], &cluster.nodes[(leader + 1) % 3]);
-    take_every_role(leader).await;
+    grant_all_roles(leader).await;
     set_up(leader).await;
     grant(leader, "eve", pb::Role::Reader, Over::AccountId(BOB)).await;
-    let mut eve = pb::query_service_client::QueryServiceClient::new(channel(&known, "eve", follower));
+    let mut eve = pb::query_service_client::QueryServiceClient::new(channel(&pki, "eve", follower));
     for _ in 0..3 {
         let asked = pb::GetAccountRequest { account_id: ANN, ..Default::default() };
-        let refused = eve.get_account(asked).await.expect_err("the account belongs to another principal");
-        assert_eq!(refused.code(), Code::PermissionDenied, "{refused}");
+        let failure = eve.get_account(asked).await.expect_err("the account belongs to another principal");
+        assert_eq!(failure.code(), Code::PermissionDenied, "{failure}");
     }
-    let mut nodes = pb::cluster_service_client::ClusterServiceClient::new(channel(&known, "client", follower));
-    let answer = nodes.transfer_leadership(pb::TransferLeadershipRequest { node_id: 0 }).await;
-    let moved = answer.is_ok();
+    let mut nodes = pb::cluster_service_client::ClusterServiceClient::new(channel(&pki, "client", follower));
+    let reply = nodes.transfer_leadership(pb::TransferLeadershipRequest { node_id: 0 }).await;
+    let moved = reply.is_ok();
 
-    let mut trail = pb::access_service_client::AccessServiceClient::new(channel(&known, "client", follower));
+    let mut trail = pb::access_service_client::AccessServiceClient::new(channel(&pki, "client", follower));
     let entry = |event: &pb::Event| match &event.body {
         Some(pb::event::Body::AuditEntryAdded(entry)) => Some(entry.clone()),
         _ => None,
@@ -463,17 +471,17 @@ async fn the_audit_trail_tells_who_did_what_and_who_was_refused() {
     loop {
         let asked = pb::ListAuditTrailRequest { page: Some(pb::Page { size: 1_000, ..Default::default() }) };
         let records = match trail.list_audit_trail(asked).await {
-            Ok(answer) => answer.into_inner().records,
+            Ok(reply) => reply.into_inner().records,
             // The request can fail during the leadership transfer.
             Err(_) => Vec::new(),
         };
         let events: Vec<&pb::Event> = records.iter().flat_map(|record| &record.events).collect();
         let entries: Vec<pb::AddAuditEntry> = events.iter().filter_map(|event| entry(event)).collect();
-        let refused: Vec<_> = entries.iter().filter(|it| it.act() == pb::AuditAct::Refused).collect();
-        let looked = entries.iter().any(|it| it.act() == pb::AuditAct::Audited && it.principal == "client");
+        let failure: Vec<_> = entries.iter().filter(|it| it.act() == pb::AuditAct::Refused).collect();
+        let audited = entries.iter().any(|it| it.act() == pb::AuditAct::Audited && it.principal == "client");
         let operated = entries.iter().any(|it| it.act() == pb::AuditAct::Operated && it.what.contains("to node"));
-        if refused.iter().map(|it| it.count).sum::<u32>() == 3 && looked && operated == moved {
-            let it = refused[0];
+        if failure.iter().map(|it| it.count).sum::<u32>() == 3 && audited && operated == moved {
+            let it = failure[0];
             assert_eq!((it.principal.as_str(), it.address.as_str()), ("eve", "127.0.0.1"));
             assert_eq!((it.what.as_str(), it.node_id), ("GetAccount", follower.status().await.node_id));
             assert!(it.why.contains("reader"), "{}", it.why);

@@ -14,14 +14,14 @@ use super::node::{ANN, BOB, TIMEOUT, TestCluster, TestNode, USD, buy, command, t
 /// An open session.
 pub struct TestSession {
     pub requests: mpsc::Sender<pb::SessionRequest>,
-    pub answers: Streaming<pb::SessionResponse>,
+    pub responses: Streaming<pb::SessionResponse>,
 }
 
 impl TestSession {
     pub async fn open(node: &TestNode) -> Self {
         let (requests, receiver) = mpsc::channel(16);
-        let answers = node.commands().session(ReceiverStream::new(receiver)).await.expect("a session").into_inner();
-        Self { requests, answers }
+        let responses = node.commands().session(ReceiverStream::new(receiver)).await.expect("a session").into_inner();
+        Self { requests, responses }
     }
 
     pub async fn send(&self, request_number: u64, commands: Vec<pb::Command>) {
@@ -29,34 +29,34 @@ impl TestSession {
     }
 
     pub async fn next(&mut self) -> pb::SessionResponse {
-        self.answers.next().await.expect("a response").expect("no stream error")
+        self.responses.next().await.expect("a response").expect("no stream error")
     }
 }
 
-fn move_one() -> pb::Command {
+fn transfer_one() -> pb::Command {
     command(Body::Transfer(transfer(ANN, BOB, USD, 1)))
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn answers_come_in_the_order_of_the_requests() {
+async fn responses_arrive_in_request_order() {
     let cluster = TestCluster::exchange().await;
     let session = TestSession::open(cluster.only()).await;
     const REQUESTS: u64 = 3_000;
-    let TestSession { requests, mut answers } = session;
+    let TestSession { requests, mut responses } = session;
     let sender = async move {
         for request_number in 1..=REQUESTS {
-            let commands = (0..=request_number % 3).map(|_| move_one()).collect();
+            let commands = (0..=request_number % 3).map(|_| transfer_one()).collect();
             requests.send(pb::SessionRequest { request_number, commands }).await.expect("the session is open");
         }
     };
     let reader = async {
         let mut expected = 1;
         let mut last = 0;
-        while let Some(answer) = answers.next().await {
-            let answer = answer.expect("no stream error");
-            assert_eq!((answer.request_number, answer.error), (expected, None));
-            assert_eq!(answer.results.len() as u64, expected % 3 + 1);
-            for result in answer.results {
+        while let Some(response) = responses.next().await {
+            let response = response.expect("no stream error");
+            assert_eq!((response.request_number, response.error), (expected, None));
+            assert_eq!(response.results.len() as u64, expected % 3 + 1);
+            for result in response.results {
                 assert_eq!(result.rejection(), pb::Rejection::Unspecified);
                 let sequence = result.position.expect("a position").sequence;
                 assert!(sequence > last, "in order");
@@ -71,14 +71,14 @@ async fn answers_come_in_the_order_of_the_requests() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_bad_request_is_answered_and_the_session_goes_on() {
+async fn session_continues_after_an_invalid_request() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let mut session = TestSession::open(node).await;
     let bad = command(Body::Transfer(transfer(ANN, BOB, USD, 0)));
-    let repeated = move_one();
+    let repeated = transfer_one();
     session.send(1, vec![repeated.clone()]).await;
-    session.send(2, vec![move_one(), bad]).await;
+    session.send(2, vec![transfer_one(), bad]).await;
     session.send(3, Vec::new()).await;
     session.send(4, vec![repeated, buy(BOB, 1, 100)]).await;
 
@@ -96,17 +96,17 @@ async fn a_bad_request_is_answered_and_the_session_goes_on() {
     assert_eq!(again, first.results[0], "the result from the journal equals the original");
 
     drop(session.requests);
-    assert!(session.answers.next().await.is_none(), "a session ends when its request stream ends");
+    assert!(session.responses.next().await.is_none(), "a session ends when its request stream ends");
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn orders_end_with_the_session_that_calls_for_them() {
+async fn orders_are_cancelled_when_their_session_disconnects() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let open = async || {
-        let asked = pb::ListOrdersRequest { account_id: BOB, ..Default::default() };
-        node.queries().list_orders(asked).await.expect("a list").into_inner().orders.len()
+        let query = pb::ListOrdersRequest { account_id: BOB, ..Default::default() };
+        node.queries().list_orders(query).await.expect("a list").into_inner().orders.len()
     };
     let call = |while_connected| {
         command(Body::CancelAllAfter(pb::CancelAllAfter { account_id: BOB, seconds: 1, while_connected }))
@@ -122,8 +122,8 @@ async fn orders_end_with_the_session_that_calls_for_them() {
         assert!(begun.elapsed() < TIMEOUT, "the order must be cancelled after the session ends");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    let refused = node.commands().execute(pb::ExecuteRequest { command: Some(call(true)) }).await;
-    assert!(refused.expect_err("there is no session").message().contains("while_connected"));
+    let failure = node.commands().execute(pb::ExecuteRequest { command: Some(call(true)) }).await;
+    assert!(failure.expect_err("there is no session").message().contains("while_connected"));
     node.accept(call(false)).await;
     cluster.stop().await;
 }

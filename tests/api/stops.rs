@@ -7,13 +7,13 @@ use super::node::{
     AAPL, ANN, BOB, ISSUER, MARKET, TestCluster, TestNode, buy, by_order_id, cancel, command, order, sell,
 };
 
-async fn shown(node: &TestNode, order_id: u64) -> pb::Order {
-    let asked = pb::GetOrderRequest { order: by_order_id(order_id), ..Default::default() };
-    node.queries().get_order(asked).await.expect("an order").into_inner().order.expect("an order")
+async fn fetch_order(node: &TestNode, order_id: u64) -> pb::Order {
+    let query = pb::GetOrderRequest { order: by_order_id(order_id), ..Default::default() };
+    node.queries().get_order(query).await.expect("an order").into_inner().order.expect("an order")
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stop_order_waits_unseen_until_a_trade_reaches_it() {
+async fn stop_order_is_hidden_until_a_trade_triggers_it() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     node.accept(buy(BOB, 5, 95)).await;
@@ -23,7 +23,7 @@ async fn a_stop_order_waits_unseen_until_a_trade_reaches_it() {
     let (entered, held) = (entered.order.expect("an order"), entered.balances);
     assert_eq!((entered.status(), entered.open), (pb::OrderStatus::New, 7));
     assert_eq!(held.iter().map(|left| (left.asset_id, left.reserved)).collect::<Vec<_>>(), [(AAPL, 7)]);
-    let order = shown(node, entered.order_id).await;
+    let order = fetch_order(node, entered.order_id).await;
     assert_eq!((order.waiting, order.stop_price, order.open), (true, 95, 7));
 
     let book = pb::GetOrderBookRequest { market_id: MARKET, ..Default::default() };
@@ -36,7 +36,7 @@ async fn a_stop_order_waits_unseen_until_a_trade_reaches_it() {
     // One share trades at 95. The triggered stop order takes the rest of both bids.
     let sold = node.accept(sell(ISSUER, 1, 95)).await;
     assert_eq!(sold.order.map(|order| order.filled), Some(1), "the result covers only the triggering order");
-    let order = shown(node, entered.order_id).await;
+    let order = fetch_order(node, entered.order_id).await;
     assert_eq!((order.waiting, order.status(), order.filled), (false, pb::OrderStatus::Filled, 7));
     assert_eq!((order.stop_price, order.filled_notional), (95, 4 * 95 + 3 * 90));
 
@@ -44,13 +44,13 @@ async fn a_stop_order_waits_unseen_until_a_trade_reaches_it() {
     node.accept(cancel(ANN, waits.order.expect("an order").order_id)).await;
     let wrong = pb::NewOrder { post_only: true, ..stop };
     let wrong = pb::ExecuteRequest { command: Some(command(Body::NewOrder(wrong))) };
-    let refused = node.commands().execute(wrong).await.expect_err("a stop order cannot be post-only");
-    assert!(refused.message().contains("post_only"), "{refused}");
+    let failure = node.commands().execute(wrong).await.expect_err("a stop order cannot be post-only");
+    assert!(failure.message().contains("post_only"), "{failure}");
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_limit_rests_until_its_trailing_stop_takes_it_out() {
+async fn limit_order_rests_until_its_trailing_stop_triggers() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let trade = async |price| {
@@ -65,11 +65,11 @@ async fn a_limit_rests_until_its_trailing_stop_takes_it_out() {
     let both = pb::NewOrder { trail: 5, stop_worst_price: 80, ..order(ANN, pb::Side::Sell, 7, 120) };
     let order_id = node.accept(command(Body::NewOrder(both))).await.order.expect("an order").order_id;
     trade(110).await;
-    let order = shown(node, order_id).await;
+    let order = fetch_order(node, order_id).await;
     assert_eq!((order.waiting, order.trail, order.stop_price, order.stop_worst_price), (false, 5, 105, 80));
     assert_eq!(asks().await, 1);
     trade(105).await;
-    let order = shown(node, order_id).await;
+    let order = fetch_order(node, order_id).await;
     assert_eq!((order.filled_notional, order.pricing), (7 * 90, Some(pb::order::Pricing::WorstPrice(80))));
     assert_eq!(asks().await, 0);
 
@@ -79,8 +79,8 @@ async fn a_limit_rests_until_its_trailing_stop_takes_it_out() {
         (pb::NewOrder { stop_limit_price: 85, ..both }, "stop_worst_price"),
     ] {
         let wrong = pb::ExecuteRequest { command: Some(command(Body::NewOrder(wrong))) };
-        let refused = node.commands().execute(wrong).await.expect_err("the combination is invalid");
-        assert!(refused.message().contains(field), "{refused}");
+        let failure = node.commands().execute(wrong).await.expect_err("the combination is invalid");
+        assert!(failure.message().contains(field), "{failure}");
     }
     cluster.stop().await;
 }

@@ -13,8 +13,8 @@ use super::node::{
 };
 
 async fn watch(node: &TestNode, from_sequence: u64, filter: Option<pb::EventFilter>) -> Streaming<pb::WatchResponse> {
-    let asked = pb::WatchRequest { from_sequence, filter };
-    node.events().watch(asked).await.expect("a stream").into_inner()
+    let query = pb::WatchRequest { from_sequence, filter };
+    node.events().watch(query).await.expect("a stream").into_inner()
 }
 
 /// Collects the records of a watch through the sequence `last`.
@@ -22,9 +22,9 @@ async fn until(stream: &mut Streaming<pb::WatchResponse>, last: u64) -> Vec<pb::
     let mut records = Vec::new();
     let collect = async {
         loop {
-            let answer = stream.next().await.expect("the stream continues").expect("no error");
-            records.extend(answer.records);
-            if answer.through_sequence >= last {
+            let response = stream.next().await.expect("the stream continues").expect("no error");
+            records.extend(response.records);
+            if response.through_sequence >= last {
                 break;
             }
         }
@@ -109,7 +109,7 @@ async fn a_watch_has_no_gap_and_can_be_resumed_anywhere() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_is_shown_nothing_hears_how_far_the_looking_has_come() {
+async fn filtered_watch_reports_progress_without_matches() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let result = node.accept(command(Body::Transfer(transfer(ANN, BOB, USD, 1)))).await;
@@ -125,7 +125,7 @@ async fn who_is_shown_nothing_hears_how_far_the_looking_has_come() {
 struct Levels(BTreeMap<(bool, u64), (u64, u32)>);
 
 impl Levels {
-    fn take(&mut self, is_bid: bool, levels: &[pb::BookLevel]) {
+    fn apply(&mut self, is_bid: bool, levels: &[pb::BookLevel]) {
         for level in levels {
             if level.quantity == 0 {
                 self.0.remove(&(is_bid, level.price));
@@ -137,8 +137,8 @@ impl Levels {
 
     fn of(book: &pb::GetBookResponse) -> Self {
         let mut levels = Self::default();
-        levels.take(true, &book.bids);
-        levels.take(false, &book.asks);
+        levels.apply(true, &book.bids);
+        levels.apply(false, &book.asks);
         levels
     }
 }
@@ -149,8 +149,8 @@ async fn the_book_can_be_rebuilt_from_its_stream() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     trade(node, 10).await;
-    let asked = pb::StreamBookRequest { market_id: MARKET };
-    let mut stream = node.market().stream_book(asked).await.expect("a stream").into_inner();
+    let query = pb::StreamBookRequest { market_id: MARKET };
+    let mut stream = node.market().stream_book(query).await.expect("a stream").into_inner();
     let Some(Update::Snapshot(snapshot)) = stream.next().await.expect("a first message").expect("no error").update
     else {
         panic!("a snapshot comes first")
@@ -171,8 +171,8 @@ async fn the_book_can_be_rebuilt_from_its_stream() {
             assert_eq!(change.previous_sequence, previous, "no gap");
             assert!(change.sequence > previous);
             previous = change.sequence;
-            levels.take(true, &change.bids);
-            levels.take(false, &change.asks);
+            levels.apply(true, &change.bids);
+            levels.apply(false, &change.asks);
         }
     };
     tokio::time::timeout(TIMEOUT, collect).await.expect("the stream converges to the book");
@@ -190,7 +190,7 @@ fn queues_of(book: &pb::GetOrderBookResponse) -> Queues {
     queues
 }
 
-fn take(queues: &mut Queues, change: &pb::OrderChange) {
+fn apply(queues: &mut Queues, change: &pb::OrderChange) {
     let order = change.order.expect("an order");
     let queue = queues.entry((order.side, order.price)).or_default();
     match queue.iter_mut().find(|(id, _)| *id == order.order_id) {
@@ -211,8 +211,8 @@ async fn the_book_by_order_can_be_rebuilt_from_its_stream() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     trade(node, 10).await;
-    let asked = pb::StreamOrderBookRequest { market_id: MARKET };
-    let mut stream = node.market().stream_order_book(asked).await.expect("a stream").into_inner();
+    let query = pb::StreamOrderBookRequest { market_id: MARKET };
+    let mut stream = node.market().stream_order_book(query).await.expect("a stream").into_inner();
     let Some(Update::Snapshot(snapshot)) = stream.next().await.expect("a first message").expect("no error").update
     else {
         panic!("a snapshot comes first")
@@ -220,8 +220,8 @@ async fn the_book_by_order_can_be_rebuilt_from_its_stream() {
     let mut queues = queues_of(&snapshot);
     let mut previous = snapshot.position.expect("a position").sequence;
     let last = trade(node, 25).await;
-    let asked = pb::GetOrderBookRequest { market_id: MARKET, limit: 0, consistency: None };
-    let now = queues_of(&node.market().get_order_book(asked).await.expect("a book").into_inner());
+    let query = pb::GetOrderBookRequest { market_id: MARKET, limit: 0, consistency: None };
+    let now = queues_of(&node.market().get_order_book(query).await.expect("a book").into_inner());
     let collect = async {
         while previous < last {
             let Some(Update::Change(change)) =
@@ -231,7 +231,7 @@ async fn the_book_by_order_can_be_rebuilt_from_its_stream() {
             };
             assert_eq!(change.previous_sequence, previous, "no gap");
             previous = change.sequence;
-            change.orders.iter().for_each(|order| take(&mut queues, order));
+            change.orders.iter().for_each(|order| apply(&mut queues, order));
         }
     };
     tokio::time::timeout(TIMEOUT, collect).await.expect("the changes arrive in time");
@@ -245,17 +245,17 @@ async fn trades_are_streamed_from_any_sequence() {
     let node = cluster.only();
     let half = trade(node, 10).await;
     let last = trade(node, 10).await;
-    let asked = pb::ListTradesRequest { market_id: MARKET, ..Default::default() };
-    let known = node.queries().list_trades(asked).await.expect("the query succeeds").into_inner().trades;
+    let query = pb::ListTradesRequest { market_id: MARKET, ..Default::default() };
+    let known = node.queries().list_trades(query).await.expect("the query succeeds").into_inner().trades;
     for from_sequence in [1, half] {
-        let asked = pb::StreamTradesRequest { market_id: MARKET, from_sequence };
-        let mut stream = node.market().stream_trades(asked).await.expect("a stream").into_inner();
+        let query = pb::StreamTradesRequest { market_id: MARKET, from_sequence };
+        let mut stream = node.market().stream_trades(query).await.expect("a stream").into_inner();
         let mut trades = Vec::new();
         let collect = async {
             loop {
-                let answer = stream.next().await.expect("the stream continues").expect("no error");
-                trades.extend(answer.trades);
-                if answer.through_sequence >= last {
+                let response = stream.next().await.expect("the stream continues").expect("no error");
+                trades.extend(response.trades);
+                if response.through_sequence >= last {
                     break;
                 }
             }
@@ -270,7 +270,7 @@ async fn trades_are_streamed_from_any_sequence() {
 
 /// The client opens a stream and never reads it, so HTTP/2 flow control prevents the node from sending anything.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
+async fn stalled_reader_loses_its_stream_and_permit() {
     let change = |config: &mut counterfoil::config::Config| {
         (config.server.streams, config.server.slow_reader_ms) = (1, 300);
     };
@@ -284,20 +284,20 @@ async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
     let endpoint = tonic::transport::Endpoint::from_shared(format!("http://{}", node.endpoint)).expect("an address");
     let endpoint = endpoint.initial_stream_window_size(65_535).initial_connection_window_size(65_535);
     let mut idle = pb::event_service_client::EventServiceClient::new(endpoint.connect_lazy());
-    let asked = pb::WatchRequest { from_sequence: 1, filter: None };
-    let mut unread = idle.watch(asked.clone()).await.expect("a stream").into_inner();
-    let refused = node.events().watch(asked.clone()).await.expect_err("only one stream is allowed");
-    assert_eq!(refused.code(), tonic::Code::ResourceExhausted);
+    let query = pb::WatchRequest { from_sequence: 1, filter: None };
+    let mut unread = idle.watch(query.clone()).await.expect("a stream").into_inner();
+    let failure = node.events().watch(query.clone()).await.expect_err("only one stream is allowed");
+    assert_eq!(failure.code(), tonic::Code::ResourceExhausted);
 
-    let place = async {
-        while node.events().watch(asked.clone()).await.is_err() {
+    let permit_released = async {
+        while node.events().watch(query.clone()).await.is_err() {
             tokio::time::sleep(std::time::Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(TIMEOUT, place).await.expect("the permit is released");
+    tokio::time::timeout(TIMEOUT, permit_released).await.expect("the permit is released");
     let end = async {
-        while let Some(answer) = unread.next().await {
-            if answer.is_err() {
+        while let Some(response) = unread.next().await {
+            if response.is_err() {
                 return true;
             }
         }
@@ -309,15 +309,15 @@ async fn a_reader_that_reads_nothing_loses_its_stream_and_its_place() {
 
 /// A client that keeps reading is not slow, however long the stream is idle.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_reader_that_waits_for_news_keeps_its_stream() {
+async fn reader_of_an_idle_stream_keeps_it() {
     let cluster = TestCluster::start_with(1, |config| config.server.slow_reader_ms = 100).await;
     let node = cluster.only();
     super::node::set_up(node).await;
-    let asked = pb::StreamTradesRequest { market_id: MARKET, from_sequence: 0 };
-    let mut stream = node.market().stream_trades(asked).await.expect("a stream").into_inner();
+    let query = pb::StreamTradesRequest { market_id: MARKET, from_sequence: 0 };
+    let mut stream = node.market().stream_trades(query).await.expect("a stream").into_inner();
     let quiet = tokio::time::timeout(std::time::Duration::from_secs(2), async {
-        while let Some(answer) = stream.next().await {
-            assert!(answer.expect("no error").trades.is_empty());
+        while let Some(response) = stream.next().await {
+            assert!(response.expect("no error").trades.is_empty());
         }
     });
     assert!(quiet.await.is_err(), "the stream stays open");
@@ -344,8 +344,8 @@ async fn a_large_book_is_streamed_listed_and_cancelled_in_parts() {
         let orders = (first..first + 8_000).map(|number| sell(CAT, 1, 1_000 + number % 700)).collect();
         assert!(node.submit(orders).await.iter().all(|result| result.rejection == 0));
     }
-    let asked = pb::StreamOrderBookRequest { market_id: MARKET };
-    let mut stream = node.market().stream_order_book(asked).await.expect("a stream").into_inner();
+    let query = pb::StreamOrderBookRequest { market_id: MARKET };
+    let mut stream = node.market().stream_order_book(query).await.expect("a stream").into_inner();
     let mut queues = Queues::new();
     let (mut parts, mut previous) = (0, 0);
     loop {
@@ -368,18 +368,18 @@ async fn a_large_book_is_streamed_listed_and_cancelled_in_parts() {
     assert_eq!(queues.len(), 700);
 
     let market = pb::ListOrdersRequest { market_id: MARKET, ..Default::default() };
-    let refused =
+    let failure =
         node.queries().list_orders(market.clone()).await.expect_err("the market has too many orders for one scan");
-    assert_eq!(refused.code(), tonic::Code::InvalidArgument);
+    assert_eq!(failure.code(), tonic::Code::InvalidArgument);
     for descending in [false, true] {
         for include_ended in [false, true] {
             let (mut token, mut ids) = (String::new(), Vec::new());
             while ids.len() < 2_500 {
                 let page = Some(pb::Page { size: 1_000, token, descending });
-                let asked = pb::ListOrdersRequest { account_id: CAT, include_ended, page, ..market.clone() };
-                let answer = node.queries().list_orders(asked).await.expect("a page").into_inner();
-                ids.extend(answer.orders.iter().map(|order| order.order_id));
-                token = answer.next_page_token;
+                let query = pb::ListOrdersRequest { account_id: CAT, include_ended, page, ..market.clone() };
+                let response = node.queries().list_orders(query).await.expect("a page").into_inner();
+                ids.extend(response.orders.iter().map(|order| order.order_id));
+                token = response.next_page_token;
             }
             let sorted = ids.windows(2).all(|pair| if descending { pair[1] < pair[0] } else { pair[0] < pair[1] });
             assert!(sorted, "descending {descending}, ended {include_ended}");
@@ -408,8 +408,8 @@ async fn a_large_book_is_streamed_listed_and_cancelled_in_parts() {
 
     // All orders ended in one record, which is read once rather than once per order.
     let page = Some(pb::Page { size: 1_000, token: String::new(), descending: true });
-    let asked = pb::ListOrdersRequest { account_id: CAT, include_ended: true, page, ..Default::default() };
-    let ended = node.queries().list_orders(asked).await.expect("a page").into_inner().orders;
+    let query = pb::ListOrdersRequest { account_id: CAT, include_ended: true, page, ..Default::default() };
+    let ended = node.queries().list_orders(query).await.expect("a page").into_inner().orders;
     assert_eq!(ended.len(), 1_000);
     assert!(ended.iter().all(|order| order.status() == pb::OrderStatus::Cancelled));
 

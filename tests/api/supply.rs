@@ -22,7 +22,7 @@ async fn make(node: &TestNode, quantity: u64, lot: &str) -> u64 {
     work_order_id
 }
 
-fn said_of(asset_id: u32, lot: &str, change: pb::set_lot::Change) -> Body {
+fn set_lot(asset_id: u32, lot: &str, change: pb::set_lot::Change) -> Body {
     Body::SetLot(pb::SetLot { asset_id, lot: lot.to_owned(), change: Some(change) })
 }
 
@@ -57,8 +57,8 @@ async fn a_recall_finds_a_lot_wherever_it_went() {
     let carts = vec![(ANN, Receiver, 0, 1), (YARD, Stock, PLANT, 1)];
     assert_eq!(found, [("G-1", 0, 0, glue), ("C-1", 1, order, carts)]);
 
-    act(node, said_of(GLUE, "G-1", pb::set_lot::Change::Quarantine("CRACKS".to_owned()))).await;
-    act(node, said_of(GLUE, "G-2", pb::set_lot::Change::ExpiresDay(60_000))).await;
+    act(node, set_lot(GLUE, "G-1", pb::set_lot::Change::Quarantine("CRACKS".to_owned()))).await;
+    act(node, set_lot(GLUE, "G-2", pb::set_lot::Change::ExpiresDay(60_000))).await;
     let lots = client.get_recall(recall).await.expect("the query succeeds").into_inner().lots;
     assert!(lots[0].terms.as_ref().is_some_and(|terms| terms.quarantined));
     let listed = |by_day| pb::ListExpiringLotsRequest { plant_id: PLANT, by_day, ..Default::default() };
@@ -74,7 +74,7 @@ async fn a_recall_finds_a_lot_wherever_it_went() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_plan_counts_on_what_a_supplier_has_confirmed() {
+async fn plan_uses_the_suppliers_confirmation() {
     let cluster = shop().await;
     let node = cluster.only();
     let mut client = client(node);
@@ -135,7 +135,7 @@ async fn a_plan_counts_on_what_a_supplier_has_confirmed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_work_order_is_for_more_and_what_was_reported_is_taken_back() {
+async fn work_order_can_be_enlarged_and_its_completion_undone() {
     let cluster = shop().await;
     let node = cluster.only();
     let mut client = client(node);
@@ -157,7 +157,7 @@ async fn a_work_order_is_for_more_and_what_was_reported_is_taken_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_customer_gets_what_he_ordered_and_the_stock_is_explained() {
+async fn customer_order_is_delivered_and_stock_value_changes_are_reported() {
     let cluster = shop().await;
     let node = cluster.only();
     let mut client = client(node);

@@ -1,7 +1,7 @@
 //! Backs up and restores real clusters under load, following the runbooks in docs/operations/backup.md. A submodule
 //! adds kills and corruption.
 
-mod harm;
+mod faults;
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use crate::support::cluster::{Cluster, TIMEOUT, channel};
 use crate::support::s3::S3;
 use crate::support::traffic::{
-    SMALL, Writers, cluster_of, execute, expect_balance, expect_kept, records_through, transfer,
+    SMALL, Writers, assert_balance, assert_results_stored, cluster_of, execute, records_through, transfer,
 };
 use counterfoil::proto::v1::Record;
 use serde_json::Value;
@@ -33,8 +33,8 @@ fn run(arguments: &[&str]) -> (bool, String, String) {
 
 /// Like [`run`], but requires success and parses the JSON output.
 fn json(arguments: &[&str]) -> Value {
-    let (good, out, error) = run(&[arguments, &["--output", "json"]].concat());
-    assert!(good, "{arguments:?}\n{out}{error}");
+    let (succeeded, out, error) = run(&[arguments, &["--output", "json"]].concat());
+    assert!(succeeded, "{arguments:?}\n{out}{error}");
     serde_json::from_str(&out).unwrap_or_else(|_| panic!("{arguments:?} printed {out}"))
 }
 
@@ -45,7 +45,7 @@ fn number(value: &Value) -> u64 {
 
 impl Cluster {
     fn running_endpoints(&self) -> String {
-        let running = self.members.iter().filter(|member| member.runs());
+        let running = self.members.iter().filter(|member| member.is_running());
         running.map(|member| member.client_endpoint.clone()).collect::<Vec<_>>().join(",")
     }
 
@@ -78,7 +78,7 @@ fn restore(target: &Path, cluster: &Cluster, arguments: &[&str]) -> Value {
 }
 
 /// The observed log index and state digest, keyed by the last event's sequence.
-type Seen = BTreeMap<u64, (u64, String)>;
+type Digests = BTreeMap<u64, (u64, String)>;
 
 /// Returns 20 evenly spaced elements.
 fn spread<T: Copy>(all: Vec<T>) -> Vec<T> {
@@ -89,11 +89,11 @@ fn spread<T: Copy>(all: Vec<T>) -> Vec<T> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
-    let folder = tempfile::tempdir().unwrap();
-    let (cluster, channels) = cluster_of(3, &settings(folder.path())).await;
+    let dir = tempfile::tempdir().unwrap();
+    let (cluster, channels) = cluster_of(3, &settings(dir.path())).await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     cluster.first_backup().await;
-    let mut seen = Seen::new();
+    let mut seen = Digests::new();
     for kind in ["incremental", "differential", "incremental", "full", "incremental"] {
         for _ in 0..10 {
             writers.more(20).await;
@@ -106,7 +106,7 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
         let leader = cluster.status(cluster.leader().await).await.expect("the node is running").node_id;
         assert_ne!(number(&made["node_id"]), leader, "a follower makes the backup: {made}");
     }
-    let answers = writers.stop().await;
+    let acked = writers.stop().await;
     let backups = cluster.ctl(&["backup", "list"]);
     let backups = backups["backups"].as_array().unwrap();
     let first = number(&backups[0]["last_sequence"]);
@@ -122,7 +122,7 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
     });
     for (sequence, (at, digest)) in spread(by_sequence.collect()) {
         let place = Cluster::prepare("restored", 1, SMALL);
-        let restored = restore(folder.path(), &place, &["--to-sequence", &sequence.to_string()])["restored"].clone();
+        let restored = restore(dir.path(), &place, &["--to-sequence", &sequence.to_string()])["restored"].clone();
         assert_eq!((number(&restored["sequence"]), number(&restored["index"])), (*sequence, *at), "event {sequence}");
         assert_eq!(restored["state_digest"], **digest, "event {sequence}");
     }
@@ -136,29 +136,29 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
     for (sequence, (at, digest)) in spread(by_time.collect()) {
         let until = until(*sequence, *at).unwrap();
         let place = Cluster::prepare("restored", 1, SMALL);
-        let restored = restore(folder.path(), &place, &["--to-time", &until.to_string()])["restored"].clone();
+        let restored = restore(dir.path(), &place, &["--to-time", &until.to_string()])["restored"].clone();
         assert_eq!((number(&restored["sequence"]), number(&restored["index"])), (*sequence, *at), "time {until}");
         assert_eq!(restored["state_digest"], **digest, "time {until}");
     }
-    cluster.one_digest().await;
-    expect_balance(&cluster, &channels[1], answers.len()).await;
+    cluster.wait_for_same_digest().await;
+    assert_balance(&cluster, &channels[1], acked.len()).await;
 }
 
 /// The runbook for a lost site: only the backups remain, and a new three-node cluster is built from them.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_lost_site_comes_back_as_a_new_cluster_of_any_size() {
-    let folder = tempfile::tempdir().unwrap();
-    let (mut cluster, _) = cluster_of(3, &settings(folder.path())).await;
+async fn lost_site_is_restored_as_a_new_cluster_of_any_size() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(3, &settings(dir.path())).await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     cluster.first_backup().await;
     writers.more(500).await;
-    let answers = writers.stop().await;
+    let acked = writers.stop().await;
     let made = cluster.back_up("incremental");
-    let lost = cluster.one_digest().await;
+    let lost = cluster.wait_for_same_digest().await;
     cluster.kill(&[0, 1, 2]);
 
     let mut new = Cluster::prepare("elsewhere", 1, SMALL);
-    let restored = restore(folder.path(), &new, &[])["restored"].clone();
+    let restored = restore(dir.path(), &new, &[])["restored"].clone();
     assert_eq!(number(&restored["sequence"]), lost.sequence);
     // Compare with the backup, not the live state: a later duplicate command emits no event but advances the time.
     assert_eq!(restored["state_digest"], made["state_digest"]);
@@ -175,20 +175,20 @@ async fn a_lost_site_comes_back_as_a_new_cluster_of_any_size() {
     let channels: Vec<_> = new.endpoints().iter().map(|endpoint| channel(endpoint)).collect();
     let result = execute(&channels, transfer(9_999)).await;
     assert_eq!(result.rejection, 0, "{result:?}");
-    new.one_digest().await;
+    new.wait_for_same_digest().await;
     for node in &channels {
-        expect_kept(node, &answers).await;
-        expect_balance(&new, node, answers.len() + 1).await;
+        assert_results_stored(node, &acked).await;
+        assert_balance(&new, node, acked.len() + 1).await;
     }
-    let verified = json(&["verify", &folder.path().display().to_string()]);
+    let verified = json(&["verify", &dir.path().display().to_string()]);
     assert!(verified["problems"].as_array().unwrap().is_empty(), "{verified}");
 }
 
 /// The runbook for a mistaken operation: restore to the point just before it.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_mistaken_operation_is_undone_by_going_back_to_the_moment_before() {
-    let folder = tempfile::tempdir().unwrap();
-    let (cluster, channels) = cluster_of(3, &settings(folder.path())).await;
+async fn mistaken_operation_is_undone_by_point_in_time_restore() {
+    let dir = tempfile::tempdir().unwrap();
+    let (cluster, channels) = cluster_of(3, &settings(dir.path())).await;
     cluster.first_backup().await;
     for number in 100..150 {
         execute(&channels, transfer(number)).await;
@@ -200,19 +200,19 @@ async fn a_mistaken_operation_is_undone_by_going_back_to_the_moment_before() {
     cluster.back_up("incremental");
     let before = mistake.position.expect("a position").sequence - 1;
     let mut new = Cluster::prepare("corrected", 1, SMALL);
-    let restored = restore(folder.path(), &new, &["--to-sequence", &before.to_string()])["restored"].clone();
+    let restored = restore(dir.path(), &new, &["--to-sequence", &before.to_string()])["restored"].clone();
     assert_eq!(number(&restored["sequence"]), before);
     new.start_node(0);
     new.leader().await;
     let node = channel(&new.endpoints()[0]);
-    expect_balance(&new, &node, 50).await;
+    assert_balance(&new, &node, 50).await;
     let again = execute(std::slice::from_ref(&node), transfer(666)).await;
     assert!(!again.duplicate && again.rejection == 0, "the restored cluster has not seen the command: {again:?}");
 }
 
 /// Backup and restore work with an S3 bucket, and a backup succeeds even if every third request fails.
 #[tokio::test(flavor = "multi_thread")]
-async fn an_object_store_takes_backups_and_gives_them_back() {
+async fn backup_and_restore_work_with_an_object_store() {
     let store = S3::start().await;
     let target = format!("s3://{}/counterfoil", crate::support::s3::BUCKET);
     let options = store.options();
@@ -220,12 +220,12 @@ async fn an_object_store_takes_backups_and_gives_them_back() {
     let (cluster, _) = cluster_of(3, &settings).await;
     let writers = Writers::start(&cluster.endpoints(), 2, 1);
     cluster.first_backup().await;
-    store.refuse_every.store(3, Ordering::Relaxed);
+    store.fail_every.store(3, Ordering::Relaxed);
     writers.more(200).await;
     cluster.back_up("incremental");
-    store.refuse_every.store(0, Ordering::Relaxed);
+    store.fail_every.store(0, Ordering::Relaxed);
     writers.more(50).await;
-    let answers = writers.stop().await;
+    let acked = writers.stop().await;
     let made = cluster.back_up("differential");
 
     let mut source = vec!["--from", &target];
@@ -238,5 +238,5 @@ async fn an_object_store_takes_backups_and_gives_them_back() {
     assert_eq!(restored["state_digest"], made["state_digest"]);
     new.start_node(0);
     new.leader().await;
-    expect_balance(&new, &channel(&new.endpoints()[0]), answers.len()).await;
+    assert_balance(&new, &channel(&new.endpoints()[0]), acked.len()).await;
 }

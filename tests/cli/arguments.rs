@@ -12,15 +12,15 @@ fn counterfoil(arguments: &[&str]) -> Output {
 }
 
 /// Asserts that the command exits with `code` and that its stderr contains `words`.
-fn refuses(arguments: &[&str], code: i32, words: &str) {
+fn assert_fails(arguments: &[&str], code: i32, words: &str) {
     let output = counterfoil(arguments);
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(output.status.code(), Some(code), "{arguments:?}: {said}");
-    assert!(said.contains(words), "{arguments:?}: {said}");
+    let printed = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(code), "{arguments:?}: {printed}");
+    assert!(printed.contains(words), "{arguments:?}: {printed}");
 }
 
 #[test]
-fn every_subcommand_tells_what_it_takes() {
+fn every_subcommand_has_help() {
     for subcommand in ["dev", "serve", "config", "ctl", "replay", "bench", "verify", "completions"] {
         let output = counterfoil(&[subcommand, "--help"]);
         assert!(output.status.success(), "{subcommand}");
@@ -30,23 +30,23 @@ fn every_subcommand_tells_what_it_takes() {
 
 /// `config check` reports the errors that would stop a node at startup.
 #[test]
-fn a_configuration_is_checked_with_what_it_names() {
+fn config_check_validates_values_and_referenced_files() {
     let check = |settings: &[&str]| {
         let flags = settings.iter().flat_map(|setting| ["--set", setting]);
         ["config", "check"].into_iter().chain(flags).map(ToOwned::to_owned).collect::<Vec<String>>()
     };
-    let refused = |settings: &[&str], words: &str| {
+    let assert_refused = |settings: &[&str], words: &str| {
         let arguments = check(settings);
-        refuses(&arguments.iter().map(String::as_str).collect::<Vec<_>>(), 1, words);
+        assert_fails(&arguments.iter().map(String::as_str).collect::<Vec<_>>(), 1, words);
     };
-    refused(&["telemetry.log_filter=inf"], "neither a level");
-    refused(&["telemetry.log_filter=counterfoil=loud"], "telemetry.log_filter");
-    refused(&["backup.target=s3://b/x", "backup.options=[\"reigon=eu\"]"], "no option reigon");
+    assert_refused(&["telemetry.log_filter=inf"], "neither a level");
+    assert_refused(&["telemetry.log_filter=counterfoil=loud"], "telemetry.log_filter");
+    assert_refused(&["backup.target=s3://b/x", "backup.options=[\"reigon=eu\"]"], "no option reigon");
     let files =
         ["certificate_file=a", "key_file=b", "node_ca_file=c", "client_ca_file=d"].map(|key| format!("tls.{key}"));
-    refused(&files.each_ref().map(String::as_str), "certificates: a: No such file");
+    assert_refused(&files.each_ref().map(String::as_str), "certificates: a: No such file");
     let everywhere = "cluster.members=[{id=1,client_endpoint=\"10.0.0.1:1\",raft_endpoint=\"0.0.0.0:2\"}]";
-    refused(&[everywhere], "is a wildcard listen address");
+    assert_refused(&[everywhere], "is a wildcard listen address");
     let mut without_authorities = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
     without_authorities.args(check(&["backup.target=s3://b/x"])).env_clear().env("SSL_CERT_FILE", "/nowhere");
     assert!(
@@ -60,69 +60,73 @@ fn a_configuration_is_checked_with_what_it_names() {
 
 #[test]
 fn bad_usage_is_refused_before_anything_happens() {
-    refuses(&["ctl", "order", "place", "--account", "one"], 2, "--account");
-    refuses(&["ctl", "account", "freeze", "7", "--id", "xyz"], 2, "hexadecimal");
-    refuses(&["ctl", "account", "get", "7", "--consistency", "soon"], 2, "linearizable");
-    refuses(&["ctl", "order", "cancel", "c:zz", "--account", "1"], 2, "client order id");
-    refuses(&["bench", "--batch", "9000"], 2, "8190");
-    refuses(&["bench", "--seconds", "18446744073709551615"], 2, "86400");
-    refuses(&["bench", "--warm-up", "18446744073709551615"], 2, "86400");
-    refuses(&["ctl", "--timeout", "18446744073709551615", "asset", "list"], 2, "86400");
-    refuses(&["dev", "--nodes", "0"], 2, "--nodes");
-    refuses(&["replay", "--format", "lobster", "--speed", "0", "day.zip"], 2, "--speed");
+    assert_fails(&["ctl", "order", "place", "--account", "one"], 2, "--account");
+    assert_fails(&["ctl", "account", "freeze", "7", "--id", "xyz"], 2, "hexadecimal");
+    assert_fails(&["ctl", "account", "get", "7", "--consistency", "soon"], 2, "linearizable");
+    assert_fails(&["ctl", "order", "cancel", "c:zz", "--account", "1"], 2, "client order id");
+    assert_fails(&["bench", "--batch", "9000"], 2, "8190");
+    assert_fails(&["bench", "--seconds", "18446744073709551615"], 2, "86400");
+    assert_fails(&["bench", "--warm-up", "18446744073709551615"], 2, "86400");
+    assert_fails(&["ctl", "--timeout", "18446744073709551615", "asset", "list"], 2, "86400");
+    assert_fails(&["dev", "--nodes", "0"], 2, "--nodes");
+    assert_fails(&["replay", "--format", "lobster", "--speed", "0", "day.zip"], 2, "--speed");
 }
 
 #[test]
-fn an_option_that_would_do_nothing_is_refused() {
+fn option_without_effect_is_refused() {
     for read in [&["ctl", "asset", "list"][..], &["ctl", "order", "get", "1"], &["ctl", "cluster", "status"]] {
-        refuses(&[read, &["--id", "5"]].concat(), 2, "--id");
+        assert_fails(&[read, &["--id", "5"]].concat(), 2, "--id");
     }
     for other in [&["ctl", "account", "close", "1"][..], &["ctl", "cluster", "status"], &["ctl", "watch"]] {
-        refuses(&[other, &["--consistency", "stale"]].concat(), 2, "--consistency");
+        assert_fails(&[other, &["--consistency", "stale"]].concat(), 2, "--consistency");
     }
 }
 
 #[test]
-fn production_takes_dates_quantities_and_lots_that_are_ones() {
+fn production_commands_validate_their_arguments() {
     let plan = |start| {
         let create =
             ["ctl", "production", "work-order", "create", "--plant", "W", "--product", "CART", "--quantity", "1"];
         [&create[..], &["--location", "1", "--start", start, "--due", "2026-12-01"]].concat()
     };
-    refuses(&plan("2026-11-31"), 2, "expected a date such as");
-    refuses(&["ctl", "production", "plant", "calendar", "W", "--weekdays", "mon,day"], 2, "one of mon, tue");
-    refuses(&["ctl", "production", "bom", "get", "CART"], 2, "--bom-version");
-    refuses(&["ctl", "inventory", "lots", "--asset", "GLUE"], 2, "--location");
-    refuses(&["ctl", "inventory", "scrap", "--location", "1", "--asset", "A", "--quantity", "1"], 2, "--reason");
+    assert_fails(&plan("2026-11-31"), 2, "expected a date such as");
+    assert_fails(&["ctl", "production", "plant", "calendar", "W", "--weekdays", "mon,day"], 2, "one of mon, tue");
+    assert_fails(&["ctl", "production", "bom", "get", "CART"], 2, "--bom-version");
+    assert_fails(&["ctl", "inventory", "lots", "--asset", "GLUE"], 2, "--location");
+    assert_fails(&["ctl", "inventory", "scrap", "--location", "1", "--asset", "A", "--quantity", "1"], 2, "--reason");
 }
 
 #[test]
-fn two_prices_of_one_order_are_refused() {
+fn conflicting_price_options_are_refused() {
     let place = ["ctl", "order", "place", "--account", "1", "--market", "1", "--side", "buy", "--quantity", "1"];
-    refuses(&[&place[..], &["--limit", "1", "--budget", "2"]].concat(), 2, "cannot be used with");
+    assert_fails(&[&place[..], &["--limit", "1", "--budget", "2"]].concat(), 2, "cannot be used with");
 }
 
 #[test]
-fn a_cluster_that_is_not_there_is_an_error_in_time() {
+fn unreachable_cluster_fails_within_the_timeout() {
     let started = std::time::Instant::now();
-    refuses(&["ctl", "--endpoint", "127.0.0.1:1", "--timeout", "1", "cluster", "status"], 1, "no response within 1s");
+    assert_fails(
+        &["ctl", "--endpoint", "127.0.0.1:1", "--timeout", "1", "cluster", "status"],
+        1,
+        "no response within 1s",
+    );
     assert!(started.elapsed() < std::time::Duration::from_secs(5));
     for bad in ["http://", "127.0.0.1:7401,garbage", "https://127.0.0.1:7401"] {
-        refuses(&["ctl", "--endpoint", bad, "cluster", "status"], 1, "is not an endpoint");
+        assert_fails(&["ctl", "--endpoint", bad, "cluster", "status"], 1, "is not an endpoint");
     }
 }
 
 #[test]
 fn a_missing_file_is_named() {
-    refuses(&["replay", "--format", "lobster", "no-such-day.zip"], 1, "no-such-day.zip");
-    refuses(&["verify", "no-such-folder"], 1, "no-such-folder");
-    refuses(&["serve", "--config", "no-such.toml"], 1, "no-such.toml");
+    assert_fails(&["replay", "--format", "lobster", "no-such-day.zip"], 1, "no-such-day.zip");
+    assert_fails(&["verify", "no-such-folder"], 1, "no-such-folder");
+    assert_fails(&["serve", "--config", "no-such.toml"], 1, "no-such.toml");
 }
 
 #[test]
 fn a_configuration_is_checked_and_shown() {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let file = folder.path().join("node.toml");
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let file = dir.path().join("node.toml");
     let path = |file: &Path| file.to_str().expect("a UTF-8 path").to_owned();
     std::fs::write(&file, "[raft]\nheartbeat_ms = 20\n").expect("a file");
     assert!(counterfoil(&["config", "check", "--config", &path(&file)]).status.success());
@@ -130,12 +134,12 @@ fn a_configuration_is_checked_and_shown() {
     let shown = String::from_utf8_lossy(&shown.stdout).into_owned();
     assert!(shown.contains("heartbeat_ms = 20") && shown.contains("runtime_threads = 7"), "{shown}");
     std::fs::write(&file, "[raft]\nheart_beat = 20\n").expect("a file");
-    refuses(&["config", "check", "--config", &path(&file)], 1, "heart_beat");
-    refuses(&["config", "check", "--set", "raft.heartbeat_ms=never"], 1, "raft.heartbeat_ms");
+    assert_fails(&["config", "check", "--config", &path(&file)], 1, "heart_beat");
+    assert_fails(&["config", "check", "--set", "raft.heartbeat_ms=never"], 1, "raft.heartbeat_ms");
 }
 
 #[test]
-fn shells_are_given_completions() {
+fn completions_are_generated_for_each_shell() {
     for shell in ["bash", "zsh", "fish"] {
         let output = counterfoil(&["completions", shell]);
         assert!(output.status.success() && output.stdout.len() > 1_000, "{shell}");
@@ -143,33 +147,33 @@ fn shells_are_given_completions() {
 }
 
 #[test]
-fn a_cluster_of_the_bench_that_cannot_start_says_why() {
+fn bench_reports_why_its_cluster_cannot_start() {
     // Occupy the first port that `bench` uses. If another process already has it, the effect is the same.
     let taken = std::net::TcpListener::bind(("127.0.0.1", 17_401));
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let parent = folder.path().to_str().expect("a UTF-8 path");
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let parent = dir.path().to_str().expect("a UTF-8 path");
     let output = counterfoil(&["bench", "--spawn", "--spawn-in", parent, "--seconds", "1"]);
     drop(taken);
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(output.status.code(), Some(1), "{said}");
-    assert!(said.contains("node 1 ended") && said.contains("in use"), "{said}");
+    let printed = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(1), "{printed}");
+    assert!(printed.contains("node 1 ended") && printed.contains("in use"), "{printed}");
     // The nodes' logs are kept.
-    let kept = std::fs::read_dir(folder.path())
+    let kept = std::fs::read_dir(dir.path())
         .expect("a readable directory")
         .next()
         .expect("the cluster's directory")
         .expect("a directory entry");
     assert!(
-        kept.path().join("node-1.log").exists() && said.contains(kept.path().to_str().expect("a UTF-8 path")),
-        "{said}"
+        kept.path().join("node-1.log").exists() && printed.contains(kept.path().to_str().expect("a UTF-8 path")),
+        "{printed}"
     );
 }
 
 #[test]
-fn ctl_without_a_command_says_where_it_would_connect() {
-    refuses(&["ctl"], 2, "Usage: counterfoil ctl");
-    refuses(&["ctl"], 2, "would connect to http://127.0.0.1:7401, ");
-    refuses(&["ctl", "--endpoint", "127.0.0.1:1"], 2, "would connect to 127.0.0.1:1 without TLS");
+fn ctl_without_a_command_prints_its_endpoints() {
+    assert_fails(&["ctl"], 2, "Usage: counterfoil ctl");
+    assert_fails(&["ctl"], 2, "would connect to http://127.0.0.1:7401, ");
+    assert_fails(&["ctl", "--endpoint", "127.0.0.1:1"], 2, "would connect to 127.0.0.1:1 without TLS");
 }
 
 #[test]

@@ -15,20 +15,20 @@ const SELL: [&str; 11] =
     ["order", "place", "--account", "1002", "--market", "AAPL/USD", "--side", "sell", "--quantity", "4", "--limit"];
 
 #[test]
-fn a_cluster_is_brought_up_traded_on_killed_at_and_picked_up_again() {
-    let folder = tempfile::tempdir().expect("a temporary directory");
+fn dev_cluster_survives_a_leader_kill_and_a_restart() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
     let port = free_ports();
-    let mut dev = Dev::start(folder.path(), port);
+    let mut dev = Dev::start(dir.path(), port);
     trades_settle(&dev);
-    refusals_are_told(&dev);
-    recorded_flow_is_reproduced_while_the_leader_dies(&mut dev, folder.path());
+    errors_and_rejections_are_reported(&dev);
+    recorded_flow_is_reproduced_while_the_leader_dies(&mut dev, dir.path());
     load_is_measured(&dev);
 
     let before = dev.ctl(&["balance", "list", "--account", "1001"]);
     dev.stop();
-    let (code, report, _) = dev.run(&["verify", folder.path().join("node-1").to_str().expect("a UTF-8 path")]);
+    let (code, report, _) = dev.run(&["verify", dir.path().join("node-1").to_str().expect("a UTF-8 path")]);
     assert_eq!(code, 0, "{report}");
-    let dev = Dev::start(folder.path(), port);
+    let dev = Dev::start(dir.path(), port);
     assert_eq!(dev.ctl(&["balance", "list", "--account", "1001"])["balances"], before["balances"]);
 }
 
@@ -51,7 +51,7 @@ fn trades_settle(dev: &Dev) {
     assert!(events.contains("order accepted"), "{events}");
 }
 
-fn refusals_are_told(dev: &Dev) {
+fn errors_and_rejections_are_reported(dev: &Dev) {
     let (code, _, error) = dev.run(&[&["ctl"], &BUY[..], &["187.231"]].concat());
     assert!(code == 2 && error.contains("--limit"), "excess digits: {error}");
     let (code, _, error) = dev.run(&[&["ctl"], &BUY[..], &["187.24", "--id", "b1"]].concat());
@@ -63,9 +63,9 @@ fn refusals_are_told(dev: &Dev) {
     assert!(code == 3 && error.contains("INSUFFICIENT_AVAILABLE"), "{error}");
 }
 
-fn recorded_flow_is_reproduced_while_the_leader_dies(dev: &mut Dev, folder: &Path) {
+fn recorded_flow_is_reproduced_while_the_leader_dies(dev: &mut Dev, dir: &Path) {
     let recording = Recording::make(11, 300, 20_000);
-    let day = folder.join("day.zip");
+    let day = dir.join("day.zip");
     recording.write("TEST", &day);
     let day = day.to_str().expect("a UTF-8 path");
     // Five times real speed is slow enough that the leader is killed during the replay.

@@ -34,8 +34,8 @@ fn needs(dev: &Dev, product: &str, quantity: &str) -> (usize, u64, u64) {
 fn third_party_bills_of_materials_are_imported_once_and_add_up() {
     let data = data();
     let file = |name: &str| data.join(name).to_str().expect("a UTF-8 path").to_owned();
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let mut dev = Dev::start(folder.path(), free_ports());
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let mut dev = Dev::start(dir.path(), free_ports());
     let import = ["production", "import", "--plant", "DEMO", "--product", "ROVER"];
     let (bom, stock) = (file("inventree_demo_bom.csv"), file("inventree_demo_stock.csv"));
     let rover = file("open_source_rover_bom.csv");
@@ -65,29 +65,29 @@ fn third_party_bills_of_materials_are_imported_once_and_add_up() {
 }
 
 /// Imports these files. Returns the JSON output, or `None` if the import failed, and stderr.
-fn import(dev: &Dev, folder: &Path, files: &[(&str, &str, &str)], options: &[&str]) -> (Option<Value>, String) {
+fn import(dev: &Dev, dir: &Path, files: &[(&str, &str, &str)], options: &[&str]) -> (Option<Value>, String) {
     let mut arguments =
         ["ctl", "--output", "json", "production", "import", "--plant", "WORKS"].map(str::to_owned).to_vec();
     for (option, name, text) in files {
-        let path = folder.join(name);
+        let path = dir.join(name);
         std::fs::write(&path, text).expect("a file");
         arguments.extend([(*option).to_owned(), path.display().to_string()]);
     }
     arguments.extend(options.iter().map(|option| (*option).to_owned()));
-    let (code, said, notes) = dev.run(&arguments.iter().map(String::as_str).collect::<Vec<_>>());
-    ((code == 0).then(|| serde_json::from_str(&said).expect("JSON")), notes)
+    let (code, printed, notes) = dev.run(&arguments.iter().map(String::as_str).collect::<Vec<_>>());
+    ((code == 0).then(|| serde_json::from_str(&printed).expect("JSON")), notes)
 }
 
-fn units_are_converted_or_asked_about(dev: &Dev, folder: &Path) {
-    let stock = |name, text| import(dev, folder, &[("--stock", name, text)], &[]);
+fn units_are_converted_or_require_a_conversion(dev: &Dev, dir: &Path) {
+    let stock = |name, text| import(dev, dir, &[("--stock", name, text)], &[]);
     let bom = ("--bom", "bread.csv", "Assembly,Part,Qty,Unit\nBread,Flour,0.5,kg\nBread,Bag,1,pcs\n");
-    import(dev, folder, &[bom], &[]).0.expect("the import succeeds");
-    let (done, said) = stock("grams.csv", "Part,On hand,Unit\nFlour,125,g\n");
-    assert!(done.is_some(), "{said}");
+    import(dev, dir, &[bom], &[]).0.expect("the import succeeds");
+    let (done, printed) = stock("grams.csv", "Part,On hand,Unit\nFlour,125,g\n");
+    assert!(done.is_some(), "{printed}");
     let (_, on_hand, _) = dev.run(&["ctl", "--output", "csv", "inventory", "on-hand", "WORKS"]);
     assert!(on_hand.lines().any(|row| row.starts_with("Flour,") && row.contains(",0.125,")), "{on_hand}");
-    let (done, said) = stock("boxes.csv", "Part,On hand,Unit\nBag,3,box\n");
-    assert!(done.is_none() && said.contains("--conversion box=12"), "{said}");
+    let (done, printed) = stock("boxes.csv", "Part,On hand,Unit\nBag,3,box\n");
+    assert!(done.is_none() && printed.contains("--conversion box=12"), "{printed}");
 }
 
 /// Returns how many entries of a dry run would be created, changed and kept.
@@ -97,9 +97,9 @@ fn changes(answer: &Value) -> [usize; 3] {
 }
 
 #[test]
-fn an_import_is_shown_first_and_carried_out_whole_or_not_at_all() {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let mut dev = Dev::start(folder.path(), free_ports());
+fn import_has_a_dry_run_and_is_all_or_nothing() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let mut dev = Dev::start(dir.path(), free_ports());
     let bom = (
         "--bom",
         "door.csv",
@@ -110,18 +110,18 @@ fn an_import_is_shown_first_and_carried_out_whole_or_not_at_all() {
     let before = parts();
 
     let dry = ["--product", "DOOR", "--dry-run"];
-    let (shown, notes) = import(&dev, folder.path(), &[bom, stock], &dry);
+    let (shown, notes) = import(&dev, dir.path(), &[bom, stock], &dry);
     let shown = shown.expect("the dry run succeeds");
     assert_eq!((changes(&shown), parts()), ([9, 2, 0], before), "{shown:#}");
     for note in ["line 6 is a total", "wood was matched to Wood"] {
         assert!(notes.contains(note), "{notes}");
     }
-    let (done, _) = import(&dev, folder.path(), &[bom, stock], &dry[..2]);
+    let (done, _) = import(&dev, dir.path(), &[bom, stock], &dry[..2]);
     let done = done.expect("the import succeeds");
     for key in ["plant_id", "location_id", "assets_created", "items_defined", "boms_defined", "balances_counted"] {
         assert_eq!(done[key], shown[key], "{key}");
     }
-    let (again, _) = import(&dev, folder.path(), &[bom, stock], &dry);
+    let (again, _) = import(&dev, dir.path(), &[bom, stock], &dry);
     assert_eq!(changes(&again.expect("the dry run succeeds")), [0, 0, 6]);
     let made_of = dev.ctl(&["production", "bom", "get", "DOOR", "--bom-version", "1"]);
     let quantities: Vec<&Value> =
@@ -131,18 +131,18 @@ fn an_import_is_shown_first_and_carried_out_whole_or_not_at_all() {
     // If any row cannot be imported, no row is.
     let (parts_before, location) = (parts(), done["location_id"].to_string());
     let other = ("--stock", "more.csv", "Part,On hand\nWood,3\nHinge,4\n");
-    let (refused, asked) = import(&dev, folder.path(), &[other], &[]);
+    let (refused, asked) = import(&dev, dir.path(), &[other], &[]);
     assert!(refused.is_none() && asked.contains("Hinge (line 3)") && asked.contains("--unknown-parts"), "{asked}");
     dev.ctl(&["account", "freeze", &location]);
-    let (refused, frozen) = import(&dev, folder.path(), &[other], &["--unknown-parts", "add"]);
+    let (refused, frozen) = import(&dev, dir.path(), &[other], &["--unknown-parts", "add"]);
     assert!(
         refused.is_none() && frozen.contains("ACCOUNT_FROZEN") && frozen.contains("nothing was changed"),
         "{frozen}"
     );
     assert_eq!(parts(), parts_before);
     dev.ctl(&["account", "unfreeze", &location]);
-    let (skipped, _) = import(&dev, folder.path(), &[other], &["--unknown-parts", "skip"]);
+    let (skipped, _) = import(&dev, dir.path(), &[other], &["--unknown-parts", "skip"]);
     assert_eq!((&skipped.expect("the import succeeds")["balances_counted"], parts()), (&Value::from(1), parts_before));
-    units_are_converted_or_asked_about(&dev, folder.path());
+    units_are_converted_or_require_a_conversion(&dev, dir.path());
     dev.stop();
 }

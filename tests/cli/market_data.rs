@@ -9,12 +9,12 @@ use nix::sys::signal::{Signal, kill};
 use crate::support::dev::{Dev, TIMEOUT, free_ports};
 
 /// A running command that streams its output. Dropping it kills the command.
-struct Watching {
+struct Watcher {
     process: Child,
     lines: mpsc::Receiver<String>,
 }
 
-impl Watching {
+impl Watcher {
     fn start(dev: &Dev, line: &str) -> Self {
         let words: Vec<_> = line.split_whitespace().collect();
         let mut process = dev.command(&words).stdout(Stdio::piped()).spawn().expect("the process starts");
@@ -31,7 +31,7 @@ impl Watching {
     }
 }
 
-impl Drop for Watching {
+impl Drop for Watcher {
     fn drop(&mut self) {
         let _ = self.process.kill();
         let _ = self.process.wait();
@@ -46,9 +46,9 @@ fn trade(dev: &Dev, price: &str) {
 }
 
 #[test]
-fn market_data_is_followed_through_the_death_of_its_node() {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let mut dev = Dev::start(folder.path(), free_ports());
+fn market_data_streams_survive_the_loss_of_their_node() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let mut dev = Dev::start(dir.path(), free_ports());
     trade(&dev, "187.01");
     let [book, statistics, candles, trades] = [
         "ctl book AAPL/USD --watch",
@@ -56,15 +56,15 @@ fn market_data_is_followed_through_the_death_of_its_node() {
         "ctl --output csv market candles AAPL/USD --interval 1d --from 2000-01-01 --watch",
         "ctl trade watch --market AAPL/USD --from 1",
     ]
-    .map(|line| Watching::start(&dev, line));
-    for watching in [&book, &statistics, &candles, &trades] {
-        watching.until("187.01");
+    .map(|line| Watcher::start(&dev, line));
+    for watcher in [&book, &statistics, &candles, &trades] {
+        watcher.until("187.01");
     }
     // The watchers are connected to the first endpoint.
     kill(dev.pid_of(1), Signal::SIGKILL).expect("the node is running");
     trade(&dev, "187.02");
-    for watching in [&book, &statistics, &candles] {
-        watching.until("187.02");
+    for watcher in [&book, &statistics, &candles] {
+        watcher.until("187.02");
     }
     assert_eq!(trades.until("187.02"), [""; 0], "no trade is printed twice");
     drop([book, statistics, candles, trades]);

@@ -9,4 +9,4 @@ mod planning;
 mod production;
 mod recording;
 mod replay;
-mod typing;
+mod user_input;

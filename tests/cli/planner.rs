@@ -3,7 +3,7 @@
 
 use calamine::{Data, Reader as _, Xlsx};
 
-use crate::cli::production::{does, number, refused};
+use crate::cli::production::{ctl_error, ctl_json, number};
 use crate::support::dev::{Dev, free_ports};
 
 /// A Monday, four weeks before the carts are due.
@@ -11,10 +11,10 @@ const PLAN: &str = "SPRING --on 2027-01-04";
 
 /// Runs `ctl` with CSV output and returns the rows without the header.
 fn rows(dev: &Dev, line: &str) -> Vec<String> {
-    let (code, said, error) =
+    let (code, printed, error) =
         dev.run(&["ctl", "--output", "csv"].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>());
     assert_eq!(code, 0, "{line}: {error}");
-    said.lines().skip(1).map(str::to_owned).collect()
+    printed.lines().skip(1).map(str::to_owned).collect()
 }
 
 /// Sets up a plant that makes carts from wheels and glue. Each cart takes an hour on a press that runs four hours a
@@ -47,40 +47,40 @@ fn shop(dev: &Dev) {
         "production plan create --plant WORKS --name SPRING",
         "production plan add SPRING --demand CART=10,due=2027-02-01",
     ] {
-        does(dev, line);
+        ctl_json(dev, line);
     }
 }
 
 #[test]
 fn a_planner_works_with_units_suppliers_substitutes_capacity_and_costs() {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let mut dev = Dev::start(folder.path(), free_ports());
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let mut dev = Dev::start(dir.path(), free_ports());
     shop(&dev);
     dev.kill_leader();
     items_keep_their_names_and_units(&dev);
-    purchases_keep_to_the_supplier_and_spare_what_substitutes_cover(&dev);
-    the_schedule_keeps_to_the_hours(&dev);
+    purchases_follow_supplier_terms_and_use_substitutes(&dev);
+    schedule_respects_capacity(&dev);
     locations_are_replenished(&dev);
-    a_substitute_shows_in_the_cost_and_a_lot_outlives_disassembly(&dev);
-    the_average_follows_the_price_that_was_paid(&dev);
+    cost_includes_substitutes_and_lots_are_traced_through_disassembly(&dev);
+    moving_average_follows_the_purchase_price(&dev);
     dev.stop();
 }
 
 fn items_keep_their_names_and_units(dev: &Dev) {
-    assert_eq!(does(dev, "production item get WHEEL")["item"]["details"]["name"], "Rad-Ø200");
-    assert_eq!(does(dev, "production item get GLUE")["item"]["fine_cost"], 420_000);
-    refused(dev, "production item define --asset WHEEL --source buy --currency USD --cost 0.001");
+    assert_eq!(ctl_json(dev, "production item get WHEEL")["item"]["details"]["name"], "Rad-Ø200");
+    assert_eq!(ctl_json(dev, "production item get GLUE")["item"]["fine_cost"], 420_000);
+    ctl_error(dev, "production item define --asset WHEEL --source buy --currency USD --cost 0.001");
     assert_eq!(
-        does(dev, "production item get WHEEL")["item"]["standard_cost"],
+        ctl_json(dev, "production item get WHEEL")["item"]["standard_cost"],
         200,
         "a failed command changes nothing"
     );
     let receive = "inventory receive --location 20 --from 33 --asset";
-    assert!(refused(dev, &format!("{receive} WHEEL --quantity 2kg")).contains("which has box"));
-    assert!(refused(dev, &format!("{receive} GLUE --quantity 500mg")).contains("not a multiple of 0.001 kg"));
+    assert!(ctl_error(dev, &format!("{receive} WHEEL --quantity 2kg")).contains("which has box"));
+    assert!(ctl_error(dev, &format!("{receive} GLUE --quantity 500mg")).contains("not a multiple of 0.001 kg"));
 }
 
-fn purchases_keep_to_the_supplier_and_spare_what_substitutes_cover(dev: &Dev) {
+fn purchases_follow_supplier_terms_and_use_substitutes(dev: &Dev) {
     let make = "make,CART,10,2027-01-28,2027-02-01,,,";
     // 40 wheels minus 12 in stock round up to three boxes. With 4 castors as substitutes, two boxes suffice, at a
     // higher unit price.
@@ -97,7 +97,7 @@ fn purchases_keep_to_the_supplier_and_spare_what_substitutes_cover(dev: &Dev) {
     assert_eq!([&sheet[(2, 1)], &sheet[(2, 6)]], [&Data::String("WHEEL".to_owned()), &Data::Float(2.1)]);
 }
 
-fn the_schedule_keeps_to_the_hours(dev: &Dev) {
+fn schedule_respects_capacity(dev: &Dev) {
     // The plan spreads the ten hours over two of the plant's eight-hour days.
     let load = [
         "PRESS,2027-01-28,4.00,8.00,4.00,4.00",
@@ -112,42 +112,45 @@ fn the_schedule_keeps_to_the_hours(dev: &Dev) {
 }
 
 fn locations_are_replenished(dev: &Dev) {
-    does(dev, "inventory keep WORKS --item WHEEL --location 21 --minimum 2 --maximum 8 --from 20");
-    does(dev, "inventory keep WORKS --item CASTOR --minimum 1");
+    ctl_json(dev, "inventory keep WORKS --item WHEEL --location 21 --minimum 2 --maximum 8 --from 20");
+    ctl_json(dev, "inventory keep WORKS --item CASTOR --minimum 1");
     let wheels = "WHEEL,21,,2,8,0,0,8,20";
     assert_eq!(rows(dev, "inventory replenish WORKS"), [wheels]);
     assert_eq!(rows(dev, "inventory policies WORKS"), [wheels, "CASTOR,all,,1,,4,0,,"]);
-    assert!(refused(dev, "inventory keep WORKS --item WHEEL --location 20 --from 21").contains("TRANSFER_CYCLE"));
+    assert!(ctl_error(dev, "inventory keep WORKS --item WHEEL --location 20 --from 21").contains("TRANSFER_CYCLE"));
 }
 
-fn a_substitute_shows_in_the_cost_and_a_lot_outlives_disassembly(dev: &Dev) {
+fn cost_includes_substitutes_and_lots_are_traced_through_disassembly(dev: &Dev) {
     let create = "production work-order create --plant WORKS --product CART --quantity 2 --location 20 \
                   --start 2027-01-04 --due 2027-01-05";
-    let id = number(&does(dev, create)["position"]["sequence"]);
+    let id = number(&ctl_json(dev, create)["position"]["sequence"]);
     let order = |verb: &str, rest: &str| format!("production work-order {verb} {id} {rest}");
-    does(dev, &order("release", ""));
-    assert!(refused(dev, &order("substitute", "--material WHEEL=4 --by GLUE")).contains("NOT_A_SUBSTITUTE"));
-    does(dev, &order("substitute", "--material WHEEL=4 --by CASTOR"));
-    does(dev, &order("issue", ""));
-    does(dev, &order("report", "--operation 0 --good 2"));
-    does(dev, &order("complete", "--good 2 --lot C-1"));
+    ctl_json(dev, &order("release", ""));
+    assert!(ctl_error(dev, &order("substitute", "--material WHEEL=4 --by GLUE")).contains("NOT_A_SUBSTITUTE"));
+    ctl_json(dev, &order("substitute", "--material WHEEL=4 --by CASTOR"));
+    ctl_json(dev, &order("issue", ""));
+    ctl_json(dev, &order("report", "--operation 0 --good 2"));
+    ctl_json(dev, &order("complete", "--good 2 --lot C-1"));
     let cost = rows(dev, &order("cost", ""));
     for line in ["WHEEL,8,4,16.00,8.00,-8.00,USD", "CASTOR,0,4,0.00,12.00,12.00,USD", "in all,,,16.01,20.01,4.00,USD"] {
         assert!(cost.iter().any(|row| row == line), "{line} is not in {cost:?}");
     }
 
-    does(dev, "inventory disassemble --location 20 --asset CART --quantity 1 --lot C-1 --recovered WHEEL=2,lot=W-2");
+    ctl_json(
+        dev,
+        "inventory disassemble --location 20 --asset CART --quantity 1 --lot C-1 --recovered WHEEL=2,lot=W-2",
+    );
     for (from, to) in [("W-1", "W-2"), ("W-2 --backward", "W-1")] {
-        let trace = does(dev, &format!("inventory trace --asset WHEEL --lot {from}")).to_string();
+        let trace = ctl_json(dev, &format!("inventory trace --asset WHEEL --lot {from}")).to_string();
         assert!(trace.contains("C-1") && trace.contains(to), "{trace}");
     }
 }
 
-fn the_average_follows_the_price_that_was_paid(dev: &Dev) {
+fn moving_average_follows_the_purchase_price(dev: &Dev) {
     let order = "production purchase order --plant WORKS --location 20 --supplier 33 --number PO-1 \
                  --line WHEEL=1box,due=2027-01-08";
-    let purchase = number(&does(dev, order)["position"]["sequence"]);
-    does(dev, &format!("production purchase receive {purchase} --quantity 12 --from 33 --lot W-3"));
+    let purchase = number(&ctl_json(dev, order)["position"]["sequence"]);
+    ctl_json(dev, &format!("production purchase receive {purchase} --quantity 12 --from 33 --lot W-3"));
     // Ten wheels at their standard cost of 2.00, and twelve at the supplier's 2.50.
     let has = |options: &str, end: &str| {
         let rows = rows(dev, &format!("inventory value WORKS {options}"));

@@ -31,9 +31,9 @@ fn fixed(text: &str, places: u32) -> u64 {
 }
 
 impl Files {
-    fn read(folder: &std::path::Path) -> Self {
+    fn read(dir: &std::path::Path) -> Self {
         let rows = |name: &str| -> Vec<Vec<String>> {
-            let mut file = csv::Reader::from_path(folder.join(name)).expect("a file");
+            let mut file = csv::Reader::from_path(dir.join(name)).expect("a file");
             let rows =
                 file.records().map(|row| row.expect("a row").iter().map(|cell| cell.trim().to_owned()).collect());
             rows.collect()
@@ -82,19 +82,19 @@ impl Files {
 
     /// Covers a demand line's requirement for a part: from the remaining stock first, then by making or buying the
     /// rest.
-    fn take(&self, part: &str, quantity: u64, line: u64, taken: &mut Taken) {
-        *taken.needed.entry((part.to_owned(), line)).or_default() += quantity;
-        let left = taken.left.entry(part.to_owned()).or_insert_with(|| self.stock.get(part).copied().unwrap_or(0));
+    fn take(&self, part: &str, quantity: u64, line: u64, explosion: &mut Explosion) {
+        *explosion.needed.entry((part.to_owned(), line)).or_default() += quantity;
+        let left = explosion.left.entry(part.to_owned()).or_insert_with(|| self.stock.get(part).copied().unwrap_or(0));
         let to_order = quantity - quantity.min(*left);
         *left -= quantity.min(*left);
         if to_order == 0 {
             return;
         }
-        *taken.ordered.entry((part.to_owned(), line)).or_default() += to_order;
+        *explosion.ordered.entry((part.to_owned(), line)).or_default() += to_order;
         for (component, each) in self.lines.get(part).into_iter().flatten() {
             let needed = u128::from(to_order) * u128::from(*each);
             assert_eq!(needed % 10_u128.pow(PLACES), 0, "{component} of {part} would have to be rounded");
-            self.take(component, (needed / 10_u128.pow(PLACES)) as u64, line, taken);
+            self.take(component, (needed / 10_u128.pow(PLACES)) as u64, line, explosion);
         }
     }
 
@@ -105,7 +105,7 @@ impl Files {
 
 /// The requirements and orders of the reference explosion, by part and demand line, and the remaining stock.
 #[derive(Default)]
-struct Taken {
+struct Explosion {
     needed: BTreeMap<(String, u64), u64>,
     ordered: BTreeMap<(String, u64), u64>,
     left: BTreeMap<String, u64>,
@@ -147,9 +147,9 @@ const DUE: [u64; 2] = [20_850, 20_878];
 #[test]
 #[ignore = "requires COUNTERFOIL_BOM_DATA"]
 fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
-    let folder = data();
-    let files = Files::read(&folder);
-    let file = |name: &str| folder.join(name).to_str().expect("a UTF-8 path").to_owned();
+    let dir = data();
+    let files = Files::read(&dir);
+    let file = |name: &str| dir.join(name).to_str().expect("a UTF-8 path").to_owned();
     let scratch = tempfile::tempdir().expect("a temporary directory");
     let mut dev = Dev::start(scratch.path(), free_ports());
     let (bom, stock) = (file("inventree_demo_bom.csv"), file("inventree_demo_stock.csv"));
@@ -161,8 +161,8 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     let codes = files.codes(&assets);
 
     // Explode one master assembly, ignoring stock.
-    let mut alone = Taken::default();
-    let without = Files { stock: BTreeMap::new(), ..Files::read(&folder) };
+    let mut alone = Explosion::default();
+    let without = Files { stock: BTreeMap::new(), ..Files::read(&dir) };
     without.take(MASTER, 10_u64.pow(PLACES), 1, &mut alone);
     let parts = alone.needed.iter().filter(|((part, _), _)| !files.is_made(part));
     let units: Vec<u64> = parts.map(|(_, quantity)| *quantity).collect();
@@ -178,9 +178,9 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
         add.extend(["--demand".to_owned(), format!("{}={quantity},due={},line={line}", codes[part], dates[&due])]);
     }
     dev.ctl(&add.iter().map(String::as_str).collect::<Vec<_>>());
-    let mut taken = Taken::default();
+    let mut explosion = Explosion::default();
     for (line, part, quantity, _) in demand {
-        files.take(part, quantity * 10_u64.pow(PLACES), line, &mut taken);
+        files.take(part, quantity * 10_u64.pow(PLACES), line, &mut explosion);
     }
 
     let ask = ["production", "plan", "requirements", "SPRING", "--on", "2027-01-04"];
@@ -217,12 +217,12 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
             *ordered.entry((part.clone(), line)).or_default() += quantity * 10_u64.pow(PLACES - scale);
         }
     }
-    assert_eq!(needed, taken.needed);
-    assert_eq!(ordered, taken.ordered);
+    assert_eq!(needed, explosion.needed);
+    assert_eq!(ordered, explosion.ordered);
     // Stock must cover some requirements fully and some partly, for both purchased and manufactured parts.
     let covered = |made: bool, whole: bool| {
-        let of_kind = taken.needed.iter().filter(|((part, _), _)| files.is_made(part) == made);
-        let left = of_kind.map(|(key, needed)| (*needed, taken.ordered.get(key).copied().unwrap_or(0)));
+        let of_kind = explosion.needed.iter().filter(|((part, _), _)| files.is_made(part) == made);
+        let left = of_kind.map(|(key, needed)| (*needed, explosion.ordered.get(key).copied().unwrap_or(0)));
         left.filter(|(needed, ordered)| if whole { *ordered == 0 } else { 0 < *ordered && ordered < needed }).count()
     };
     let kinds = [covered(true, true), covered(true, false), covered(false, true), covered(false, false)];
@@ -247,18 +247,18 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
         *bought.entry(part.clone()).or_default() += number(&purchase["quantity"]) * 10_u64.pow(PLACES - scale);
     }
     let mut to_buy = BTreeMap::<String, u64>::new();
-    for ((part, _), quantity) in taken.ordered.iter().filter(|((part, _), _)| !files.is_made(part)) {
+    for ((part, _), quantity) in explosion.ordered.iter().filter(|((part, _), _)| !files.is_made(part)) {
         *to_buy.entry(part.clone()).or_default() += quantity;
     }
     assert_eq!(bought, to_buy);
     let made = list(&found["orders"]).iter().filter(|order| order["version"].is_u64()).count() as u64;
     assert_eq!(number(&dev.ctl(&["production", "state", "DEMO"])["planned_count"]), made);
-    firms_more_orders_than_one_command_takes(&dev, &codes[MASTER], &location);
+    firms_more_orders_than_fit_in_one_command(&dev, &codes[MASTER], &location);
     dev.stop();
 }
 
 /// Plans one product per day for so many days that firming takes several commands, which must act as one firming.
-fn firms_more_orders_than_one_command_takes(dev: &Dev, product: &str, location: &str) {
+fn firms_more_orders_than_fit_in_one_command(dev: &Dev, product: &str, location: &str) {
     dev.ctl(&["production", "plan", "create", "--plant", "DEMO", "--name", "SUMMER"]);
     let due = |day: u32| format!("{product}=1,due=2027-{:02}-{:02}", 6 + day / 28, 1 + day % 28);
     let demand: Vec<String> = (0..84).flat_map(|day| ["--demand".to_owned(), due(day)]).collect();
@@ -273,11 +273,11 @@ fn firms_more_orders_than_one_command_takes(dev: &Dev, product: &str, location: 
     assert!(to_order > 2_000, "{to_order} orders");
     let before = number(&dev.ctl(&["production", "state", "DEMO"])["planned_count"]);
     let firm = ["production", "plan", "firm", "SUMMER", "--on", "2027-04-01", "--location", location, "--id", "f2"];
-    let (code, said, error) = dev.run(&[&["ctl"], &firm[..]].concat());
-    let (made, bought) = said.lines().last().and_then(|line| line.split_once(" to make, ")).expect("a summary line");
+    let (code, printed, error) = dev.run(&[&["ctl"], &firm[..]].concat());
+    let (made, bought) = printed.lines().last().and_then(|line| line.split_once(" to make, ")).expect("a summary line");
     let made: usize = made.trim().parse().expect("a number");
     let bought: usize = bought.trim_end_matches(" to buy").parse().expect("a number");
-    assert_eq!((code, made + bought), (0, to_order), "{said}{error}");
+    assert_eq!((code, made + bought), (0, to_order), "{printed}{error}");
     assert_eq!(number(&dev.ctl(&["production", "state", "DEMO"])["planned_count"]), before + made as u64);
     assert_eq!(list(&dev.ctl(&ask)["orders"]).len(), 0);
     assert_eq!(dev.ctl(&firm)["rejection"], Value::Null, "a retry returns the original result");

@@ -11,24 +11,24 @@ pub fn number(value: &Value) -> u64 {
 }
 
 /// Runs `ctl` with the whitespace-separated arguments in `line` and returns its JSON output.
-pub fn does(dev: &Dev, line: &str) -> Value {
+pub fn ctl_json(dev: &Dev, line: &str) -> Value {
     dev.ctl(&line.split_whitespace().collect::<Vec<_>>())
 }
 
 /// Runs `ctl` with the arguments in `line`, asserts that it fails, and returns its stderr.
-pub fn refused(dev: &Dev, line: &str) -> String {
-    let (code, said, error) = dev.run(&["ctl"].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>());
-    assert_ne!(code, 0, "{line}: {said}");
+pub fn ctl_error(dev: &Dev, line: &str) -> String {
+    let (code, printed, error) = dev.run(&["ctl"].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>());
+    assert_ne!(code, 0, "{line}: {printed}");
     error
 }
 
 fn last_event(dev: &Dev) -> u64 {
-    number(&does(dev, "asset list")["position"]["sequence"])
+    number(&ctl_json(dev, "asset list")["position"]["sequence"])
 }
 
 /// Writes a bill-of-materials file and returns its path.
-fn bom(folder: &Path, name: &str, rows: &[&str]) -> String {
-    let path = folder.join(name);
+fn bom(dir: &Path, name: &str, rows: &[&str]) -> String {
+    let path = dir.join(name);
     let header = "parent_id,parent,child_id,child,qty,optional,consumable,reference";
     std::fs::write(&path, format!("{header}\n{}\n", rows.join("\n"))).expect("a file");
     path.to_str().expect("a UTF-8 path").to_owned()
@@ -52,110 +52,113 @@ fn shop(dev: &Dev) {
         "production plan create --plant WORKS --name SPRING --id a1",
         "production plan add SPRING --demand CART=4,due=2027-02-01",
     ] {
-        does(dev, line);
+        ctl_json(dev, line);
     }
 }
 
 #[test]
-fn mistakes_are_refused_by_name_and_leave_nothing_behind() {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let mut dev = Dev::start(folder.path(), free_ports());
+fn user_errors_are_named_and_have_no_effect() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let mut dev = Dev::start(dir.path(), free_ports());
     shop(&dev);
     ids_are_used_once(&dev);
-    a_purchase_is_bought_by_an_order_that_buys_it(&dev);
-    orders_say_what_was_filled(&dev);
-    lots_come_back_to_where_they_came_from(&dev);
-    numbers_that_do_not_fit_name_their_item(&dev);
-    imports_are_checked_whole(&dev);
-    an_import_goes_on_when_what_was_refused_is_mended(&dev);
+    purchase_is_linked_only_to_a_valid_order(&dev);
+    order_results_show_the_filled_quantity(&dev);
+    returned_material_keeps_its_lot(&dev);
+    overflow_errors_name_the_item(&dev);
+    imports_are_validated_before_any_change(&dev);
+    import_succeeds_after_the_cause_of_a_rejection_is_fixed(&dev);
     dev.stop();
 }
 
 fn ids_are_used_once(dev: &Dev) {
     let firm = "production plan firm SPRING --on 2027-01-04 --location 20";
     let before = last_event(dev);
-    assert!(refused(dev, &format!("{firm} --id a1")).contains("ID_REUSED"));
+    assert!(ctl_error(dev, &format!("{firm} --id a1")).contains("ID_REUSED"));
     assert_eq!(last_event(dev), before, "nothing was firmed");
-    let firmed = does(dev, &format!("{firm} --id a2"));
+    let firmed = ctl_json(dev, &format!("{firm} --id a2"));
     assert_eq!(
-        does(dev, &format!("{firm} --id a2"))["position"],
+        ctl_json(dev, &format!("{firm} --id a2"))["position"],
         firmed["position"],
         "a retry returns the original result"
     );
-    does(dev, "production plan create --plant WORKS --name OTHER --id a3");
-    let other = refused(dev, "production plan firm OTHER --on 2027-01-04 --location 20 --id a2");
+    ctl_json(dev, "production plan create --plant WORKS --name OTHER --id a3");
+    let other = ctl_error(dev, "production plan firm OTHER --on 2027-01-04 --location 20 --id a2");
     assert!(other.contains("ID_REUSED"), "{other}");
 }
 
 fn purchase(dev: &Dev) -> Value {
-    does(dev, "production purchase list WORKS")["purchases"][0].clone()
+    ctl_json(dev, "production purchase list WORKS")["purchases"][0].clone()
 }
 
-fn a_purchase_is_bought_by_an_order_that_buys_it(dev: &Dev) {
+fn purchase_is_linked_only_to_a_valid_order(dev: &Dev) {
     let id = number(&purchase(dev)["purchase_id"]);
     for (terms, reason) in [
         ("--side buy --quantity 1 --limit 9000.00", "INSUFFICIENT_AVAILABLE"),
         ("--side sell --quantity 1 --limit 9.00", "NOT_THE_PURCHASE"),
         ("--side buy --quantity 5000 --limit 0.01", "QUANTITY_ABOVE_MAX"),
     ] {
-        let error = refused(dev, &format!("order place --account 20 --market WHEEL/USD {terms} --purchase {id}"));
+        let error = ctl_error(dev, &format!("order place --account 20 --market WHEEL/USD {terms} --purchase {id}"));
         assert!(error.contains(reason), "{terms}: {error}");
         assert_eq!(purchase(dev)["client_order_id"], "", "{terms} must not link the purchase");
     }
-    does(dev, "transfer create --debit 1001 --credit 20 --asset USD --amount 500");
+    ctl_json(dev, "transfer create --debit 1001 --credit 20 --asset USD --amount 500");
     let buy =
         format!("order place --account 20 --market WHEEL/USD --side buy --quantity 8 --limit 2.00 --purchase {id}");
-    does(dev, &format!("{buy} --id b1"));
-    assert!(refused(dev, &format!("{buy} --tif ioc --id b2")).contains("PURCHASE_LINKED"));
+    ctl_json(dev, &format!("{buy} --id b1"));
+    assert!(ctl_error(dev, &format!("{buy} --tif ioc --id b2")).contains("PURCHASE_LINKED"));
     assert_eq!(purchase(dev)["client_order_id"], "000000000000000000000000000000b1");
 }
 
-fn orders_say_what_was_filled(dev: &Dev) {
-    does(dev, "order place --account 33 --market WHEEL/USD --side sell --quantity 3 --limit 2.00");
+fn order_results_show_the_filled_quantity(dev: &Dev) {
+    ctl_json(dev, "order place --account 33 --market WHEEL/USD --side sell --quantity 3 --limit 2.00");
     let filled = |line: &str| {
-        let (code, said, error) = dev.run(&["ctl"].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>());
-        assert_eq!(code, 0, "{said}{error}");
-        said.lines().find_map(|line| line.trim().strip_prefix("filled ")).expect("a row").trim().to_owned()
+        let (code, printed, error) = dev.run(&["ctl"].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>());
+        assert_eq!(code, 0, "{printed}{error}");
+        printed.lines().find_map(|line| line.trim().strip_prefix("filled ")).expect("a row").trim().to_owned()
     };
     assert_eq!(filled("order replace c:b1 --account 20 --quantity 7"), "3");
     assert_eq!(filled("order cancel c:b1 --account 20"), "3");
 }
 
-fn lots_come_back_to_where_they_came_from(dev: &Dev) {
+fn returned_material_keeps_its_lot(dev: &Dev) {
     let dates = "--start 2027-01-11 --due 2027-01-13";
-    does(dev, &format!("production work-order create --plant WORKS --product CART --quantity 1 --location 20 {dates}"));
-    let list = does(dev, "production work-order list WORKS");
+    ctl_json(
+        dev,
+        &format!("production work-order create --plant WORKS --product CART --quantity 1 --location 20 {dates}"),
+    );
+    let list = ctl_json(dev, "production work-order list WORKS");
     let orders = list["work_orders"].as_array().expect("orders");
     let id = number(&orders.last().expect("a work order")["work_order_id"]);
-    does(dev, &format!("production work-order release {id}"));
-    does(dev, &format!("production work-order issue {id} --material WHEEL=4,lot=W-1"));
+    ctl_json(dev, &format!("production work-order release {id}"));
+    ctl_json(dev, &format!("production work-order issue {id} --material WHEEL=4,lot=W-1"));
     let of = |lot: &str| format!("production work-order return {id} --material WHEEL=1{lot}");
-    assert!(refused(dev, &of(",lot=W-9")).contains("LOT_NOT_ISSUED (WHEEL)"));
-    does(dev, &of(""));
-    let lots = does(dev, "inventory lots --asset WHEEL --location 20");
+    assert!(ctl_error(dev, &of(",lot=W-9")).contains("LOT_NOT_ISSUED (WHEEL)"));
+    ctl_json(dev, &of(""));
+    let lots = ctl_json(dev, "inventory lots --asset WHEEL --location 20");
     assert_eq!(number(&lots["lots"][0]["quantity"]), 5, "{lots}");
-    does(dev, &format!("production work-order complete {id} --good 1"));
-    let state = does(dev, "production state WORKS");
+    ctl_json(dev, &format!("production work-order complete {id} --good 1"));
+    let state = ctl_json(dev, "production state WORKS");
     let short = state["shortages"].as_array().expect("a list").iter().filter(|it| it["work_order_id"] == id).count();
     assert_eq!(short, 0, "a completed work order has no shortages: {state:#}");
 }
 
-fn numbers_that_do_not_fit_name_their_item(dev: &Dev) {
+fn overflow_errors_name_the_item(dev: &Dev) {
     let create =
         "production work-order create --plant WORKS --product CART --location 20 --start 2027-01-11 --due 2027-01-13";
     for quantity in ["9223372036854775807", "100000000000000000"] {
-        let error = refused(dev, &format!("{create} --quantity {quantity}"));
+        let error = ctl_error(dev, &format!("{create} --quantity {quantity}"));
         assert!(error.contains("OVERFLOW (CART)"), "{quantity}: {error}");
     }
-    let error = refused(dev, "production bom explode CART --quantity 9223372036854775807 --on 2027-01-04");
+    let error = ctl_error(dev, "production bom explode CART --quantity 9223372036854775807 --on 2027-01-04");
     assert!(error.contains("WHEEL"), "{error}");
     let taken =
         "production plant define --plant-id 2 --name WORKS --production 30 --scrap 30 --adjustment 30 --locations 20";
-    assert!(refused(dev, taken).contains("PLANT_NAME_TAKEN"));
+    assert!(ctl_error(dev, taken).contains("PLANT_NAME_TAKEN"));
 }
 
-fn imports_are_checked_whole(dev: &Dev) {
-    let folder = tempfile::tempdir().expect("a temporary directory");
+fn imports_are_validated_before_any_change(dev: &Dev) {
+    let dir = tempfile::tempdir().expect("a temporary directory");
     let import = |file: &str| format!("production import --plant WORKS --bom {file}");
     let table = "1,Table,2,Leg,4,False,False,";
     for (rows, wrong) in [
@@ -167,33 +170,36 @@ fn imports_are_checked_whole(dev: &Dev) {
         (vec![table, "3,WHEEL,4,CART,1,False,False,"], "contains a cycle"),
     ] {
         let before = last_event(dev);
-        let error = refused(dev, &import(&bom(folder.path(), "bad.csv", &rows)));
+        let error = ctl_error(dev, &import(&bom(dir.path(), "bad.csv", &rows)));
         assert!(error.contains(wrong), "{rows:?}: {error}");
         assert_eq!(last_event(dev), before, "{wrong}: nothing was sent");
     }
     // The import reuses items that were created manually, and repeating it changes nothing.
-    let file = bom(folder.path(), "good.csv", &[table, "1,Table,3,WHEEL,2,False,False,"]);
-    let counts = does(dev, &import(&file));
+    let file = bom(dir.path(), "good.csv", &[table, "1,Table,3,WHEEL,2,False,False,"]);
+    let counts = ctl_json(dev, &import(&file));
     assert_eq!((number(&counts["assets_created"]), number(&counts["boms_defined"])), (2, 1), "{counts}");
-    assert_eq!(number(&does(dev, "production bom get Table --bom-version 1")["bom"]["lines"][1]["component_id"]), 50);
-    assert_eq!(number(&does(dev, &import(&file))["boms_defined"]), 0);
+    assert_eq!(
+        number(&ctl_json(dev, "production bom get Table --bom-version 1")["bom"]["lines"][1]["component_id"]),
+        50
+    );
+    assert_eq!(number(&ctl_json(dev, &import(&file))["boms_defined"]), 0);
 }
 
 /// Uses the parts that the previous import created.
-fn an_import_goes_on_when_what_was_refused_is_mended(dev: &Dev) {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let path = folder.path().join("stock.csv");
+fn import_succeeds_after_the_cause_of_a_rejection_is_fixed(dev: &Dev) {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let path = dir.path().join("stock.csv");
     std::fs::write(&path, "part_id,part,qty,minimum_stock\n2,Leg,5,0\n").expect("a file");
     let import = format!("production import --plant WORKS --location 20 --stock {}", path.display());
-    does(dev, "inventory receive --location 20 --asset Leg --quantity 10 --from 33");
-    does(dev, "account freeze 20");
-    let on_hand = || number(&does(dev, "inventory on-hand WORKS --asset Leg")["stock"][0]["on_hand"]);
+    ctl_json(dev, "inventory receive --location 20 --asset Leg --quantity 10 --from 33");
+    ctl_json(dev, "account freeze 20");
+    let on_hand = || number(&ctl_json(dev, "inventory on-hand WORKS --asset Leg")["stock"][0]["on_hand"]);
     for _ in 0..2 {
-        assert!(refused(dev, &import).contains("Leg: ACCOUNT_FROZEN"));
+        assert!(ctl_error(dev, &import).contains("Leg: ACCOUNT_FROZEN"));
         assert_eq!(on_hand(), 10);
     }
-    does(dev, "account unfreeze 20");
-    assert_eq!(number(&does(dev, &import)["balances_counted"]), 1);
+    ctl_json(dev, "account unfreeze 20");
+    assert_eq!(number(&ctl_json(dev, &import)["balances_counted"]), 1);
     assert_eq!(on_hand(), 5);
-    assert_eq!(number(&does(dev, &import)["balances_counted"]), 0, "the stock has already been counted");
+    assert_eq!(number(&ctl_json(dev, &import)["balances_counted"]), 0, "the stock has already been counted");
 }

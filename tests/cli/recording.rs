@@ -36,7 +36,7 @@ struct Market {
 }
 
 impl Market {
-    fn below(&mut self, bound: u64) -> u64 {
+    fn random_below(&mut self, bound: u64) -> u64 {
         self.random ^= self.random << 13;
         self.random ^= self.random >> 7;
         self.random ^= self.random << 17;
@@ -62,52 +62,56 @@ impl Market {
 
     /// Adds an order that does not cross the spread.
     fn enter(&mut self) -> Order {
-        let buy = self.below(2) == 0;
-        let distance = 1 + self.below(8);
+        let buy = self.random_below(2) == 0;
+        let distance = 1 + self.random_below(8);
         let price = match (buy, self.best(!buy)) {
             (true, Some(ask)) => ask - distance,
             (false, Some(bid)) => bid + distance,
             (true, None) => 10_000 - distance,
             (false, None) => 10_000 + distance,
         };
-        self.next_number += 1 + self.below(3);
-        let order = Order { number: self.next_number, buy, price, size: (1 + self.below(5)) * 10 };
+        self.next_number += 1 + self.random_below(3);
+        let order = Order { number: self.next_number, buy, price, size: (1 + self.random_below(5)) * 10 };
         *self.sizes[usize::from(buy)].entry(price).or_default() += order.size;
         self.orders.push(order);
         order
     }
 
-    /// Reduces the order at index `place` by `size`.
-    fn take(&mut self, place: usize, size: u64) -> Order {
-        let order = Order { size, ..self.orders[place] };
+    /// Reduces the order at index `index` by `size`.
+    fn take(&mut self, index: usize, size: u64) -> Order {
+        let order = Order { size, ..self.orders[index] };
         let level = self.sizes[usize::from(order.buy)].get_mut(&order.price).expect("the order's level exists");
         *level -= size;
         if *level == 0 {
             self.sizes[usize::from(order.buy)].remove(&order.price);
         }
-        self.orders[place].size -= size;
-        if self.orders[place].size == 0 {
-            self.orders.remove(place);
+        self.orders[index].size -= size;
+        if self.orders[index].size == 0 {
+            self.orders.remove(index);
         }
         order
     }
 
     /// Generates one event. Returns its LOBSTER type and the affected order.
     fn step(&mut self) -> (u8, Order) {
-        let buy = self.below(2) == 0;
-        match self.below(10) {
+        let buy = self.random_below(2) == 0;
+        match self.random_below(10) {
             0..=4 => (1, self.enter()),
             5..=7 if self.orders.len() > 12 => {
-                let place = self.below(self.orders.len() as u64) as usize;
-                let whole = self.orders[place].size;
-                if self.below(4) == 0 && whole > 10 { (2, self.take(place, 10)) } else { (3, self.take(place, whole)) }
+                let index = self.random_below(self.orders.len() as u64) as usize;
+                let whole = self.orders[index].size;
+                if self.random_below(4) == 0 && whole > 10 {
+                    (2, self.take(index, 10))
+                } else {
+                    (3, self.take(index, whole))
+                }
             }
             8..=9 if self.orders.len() > 12 && self.best(buy).is_some() => {
                 let best = self.best(buy);
                 let oldest = self.orders.iter().position(|order| order.buy == buy && Some(order.price) == best);
-                let place = oldest.expect("the best level holds an order");
-                let size = (1 + self.below(5)) * 10;
-                (4, self.take(place, size.min(self.orders[place].size)))
+                let index = oldest.expect("the best level holds an order");
+                let size = (1 + self.random_below(5)) * 10;
+                (4, self.take(index, size.min(self.orders[index].size)))
             }
             _ => (1, self.enter()),
         }
@@ -142,12 +146,12 @@ impl Recording {
         let direction = if buy { 1 } else { -1 };
         self.messages += &format!("{seconds}.{rest:09},{kind},{number},{size},{price},{direction}\r\n");
         let (bids, asks) = (market.levels(true), market.levels(false));
-        let level = |levels: &[(u64, u64)], place: usize, absent: i64| match levels.get(place) {
+        let level = |levels: &[(u64, u64)], index: usize, absent: i64| match levels.get(index) {
             Some((price, size)) => format!("{price},{size}"),
             None => format!("{absent},0"),
         };
         let row: Vec<String> =
-            (0..DEPTH).flat_map(|place| [level(&asks, place, ABSENT_ASK), level(&bids, place, -ABSENT_ASK)]).collect();
+            (0..DEPTH).flat_map(|index| [level(&asks, index, ABSENT_ASK), level(&bids, index, -ABSENT_ASK)]).collect();
         self.books += &format!("{}\r\n", row.join(","));
         self.events += 1;
         self.executions += u64::from(kind == 4);

@@ -99,23 +99,27 @@ fn a_recorded_day_is_reproduced() {
     for seed in 1..=8 {
         let recording = Recording::make(seed, 300, 3_000);
         let day = day(&recording);
-        let tally = play(&day).tally;
-        assert_eq!(tally.sides_equal, tally.sides_total, "seed {seed}: {tally:?}");
-        assert_eq!(tally.sides_total, 2 * recording.events);
-        assert_eq!(tally.executions_known + tally.executions_unknown, recording.executions, "seed {seed}: {tally:?}");
-        assert!(tally.executions_known > 100 && tally.seeds > 0, "seed {seed} has too little activity: {tally:?}");
-        assert!(tally.makers_differ * 20 <= tally.executions_known, "seed {seed}: {tally:?}");
+        let counts = play(&day).counts;
+        assert_eq!(counts.sides_equal, counts.sides_total, "seed {seed}: {counts:?}");
+        assert_eq!(counts.sides_total, 2 * recording.events);
+        assert_eq!(
+            counts.executions_known + counts.executions_unknown,
+            recording.executions,
+            "seed {seed}: {counts:?}"
+        );
+        assert!(counts.executions_known > 100 && counts.seeds > 0, "seed {seed} has too little activity: {counts:?}");
+        assert!(counts.makers_differ * 20 <= counts.executions_known, "seed {seed}: {counts:?}");
     }
 }
 
 #[test]
-fn the_check_sees_a_book_that_differs_and_a_maker_that_was_jumped() {
+fn check_detects_a_differing_book_and_a_skipped_maker() {
     let recording = Recording::make(5, 300, 500);
     let mut day = day(&recording);
-    let honest = play(&day).tally;
+    let honest = play(&day).counts;
     // Swap two orders of one level in the recording, as if the market had matched the newer one first.
     let swapped = recording.messages.lines().zip(recording.messages.lines().skip(1)).position(|(one, next)| {
-        let field = |line: &str, place: usize| line.split(',').nth(place).unwrap_or_default().to_owned();
+        let field = |line: &str, index: usize| line.split(',').nth(index).unwrap_or_default().to_owned();
         let entered =
             |line: &str| recording.messages.lines().any(|m| field(m, 1) == "1" && field(m, 2) == field(line, 2));
         field(one, 1) == "4"
@@ -130,12 +134,12 @@ fn the_check_sees_a_book_that_differs_and_a_maker_that_was_jumped() {
     (day.messages[swapped].order, day.messages[swapped + 1].order) = (next, one);
     day.rows[400].bids[0].size.0 += 1;
     let checker = play(&day);
-    assert!(checker.tally.makers_differ > honest.makers_differ, "{:?}", checker.tally);
-    assert!(checker.tally.sides_equal < honest.sides_equal, "{:?}", checker.tally);
+    assert!(checker.counts.makers_differ > honest.makers_differ, "{:?}", checker.counts);
+    assert!(checker.counts.sides_equal < honest.sides_equal, "{:?}", checker.counts);
 }
 
-/// Audits a day with random orders. `tell` may modify each event before the audit sees it.
-fn audited(day: &Day, seed: u32, tell: impl Fn(&mut api::Event)) -> Findings {
+/// Audits a day with random orders. `tamper` may modify each event before the audit sees it.
+fn audited(day: &Day, seed: u32, tamper: impl Fn(&mut api::Event)) -> Findings {
     let stage = Stage::with_random(day, None, seed);
     let (mut core, mut planner, mut checker) = (Core::with(&stage), Planner::new(day), Checker::new(day, &stage));
     let mut random = RandomOrders::of(day, &stage).expect("the stage has a seed");
@@ -143,7 +147,7 @@ fn audited(day: &Day, seed: u32, tell: impl Fn(&mut api::Event)) -> Findings {
         let Some(plan) = planner.next_event() else { break };
         for command in plan.iter().map(|planned| stage.command(planned)).chain(random.after(event)) {
             let mut record = core.apply(&command);
-            record.events.iter_mut().for_each(&tell);
+            record.events.iter_mut().for_each(&tamper);
             checker.record(None, &record);
         }
     }
@@ -165,11 +169,11 @@ fn a_day_with_random_orders_keeps_every_invariant() {
 }
 
 #[test]
-fn the_audit_sees_what_is_wrong() {
+fn audit_detects_falsified_events() {
     use api::event::Body;
-    type Lie = fn(&mut api::Event);
+    type Tamper = fn(&mut api::Event);
     let day = day(&Recording::make(3, 300, 1_500));
-    let lies: [(&str, Lie); 4] = [
+    let tampers: [(&str, Tamper); 4] = [
         ("sum to zero", |event| event.postings.iter_mut().for_each(|posting| posting.amount += 1)),
         ("does not hold", |event| {
             if let Some(Body::OrderTermsSet(terms)) = &mut event.body {
@@ -187,18 +191,18 @@ fn the_audit_sees_what_is_wrong() {
             }
         }),
     ];
-    for (told, lie) in lies {
-        let broken = audited(&day, 1, lie).broken.unwrap_or_default();
-        assert!(broken.contains(told), "{told}: {broken}");
+    for (expected, tamper) in tampers {
+        let broken = audited(&day, 1, tamper).broken.unwrap_or_default();
+        assert!(broken.contains(expected), "{expected}: {broken}");
     }
 }
 
 #[test]
 fn a_day_with_random_orders_keeps_every_invariant_while_three_leaders_are_killed() {
     const EVENTS: u64 = 6_000;
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let mut dev = Dev::start(folder.path(), free_ports());
-    let file = folder.path().join("day.zip");
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let mut dev = Dev::start(dir.path(), free_ports());
+    let file = dir.path().join("day.zip");
     Recording::make(3, 300, EVENTS).write("TEST", &file);
     // At real-time speed, the replay lasts long enough for each of the three kills.
     let words =
@@ -237,14 +241,14 @@ fn a_day_with_random_orders_keeps_every_invariant_while_three_leaders_are_killed
     }
     dev.stop();
     for node in 1..=3 {
-        let folder = folder.path().join(format!("node-{node}"));
-        let (code, report, _) = dev.run(&["verify", folder.to_str().expect("a UTF-8 path")]);
+        let dir = dir.path().join(format!("node-{node}"));
+        let (code, report, _) = dev.run(&["verify", dir.to_str().expect("a UTF-8 path")]);
         assert_eq!(code, 0, "{report}");
     }
 }
 
 #[test]
-fn a_plan_and_its_ids_follow_from_the_file() {
+fn plan_and_command_ids_are_deterministic() {
     let recording = Recording::make(7, 300, 200);
     let (first, again) = (day(&recording), day(&recording));
     let plan = |day: &Day| {
@@ -263,19 +267,19 @@ fn a_plan_and_its_ids_follow_from_the_file() {
 }
 
 #[test]
-fn what_happens_outside_of_the_book_need_not_name_an_order() {
+fn events_outside_the_book_need_no_order_id() {
     // A hidden execution, an opening cross and a trading halt.
     let messages = "34200.1,5,0,10,10050,-1\n34200.2,6,-1,44072,10000,-1\n34200.3,7,0,0,-1,-1\n";
     let books = "10100,50,10000,30\n".repeat(3);
     let recording = Recording { messages: messages.to_owned(), books, ..Recording::default() };
     let day = day(&recording);
     assert!(day.messages.iter().all(|message| message.kind == Kind::Outside));
-    let tally = play(&day).tally;
-    assert_eq!((tally.sides_equal, tally.sides_total), (6, 6), "{tally:?}");
+    let counts = play(&day).counts;
+    assert_eq!((counts.sides_equal, counts.sides_total), (6, 6), "{counts:?}");
 }
 
 #[test]
-fn what_is_no_recording_is_refused_by_line_and_field() {
+fn parse_errors_name_the_line_and_field() {
     let read = |messages: &str, books: &str| {
         let recording = Recording { messages: messages.to_owned(), books: books.to_owned(), ..Recording::default() };
         Day::read(Cursor::new(recording.zip("TEST"))).map(|_| ()).expect_err("the recording is invalid").to_string()

@@ -55,7 +55,8 @@ fn links_and_anchors_exist() {
             let headings = |page: &PathBuf| -> Vec<String> {
                 prose(page).iter().filter(|line| line.starts_with('#')).map(|line| anchor(line)).collect()
             };
-            let mut has_anchor = || anchors.entry(target.clone()).or_insert_with_key(headings).contains(&fragment.to_owned());
+            let mut has_anchor =
+                || anchors.entry(target.clone()).or_insert_with_key(headings).contains(&fragment.to_owned());
             if !target.exists() || !fragment.is_empty() && !has_anchor() {
                 broken.push(format!("{}: {link}", page.display()));
             }
@@ -72,8 +73,11 @@ fn repository_paths_exist() {
         for line in prose(&page) {
             let words = line.split('`').skip(1).step_by(2).flat_map(str::split_whitespace);
             let paths = words.filter(|word| TOP_DIRECTORIES.iter().any(|top| word.starts_with(top)));
-            let literal = paths.filter(|path| !path.contains(['*', '{']) && !path.contains("NAME") && !path.contains("COMMIT"));
-            missing.extend(literal.filter(|path| !root().join(path).exists()).map(|path| format!("{}: {path}", page.display())));
+            let literal =
+                paths.filter(|path| !path.contains(['*', '{']) && !path.contains("NAME") && !path.contains("COMMIT"));
+            missing.extend(
+                literal.filter(|path| !root().join(path).exists()).map(|path| format!("{}: {path}", page.display())),
+            );
         }
     }
     assert!(missing.is_empty(), "{missing:#?}");

@@ -68,7 +68,12 @@ fn field_type(field: &FieldDescriptor) -> String {
 fn value_table(values: &EnumDescriptor) -> String {
     let mut table = "| value | number | description |\n| --- | --- | --- |\n".to_owned();
     for value in values.values() {
-        table += &format!("| `{}` | {} | {} |\n", value.name(), value.number(), comment(&values.parent_file(), value.path()));
+        table += &format!(
+            "| `{}` | {} | {} |\n",
+            value.name(),
+            value.number(),
+            comment(&values.parent_file(), value.path())
+        );
     }
     table
 }
@@ -80,9 +85,10 @@ fn section(name: &str, description: &str) -> String {
 #[test]
 fn the_api_reference_is_current() {
     let pool = pool();
-    let mut page = "# API reference\n\nThe gRPC package `counterfoil.v1`. See [Writing a client](../guides/clients.md) for ids, \
+    let mut page =
+        "# API reference\n\nThe gRPC package `counterfoil.v1`. See [Writing a client](../guides/clients.md) for ids, \
         retries and errors, and [HTTP API](../guides/http.md) for the same calls as JSON.\n\n## Services\n"
-        .to_owned();
+            .to_owned();
     for service in pool.services().filter(|service| service.package_name() == PACKAGE) {
         let file = service.parent_file();
         page += &section(service.name(), &comment(&file, service.path()));
@@ -121,7 +127,10 @@ fn the_rejection_reference_is_current() {
     let rejections = pool().get_enum_by_name("counterfoil.v1.Rejection").expect("the enum");
     let about = comment(&rejections.parent_file(), rejections.path());
     let prefix = "`ctl` prints the names without the prefix `REJECTION_`, and exits with status 3.";
-    assert_current("rejections.md", &format!("# Rejection codes\n\n{about}\n\n{prefix}\n\n{}", value_table(&rejections)));
+    assert_current(
+        "rejections.md",
+        &format!("# Rejection codes\n\n{about}\n\n{prefix}\n\n{}", value_table(&rejections)),
+    );
 }
 
 fn option_row(argument: &clap::Arg) -> String {
@@ -164,9 +173,10 @@ fn describe_command(path: &str, command: &clap::Command, page: &mut String) {
 
 #[test]
 fn the_command_line_reference_is_current() {
-    let mut page = "# Command-line reference\n\nEvery subcommand and option. The options of `counterfoil ctl` also apply to its \
+    let mut page =
+        "# Command-line reference\n\nEvery subcommand and option. The options of `counterfoil ctl` also apply to its \
         subcommands. [Using ctl](ctl.md) describes names, numbers, times and exit codes.\n"
-        .to_owned();
+            .to_owned();
     for subcommand in Cli::command().get_subcommands() {
         describe_command(&format!("counterfoil {}", subcommand.get_name()), subcommand, &mut page);
     }

@@ -34,7 +34,9 @@ pub fn assert_routes(port: u16) {
     let document: Value = serde_json::from_str(&get(port + HTTP_OFFSET, "/v1/openapi.json")).expect("JSON");
     let mut routes = Names::new();
     for (path, methods) in document["paths"].as_object().expect("paths") {
-        routes.extend(methods.as_object().expect("methods").keys().map(|method| format!("{} {path}", method.to_uppercase())));
+        routes.extend(
+            methods.as_object().expect("methods").keys().map(|method| format!("{} {path}", method.to_uppercase())),
+        );
     }
     assert_none_removed("http-api.txt", &routes);
 }

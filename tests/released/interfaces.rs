@@ -76,7 +76,8 @@ fn commands_keep_their_options() {
     for (release, released) in pinned("command-line.txt", &names) {
         let removed: Vec<&String> = released.difference(&names).filter(|line| !line.contains(REQUIRES)).collect();
         assert!(removed.is_empty(), "{release}: removed or changed: {removed:#?}");
-        let is_released = |line: &&String| line.split_once(REQUIRES).is_some_and(|(command, _)| released.contains(command));
+        let is_released =
+            |line: &&String| line.split_once(REQUIRES).is_some_and(|(command, _)| released.contains(command));
         let required: Vec<&String> = names.difference(&released).filter(is_released).collect();
         assert!(required.is_empty(), "{release}: newly required options: {required:#?}");
     }

@@ -12,7 +12,8 @@ use bytes::Bytes;
 use counterfoil_client::api::market_data_service_client::MarketDataServiceClient;
 use counterfoil_client::{
     Answer, Client, ClientError, ClientOptions, DEFAULT_ENDPOINTS, DerivedIds, Feed, Refusal, Session, SessionOptions,
-    SessionReceiver, SessionSender, Subscription, Watch, api, derived_id, id_from_hex, id_to_bytes, id_to_hex, random_id,
+    SessionReceiver, SessionSender, Subscription, Watch, api, derived_id, id_from_hex, id_to_bytes, id_to_hex,
+    random_id,
 };
 use counterfoil_core::types::CommandId;
 use counterfoil_net::{Dial, dial_tcp};
@@ -67,7 +68,11 @@ async fn session(client: Client, command: api::Command) -> Result<(), ClientErro
     Ok(())
 }
 
-async fn subscription<S: Subscription>(client: &Client, channel: Channel, mut request: S) -> Result<S::Message, ClientError> {
+async fn subscription<S: Subscription>(
+    client: &Client,
+    channel: Channel,
+    mut request: S,
+) -> Result<S::Message, ClientError> {
     let _: Result<_, Status> = S::open(MarketDataServiceClient::new(channel), Request::new(request.clone())).await;
     let mut feed: Feed<S> = client.feed(request.clone());
     let message = feed.next().await?;

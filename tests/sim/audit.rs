@@ -20,13 +20,13 @@ pub struct Audit {
     /// Linearizable reads of every account on every node.
     pub reads: Vec<Read>,
     /// Problems found by the audit.
-    pub wrong: Vec<String>,
+    pub problems: Vec<String>,
     /// Whether the audit ran to completion.
     pub complete: bool,
 }
 
 /// The polling interval while waiting for the nodes to converge.
-const LOOK_EVERY: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Waits until the members have converged, then reads all their data into `found`.
 ///
@@ -35,8 +35,8 @@ const LOOK_EVERY: Duration = Duration::from_millis(200);
 pub async fn audit(membership: Arc<Membership>, found: Arc<Mutex<Option<Audit>>>) -> turmoil::Result {
     let clients = membership.members().iter().map(|id| client(&[*id])).collect::<Result<Vec<_>, _>>()?;
     loop {
-        tokio::time::sleep(LOOK_EVERY).await;
-        match look(&clients, &membership.members()).await {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        match try_audit(&clients, &membership.members()).await {
             Ok(Some(audit)) => {
                 *found.lock().unwrap_or_else(PoisonError::into_inner) = Some(audit);
                 return Ok(());
@@ -48,10 +48,10 @@ pub async fn audit(membership: Arc<Membership>, found: Arc<Mutex<Option<Audit>>>
 }
 
 /// Reads all data. Returns `None` if the nodes are at different positions or advance during the read.
-async fn look(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>, ClientError> {
+async fn try_audit(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>, ClientError> {
     let before = states(clients).await?;
-    let place = |state: &NodeState| (state.applied, state.sequence);
-    if before.iter().any(|state| place(state) != place(&before[0])) {
+    let position = |state: &NodeState| (state.applied, state.sequence);
+    if before.iter().any(|state| position(state) != position(&before[0])) {
         return Ok(None);
     }
     let mut audit = Audit::default();
@@ -61,13 +61,13 @@ async fn look(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>, Cli
         let (in_candles, in_records) = (traded_by_candles(client).await?, traded(&records));
         if in_candles != in_records {
             audit
-                .wrong
+                .problems
                 .push(format!("node {node}: its candles total {in_candles} shares, but its trades {in_records}"));
         }
         if audit.records.is_empty() {
             audit.records = records;
         } else if let Some((one, other)) = audit.records.iter().zip(&records).find(|(one, other)| one != other) {
-            audit.wrong.push(format!("the journals of node 1 and node {node} differ: {one:?}, {other:?}"));
+            audit.problems.push(format!("the journals of node 1 and node {node} differ: {one:?}, {other:?}"));
         }
         for account_id in accounts() {
             let consistency = Some(api::Consistency { level: Some(api::consistency::Level::Linearizable(true)) });
@@ -82,10 +82,10 @@ async fn look(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>, Cli
         members.push(voters(client).await?);
     }
     if let Some(other) = members.iter().find(|members| members != &expected) {
-        audit.wrong.push(format!("a node reports the voters {other:?}; expected {expected:?}"));
+        audit.problems.push(format!("a node reports the voters {other:?}; expected {expected:?}"));
     }
     audit.nodes = states(clients).await?;
-    if audit.nodes.iter().any(|state| place(state) != place(&before[0])) {
+    if audit.nodes.iter().any(|state| position(state) != position(&before[0])) {
         // Commands are still being applied.
         return Ok(None);
     }

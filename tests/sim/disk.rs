@@ -18,7 +18,7 @@ use crate::lockstep;
 
 /// The current latency and error settings of a disk.
 #[derive(Debug)]
-struct Mood {
+struct DiskFaults {
     random: Mutex<Rng>,
     /// Half of the maximum fsync latency, in microseconds.
     sync_us: AtomicU64,
@@ -32,9 +32,9 @@ struct Mood {
 pub const SYNC_US: u64 = 500;
 
 /// The exclusive upper bound on the length of a corrupted file.
-const DAMAGED_BYTES_MAX: u64 = 2_048;
+const CORRUPT_BYTES_MAX: u64 = 2_048;
 
-impl Mood {
+impl DiskFaults {
     fn random(&self, bound: u64) -> u64 {
         self.random.lock().unwrap_or_else(PoisonError::into_inner).below(bound)
     }
@@ -45,14 +45,14 @@ impl Mood {
 pub struct HostDisk {
     memory: SimDisk,
     split: Arc<Split>,
-    mood: Arc<Mood>,
+    disk_faults: Arc<DiskFaults>,
     /// The path of an older copy of sled's directory, which may not exist.
     copy: PathBuf,
 }
 
 /// The disk as seen by one incarnation of the node. All I/O fails once that incarnation has ended.
 #[derive(Debug)]
-struct Life {
+struct DiskHandle {
     disk: HostDisk,
     alive: Arc<AtomicBool>,
 }
@@ -64,43 +64,43 @@ impl HostDisk {
         let memory = SimDisk::default();
         let state = data.join("state");
         let split = Arc::new(Split { simulated: memory.disk(), real: Disk::real(), state });
-        let mood = Mood {
+        let disk_faults = DiskFaults {
             random: Mutex::new(Rng::new(seed)),
             sync_us: AtomicU64::new(SYNC_US),
             fails_with: AtomicU64::new(0),
             failed: AtomicU64::new(0),
         };
-        Ok(Self { memory, split, mood: Arc::new(mood), copy: data.with_extension("copy") })
+        Ok(Self { memory, split, disk_faults: Arc::new(disk_faults), copy: data.with_extension("copy") })
     }
 
     /// Returns a handle to the disk that works while `alive` is true.
     pub fn live(&self, alive: Arc<AtomicBool>) -> Disk {
-        Disk::new(Arc::new(Life { disk: self.clone(), alive }))
+        Disk::new(Arc::new(DiskHandle { disk: self.clone(), alive }))
     }
 
     /// Lists a subdirectory of the data directory, for logging.
-    pub fn names(&self, folder: &str) -> Vec<String> {
+    pub fn names(&self, dir: &str) -> Vec<String> {
         let data = self.split.state.parent().unwrap_or(Path::new("/"));
-        let mut names = self.split.list(&data.join(folder)).unwrap_or_default();
+        let mut names = self.split.list(&data.join(dir)).unwrap_or_default();
         names.sort_unstable();
         names
     }
 
     /// Sets the mean fsync latency. An fsync takes up to twice this long.
     pub fn set_sync_us(&self, sync_us: u64) {
-        self.mood.sync_us.store(sync_us, Ordering::Relaxed);
+        self.disk_faults.sync_us.store(sync_us, Ordering::Relaxed);
     }
 
     /// Makes the next write or fsync fail with this errno.
     pub fn fail_next(&self, error: i32) {
-        self.mood.fails_with.store(error.unsigned_abs().into(), Ordering::Relaxed);
+        self.disk_faults.fails_with.store(error.unsigned_abs().into(), Ordering::Relaxed);
     }
 
     /// Clears all disk faults. Returns the number of operations that have failed so far.
     pub fn heal(&self) -> u64 {
-        self.mood.fails_with.store(0, Ordering::Relaxed);
+        self.disk_faults.fails_with.store(0, Ordering::Relaxed);
         self.set_sync_us(SYNC_US);
-        self.mood.failed.load(Ordering::Relaxed)
+        self.disk_faults.failed.load(Ordering::Relaxed)
     }
 
     /// Simulates a power cut. No node may be running on this disk. An arbitrary part of the unsynced data survives;
@@ -109,7 +109,7 @@ impl HostDisk {
     /// # Errors
     /// Returns an error if the real directory cannot be changed.
     pub fn power_cut(&self) -> io::Result<&'static str> {
-        let mut random = Rng::new(self.mood.random(u64::MAX));
+        let mut random = Rng::new(self.disk_faults.random(u64::MAX));
         self.memory.power_cut(&mut random);
         let state = &self.split.state;
         match random.below(6) {
@@ -119,7 +119,7 @@ impl HostDisk {
                 Ok("older")
             }
             1 => {
-                damage(state, &mut random)?;
+                corrupt(state, &mut random)?;
                 Ok("corrupt")
             }
             2 => {
@@ -152,14 +152,14 @@ impl HostDisk {
     ///
     /// # Errors
     /// Returns an error if the directory cannot be copied.
-    pub fn keep_copy(&self) -> io::Result<()> {
+    pub fn save_copy(&self) -> io::Result<()> {
         remove(&self.copy)?;
         if self.split.state.exists() { copy(&self.split.state, &self.copy) } else { Ok(()) }
     }
 }
 
-fn remove(folder: &Path) -> io::Result<()> {
-    if folder.exists() { std::fs::remove_dir_all(folder) } else { Ok(()) }
+fn remove(dir: &Path) -> io::Result<()> {
+    if dir.exists() { std::fs::remove_dir_all(dir) } else { Ok(()) }
 }
 
 fn copy(from: &Path, to: &Path) -> io::Result<()> {
@@ -177,11 +177,11 @@ fn copy(from: &Path, to: &Path) -> io::Result<()> {
 }
 
 /// Collects all files under a directory recursively, sorted by name.
-fn files(folder: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
-    if !folder.exists() {
+fn files(dir: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
+    if !dir.exists() {
         return Ok(());
     }
-    let mut entries = std::fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
+    let mut entries = std::fs::read_dir(dir)?.collect::<io::Result<Vec<_>>>()?;
     entries.sort_by_key(std::fs::DirEntry::file_name);
     for entry in entries {
         if entry.file_type()?.is_dir() { files(&entry.path(), found)? } else { found.push(entry.path()) }
@@ -191,39 +191,39 @@ fn files(folder: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
 
 /// Overwrites one of the state's files with random bytes. Bit flips are left to the store's own tests: sled's threads
 /// write at unpredictable times, so a bit that matters in one run of a seed may be unused in the next.
-fn damage(folder: &Path, random: &mut Rng) -> io::Result<()> {
+fn corrupt(dir: &Path, random: &mut Rng) -> io::Result<()> {
     let mut found = Vec::new();
-    files(folder, &mut found)?;
+    files(dir, &mut found)?;
     // The seed does not determine whether sled has written its own snapshot files, so skip them.
     found.retain(|path| !path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("snap.")));
     if found.is_empty() {
         return Ok(());
     }
     let path = &found[random.below(found.len() as u64) as usize];
-    let bytes: Vec<u8> = (0..random.below(DAMAGED_BYTES_MAX)).map(|_| random.below(256) as u8).collect();
+    let bytes: Vec<u8> = (0..random.below(CORRUPT_BYTES_MAX)).map(|_| random.below(256) as u8).collect();
     std::fs::write(path, bytes)
 }
 
-impl Life {
-    fn within(&self) -> io::Result<()> {
+impl DiskHandle {
+    fn check_alive(&self) -> io::Result<()> {
         if self.alive.load(Ordering::Relaxed) { Ok(()) } else { Err(io::Error::other("the power is off")) }
     }
 
     /// Runs before each write and returns the injected error, if any.
     fn change(&self) -> io::Result<()> {
-        self.within()?;
-        let error = self.disk.mood.fails_with.swap(0, Ordering::Relaxed);
+        self.check_alive()?;
+        let error = self.disk.disk_faults.fails_with.swap(0, Ordering::Relaxed);
         if error == 0 {
             return Ok(());
         }
-        self.disk.mood.failed.fetch_add(1, Ordering::Relaxed);
+        self.disk.disk_faults.failed.fetch_add(1, Ordering::Relaxed);
         Err(io::Error::from_raw_os_error(error as i32))
     }
 
     /// Runs before each fsync and simulates its latency. Other threads run meanwhile, and the power may be cut.
     fn sync(&self) -> io::Result<()> {
-        let longest = 2 * self.disk.mood.sync_us.load(Ordering::Relaxed);
-        lockstep::sleep(Duration::from_micros(1 + self.disk.mood.random(longest)));
+        let longest = 2 * self.disk.disk_faults.sync_us.load(Ordering::Relaxed);
+        lockstep::sleep(Duration::from_micros(1 + self.disk.disk_faults.random(longest)));
         self.change()
     }
 }
@@ -231,55 +231,55 @@ impl Life {
 /// A file whose I/O fails once the node's incarnation has ended.
 #[derive(Debug)]
 struct LiveFile {
-    life: Arc<Life>,
+    handle: Arc<DiskHandle>,
     file: Box<dyn RawFile>,
 }
 
 impl RawFile for LiveFile {
     fn read_at(&self, buf: &mut [u8], offset: u64) -> io::Result<usize> {
-        self.life.within()?;
+        self.handle.check_alive()?;
         self.file.read_at(buf, offset)
     }
     fn write_all_at(&self, bytes: &[u8], offset: u64) -> io::Result<()> {
-        self.life.change()?;
+        self.handle.change()?;
         self.file.write_all_at(bytes, offset)
     }
     fn sync_data(&self) -> io::Result<()> {
-        self.life.sync()?;
+        self.handle.sync()?;
         self.file.sync_data()
     }
     fn len(&self) -> io::Result<u64> {
-        self.life.within()?;
+        self.handle.check_alive()?;
         self.file.len()
     }
     fn set_len(&self, len: u64) -> io::Result<()> {
-        self.life.change()?;
+        self.handle.change()?;
         self.file.set_len(len)
     }
 }
 
-impl FileSystem for Life {
+impl FileSystem for DiskHandle {
     fn open(&self, path: &Path, access: Access) -> io::Result<Box<dyn RawFile>> {
         if access == Access::Create {
             self.change()?
         } else {
-            self.within()?
+            self.check_alive()?
         }
         let file = self.disk.split.open(path, access)?;
-        let life = Self { disk: self.disk.clone(), alive: self.alive.clone() };
-        Ok(Box::new(LiveFile { life: Arc::new(life), file }))
+        let handle = Self { disk: self.disk.clone(), alive: self.alive.clone() };
+        Ok(Box::new(LiveFile { handle: Arc::new(handle), file }))
     }
-    fn list(&self, folder: &Path) -> io::Result<Vec<String>> {
-        self.within()?;
-        self.disk.split.list(folder)
+    fn list(&self, dir: &Path) -> io::Result<Vec<String>> {
+        self.check_alive()?;
+        self.disk.split.list(dir)
     }
     fn exists(&self, path: &Path) -> io::Result<bool> {
-        self.within()?;
+        self.check_alive()?;
         self.disk.split.exists(path)
     }
-    fn create_folder(&self, path: &Path) -> io::Result<()> {
+    fn create_dir(&self, path: &Path) -> io::Result<()> {
         self.change()?;
-        self.disk.split.create_folder(path)
+        self.disk.split.create_dir(path)
     }
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
         self.change()?;
@@ -289,20 +289,20 @@ impl FileSystem for Life {
         self.change()?;
         self.disk.split.remove_file(path)
     }
-    fn remove_folder(&self, path: &Path) -> io::Result<()> {
+    fn remove_dir_all(&self, path: &Path) -> io::Result<()> {
         self.change()?;
-        self.disk.split.remove_folder(path)
+        self.disk.split.remove_dir_all(path)
     }
-    fn sync_folder(&self, path: &Path) -> io::Result<()> {
+    fn sync_dir(&self, path: &Path) -> io::Result<()> {
         self.sync()?;
-        self.disk.split.sync_folder(path)
+        self.disk.split.sync_dir(path)
     }
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Send + Sync>>> {
-        self.within()?;
+        self.check_alive()?;
         self.disk.split.lock(path)
     }
-    fn free_bytes(&self, folder: &Path) -> io::Result<u64> {
-        self.within()?;
-        self.disk.split.free_bytes(folder)
+    fn free_bytes(&self, dir: &Path) -> io::Result<u64> {
+        self.check_alive()?;
+        self.disk.split.free_bytes(dir)
     }
 }

@@ -96,7 +96,7 @@ impl Kind {
 
 /// A scheduled fault.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Planned {
+pub struct ScheduledFault {
     /// The start time, in milliseconds.
     pub at_ms: u64,
     /// The duration, in milliseconds.
@@ -106,14 +106,14 @@ pub struct Planned {
     /// Whether to target the leader, if there is one at that time.
     pub leader: bool,
     /// The seed for choosing the victim and other parameters.
-    pub dice: u64,
+    pub entropy: u64,
 }
 
 /// The minimum interval between the starts of two faults, in milliseconds.
 const PAUSE_MS_MIN: u64 = 300;
 
 /// Returns the faults from `from_ms` to `to_ms` in chronological order, and the kinds enabled for this seed.
-pub fn plan(random: &mut Rng, from_ms: u64, to_ms: u64) -> (Vec<Planned>, Vec<Kind>) {
+pub fn plan(random: &mut Rng, from_ms: u64, to_ms: u64) -> (Vec<ScheduledFault>, Vec<Kind>) {
     let mut mix = Kind::ALL.to_vec();
     mix.retain(|_| random.below(100) < 55);
     if mix.is_empty() {
@@ -135,12 +135,12 @@ pub fn plan(random: &mut Rng, from_ms: u64, to_ms: u64) -> (Vec<Planned>, Vec<Ki
             due.swap_remove(random.below(due.len() as u64) as usize)
         };
         let longest = [300, 1_500, 6_000][random.below(3) as usize];
-        planned.push(Planned {
+        planned.push(ScheduledFault {
             at_ms,
             for_ms: 20 + random.below(longest),
             kind,
             leader: random.below(2) == 0,
-            dice: random.next(),
+            entropy: random.next(),
         });
     }
     (planned, mix.into_iter().map(|(kind, _)| kind).collect())

@@ -10,10 +10,10 @@ use counterfoil_node::{Links, Node};
 use counterfoil_replication::Replica;
 use tokio::sync::Notify;
 
+use crate::administrator::ADMINISTRATOR;
 use crate::disk::HostDisk;
 use crate::lockstep::Lockstep;
 use crate::network::{SimListener, dial};
-use crate::warden::WARDEN;
 
 /// The port on which a node serves clients.
 pub const CLIENT_PORT: u16 = 7400;
@@ -30,12 +30,12 @@ pub struct Tuning {
     /// The maximum interval between two checkpoints of the state, in milliseconds.
     pub state_sync_ms: u64,
     /// Whether access control is enabled.
-    pub guarded: bool,
+    pub access_control: bool,
 }
 
 /// The current incarnation of a node, from one start to the next crash or stop.
 #[derive(Debug, Default)]
-struct Present {
+struct Incarnation {
     alive: Arc<AtomicBool>,
     replica: Option<Replica>,
     /// The reason the node exited, if it has.
@@ -57,7 +57,7 @@ pub struct Host {
     clock_off_ms: Arc<AtomicI64>,
     /// The newest feature level that the next incarnation's build supports.
     level: Arc<AtomicU32>,
-    present: Arc<Mutex<Present>>,
+    incarnation: Arc<Mutex<Incarnation>>,
     stop: Arc<Notify>,
     transfer: Arc<Notify>,
     lockstep: Arc<Lockstep>,
@@ -69,7 +69,7 @@ pub fn name(id: u64) -> String {
 }
 
 impl Host {
-    /// Creates the host of node `id` with an empty disk. Its real files are stored in `folder`. The first `founders`
+    /// Creates the host of node `id` with an empty disk. Its real files are stored in `dir`. The first `founders`
     /// nodes form the cluster; the others wait to be added.
     ///
     /// # Errors
@@ -79,10 +79,10 @@ impl Host {
         founders: u64,
         seed: u64,
         tuning: &Tuning,
-        folder: &Path,
+        dir: &Path,
         lockstep: &Arc<Lockstep>,
     ) -> std::io::Result<Self> {
-        let data = folder.join(name(id));
+        let data = dir.join(name(id));
         let disk = HostDisk::new(&data, seed.wrapping_mul(31).wrapping_add(id))?;
         let mut config = Config::default();
         config.node.id = id;
@@ -91,8 +91,8 @@ impl Host {
         config.node.raft_listen = ([0, 0, 0, 0], RAFT_PORT).into();
         config.cluster.join = id > founders;
         config.cluster.members = (1..=founders).map(member).collect();
-        if tuning.guarded {
-            config.cluster.administrator = WARDEN.to_owned();
+        if tuning.access_control {
+            config.cluster.administrator = ADMINISTRATOR.to_owned();
         }
         config.raft.snapshot_entries = tuning.snapshot_entries;
         config.raft.kept_entries = tuning.kept_entries;
@@ -105,15 +105,15 @@ impl Host {
             config,
             clock_off_ms: Arc::default(),
             level: Arc::new(LEVEL_NEWEST.into()),
-            present: Arc::default(),
+            incarnation: Arc::default(),
             stop: Arc::default(),
             transfer: Arc::default(),
             lockstep: Arc::clone(lockstep),
         })
     }
 
-    fn present(&self) -> MutexGuard<'_, Present> {
-        self.present.lock().unwrap_or_else(PoisonError::into_inner)
+    fn incarnation(&self) -> MutexGuard<'_, Incarnation> {
+        self.incarnation.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Runs one incarnation of the node, from its start until the host crashes.
@@ -121,7 +121,7 @@ impl Host {
         self.lockstep.enter(Arc::clone(&self.clock_off_ms));
         let alive = Arc::new(AtomicBool::new(true));
         let level = self.level.load(Ordering::Relaxed);
-        *self.present() = Present { alive: Arc::clone(&alive), level, ..Present::default() };
+        *self.incarnation() = Incarnation { alive: Arc::clone(&alive), level, ..Incarnation::default() };
         let mut config = self.config.clone();
         config.raft.level_known = level;
         let disk = self.disk.live(Arc::clone(&alive));
@@ -130,7 +130,7 @@ impl Host {
         let ended = match Node::start_on::<SimListener>(config, disk, Links::open(dial())).await {
             Err(error) => error.to_string(),
             Ok(node) => {
-                self.present().replica = Some(node.replica().clone());
+                self.incarnation().replica = Some(node.replica().clone());
                 let ended = loop {
                     tokio::select! {
                         biased;
@@ -139,7 +139,7 @@ impl Host {
                         () = self.transfer.notified() => self.transfer_leadership(node.replica()).await,
                     }
                 };
-                if self.present().stopping {
+                if self.incarnation().stopping {
                     node.shutdown().await;
                 }
                 ended
@@ -147,22 +147,22 @@ impl Host {
         };
         // As when a process exits, none of its pending I/O may complete.
         alive.store(false, Ordering::Relaxed);
-        self.present().ended = Some(ended);
+        self.incarnation().ended = Some(ended);
         std::future::pending().await
     }
 
     /// Disconnects the current incarnation from the disk.
     pub fn cut_off(&self) {
-        let mut present = self.present();
-        present.alive.store(false, Ordering::Relaxed);
-        present.replica = None;
+        let mut incarnation = self.incarnation();
+        incarnation.alive.store(false, Ordering::Relaxed);
+        incarnation.replica = None;
     }
 
     /// Requests a graceful shutdown.
     pub fn stop(&self) {
-        let mut present = self.present();
-        if present.replica.is_some() && present.ended.is_none() {
-            present.stopping = true;
+        let mut incarnation = self.incarnation();
+        if incarnation.replica.is_some() && incarnation.ended.is_none() {
+            incarnation.stopping = true;
             self.stop.notify_one();
         }
     }
@@ -174,12 +174,12 @@ impl Host {
 
     /// Returns the newest feature level that the running build supports, or `None` if the node is down.
     pub fn level(&self) -> Option<u32> {
-        let present = self.present();
-        present.replica.as_ref().map(|_| present.level)
+        let incarnation = self.incarnation();
+        incarnation.replica.as_ref().map(|_| incarnation.level)
     }
 
     /// Requests a leadership transfer from this node.
-    pub fn ask_to_transfer(&self) {
+    pub fn request_transfer(&self) {
         self.transfer.notify_one();
     }
 
@@ -191,13 +191,13 @@ impl Host {
     }
 
     /// Takes the reason why the current incarnation exited. The reason is empty after a requested shutdown.
-    pub fn take_ended(&self) -> Option<String> {
-        self.present().ended.take()
+    pub fn take_exit_reason(&self) -> Option<String> {
+        self.incarnation().ended.take()
     }
 
     /// Returns the node's replica while the node is running.
     pub fn replica(&self) -> Option<Replica> {
-        self.present().replica.clone()
+        self.incarnation().replica.clone()
     }
 
     /// Sets the offset of the wall clock.

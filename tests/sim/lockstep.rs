@@ -35,7 +35,7 @@ enum Side {
 
 /// The condition that a yielding thread waits for.
 #[derive(Debug, Clone, Copy)]
-enum Wish {
+enum WaitReason {
     /// A wake-up, or the optional timeout.
     Woken(Option<Duration>),
     /// The end of a sleep. Wake-ups do not interrupt it.
@@ -47,7 +47,7 @@ enum Wish {
 #[derive(Debug)]
 struct State {
     turn: Side,
-    wish: Wish,
+    wait_reason: WaitReason,
     /// Whether the thread was woken since it last ran.
     woken: bool,
     /// Whether the thread must terminate.
@@ -79,12 +79,17 @@ struct Killed;
 
 impl Baton {
     fn new() -> Arc<Self> {
-        let state =
-            State { turn: Side::Simulation, wish: Wish::Time(Duration::ZERO), woken: false, killed: false, task: None };
+        let state = State {
+            turn: Side::Simulation,
+            wait_reason: WaitReason::Time(Duration::ZERO),
+            woken: false,
+            killed: false,
+            task: None,
+        };
         Arc::new(Self { state: Mutex::new(state), changed: Condvar::new() })
     }
 
-    fn hand_over(&self, mut state: MutexGuard<'_, State>, to: Side) {
+    fn yield_to(&self, mut state: MutexGuard<'_, State>, to: Side) {
         let me = state.turn;
         state.turn = to;
         self.changed.notify_all();
@@ -94,21 +99,21 @@ impl Baton {
     }
 
     /// Runs the thread until it blocks, and returns what it waits for.
-    fn run(&self) -> Wish {
-        self.hand_over(lock(&self.state), Side::Thread);
-        lock(&self.state).wish
+    fn run(&self) -> WaitReason {
+        self.yield_to(lock(&self.state), Side::Thread);
+        lock(&self.state).wait_reason
     }
 
-    /// Yields from the thread to the simulation until `wish` is satisfied. Returns whether the thread was woken.
-    fn wait(&self, wish: Wish) -> bool {
+    /// Yields from the thread to the simulation until `wait_reason` is satisfied. Returns whether the thread was woken.
+    fn wait(&self, wait_reason: WaitReason) -> bool {
         if std::thread::panicking() {
             // The thread is unwinding and must not block.
             return true;
         }
         let mut state = lock(&self.state);
         if !state.killed {
-            state.wish = wish;
-            self.hand_over(state, Side::Simulation);
+            state.wait_reason = wait_reason;
+            self.yield_to(state, Side::Simulation);
             state = lock(&self.state);
         }
         if state.killed {
@@ -129,26 +134,26 @@ impl Baton {
 }
 
 /// The thread's handle to its baton.
-struct Mine(Arc<Baton>);
+struct ThreadHandle(Arc<Baton>);
 
-impl Turns for Mine {
+impl Turns for ThreadHandle {
     fn waker(&self) -> Waker {
         Waker::from(Arc::clone(&self.0))
     }
 
     fn wait(&self, limit: Option<Duration>) -> bool {
-        self.0.wait(Wish::Woken(limit))
+        self.0.wait(WaitReason::Woken(limit))
     }
 }
 
 thread_local! {
-    static MINE: std::cell::RefCell<Option<Arc<Baton>>> = const { std::cell::RefCell::new(None) };
+    static CURRENT_BATON: std::cell::RefCell<Option<Arc<Baton>>> = const { std::cell::RefCell::new(None) };
 }
 
 /// Sleeps in simulated time. Does nothing on the simulation thread.
 pub fn sleep(time: Duration) {
-    if let Some(baton) = MINE.with(|mine| mine.borrow().clone()) {
-        baton.wait(Wish::Time(time));
+    if let Some(baton) = CURRENT_BATON.with(|mine| mine.borrow().clone()) {
+        baton.wait(WaitReason::Time(time));
     }
 }
 
@@ -161,14 +166,14 @@ struct Driver {
 impl Driver {
     async fn drive(mut self) {
         loop {
-            let wish = self.baton.run();
-            match wish {
-                Wish::Ended => {
+            let wait_reason = self.baton.run();
+            match wait_reason {
+                WaitReason::Ended => {
                     self.ended = true;
                     return;
                 }
-                Wish::Time(time) => tokio::time::sleep(time).await,
-                Wish::Woken(limit) => {
+                WaitReason::Time(time) => tokio::time::sleep(time).await,
+                WaitReason::Woken(limit) => {
                     let woken = std::future::poll_fn(|context| self.baton.poll_woken(context));
                     match limit {
                         None => woken.await,
@@ -185,7 +190,7 @@ impl Drop for Driver {
         if !self.ended {
             let mut state = lock(&self.baton.state);
             state.killed = true;
-            self.baton.hand_over(state, Side::Thread);
+            self.baton.yield_to(state, Side::Thread);
         }
     }
 }
@@ -269,26 +274,26 @@ fn run(baton: &Arc<Baton>, runtime: &Handle, body: Body) {
     }
     // Enter the runtime so that the thread uses its node's clock.
     let _entered = runtime.enter();
-    machine::take_turns(Rc::new(Mine(Arc::clone(baton))));
-    MINE.with(|mine| *mine.borrow_mut() = Some(Arc::clone(baton)));
+    machine::take_turns(Rc::new(ThreadHandle(Arc::clone(baton))));
+    CURRENT_BATON.with(|mine| *mine.borrow_mut() = Some(Arc::clone(baton)));
     let ended = catch_unwind(AssertUnwindSafe(body));
     if let Err(panic) = ended
         && !panic.is::<Killed>()
     {
-        tracing::error!(panic = words(panic.as_ref()), "a thread panicked");
+        tracing::error!(panic = panic_message(panic.as_ref()), "a thread panicked");
     }
     end(baton);
 }
 
 fn end(baton: &Baton) {
     let mut state = lock(&baton.state);
-    state.wish = Wish::Ended;
+    state.wait_reason = WaitReason::Ended;
     state.turn = Side::Simulation;
     baton.changed.notify_all();
 }
 
 /// Returns the message of a panic.
-pub fn words(panic: &(dyn Any + Send)) -> String {
+pub fn panic_message(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<String>().cloned();
     text.or_else(|| panic.downcast_ref::<&str>().map(|text| (*text).to_owned())).unwrap_or_default()
 }

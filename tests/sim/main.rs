@@ -4,11 +4,12 @@
 //! Each seed runs in its own process. Without `--seed`, this program runs many seeds, a few at a time, and prints the
 //! command that reproduces each failure.
 
+mod administrator;
 mod audit;
 mod disk;
 mod faults;
 mod host;
-mod inflict;
+mod inject;
 mod lockstep;
 mod lull;
 mod network;
@@ -17,7 +18,6 @@ mod operator;
 mod suite;
 mod trace;
 mod upgrade;
-mod warden;
 mod workload;
 mod world;
 
@@ -83,7 +83,7 @@ fn main() -> ExitCode {
 }
 
 /// Pins the process to one CPU, which speeds up switching between lockstep threads.
-fn stay_on(core: usize) {
+fn pin_to_cpu(core: usize) {
     let mut cores = nix::sched::CpuSet::new();
     // Pinning is only an optimisation, so errors are ignored.
     if cores.set(core).is_ok() {
@@ -93,7 +93,7 @@ fn stay_on(core: usize) {
 
 /// Exits the process when a node panics on the simulation thread, because unwinding through a running runtime only
 /// causes more panics. Panics on other threads are logged: the node may expect them from sled.
-fn end_at_panic() {
+fn exit_on_panic() {
     let simulation = std::thread::current().id();
     std::panic::set_hook(Box::new(move |panic| {
         if std::thread::current().id() == simulation {
@@ -118,13 +118,13 @@ fn one(arguments: &Arguments, seed: u64) -> ExitCode {
         (false, true) => Some(Level::DEBUG),
     };
     let trace = Trace::begin(print, arguments.messages);
-    end_at_panic();
+    exit_on_panic();
     if let Some(core) = arguments.core {
-        stay_on(core);
+        pin_to_cpu(core);
     }
     let began = std::time::Instant::now();
     let lockstep = Lockstep::install(seed);
     let options = Options { seed, seconds: arguments.seconds };
     let outcome = world::run(options, &lockstep);
-    suite::tell(seed, &outcome, trace.number(), began.elapsed())
+    suite::print_result(seed, &outcome, trace.number(), began.elapsed())
 }

@@ -7,7 +7,7 @@ use turmoil::Sim;
 
 /// An active network fault. Hosts are identified by their index in [`Links::hosts`].
 #[derive(Debug, Clone)]
-pub enum Wrong {
+pub enum LinkFault {
     /// Messages from the first host to the second are dropped.
     Cut(usize, usize),
     /// Messages between the two hosts are held.
@@ -32,7 +32,7 @@ struct Link {
 #[derive(Debug)]
 pub struct Links {
     hosts: Vec<String>,
-    wrong: BTreeMap<u64, Vec<Wrong>>,
+    faults: BTreeMap<u64, Vec<LinkFault>>,
     next: u64,
     now: BTreeMap<(usize, usize), Link>,
 }
@@ -43,7 +43,7 @@ pub const LATENCY_MS: u64 = 2;
 impl Links {
     /// Creates healthy links between these hosts.
     pub fn new(hosts: Vec<String>) -> Self {
-        Self { hosts, wrong: BTreeMap::new(), next: 0, now: BTreeMap::new() }
+        Self { hosts, faults: BTreeMap::new(), next: 0, now: BTreeMap::new() }
     }
 
     /// Returns the number of hosts.
@@ -52,22 +52,22 @@ impl Links {
     }
 
     /// Starts a group of faults. Returns the handle to pass to [`Self::end`].
-    pub fn begin(&mut self, sim: &mut Sim<'_>, wrong: Vec<Wrong>) -> u64 {
+    pub fn begin(&mut self, sim: &mut Sim<'_>, faults: Vec<LinkFault>) -> u64 {
         self.next += 1;
-        self.wrong.insert(self.next, wrong);
+        self.faults.insert(self.next, faults);
         self.apply(sim);
         self.next
     }
 
     /// Ends a group of faults.
     pub fn end(&mut self, sim: &mut Sim<'_>, begun: u64) {
-        self.wrong.remove(&begun);
+        self.faults.remove(&begun);
         self.apply(sim);
     }
 
     /// Ends all faults.
     pub fn heal(&mut self, sim: &mut Sim<'_>) {
-        self.wrong.clear();
+        self.faults.clear();
         self.apply(sim);
     }
 
@@ -76,13 +76,13 @@ impl Links {
         for a in 0..self.hosts.len() {
             for b in a + 1..self.hosts.len() {
                 let mut link = good;
-                for wrong in self.wrong.values().flatten() {
-                    match *wrong {
-                        Wrong::Cut(from, to) if (from, to) == (a, b) => link.cut = true,
-                        Wrong::Cut(from, to) if (from, to) == (b, a) => link.cut_back = true,
-                        Wrong::Held(x, y) if same((x, y), (a, b)) => link.held = true,
-                        Wrong::Slow(x, y, ms) if same((x, y), (a, b)) => link.latency_ms = link.latency_ms.max(ms),
-                        Wrong::Lossy(x, y, rate) if same((x, y), (a, b)) => link.lossy = link.lossy.max(rate),
+                for faults in self.faults.values().flatten() {
+                    match *faults {
+                        LinkFault::Cut(from, to) if (from, to) == (a, b) => link.cut = true,
+                        LinkFault::Cut(from, to) if (from, to) == (b, a) => link.cut_back = true,
+                        LinkFault::Held(x, y) if same((x, y), (a, b)) => link.held = true,
+                        LinkFault::Slow(x, y, ms) if same((x, y), (a, b)) => link.latency_ms = link.latency_ms.max(ms),
+                        LinkFault::Lossy(x, y, rate) if same((x, y), (a, b)) => link.lossy = link.lossy.max(rate),
                         _ => {}
                     }
                 }

@@ -21,16 +21,16 @@ pub struct MemberChange {
 }
 
 /// The interval for polling for new changes and for retrying failed requests.
-const LOOK_EVERY: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The expected membership, with the pending change and the completed ones.
 #[derive(Debug, Default)]
 pub struct Membership {
     members: Mutex<BTreeSet<u64>>,
     order: Mutex<Option<MemberChange>>,
-    carried_out: Mutex<Vec<MemberChange>>,
+    completed: Mutex<Vec<MemberChange>>,
     /// The last error of the pending change.
-    met: Mutex<String>,
+    last_error: Mutex<String>,
     closed: AtomicBool,
     ended: AtomicBool,
 }
@@ -51,7 +51,7 @@ impl Membership {
     }
 
     /// Returns whether no change is in progress.
-    pub fn is_free(&self) -> bool {
+    pub fn is_idle(&self) -> bool {
         lock(&self.order).is_none()
     }
 
@@ -61,8 +61,8 @@ impl Membership {
     }
 
     /// Takes the changes that have completed since the last call.
-    pub fn take_carried_out(&self) -> Vec<MemberChange> {
-        std::mem::take(&mut *lock(&self.carried_out))
+    pub fn take_completed(&self) -> Vec<MemberChange> {
+        std::mem::take(&mut *lock(&self.completed))
     }
 
     /// Signals that no more changes will be requested.
@@ -79,7 +79,7 @@ impl Membership {
     pub fn state(&self) -> String {
         match *lock(&self.order) {
             None => "no membership change is in progress".to_owned(),
-            Some(order) => format!("{order:?} is in progress, last error: {}", lock(&self.met)),
+            Some(order) => format!("{order:?} is in progress, last error: {}", lock(&self.last_error)),
         }
     }
 
@@ -88,7 +88,7 @@ impl Membership {
         members.extend(order.joins);
         members.retain(|id| Some(*id) != order.leaves);
         *lock(&self.order) = None;
-        lock(&self.carried_out).push(order);
+        lock(&self.completed).push(order);
     }
 }
 
@@ -102,7 +102,7 @@ pub async fn operate(membership: Arc<Membership>, nodes: u64) -> turmoil::Result
         let order = *lock(&membership.order);
         match order {
             Some(order) => {
-                carry_out(&membership, &client, order).await?;
+                execute_change(&membership, &client, order).await?;
                 tracing::info!(?order, "membership change completed");
                 membership.complete(order);
             }
@@ -110,42 +110,45 @@ pub async fn operate(membership: Arc<Membership>, nodes: u64) -> turmoil::Result
                 membership.ended.store(true, Ordering::Relaxed);
                 return Ok(());
             }
-            None => tokio::time::sleep(LOOK_EVERY).await,
+            None => tokio::time::sleep(POLL_INTERVAL).await,
         }
     }
 }
 
-async fn carry_out(membership: &Membership, client: &Client, order: MemberChange) -> Result<(), ClientError> {
+async fn execute_change(membership: &Membership, client: &Client, order: MemberChange) -> Result<(), ClientError> {
     if let Some(node_id) = order.joins {
         let (client_endpoint, raft_endpoint) =
             (format!("{}:{CLIENT_PORT}", name(node_id)), format!("{}:{RAFT_PORT}", name(node_id)));
         let request = api::AddMemberRequest { node_id, client_endpoint, raft_endpoint };
-        insist(membership, || client.add_member(request.clone())).await?;
+        retry_until_ok(membership, || client.add_member(request.clone())).await?;
     }
     match (order.joins, order.leaves) {
         (Some(new_node_id), Some(old_node_id)) => {
             let request = api::ReplaceMemberRequest { old_node_id, new_node_id };
-            insist(membership, || client.replace_member(request)).await
+            retry_until_ok(membership, || client.replace_member(request)).await
         }
         (Some(node_id), None) => {
-            insist(membership, || client.promote_member(api::PromoteMemberRequest { node_id })).await
+            retry_until_ok(membership, || client.promote_member(api::PromoteMemberRequest { node_id })).await
         }
         (None, Some(node_id)) => {
-            insist(membership, || client.remove_member(api::RemoveMemberRequest { node_id })).await
+            retry_until_ok(membership, || client.remove_member(api::RemoveMemberRequest { node_id })).await
         }
         (None, None) => Ok(()),
     }
 }
 
 /// Retries a request until it succeeds.
-async fn insist<T>(membership: &Membership, ask: impl AsyncFn() -> Result<T, ClientError>) -> Result<(), ClientError> {
+async fn retry_until_ok<T>(
+    membership: &Membership,
+    send: impl AsyncFn() -> Result<T, ClientError>,
+) -> Result<(), ClientError> {
     loop {
-        match ask().await {
+        match send().await {
             Ok(_) => return Ok(()),
             Err(error @ (ClientError::Refused(_) | ClientError::Deadline { .. })) => {
                 tracing::debug!(%error, "membership request failed; retrying");
-                *lock(&membership.met) = error.to_string();
-                tokio::time::sleep(LOOK_EVERY).await;
+                *lock(&membership.last_error) = error.to_string();
+                tokio::time::sleep(POLL_INTERVAL).await;
             }
             Err(error) => return Err(error),
         }

@@ -9,30 +9,30 @@ use counterfoil_checker::Verdict;
 use serde_json::{Value, json};
 
 use crate::Arguments;
-use crate::world::{Outcome, told};
+use crate::world::{Outcome, describe};
 
 /// The number of seeds that the determinism check runs twice.
-const TWICE: u64 = 3;
+const DETERMINISM_SEEDS: u64 = 3;
 /// The duration of those runs, in simulated seconds.
-const TWICE_SECONDS: u64 = 15;
+const DETERMINISM_SECONDS: u64 = 15;
 /// The real time allowed per simulated second before a process is considered hung, in milliseconds.
-const PATIENCE_PER_SECOND_MS: u64 = 3_000;
+const TIMEOUT_PER_SECOND_MS: u64 = 3_000;
 /// The real time allowed in addition, in milliseconds.
-const PATIENCE_MS: u64 = 60_000;
+const TIMEOUT_BASE_MS: u64 = 60_000;
 /// The maximum length of a failure description in the table of injected bugs.
-const WHY_CHARS: usize = 160;
+const REASON_CHARS_MAX: usize = 160;
 /// The interval for polling the child processes.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Prints the result of one seed as a line of JSON. Returns success only if the verdict is `ok`.
-pub fn tell(seed: u64, outcome: &Outcome, trace: (u64, u64), took: Duration) -> ExitCode {
+pub fn print_result(seed: u64, outcome: &Outcome, trace: (u64, u64), took: Duration) -> ExitCode {
     let verdict = outcome.verdict();
     let report = &outcome.report;
     let found: Vec<String> = report.kept.iter().map(ToString::to_string).collect();
     let line = json!({
         "seed": seed,
         "verdict": verdict.to_string(),
-        "wrong": outcome.wrong,
+        "wrong": outcome.problems,
         "violations": found,
         "quiet": outcome.quiet,
         "acknowledged": report.acknowledged,
@@ -40,7 +40,7 @@ pub fn tell(seed: u64, outcome: &Outcome, trace: (u64, u64), took: Duration) -> 
         "reads": report.reads,
         "records": report.records,
         "faults": outcome.seen.faults.values().sum::<u64>(),
-        "kinds": told(&outcome.seen.faults),
+        "kinds": describe(&outcome.seen.faults),
         "leader_changes": outcome.seen.leader_changes,
         "simulated_ms": outcome.simulated_ms,
         "real_ms": took.as_millis() as u64,
@@ -52,7 +52,7 @@ pub fn tell(seed: u64, outcome: &Outcome, trace: (u64, u64), took: Duration) -> 
 }
 
 /// One seed's process.
-struct Running {
+struct SeedProcess {
     seed: u64,
     core: usize,
     child: Child,
@@ -62,15 +62,15 @@ struct Running {
 }
 
 /// The result of a seed's process.
-struct Done {
+struct SeedResult {
     seed: u64,
     /// The JSON result, or null if the process printed none.
     line: Value,
     /// The first panic on stderr, or another reason why there is no result.
-    said: String,
+    failure: String,
 }
 
-impl Done {
+impl SeedResult {
     fn verdict(&self) -> &str {
         self.line["verdict"].as_str().unwrap_or("died")
     }
@@ -80,11 +80,11 @@ impl Done {
     }
 
     fn why(&self) -> String {
-        let words =
+        let args_of =
             |key: &str| self.line[key].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned);
-        let all: Vec<String> = words("wrong").chain(words("violations")).take(3).collect();
-        let all = if all.is_empty() { words("quiet").collect() } else { all };
-        if self.line.is_null() { self.said.clone() } else { all.join("; ") }
+        let all: Vec<String> = args_of("wrong").chain(args_of("violations")).take(3).collect();
+        let all = if all.is_empty() { args_of("quiet").collect() } else { all };
+        if self.line.is_null() { self.failure.clone() } else { all.join("; ") }
     }
 
     fn number(&self, key: &str) -> u64 {
@@ -93,18 +93,18 @@ impl Done {
 }
 
 /// Returns the command-line arguments for one seed's process.
-fn words(seed: u64, seconds: u64, inject: Option<&str>) -> Vec<String> {
-    let mut words = vec!["--seed".to_owned(), seed.to_string(), "--seconds".to_owned(), seconds.to_string()];
+fn args_of(seed: u64, seconds: u64, inject: Option<&str>) -> Vec<String> {
+    let mut args_of = vec!["--seed".to_owned(), seed.to_string(), "--seconds".to_owned(), seconds.to_string()];
     if let Some(name) = inject {
-        words.extend(["--inject".to_owned(), name.to_owned()]);
+        args_of.extend(["--inject".to_owned(), name.to_owned()]);
     }
-    words
+    args_of
 }
 
-fn start(seed: u64, core: usize, seconds: u64, inject: Option<&str>, messages: bool) -> std::io::Result<Running> {
+fn start(seed: u64, core: usize, seconds: u64, inject: Option<&str>, messages: bool) -> std::io::Result<SeedProcess> {
     let mut command = Command::new(std::env::current_exe()?);
     command
-        .args(words(seed, seconds, inject))
+        .args(args_of(seed, seconds, inject))
         .args(["--quiet", "--core", &core.to_string()])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
@@ -114,8 +114,8 @@ fn start(seed: u64, core: usize, seconds: u64, inject: Option<&str>, messages: b
     // The panic message is enough to report a failure; omit the backtrace.
     let mut child = command.env("RUST_BACKTRACE", "0").spawn()?;
     let texts = [read(child.stdout.take()), read(child.stderr.take())];
-    let patience = Duration::from_millis(PATIENCE_MS + seconds * PATIENCE_PER_SECOND_MS);
-    Ok(Running { seed, core, child, until: Instant::now() + patience, texts })
+    let timeout = Duration::from_millis(TIMEOUT_BASE_MS + seconds * TIMEOUT_PER_SECOND_MS);
+    Ok(SeedProcess { seed, core, child, until: Instant::now() + timeout, texts })
 }
 
 /// Reads a pipe to its end on a new thread.
@@ -129,23 +129,24 @@ fn read(pipe: Option<impl std::io::Read + Send + 'static>) -> JoinHandle<String>
     })
 }
 
-fn finish(running: Running) -> Done {
-    let [out, said] = running.texts.map(|text| text.join().unwrap_or_default());
+fn finish(running: SeedProcess) -> SeedResult {
+    let [out, failure] = running.texts.map(|text| text.join().unwrap_or_default());
     let line = out.lines().last().and_then(|line| serde_json::from_str(line).ok()).unwrap_or(Value::Null);
     // Report the first panic, which causes any later ones.
-    let said = said.lines().skip_while(|line| !line.contains("panicked at")).take(3).collect::<Vec<_>>().join(" ");
-    Done { seed: running.seed, line, said }
+    let failure =
+        failure.lines().skip_while(|line| !line.contains("panicked at")).take(3).collect::<Vec<_>>().join(" ");
+    SeedResult { seed: running.seed, line, failure }
 }
 
-/// Runs the seeds, `jobs` at a time, and passes each result to `enough`. Stops when `enough` returns `true`.
+/// Runs the seeds, `jobs` at a time, and passes each result to `on_result`. Stops when `on_result` returns `true`.
 fn run_all(
     seeds: impl Iterator<Item = u64>,
     jobs: usize,
-    start: impl Fn(u64, usize) -> std::io::Result<Running>,
-    mut enough: impl FnMut(Done) -> bool,
+    start: impl Fn(u64, usize) -> std::io::Result<SeedProcess>,
+    mut on_result: impl FnMut(SeedResult) -> bool,
 ) {
     let mut seeds = seeds.peekable();
-    let mut running: Vec<Running> = Vec::new();
+    let mut running: Vec<SeedProcess> = Vec::new();
     let mut stop = false;
     while !(running.is_empty() && (stop || seeds.peek().is_none())) {
         while running.len() < jobs
@@ -155,7 +156,7 @@ fn run_all(
             let free = (0..jobs).find(|core| running.iter().all(|other| other.core != *core));
             match start(seed, free.unwrap_or(0)) {
                 Ok(begun) => running.push(begun),
-                Err(error) => stop = enough(Done { seed, line: Value::Null, said: error.to_string() }),
+                Err(error) => stop = on_result(SeedResult { seed, line: Value::Null, failure: error.to_string() }),
             }
         }
         let mut at = 0;
@@ -164,17 +165,18 @@ fn run_all(
             if !ended && (stop || Instant::now() > running[at].until) {
                 let _ = running[at].child.kill();
                 let _ = running[at].child.wait();
-                let stood = running.swap_remove(at);
+                let hung = running.swap_remove(at);
                 if !stop {
-                    stop = enough(Done { seed: stood.seed, line: Value::Null, said: "timed out".to_owned() });
+                    stop =
+                        on_result(SeedResult { seed: hung.seed, line: Value::Null, failure: "timed out".to_owned() });
                 }
             } else if ended {
-                stop |= enough(finish(running.swap_remove(at)));
+                stop |= on_result(finish(running.swap_remove(at)));
             } else {
                 at += 1;
             }
         }
-        std::thread::sleep(LOOK_EVERY);
+        std::thread::sleep(POLL_INTERVAL);
     }
 }
 
@@ -198,15 +200,15 @@ pub fn run(arguments: &Arguments) -> ExitCode {
 fn is_deterministic(arguments: &Arguments) -> bool {
     let mut traces: Vec<(u64, String)> = Vec::new();
     let mut died = None;
-    let twice = (0..TWICE).flat_map(|seed| [arguments.first + seed; 2]);
+    let twice = (0..DETERMINISM_SEEDS).flat_map(|seed| [arguments.first + seed; 2]);
     run_all(
         twice,
         jobs(arguments),
-        |seed, core| start(seed, core, TWICE_SECONDS, None, true),
+        |seed, core| start(seed, core, DETERMINISM_SECONDS, None, true),
         |done| {
             match done.line["trace"].as_str() {
                 Some(trace) => traces.push((done.seed, trace.to_owned())),
-                None => died = Some(format!("seed {}: {}", done.seed, done.said)),
+                None => died = Some(format!("seed {}: {}", done.seed, done.failure)),
             }
             false
         },
@@ -218,7 +220,9 @@ fn is_deterministic(arguments: &Arguments) -> bool {
     traces.sort();
     let differ: Vec<u64> = traces.chunks(2).filter(|pair| pair[0] != pair[1]).map(|pair| pair[0].0).collect();
     if differ.is_empty() {
-        println!("deterministic: {TWICE} seeds of {TWICE_SECONDS} s each ran twice with identical traces");
+        println!(
+            "deterministic: {DETERMINISM_SEEDS} seeds of {DETERMINISM_SECONDS} s each ran twice with identical traces"
+        );
     } else {
         println!("FAILED  non-deterministic: two runs differ for the seeds {differ:?}");
     }
@@ -245,7 +249,7 @@ fn seeds(arguments: &Arguments, inject: Option<&str>) -> ExitCode {
                 ok += 1;
             } else {
                 println!("{:7} seed {}: {}", done.verdict().to_uppercase(), done.seed, done.why());
-                println!("        to reproduce: cargo sim {}", words(done.seed, arguments.seconds, inject).join(" "));
+                println!("        to reproduce: cargo sim {}", args_of(done.seed, arguments.seconds, inject).join(" "));
             }
             if all % 10 == 0 {
                 let rate = simulated_ms as f64 / began.elapsed().as_millis() as f64;
@@ -267,17 +271,17 @@ fn seeds(arguments: &Arguments, inject: Option<&str>) -> ExitCode {
 
 /// Prints a table of the first seed that detects each injected bug.
 fn table(arguments: &Arguments) -> ExitCode {
-    let mistakes = counterfoil_core::injected_bugs::names();
+    let bugs = counterfoil_core::injected_bugs::names();
     println!("| bug | seed | detected by |\n| --- | --- | --- |");
     // Bugs run in parallel, but each bug's seeds run in order, so that the reported seed is the first to detect it.
     let (next, all_found) = (AtomicUsize::new(0), AtomicBool::new(true));
     let search = |core| {
-        while let Some(name) = mistakes.get(next.fetch_add(1, Ordering::Relaxed)) {
-            let found = first_to_find(arguments, name, core);
+        while let Some(name) = bugs.get(next.fetch_add(1, Ordering::Relaxed)) {
+            let found = first_detecting_seed(arguments, name, core);
             all_found.fetch_and(found.is_some(), Ordering::Relaxed);
             match found {
                 Some(done) => {
-                    let why: String = done.why().replace('|', "/").chars().take(WHY_CHARS).collect();
+                    let why: String = done.why().replace('|', "/").chars().take(REASON_CHARS_MAX).collect();
                     println!("| {name} | {} | {why} |", done.seed);
                 }
                 None => println!("| {name} | none of {} | |", arguments.seeds),
@@ -293,7 +297,7 @@ fn table(arguments: &Arguments) -> ExitCode {
 }
 
 /// Returns the result of the first seed that detects a bug.
-fn first_to_find(arguments: &Arguments, name: &str, core: usize) -> Option<Done> {
+fn first_detecting_seed(arguments: &Arguments, name: &str, core: usize) -> Option<SeedResult> {
     let mut found = None;
     run_all(
         arguments.first..arguments.first + arguments.seeds,

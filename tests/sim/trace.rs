@@ -59,11 +59,11 @@ fn is_ours(target: &str) -> bool {
 }
 
 /// The run's temporary directory. It differs between processes, so it is removed from the trace.
-static FOLDER: OnceLock<String> = OnceLock::new();
+static TEMP_DIR: OnceLock<String> = OnceLock::new();
 
 /// Sets the directory to remove from the trace.
-pub fn mask(folder: &Path) {
-    let _ = FOLDER.set(folder.display().to_string());
+pub fn mask(dir: &Path) {
+    let _ = TEMP_DIR.set(dir.display().to_string());
 }
 
 impl Layer<Registry> for Trace
@@ -84,8 +84,8 @@ where
         let metadata = event.metadata();
         let mut line = Line::default();
         event.record(&mut line);
-        if let Some(folder) = FOLDER.get() {
-            line.0 = line.0.replace(folder, "");
+        if let Some(dir) = TEMP_DIR.get() {
+            line.0 = line.0.replace(dir, "");
         }
         let ms = lockstep::elapsed_ms();
         if is_ours(metadata.target()) && self.print.is_some_and(|print| *metadata.level() <= print) {
@@ -93,9 +93,9 @@ where
             eprintln!("{ms:>7} {:5} {}: {text}", metadata.level(), metadata.target());
         }
         // Some of openraft's log lines contain the real time, so hash their source location instead of their text.
-        let told = if metadata.target().starts_with("openraft") { metadata.name() } else { &line.0 };
+        let hashed = if metadata.target().starts_with("openraft") { metadata.name() } else { &line.0 };
         let mut hash = self.hash.lock().unwrap_or_else(PoisonError::into_inner);
-        (ms, metadata.target(), told).hash(&mut hash.0);
+        (ms, metadata.target(), hashed).hash(&mut hash.0);
         hash.1 += 1;
     }
 }

@@ -13,7 +13,7 @@ use crate::operator::Membership;
 use crate::workload::client;
 
 /// The retry interval.
-const ASK_EVERY: Duration = Duration::from_millis(300);
+const RETRY_INTERVAL: Duration = Duration::from_millis(300);
 
 /// Requests the newest feature level until the cluster runs at it.
 ///
@@ -29,14 +29,16 @@ pub async fn raise_level(hosts: Vec<Host>, membership: Arc<Membership>, raised: 
                 let is_left =
                     |host: &&Host| members.contains(&host.id) && host.level().is_some_and(|it| it < LEVEL_NEWEST);
                 // The set of members is uncertain during a membership change.
-                if let Some(host) = hosts.iter().find(is_left).filter(|_| membership.is_free()) {
+                if let Some(host) = hosts.iter().find(is_left).filter(|_| membership.is_idle()) {
                     return Err(format!("node {} runs a build that does not support the feature level", host.id).into());
                 }
                 raised.store(true, Ordering::Relaxed);
                 return Ok(());
             }
             // A leader on the older build responds with the old level.
-            Ok(_) | Err(ClientError::Refused(_) | ClientError::Deadline { .. }) => tokio::time::sleep(ASK_EVERY).await,
+            Ok(_) | Err(ClientError::Refused(_) | ClientError::Deadline { .. }) => {
+                tokio::time::sleep(RETRY_INTERVAL).await
+            }
             Err(error) => return Err(error.into()),
         }
     }

@@ -30,7 +30,7 @@ const TRADERS: u64 = 6;
 /// The assets: a currency and a share.
 const ASSETS: [(u32, &str); 2] = [(1, "USD"), (2, "AAPL")];
 /// Each trader's initial balance of each asset. It is small, so that traders sometimes run out.
-const WEALTH: u64 = 20_000;
+const INITIAL_BALANCE: u64 = 20_000;
 /// The market.
 pub const MARKET: u32 = 1;
 /// The number of book levels that a read requests.
@@ -38,7 +38,7 @@ const DEPTH: u32 = 20;
 
 /// The state shared by all clients of a run.
 #[derive(Debug, Default)]
-pub struct Notes {
+pub struct SharedState {
     history: Mutex<History>,
     /// A logical clock, from which the checker derives the order of events.
     moment: AtomicU64,
@@ -54,12 +54,12 @@ pub struct Notes {
     pub lull: Lull,
     /// The number of clients that have finished.
     ended: AtomicU64,
-    wrong: Mutex<Vec<String>>,
+    problems: Mutex<Vec<String>>,
     /// The command ids of each session, in the order sent.
     sessions: Mutex<Vec<Vec<Vec<u8>>>>,
 }
 
-impl Notes {
+impl SharedState {
     fn history(&self) -> MutexGuard<'_, History> {
         self.history.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -101,23 +101,24 @@ impl Notes {
     /// Checks that each session's commands were applied in order and without gaps. Returns the violations.
     pub fn check_sessions(&self, records: &[api::Record]) -> Vec<String> {
         let sequence = |record: &api::Record| record.position.unwrap_or_default().sequence;
-        let carried_out: BTreeMap<&[u8], u64> =
+        let completed: BTreeMap<&[u8], u64> =
             records.iter().map(|record| (&record.command_id[..], sequence(record))).collect();
         let sessions = self.sessions.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut wrong = Vec::new();
+        let mut problems = Vec::new();
         for ids in sessions.iter() {
             let (mut last, mut missing) = (0, None);
             for id in ids {
-                match carried_out.get(&id[..]) {
+                match completed.get(&id[..]) {
                     None => missing = missing.or(Some(id)),
                     Some(here) if *here < last => {
-                        wrong.push(format!("the session command at sequence {here} overtook an earlier one at {last}"));
+                        problems
+                            .push(format!("the session command at sequence {here} overtook an earlier one at {last}"));
                     }
                     Some(here) => {
                         last = *here;
                         if let Some(missing) = missing {
                             let missing = id_to_hex(missing);
-                            wrong.push(format!(
+                            problems.push(format!(
                                 "a session continued at sequence {here} after the unapplied command {missing}"
                             ));
                         }
@@ -125,12 +126,12 @@ impl Notes {
                 }
             }
         }
-        wrong
+        problems
     }
 
     /// Takes the violations that the clients detected themselves.
-    pub fn take_wrong(&self) -> Vec<String> {
-        std::mem::take(&mut *self.wrong.lock().unwrap_or_else(PoisonError::into_inner))
+    pub fn take_problems(&self) -> Vec<String> {
+        std::mem::take(&mut *self.problems.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// Takes the recorded history.
@@ -141,7 +142,7 @@ impl Notes {
 
 /// The workload mix, chosen by the seed.
 #[derive(Debug, Clone)]
-pub struct Habits {
+pub struct WorkloadMix {
     /// The maximum pause between two operations, in milliseconds.
     pub pause_ms: u64,
     /// The percentage of operations that are reads.
@@ -162,8 +163,8 @@ pub struct Habits {
 pub struct Trader {
     number: u64,
     random: Rng,
-    habits: Habits,
-    notes: Arc<Notes>,
+    workload_mix: WorkloadMix,
+    notes: Arc<SharedState>,
     /// A client of all nodes, which follows the leader.
     cluster: Client,
     /// One client for each node.
@@ -180,7 +181,7 @@ const SESSION_COMMANDS: usize = 40;
 /// The maximum time until expiry, in milliseconds.
 const EXPIRY_MS_MAX: u64 = 5_000;
 /// The number of recent commands that a client keeps.
-const REMEMBERED: usize = 32;
+const RECENT_COMMANDS: usize = 32;
 
 /// Creates a client that connects only to these nodes.
 ///
@@ -201,15 +202,15 @@ impl Trader {
         number: u64,
         nodes: u64,
         seed: u64,
-        habits: Habits,
-        notes: Arc<Notes>,
+        workload_mix: WorkloadMix,
+        notes: Arc<SharedState>,
         membership: Arc<Membership>,
     ) -> Result<Self, ClientError> {
         let ids: Vec<u64> = (0..nodes).map(|at| (at + number) % nodes + 1).collect();
         Ok(Self {
             number,
             random: Rng::new(seed ^ (number << 32)),
-            habits,
+            workload_mix,
             notes,
             cluster: client(&ids)?,
             nodes: ids.iter().map(|id| Ok((*id, client(&[*id])?))).collect::<Result<_, _>>()?,
@@ -238,14 +239,14 @@ impl Trader {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
         while !self.notes.is_stopped() {
-            let pause = self.random.below(self.habits.pause_ms + 1);
+            let pause = self.random.below(self.workload_mix.pause_ms + 1);
             tokio::time::sleep(Duration::from_millis(pause)).await;
             if let Some(pause_ms) = self.notes.lull.session_pause_ms() {
                 self.session(pause_ms).await?;
-            } else if self.chance(self.habits.reads) {
+            } else if self.chance(self.workload_mix.reads) {
                 self.read().await?;
-            } else if self.chance(self.habits.sessions) {
-                self.session(self.habits.session_pause_ms).await?;
+            } else if self.chance(self.workload_mix.sessions) {
+                self.session(self.workload_mix.session_pause_ms).await?;
             } else {
                 let command = self.next_command();
                 self.execute(&command).await?;
@@ -266,13 +267,13 @@ impl Trader {
     }
 
     fn next_command(&mut self) -> api::Command {
-        if !self.sent.is_empty() && self.chance(self.habits.resends) {
+        if !self.sent.is_empty() && self.chance(self.workload_mix.resends) {
             let at = self.random.below(self.sent.len() as u64) as usize;
             return self.sent[at].clone();
         }
-        let body = if self.chance(self.habits.trades) { self.trade() } else { self.transfer() };
+        let body = if self.chance(self.workload_mix.trades) { self.trade() } else { self.transfer() };
         let command = self.command(body);
-        if self.sent.len() == REMEMBERED {
+        if self.sent.len() == RECENT_COMMANDS {
             self.sent.remove(0);
         }
         self.sent.push(command.clone());
@@ -322,7 +323,7 @@ impl Trader {
             debit_account_id: if self.chance(15) { ISSUER } else { debit },
             credit_account_id: credit,
             asset_id: ASSETS[self.random.below(2) as usize].0,
-            amount: 1 + self.random.below(WEALTH / 10),
+            amount: 1 + self.random.below(INITIAL_BALANCE / 10),
             pending,
             expires_at,
             ..api::Transfer::default()
@@ -379,7 +380,7 @@ impl Trader {
 
     /// Returns a random expiry time in nanoseconds since the Unix epoch, or 0 for no expiry.
     fn expiry(&mut self) -> u64 {
-        if !self.chance(self.habits.expiries) {
+        if !self.chance(self.workload_mix.expiries) {
             return 0;
         }
         let after = Duration::from_millis(self.random.below(EXPIRY_MS_MAX));
@@ -392,11 +393,11 @@ impl Trader {
             let at = self.notes.now();
             self.notes.history().sent(command, at)
         };
-        let answer = self.cluster.execute(command.clone()).await;
+        let response = self.cluster.execute(command.clone()).await;
         let at = self.notes.now();
-        match answer {
+        match response {
             Ok(result) => {
-                tell(&result);
+                log_result(&result);
                 self.notes.history().answered(operation, &result, at);
                 Ok(true)
             }
@@ -430,7 +431,7 @@ impl Trader {
         let operations = Mutex::new(Vec::new());
         let (sent, answered) = tokio::join!(
             send_all(sender, plan, &self.notes, &operations),
-            take_all(receiver, &self.notes, &operations)
+            receive_all(receiver, &self.notes, &operations)
         );
         // Both halves fail when the session ends, and the receiver's error has the reason.
         let _ = sent;
@@ -472,7 +473,7 @@ impl Trader {
     }
 }
 
-fn tell(result: &api::CommandResult) {
+fn log_result(result: &api::CommandResult) {
     let api::Position { term, index, sequence } = result.position.unwrap_or_default();
     tracing::debug!(id = id_to_hex(&result.id), term, index, sequence, again = result.duplicate, "received a result");
 }
@@ -481,7 +482,7 @@ fn tell(result: &api::CommandResult) {
 async fn send_all(
     mut sender: SessionSender,
     plan: Vec<(u64, api::Command)>,
-    notes: &Notes,
+    notes: &SharedState,
     operations: &Mutex<Vec<OperationId>>,
 ) -> Result<(), ClientError> {
     for (pause_ms, command) in plan {
@@ -495,25 +496,25 @@ async fn send_all(
 }
 
 /// Receives a session's responses and checks that their journal order matches the request order.
-async fn take_all(
+async fn receive_all(
     mut receiver: SessionReceiver,
-    notes: &Notes,
+    notes: &SharedState,
     operations: &Mutex<Vec<OperationId>>,
 ) -> Result<(), ClientError> {
     let (mut last, mut count) = (0, 0);
-    while let Some(answer) = receiver.next().await? {
+    while let Some(response) = receiver.next().await? {
         let at = notes.now();
         let operation = operations.lock().unwrap_or_else(PoisonError::into_inner)[count];
         count += 1;
-        let Ok(results) = answer.results else { break };
+        let Ok(results) = response.results else { break };
         for result in results {
             let here = result.position.unwrap_or_default().sequence;
             if here <= last {
                 let what = format!("the session command at sequence {here} overtook an earlier one at {last}");
-                notes.wrong.lock().unwrap_or_else(PoisonError::into_inner).push(what);
+                notes.problems.lock().unwrap_or_else(PoisonError::into_inner).push(what);
             }
             last = here;
-            tell(&result);
+            log_result(&result);
             notes.history().answered(operation, &result, at);
         }
     }
@@ -549,7 +550,7 @@ fn preamble() -> Vec<Body> {
                 debit_account_id: ISSUER,
                 credit_account_id: account,
                 asset_id,
-                amount: WEALTH,
+                amount: INITIAL_BALANCE,
                 ..Default::default()
             }));
         }

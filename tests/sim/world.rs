@@ -5,22 +5,22 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use counterfoil_checker::{Checker, Demands, Report, Seen, Verdict, raised_from};
+use counterfoil_checker::{Checker, CoverageRequirements, Report, RunFacts, Verdict, raised_from};
 use counterfoil_core::rules::{LEVEL_FIRST, LEVEL_NEWEST};
 use counterfoil_rng::Rng;
 use turmoil::{Builder, Sim};
 
+use crate::administrator::{ADMINISTRATOR, check_suspended, run_administrator};
 use crate::audit::{Audit, audit};
 use crate::disk::SYNC_US;
-use crate::faults::{self, Kind, Planned};
+use crate::faults::{self, Kind, ScheduledFault};
 use crate::host::{Host, Tuning, name};
 use crate::lockstep::{self, Lockstep};
 use crate::network_faults::{LATENCY_MS, Links};
 use crate::operator::{Membership, operate};
 use crate::trace;
 use crate::upgrade::raise_level;
-use crate::warden::{WARDEN, check_suspended, guard};
-use crate::workload::{Habits, Notes, Trader};
+use crate::workload::{SharedState, Trader, WorkloadMix};
 
 /// The parameters of a run.
 #[derive(Debug, Clone, Copy)]
@@ -40,7 +40,7 @@ const RESTART_MS: u64 = 500;
 /// The retry interval for faults that could not be injected, in milliseconds.
 const POSTPONED_MS: u64 = 200;
 /// The interval for polling the leadership, in milliseconds.
-const LOOK_MS: u64 = 10;
+const LEADER_POLL_MS: u64 = 10;
 /// The maximum number of messages in flight on one connection.
 const TCP_CAPACITY: usize = 4_096;
 /// The number of spare nodes in runs that change the membership.
@@ -51,19 +51,19 @@ const REPAIR_RATE: f64 = 0.02;
 const UPGRADES: u64 = 0x9E37_79B9_7F4A_7C15;
 
 /// Access control is enabled for seeds that are multiples of this number. Other seeds are unaffected.
-const GUARDED_EVERY: u64 = 5;
+const ACCESS_CONTROL_EVERY: u64 = 5;
 
 /// The result of a run.
 #[derive(Debug)]
 pub struct Outcome {
     /// Violations other than those that the checker found.
-    pub wrong: Vec<String>,
+    pub problems: Vec<String>,
     /// The reasons why the run had too little activity to count.
     pub quiet: Vec<String>,
     /// The checker's report.
     pub report: Report,
     /// The faults and leader changes that occurred.
-    pub seen: Seen,
+    pub seen: RunFacts,
     /// Simulated time, in milliseconds.
     pub simulated_ms: u64,
 }
@@ -71,13 +71,13 @@ pub struct Outcome {
 impl Outcome {
     /// Returns the verdict.
     pub fn verdict(&self) -> Verdict {
-        if self.wrong.is_empty() { self.report.verdict(&self.quiet) } else { Verdict::Failed }
+        if self.problems.is_empty() { self.report.verdict(&self.quiet) } else { Verdict::Failed }
     }
 }
 
 /// A scheduled action.
 #[derive(Debug)]
-pub enum Later {
+pub enum ScheduledAction {
     EndLinks(u64),
     Start(usize),
     FastDisk(usize),
@@ -91,7 +91,7 @@ pub struct Loss {
     /// The index of the host that loses its disk.
     pub victim: usize,
     /// The handle of the partition that makes another node lag until the loss, if any.
-    pub behind: Option<u64>,
+    pub lagging: Option<u64>,
     /// The node to partition when the lagging node returns, and the duration in milliseconds.
     pub absent: Option<(usize, u64)>,
     /// The victim's downtime, in milliseconds.
@@ -104,18 +104,18 @@ pub struct HostState {
     /// Whether the node is down.
     pub down: bool,
     /// Whether a disk error was injected since the last start.
-    pub blamed: bool,
+    pub disk_fault_injected: bool,
     /// Whether the host is a spare that has not run yet.
     pub spare: bool,
     /// The node is allowed to exit with an error that contains one of these strings.
-    pub excused: &'static [&'static str],
+    pub allowed_errors: &'static [&'static str],
     /// Whether the node was removed from the cluster. It is not restarted after it exits.
     pub retired: bool,
 }
 
 impl HostState {
     /// Returns whether the host is an unused spare or its node is permanently down.
-    pub fn is_gone(&self) -> bool {
+    pub fn is_inactive(&self) -> bool {
         self.spare || (self.retired && self.down)
     }
 }
@@ -126,22 +126,22 @@ pub struct World<'a> {
     pub hosts: Vec<Host>,
     pub states: Vec<HostState>,
     pub membership: Arc<Membership>,
-    pub notes: Arc<Notes>,
+    pub notes: Arc<SharedState>,
     /// The number of nodes that initially form the cluster.
     founders: u64,
     clients: u64,
     pub links: Links,
-    pub later: Vec<(u64, Later)>,
+    pub scheduled: Vec<(u64, ScheduledAction)>,
     random: Rng,
     pub leader: Option<(u64, u64)>,
-    pub seen: Seen,
-    pub wrong: Vec<String>,
+    pub seen: RunFacts,
+    pub problems: Vec<String>,
     /// Whether a disk loss is scheduled, which blocks other membership changes.
-    pub losing: bool,
+    pub disk_loss_pending: bool,
     /// Whether the schedule has a membership change that is not caused by a lost disk.
     pub plans_change: bool,
     /// Faults that could not be injected yet.
-    postponed: Vec<Planned>,
+    postponed: Vec<ScheduledFault>,
     /// Whether the final restart of all members has happened.
     restarted: bool,
     /// Whether the feature level has been raised. `None` unless the cluster started on an older build.
@@ -155,16 +155,16 @@ pub struct World<'a> {
 /// Runs a seed.
 pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
     let mut random = Rng::new(options.seed);
-    let folder = folder().expect("failed to create a directory for sled's files");
-    trace::mask(folder.path());
+    let dir = dir().expect("failed to create a directory for sled's files");
+    trace::mask(dir.path());
     let nodes = if random.below(4) == 0 { 5 } else { 3 };
     let tuning = Tuning {
         snapshot_entries: [100, 400, 3_000][random.below(3) as usize],
         kept_entries: [10, 100, 1_000][random.below(3) as usize],
         state_sync_ms: [20, 100, 500][random.below(3) as usize],
-        guarded: options.seed.is_multiple_of(GUARDED_EVERY),
+        access_control: options.seed.is_multiple_of(ACCESS_CONTROL_EVERY),
     };
-    let habits = Habits {
+    let workload_mix = WorkloadMix {
         pause_ms: [20, 60, 120][random.below(3) as usize],
         reads: [20, 40, 60][random.below(3) as usize],
         trades: [10, 50, 80][random.below(3) as usize],
@@ -175,7 +175,7 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
     };
     let clients = 2 + random.below(3);
     let tick_ms = 1 + random.below(2);
-    tracing::info!(nodes, clients, tick_ms, ?tuning, ?habits, "run");
+    tracing::info!(nodes, clients, tick_ms, ?tuning, ?workload_mix, "run");
     let end_ms = options.seconds * 1_000;
     let (planned, mix) = faults::plan(&mut random, FAULTS_FROM_MS, end_ms);
     let mut builder = Builder::new();
@@ -188,11 +188,10 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
         .repair_rate(REPAIR_RATE)
         .max_message_latency(Duration::from_millis(LATENCY_MS));
     let mut sim = builder.build();
-    let notes = Arc::new(Notes::default());
+    let notes = Arc::new(SharedState::default());
     let changes = mix.iter().any(|kind| matches!(kind, Kind::Membership | Kind::LostDisk));
     let all = if changes { nodes + SPARES } else { nodes };
-    let host =
-        |id| Host::new(id, nodes, options.seed, &tuning, folder.path(), lockstep).expect("failed to create a disk");
+    let host = |id| Host::new(id, nodes, options.seed, &tuning, dir.path(), lockstep).expect("failed to create a disk");
     let hosts: Vec<Host> = (1..=all).map(host).collect();
     for host in &hosts {
         let host = host.clone();
@@ -201,10 +200,10 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
     let mut names: Vec<String> = (1..=all).map(name).collect();
     let membership = Membership::new(1..=nodes);
     for number in 1..=clients {
-        let (habits, notes, membership) = (habits.clone(), Arc::clone(&notes), Arc::clone(&membership));
+        let (workload_mix, notes, membership) = (workload_mix.clone(), Arc::clone(&notes), Arc::clone(&membership));
         let client = format!("client{number}");
         sim.client(client.as_str(), async move {
-            Trader::new(number, all, options.seed, habits, notes, membership)?.run().await
+            Trader::new(number, all, options.seed, workload_mix, notes, membership)?.run().await
         });
         names.push(client);
     }
@@ -214,21 +213,21 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
     }
     let mut upgrades = Rng::new(options.seed ^ UPGRADES);
     // The older build does not support access control.
-    let raised = (upgrades.below(2) == 0 && !tuning.guarded).then(Arc::<AtomicBool>::default);
+    let raised = (upgrades.below(2) == 0 && !tuning.access_control).then(Arc::<AtomicBool>::default);
     notes.is_newest.store(raised.is_none(), Ordering::Relaxed);
-    let mut later = Vec::new();
+    let mut scheduled = Vec::new();
     if let Some(raised) = &raised {
         for (at, host) in hosts.iter().enumerate().take(nodes as usize) {
             host.install(LEVEL_FIRST);
             // Upgrade every node before the faults end.
-            later.push((FAULTS_FROM_MS + upgrades.below(end_ms * 3 / 4), Later::Replace(at)));
+            scheduled.push((FAULTS_FROM_MS + upgrades.below(end_ms * 3 / 4), ScheduledAction::Replace(at)));
         }
         sim.client("upgrader", raise_level(hosts.clone(), Arc::clone(&membership), Arc::clone(raised)));
         names.push("upgrader".to_owned());
     }
-    if tuning.guarded {
-        sim.client(WARDEN, guard(Arc::clone(&notes), all, clients, options.seed));
-        names.push(WARDEN.to_owned());
+    if tuning.access_control {
+        sim.client(ADMINISTRATOR, run_administrator(Arc::clone(&notes), all, clients, options.seed));
+        names.push(ADMINISTRATOR.to_owned());
     } else {
         notes.admit();
     }
@@ -243,14 +242,14 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
         membership,
         notes: Arc::clone(&notes),
         founders: nodes,
-        clients: clients + u64::from(tuning.guarded),
+        clients: clients + u64::from(tuning.access_control),
         links: Links::new(names),
-        later,
+        scheduled,
         random,
         leader: None,
-        seen: Seen::default(),
-        wrong: Vec::new(),
-        losing: false,
+        seen: RunFacts::default(),
+        problems: Vec::new(),
+        disk_loss_pending: false,
         plans_change: planned.iter().any(|fault| matches!(fault.kind, Kind::Membership)),
         postponed: Vec::new(),
         restarted: false,
@@ -262,15 +261,19 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
 }
 
 /// Creates a temporary directory, on `/dev/shm` if possible.
-fn folder() -> std::io::Result<tempfile::TempDir> {
+fn dir() -> std::io::Result<tempfile::TempDir> {
     tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir())
 }
 
 impl World<'_> {
-    fn run(mut self, options: Options, planned: Vec<Planned>, mix: &[Kind]) -> Outcome {
+    fn run(mut self, options: Options, planned: Vec<ScheduledFault>, mix: &[Kind]) -> Outcome {
         let notes = Arc::clone(&self.notes);
         let end_ms = options.seconds * 1_000;
-        let mut demands = Demands { acknowledged: options.seconds, reads: options.seconds / 4, ..Demands::default() };
+        let mut demands = CoverageRequirements {
+            acknowledged: options.seconds,
+            reads: options.seconds / 4,
+            ..CoverageRequirements::default()
+        };
         for fault in &planned {
             demands.faults.insert(fault.kind.name().to_owned(), 1);
         }
@@ -285,17 +288,18 @@ impl World<'_> {
             self.settle(end_ms);
         }
         let audit = self.found.lock().unwrap_or_else(PoisonError::into_inner).take();
-        if audit.is_none() && self.wrong.is_empty() {
+        if audit.is_none() && self.problems.is_empty() {
             let (states, membership) = (self.states(), self.membership.state());
-            self.wrong.push(format!("the cluster did not recover within {SETTLE_MS_MAX} ms: {states}; {membership}"));
+            self.problems
+                .push(format!("the cluster did not recover within {SETTLE_MS_MAX} ms: {states}; {membership}"));
         }
         let audit = audit.unwrap_or_default();
-        self.wrong.extend(audit.wrong);
-        self.wrong.extend(notes.take_wrong());
+        self.problems.extend(audit.problems);
+        self.problems.extend(notes.take_problems());
         self.seen.final_reads = audit.complete;
         let mut history = notes.take_history();
-        self.wrong.extend(notes.check_sessions(&audit.records));
-        self.wrong.extend(check_suspended(&audit.records));
+        self.problems.extend(notes.check_sessions(&audit.records));
+        self.problems.extend(check_suspended(&audit.records));
         audit.reads.into_iter().for_each(|read| history.read(read));
         let level = audit.records.iter().find_map(raised_from).unwrap_or(LEVEL_NEWEST);
         let mut checker = Checker::new(history, level);
@@ -303,7 +307,7 @@ impl World<'_> {
         let report = if audit.complete { checker.finish(&audit.nodes) } else { Report::default() };
         let quiet = demands.unmet(&report, &self.seen);
         Outcome {
-            wrong: self.wrong,
+            problems: self.problems,
             quiet,
             report,
             seen: self.seen,
@@ -316,7 +320,7 @@ impl World<'_> {
     }
 
     /// Injects faults while the clients run. Returns `false` if a violation or client error ended the run early.
-    fn chaos(&mut self, end_ms: u64, planned: &mut std::iter::Peekable<impl Iterator<Item = Planned>>) -> bool {
+    fn chaos(&mut self, end_ms: u64, planned: &mut std::iter::Peekable<impl Iterator<Item = ScheduledFault>>) -> bool {
         // If the cluster is slow to form, delay the faults instead of dropping any.
         let mut late_ms = 0;
         while self.now_ms() < end_ms + late_ms && self.now_ms() < end_ms + SETTLE_MS_MAX {
@@ -333,9 +337,9 @@ impl World<'_> {
                 let still = postponed.into_iter().filter(|fault| !self.inflict(fault)).collect();
                 self.postponed = still;
             }
-            self.do_later();
+            self.run_scheduled();
             // Stop at the first violation. Later ones would only be its consequences.
-            if !self.step() || !self.wrong.is_empty() {
+            if !self.step() || !self.problems.is_empty() {
                 return false;
             }
         }
@@ -346,7 +350,7 @@ impl World<'_> {
     fn settle(&mut self, end_ms: u64) {
         // The fault phase may have ended late.
         let latest = self.now_ms().max(end_ms) + SETTLE_MS_MAX;
-        while self.now_ms() < latest && self.wrong.is_empty() {
+        while self.now_ms() < latest && self.problems.is_empty() {
             // Audit only after all clients have finished: the audit would miss commands acknowledged later.
             let is_raised = self.raised.as_ref().is_none_or(|raised| raised.load(Ordering::Relaxed));
             let operated = self.membership.has_ended() || !self.has_operator();
@@ -356,11 +360,11 @@ impl World<'_> {
             } else if done && !std::mem::replace(&mut self.audited, true) {
                 self.sim.client("auditor", audit(Arc::clone(&self.membership), Arc::clone(&self.found)));
             }
-            self.do_later();
+            self.run_scheduled();
             match self.sim.step() {
                 Ok(true) if self.audited => return,
-                Ok(_) => self.look(),
-                Err(error) => return self.wrong.push(format!("error after healing: {error}")),
+                Ok(_) => self.poll_hosts(),
+                Err(error) => return self.problems.push(format!("error after healing: {error}")),
             }
         }
     }
@@ -372,41 +376,41 @@ impl World<'_> {
     fn step(&mut self) -> bool {
         match self.sim.step() {
             Ok(_) => {
-                self.look();
+                self.poll_hosts();
                 true
             }
             Err(error) => {
-                self.wrong.push(format!("a client failed: {error}"));
+                self.problems.push(format!("a client failed: {error}"));
                 false
             }
         }
     }
 
-    fn look(&mut self) {
+    fn poll_hosts(&mut self) {
         lockstep::set_elapsed(self.sim.elapsed());
         for at in 0..self.hosts.len() {
-            let Some(ended) = self.hosts[at].take_ended() else { continue };
-            let told = if ended.is_empty() { "graceful shutdown" } else { ended.as_str() };
-            tracing::info!(node = self.hosts[at].id, why = told, "node exited");
+            let Some(ended) = self.hosts[at].take_exit_reason() else { continue };
+            let describe = if ended.is_empty() { "graceful shutdown" } else { ended.as_str() };
+            tracing::info!(node = self.hosts[at].id, why = describe, "node exited");
             let state = &self.states[at];
-            let expected = state.blamed || state.excused.iter().any(|words| ended.contains(words));
+            let expected = state.disk_fault_injected || state.allowed_errors.iter().any(|words| ended.contains(words));
             if !ended.is_empty() && !expected {
-                self.wrong.push(format!("node {} exited unexpectedly: {ended}", self.hosts[at].id));
+                self.problems.push(format!("node {} exited unexpectedly: {ended}", self.hosts[at].id));
             }
             self.crash(at);
-            self.later.push((self.now_ms() + RESTART_MS, Later::Start(at)));
+            self.scheduled.push((self.now_ms() + RESTART_MS, ScheduledAction::Start(at)));
         }
-        for order in self.membership.take_carried_out() {
+        for order in self.membership.take_completed() {
             if let Some(id) = order.leaves {
                 self.states[id as usize - 1].retired = true;
             }
         }
-        if self.now_ms().is_multiple_of(LOOK_MS) {
-            self.look_for_leader();
+        if self.now_ms().is_multiple_of(LEADER_POLL_MS) {
+            self.poll_leader();
         }
     }
 
-    fn look_for_leader(&mut self) {
+    fn poll_leader(&mut self) {
         let leads = |host: &Host| {
             let leadership = host.replica()?.leadership();
             let now = leadership.borrow();
@@ -430,17 +434,17 @@ impl World<'_> {
         self.hosts.iter().map(state).collect::<Vec<_>>().join(", ")
     }
 
-    fn do_later(&mut self) {
+    fn run_scheduled(&mut self) {
         let now = self.now_ms();
-        let due: Vec<(u64, Later)>;
-        (due, self.later) = std::mem::take(&mut self.later).into_iter().partition(|(at, _)| *at <= now);
+        let due: Vec<(u64, ScheduledAction)>;
+        (due, self.scheduled) = std::mem::take(&mut self.scheduled).into_iter().partition(|(at, _)| *at <= now);
         for (_, what) in due {
             match what {
-                Later::EndLinks(begun) => self.links.end(&mut self.sim, begun),
-                Later::FastDisk(at) => self.hosts[at].disk.set_sync_us(SYNC_US),
-                Later::Start(at) => self.start(at),
-                Later::LoseDisk(loss) => self.lose_disk_now(loss),
-                Later::Replace(at) => self.replace(at),
+                ScheduledAction::EndLinks(begun) => self.links.end(&mut self.sim, begun),
+                ScheduledAction::FastDisk(at) => self.hosts[at].disk.set_sync_us(SYNC_US),
+                ScheduledAction::Start(at) => self.start(at),
+                ScheduledAction::LoseDisk(loss) => self.lose_disk_now(loss),
+                ScheduledAction::Replace(at) => self.replace(at),
             }
         }
     }
@@ -454,12 +458,12 @@ impl World<'_> {
     pub fn start(&mut self, at: usize) {
         let state = &mut self.states[at];
         if state.down && !state.spare && !state.retired {
-            (state.down, state.blamed) = (false, false);
+            (state.down, state.disk_fault_injected) = (false, false);
             self.hosts[at].disk.heal();
             if self.random.below(3) == 0
-                && let Err(error) = self.hosts[at].disk.keep_copy()
+                && let Err(error) = self.hosts[at].disk.save_copy()
             {
-                self.wrong.push(format!("I/O error in the simulator itself: {error}"));
+                self.problems.push(format!("I/O error in the simulator itself: {error}"));
             }
             self.sim.bounce(name(self.hosts[at].id));
         }
@@ -473,8 +477,8 @@ impl World<'_> {
 
     fn heal(&mut self) {
         self.links.heal(&mut self.sim);
-        for (_, what) in std::mem::take(&mut self.later) {
-            if let Later::Replace(at) = what {
+        for (_, what) in std::mem::take(&mut self.scheduled) {
+            if let ScheduledAction::Replace(at) = what {
                 self.replace(at);
             }
         }
@@ -494,7 +498,7 @@ impl World<'_> {
                 } else {
                     self.power_cut(at);
                 }
-                self.later.push((self.now_ms() + RESTART_MS, Later::Start(at)));
+                self.scheduled.push((self.now_ms() + RESTART_MS, ScheduledAction::Start(at)));
             }
         }
     }
@@ -505,16 +509,16 @@ impl World<'_> {
         }
         match self.hosts[at].disk.power_cut() {
             Ok(state) => tracing::info!(node = self.hosts[at].id, state, "power cut"),
-            Err(error) => self.wrong.push(format!("I/O error in the simulator itself: {error}")),
+            Err(error) => self.problems.push(format!("I/O error in the simulator itself: {error}")),
         }
         // Check now: otherwise the peers would repair the node and hide the bug until several nodes fail at once.
         if let Err(error) = self.hosts[at].disk.check_snapshots() {
-            self.wrong.push(format!("a snapshot is incomplete after a power cut: {error}"));
+            self.problems.push(format!("a snapshot is incomplete after a power cut: {error}"));
         }
     }
 }
 
 /// Formats the number of injected faults of each kind.
-pub fn told(faults: &BTreeMap<String, u64>) -> String {
+pub fn describe(faults: &BTreeMap<String, u64>) -> String {
     faults.iter().map(|(kind, count)| format!("{kind} {count}")).collect::<Vec<_>>().join(", ")
 }

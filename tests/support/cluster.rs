@@ -18,7 +18,7 @@ pub const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// How a node becomes a member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Birth {
+enum JoinMode {
     /// The node is one of the initial members.
     Founder,
     /// The node waits to be added to an existing cluster.
@@ -28,21 +28,21 @@ enum Birth {
 /// One node: its data directory, its addresses and, while it runs, its process.
 pub struct Member {
     pub id: u64,
-    pub folder: PathBuf,
+    pub dir: PathBuf,
     pub client_endpoint: String,
     pub raft_endpoint: String,
     /// Additional environment variables for the process.
     environment: Vec<(&'static str, PathBuf)>,
-    birth: Birth,
+    join_mode: JoinMode,
     process: Option<Child>,
 }
 
 impl Member {
-    fn new(root: &Path, id: u64, birth: Birth) -> Self {
+    fn new(root: &Path, id: u64, join_mode: JoinMode) -> Self {
         let endpoint = || format!("127.0.0.1:{}", free_port());
-        let folder = root.join(format!("node-{id}"));
+        let dir = root.join(format!("node-{id}"));
         let (client_endpoint, raft_endpoint) = (endpoint(), endpoint());
-        Self { id, folder, client_endpoint, raft_endpoint, environment: Vec::new(), birth, process: None }
+        Self { id, dir, client_endpoint, raft_endpoint, environment: Vec::new(), join_mode, process: None }
     }
 
     /// Returns the process id.
@@ -51,7 +51,7 @@ impl Member {
     }
 
     /// Returns whether the process has been started and not yet reaped.
-    pub fn runs(&self) -> bool {
+    pub fn is_running(&self) -> bool {
         self.process.is_some()
     }
 }
@@ -79,10 +79,10 @@ impl Cluster {
     ) -> Self {
         let mut cluster = Self::prepare("test", count, settings);
         for member in &mut cluster.members {
-            member.environment = environment(&member.folder);
+            member.environment = environment(&member.dir);
         }
-        for place in 0..cluster.members.len() {
-            cluster.start_node(place);
+        for index in 0..cluster.members.len() {
+            cluster.start_node(index);
         }
         cluster.leader().await;
         cluster
@@ -91,51 +91,51 @@ impl Cluster {
     /// Writes the configuration files of a cluster without starting its nodes.
     pub fn prepare(name: &str, count: u64, settings: &str) -> Self {
         let root = tempfile::tempdir().expect("a temporary directory");
-        let members: Vec<Member> = (1..=count).map(|id| Member::new(root.path(), id, Birth::Founder)).collect();
+        let members: Vec<Member> = (1..=count).map(|id| Member::new(root.path(), id, JoinMode::Founder)).collect();
         let cluster = Self { members, name: name.to_owned(), settings: settings.to_owned(), root };
-        for place in 0..cluster.members.len() {
-            cluster.write_config(place);
+        for index in 0..cluster.members.len() {
+            cluster.write_config(index);
         }
         cluster
     }
 
-    fn write_config(&self, place: usize) {
-        std::fs::write(self.config(place), self.config_text(place)).expect("a config");
+    fn write_config(&self, index: usize) {
+        std::fs::write(self.config(index), self.config_text(index)).expect("a config");
     }
 
     /// Starts a new node that waits to be added, and returns its index.
     pub fn start_joining(&mut self, id: u64) -> usize {
-        self.members.push(Member::new(self.root.path(), id, Birth::Joins));
-        let place = self.members.len() - 1;
-        self.start_node(place);
-        place
+        self.members.push(Member::new(self.root.path(), id, JoinMode::Joins));
+        let index = self.members.len() - 1;
+        self.start_node(index);
+        index
     }
 
     /// Assigns new ports to a stopped node.
-    pub fn move_node(&mut self, place: usize) {
-        let member = &mut self.members[place];
+    pub fn move_node(&mut self, index: usize) {
+        let member = &mut self.members[index];
         assert!(member.process.is_none(), "the node must be stopped");
         member.client_endpoint = format!("127.0.0.1:{}", free_port());
         member.raft_endpoint = format!("127.0.0.1:{}", free_port());
     }
 
     /// Returns the path of a node's configuration file.
-    pub fn config(&self, place: usize) -> PathBuf {
-        self.root.path().join(format!("node-{}.toml", self.members[place].id))
+    pub fn config(&self, index: usize) -> PathBuf {
+        self.root.path().join(format!("node-{}.toml", self.members[index].id))
     }
 
-    fn config_text(&self, place: usize) -> String {
-        let (member, settings) = (&self.members[place], &self.settings);
+    fn config_text(&self, index: usize) -> String {
+        let (member, settings) = (&self.members[index], &self.settings);
         let mut text = format!(
             "[node]\nid = {}\ndata_dir = {:?}\nclient_listen = \"{}\"\nraft_listen = \"{}\"\n\n{settings}\n[cluster]\nname = {:?}\njoin = {}\n",
             member.id,
-            member.folder,
+            member.dir,
             member.client_endpoint,
             member.raft_endpoint,
             self.name,
-            member.birth == Birth::Joins,
+            member.join_mode == JoinMode::Joins,
         );
-        for member in self.members.iter().filter(|member| member.birth == Birth::Founder) {
+        for member in self.members.iter().filter(|member| member.join_mode == JoinMode::Founder) {
             text += &format!(
                 "[[cluster.members]]\nid = {}\nclient_endpoint = \"{}\"\nraft_endpoint = \"{}\"\n",
                 member.id, member.client_endpoint, member.raft_endpoint
@@ -145,17 +145,17 @@ impl Cluster {
     }
 
     /// Returns the path of a node's log file.
-    pub fn log_file(&self, place: usize) -> PathBuf {
-        self.root.path().join(format!("node-{}.log", self.members[place].id))
+    pub fn log_file(&self, index: usize) -> PathBuf {
+        self.root.path().join(format!("node-{}.log", self.members[index].id))
     }
 
     /// Starts a stopped node.
-    pub fn start_node(&mut self, place: usize) {
-        self.start_by(place, Command::new(env!("CARGO_BIN_EXE_counterfoil")));
+    pub fn start_node(&mut self, index: usize) {
+        self.start_by(index, Command::new(env!("CARGO_BIN_EXE_counterfoil")));
     }
 
     /// Starts a stopped node and makes the first `times` reads of these files fail. Requires strace.
-    pub fn start_node_without(&mut self, place: usize, unreadable: &[PathBuf], times: u32) {
+    pub fn start_node_with_read_errors(&mut self, index: usize, unreadable: &[PathBuf], times: u32) {
         let mut strace = Command::new("strace");
         // With -D the node is our direct child, and the tracer exits with it.
         strace.args([
@@ -173,93 +173,93 @@ impl Cluster {
             strace.arg("-P").arg(file);
         }
         strace.arg(env!("CARGO_BIN_EXE_counterfoil"));
-        self.start_by(place, strace);
+        self.start_by(index, strace);
     }
 
     /// Starts a stopped node with a limit on open file descriptors.
-    pub fn start_node_with_files(&mut self, place: usize, files: usize) {
+    pub fn start_node_with_fd_limit(&mut self, index: usize, files: usize) {
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("ulimit -n {files} && exec \"$0\" \"$@\""), env!("CARGO_BIN_EXE_counterfoil")]);
-        self.start_by(place, shell);
+        self.start_by(index, shell);
     }
 
-    fn start_by(&mut self, place: usize, mut command: Command) {
-        assert!(self.members[place].process.is_none(), "the node is already running");
-        self.write_config(place);
-        let log = std::fs::OpenOptions::new().create(true).append(true).open(self.log_file(place)).expect("a log file");
+    fn start_by(&mut self, index: usize, mut command: Command) {
+        assert!(self.members[index].process.is_none(), "the node is already running");
+        self.write_config(index);
+        let log = std::fs::OpenOptions::new().create(true).append(true).open(self.log_file(index)).expect("a log file");
         let child = command
             .args(["serve", "--config"])
-            .arg(self.config(place))
-            .envs(self.members[place].environment.iter().map(|(name, value)| (name, value)))
+            .arg(self.config(index))
+            .envs(self.members[index].environment.iter().map(|(name, value)| (name, value)))
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .stderr(log)
             .spawn()
             .expect("the daemon starts");
-        self.members[place].process = Some(child);
+        self.members[index].process = Some(child);
     }
 
     /// Returns the process id of a running node.
-    pub fn process_id(&self, place: usize) -> u32 {
-        self.members[place].process.as_ref().expect("the node is running").id()
+    pub fn process_id(&self, index: usize) -> u32 {
+        self.members[index].process.as_ref().expect("the node is running").id()
     }
 
-    fn pid(&self, place: usize) -> Pid {
-        Pid::from_raw(self.process_id(place) as i32)
+    fn pid(&self, index: usize) -> Pid {
+        Pid::from_raw(self.process_id(index) as i32)
     }
 
     /// Kills these nodes with SIGKILL, as nearly simultaneously as possible.
-    pub fn kill(&mut self, places: &[usize]) {
-        for &place in places {
-            kill(self.pid(place), Signal::SIGKILL).expect("the signal is sent");
+    pub fn kill(&mut self, indexes: &[usize]) {
+        for &index in indexes {
+            kill(self.pid(index), Signal::SIGKILL).expect("the signal is sent");
         }
-        for &place in places {
-            self.members[place].process.take().expect("the node is running").wait().expect("the process exits");
+        for &index in indexes {
+            self.members[index].process.take().expect("the node is running").wait().expect("the process exits");
         }
     }
 
     /// Sends SIGTERM to a node and waits for it to exit. Returns whether it exited successfully.
-    pub fn terminate(&mut self, place: usize) -> bool {
-        kill(self.pid(place), Signal::SIGTERM).expect("the signal is sent");
-        self.members[place].process.take().expect("the node is running").wait().expect("the process exits").success()
+    pub fn terminate(&mut self, index: usize) -> bool {
+        kill(self.pid(index), Signal::SIGTERM).expect("the signal is sent");
+        self.members[index].process.take().expect("the node is running").wait().expect("the process exits").success()
     }
 
     /// Waits until a node exits on its own, and returns its log.
-    pub async fn wait_ended(&mut self, place: usize) -> String {
+    pub async fn wait_for_exit(&mut self, index: usize) -> String {
         let deadline = Instant::now() + TIMEOUT;
-        while self.members[place].process.as_mut().expect("the node was started").try_wait().expect("a child").is_none()
+        while self.members[index].process.as_mut().expect("the node was started").try_wait().expect("a child").is_none()
         {
             assert!(Instant::now() < deadline, "the node did not exit");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
-        self.members[place].process = None;
-        std::fs::read_to_string(self.log_file(place)).expect("a log")
+        self.members[index].process = None;
+        std::fs::read_to_string(self.log_file(index)).expect("a log")
     }
 
     pub fn endpoints(&self) -> Vec<String> {
         self.members.iter().map(|member| member.client_endpoint.clone()).collect()
     }
 
-    pub fn channel(&self, place: usize) -> Channel {
-        channel(&self.members[place].client_endpoint)
+    pub fn channel(&self, index: usize) -> Channel {
+        channel(&self.members[index].client_endpoint)
     }
 
     /// Returns a node's status, or `None` if the node does not respond.
-    pub async fn status(&self, place: usize) -> Option<GetStatusResponse> {
-        let mut client = ClusterServiceClient::new(self.channel(place));
-        let answer = tokio::time::timeout(Duration::from_secs(1), client.get_status(GetStatusRequest {})).await;
-        answer.ok()?.ok().map(tonic::Response::into_inner)
+    pub async fn status(&self, index: usize) -> Option<GetStatusResponse> {
+        let mut client = ClusterServiceClient::new(self.channel(index));
+        let response = tokio::time::timeout(Duration::from_secs(1), client.get_status(GetStatusRequest {})).await;
+        response.ok()?.ok().map(tonic::Response::into_inner)
     }
 
     /// Waits until a node reports itself as the leader, and returns its index.
     pub async fn leader(&self) -> usize {
         let deadline = Instant::now() + TIMEOUT;
         loop {
-            for place in (0..self.members.len()).filter(|&place| self.members[place].process.is_some()) {
-                if let Some(status) = self.status(place).await
-                    && status.leader_id == self.members[place].id
+            for index in (0..self.members.len()).filter(|&index| self.members[index].process.is_some()) {
+                if let Some(status) = self.status(index).await
+                    && status.leader_id == self.members[index].id
                 {
-                    return place;
+                    return index;
                 }
             }
             assert!(Instant::now() < deadline, "no leader in time\n{}", self.logs());
@@ -268,13 +268,13 @@ impl Cluster {
     }
 
     /// Waits until all running nodes have the same applied index, sequence and digest. Returns one node's status.
-    pub async fn one_digest(&self) -> GetStatusResponse {
+    pub async fn wait_for_same_digest(&self) -> GetStatusResponse {
         let deadline = Instant::now() + TIMEOUT;
         loop {
             let mut seen = BTreeSet::new();
             let mut last = None;
-            for place in (0..self.members.len()).filter(|&place| self.members[place].process.is_some()) {
-                let status = self.status(place).await;
+            for index in (0..self.members.len()).filter(|&index| self.members[index].process.is_some()) {
+                let status = self.status(index).await;
                 seen.insert(status.as_ref().map(|s| (s.applied_index, s.sequence, s.state_digest.clone())));
                 last = status.or(last);
             }
@@ -289,14 +289,14 @@ impl Cluster {
     }
 
     /// Waits until there is a leader and every running node has applied what the leader has committed.
-    pub async fn one_leader_with_all(&self) {
+    pub async fn wait_until_caught_up(&self) {
         let deadline = Instant::now() + TIMEOUT;
         loop {
             let leader = self.leader().await;
             let goal = self.status(leader).await.map_or(u64::MAX, |status| status.committed_index);
             let mut behind = false;
-            for place in (0..self.members.len()).filter(|&place| self.members[place].process.is_some()) {
-                behind |= self.status(place).await.is_none_or(|status| status.applied_index < goal);
+            for index in (0..self.members.len()).filter(|&index| self.members[index].process.is_some()) {
+                behind |= self.status(index).await.is_none_or(|status| status.applied_index < goal);
             }
             if !behind {
                 return;
@@ -308,10 +308,10 @@ impl Cluster {
 
     /// Returns the last lines of every node's log, for failure messages.
     pub fn logs(&self) -> String {
-        let tail = |place: usize| {
-            let text = std::fs::read_to_string(self.log_file(place)).unwrap_or_default();
+        let tail = |index: usize| {
+            let text = std::fs::read_to_string(self.log_file(index)).unwrap_or_default();
             let lines: Vec<&str> = text.lines().collect();
-            format!("--- node {}\n{}\n", self.members[place].id, lines[lines.len().saturating_sub(30)..].join("\n"))
+            format!("--- node {}\n{}\n", self.members[index].id, lines[lines.len().saturating_sub(30)..].join("\n"))
         };
         (0..self.members.len()).map(tail).collect()
     }
@@ -324,7 +324,7 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         let running: Vec<usize> =
-            (0..self.members.len()).filter(|&place| self.members[place].process.is_some()).collect();
+            (0..self.members.len()).filter(|&index| self.members[index].process.is_some()).collect();
         self.kill(&running);
     }
 }

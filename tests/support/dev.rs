@@ -18,20 +18,20 @@ pub const TIMEOUT: Duration = Duration::from_secs(90);
 pub struct Dev {
     process: Child,
     lines: mpsc::Receiver<String>,
-    said: Vec<String>,
+    printed: Vec<String>,
     endpoints: String,
 }
 
 impl Dev {
-    pub fn start(folder: &Path, port: u16) -> Self {
-        Self::start_with(folder, port, &[])
+    pub fn start(dir: &Path, port: u16) -> Self {
+        Self::start_with(dir, port, &[])
     }
 
     /// Like [`Self::start`], with additional arguments for `dev`.
-    pub fn start_with(folder: &Path, port: u16, arguments: &[&str]) -> Self {
+    pub fn start_with(dir: &Path, port: u16, arguments: &[&str]) -> Self {
         let mut process = Command::new(env!("CARGO_BIN_EXE_counterfoil"))
             .args(["dev", "--port", &port.to_string(), "--dir"])
-            .arg(folder)
+            .arg(dir)
             .args(arguments)
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
@@ -40,7 +40,7 @@ impl Dev {
         let (sender, lines) = mpsc::sync_channel(1_000);
         let output = BufReader::new(process.stdout.take().expect("a stdout pipe"));
         std::thread::spawn(move || output.lines().map_while(Result::ok).try_for_each(|line| sender.send(line)));
-        let mut dev = Self { process, lines, said: Vec::new(), endpoints: String::new() };
+        let mut dev = Self { process, lines, printed: Vec::new(), endpoints: String::new() };
         dev.endpoints = dev.wait_for("ready: ").trim_start_matches("ready: ").to_owned();
         dev
     }
@@ -51,8 +51,9 @@ impl Dev {
         loop {
             let left = deadline.saturating_duration_since(Instant::now());
             let line = self.lines.recv_timeout(left);
-            let line = line.unwrap_or_else(|_| panic!("dev did not print {start:?}; its output was {:#?}", self.said));
-            self.said.push(line.clone());
+            let line =
+                line.unwrap_or_else(|_| panic!("dev did not print {start:?}; its output was {:#?}", self.printed));
+            self.printed.push(line.clone());
             if line.starts_with(start) {
                 return line;
             }
@@ -61,12 +62,12 @@ impl Dev {
 
     /// Returns the follow-up commands that `dev` printed.
     pub fn suggested_commands(&self) -> Vec<&str> {
-        self.said.iter().filter_map(|line| line.strip_prefix("try:")).map(str::trim).collect()
+        self.printed.iter().filter_map(|line| line.strip_prefix("try:")).map(str::trim).collect()
     }
 
     pub fn pid_of(&self, node: u64) -> Pid {
         let start = format!("node {node}: pid ");
-        let line = self.said.iter().rev().find_map(|line| line.strip_prefix(&start)).expect("the node was started");
+        let line = self.printed.iter().rev().find_map(|line| line.strip_prefix(&start)).expect("the node was started");
         Pid::from_raw(line.split(',').next().and_then(|pid| pid.parse().ok()).expect("a pid"))
     }
 
@@ -106,7 +107,7 @@ impl Dev {
     pub fn stop(&mut self) {
         let pid = Pid::from_raw(i32::try_from(self.process.id()).expect("a pid"));
         kill(pid, Signal::SIGTERM).expect("dev is running");
-        assert!(self.process.wait().expect("the process exits").success(), "{:#?}", self.said);
+        assert!(self.process.wait().expect("the process exits").success(), "{:#?}", self.printed);
     }
 }
 

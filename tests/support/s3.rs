@@ -33,7 +33,7 @@ type Objects = Arc<Mutex<BTreeMap<String, (Bytes, DateTime<Utc>)>>>;
 pub struct S3 {
     pub objects: Objects,
     /// Fails every nth request. Zero disables the failures.
-    pub refuse_every: Arc<AtomicU64>,
+    pub fail_every: Arc<AtomicU64>,
     address: SocketAddr,
 }
 
@@ -41,21 +41,21 @@ impl S3 {
     pub async fn start() -> Self {
         let listener = TcpListener::bind(("127.0.0.1", 0)).await.expect("a port");
         let address = listener.local_addr().expect("an address");
-        let (objects, refuse_every) = (Objects::default(), Arc::new(AtomicU64::new(0)));
-        let shared = (objects.clone(), refuse_every.clone(), Arc::new(AtomicU64::new(0)));
+        let (objects, fail_every) = (Objects::default(), Arc::new(AtomicU64::new(0)));
+        let shared = (objects.clone(), fail_every.clone(), Arc::new(AtomicU64::new(0)));
         tokio::spawn(async move {
             loop {
                 let Ok((stream, _)) = listener.accept().await else { continue };
                 let shared = shared.clone();
                 tokio::spawn(async move {
-                    let service = service_fn(move |request| answer(request, shared.clone()));
+                    let service = service_fn(move |request| handle_request(request, shared.clone()));
                     // Ignore client disconnects.
                     let connection = hyper::server::conn::http1::Builder::new();
                     let _ = connection.serve_connection(TokioIo::new(stream), service).await;
                 });
             }
         });
-        Self { objects, refuse_every, address }
+        Self { objects, fail_every, address }
     }
 
     /// Returns the options of a backup target on this server.
@@ -70,11 +70,11 @@ impl S3 {
     }
 }
 
-async fn answer(
+async fn handle_request(
     request: Request<Incoming>,
-    (objects, refuse_every, calls): (Objects, Arc<AtomicU64>, Arc<AtomicU64>),
+    (objects, fail_every, calls): (Objects, Arc<AtomicU64>, Arc<AtomicU64>),
 ) -> Result<Response<Full<Bytes>>, Infallible> {
-    let every = refuse_every.load(Ordering::Relaxed);
+    let every = fail_every.load(Ordering::Relaxed);
     if every > 0 && calls.fetch_add(1, Ordering::Relaxed).is_multiple_of(every) {
         return Ok(plain(StatusCode::SERVICE_UNAVAILABLE, "<Error><Code>SlowDown</Code></Error>"));
     }

@@ -40,11 +40,11 @@ pub async fn cluster_of(count: u64, settings: &str) -> (Cluster, Vec<Channel>) {
 }
 
 /// Asserts that the holder's balance is exactly one unit per acknowledged transfer.
-pub async fn expect_balance(cluster: &Cluster, node: &Channel, acknowledged: usize) {
+pub async fn assert_balance(cluster: &Cluster, node: &Channel, acknowledged: usize) {
     let request =
         ListBalancesRequest { account_id: HOLDER, consistency: Some(STALE), ..ListBalancesRequest::default() };
-    let answer = QueryServiceClient::new(node.clone()).list_balances(request).await.expect("balances").into_inner();
-    assert_eq!(answer.balances[0].posted, acknowledged as i64, "{}", cluster.logs());
+    let response = QueryServiceClient::new(node.clone()).list_balances(request).await.expect("balances").into_inner();
+    assert_eq!(response.balances[0].posted, acknowledged as i64, "{}", cluster.logs());
 }
 
 pub fn id(number: u128) -> bytes::Bytes {
@@ -77,8 +77,8 @@ pub async fn execute(channels: &[Channel], command: Command) -> CommandResult {
         let mut request = tonic::Request::new(ExecuteRequest { command: Some(command.clone()) });
         request.set_timeout(Duration::from_secs(2));
         match client.execute(request).await {
-            Ok(answer) => return answer.into_inner().result.expect("a result"),
-            Err(status) if is_passing(status.code()) => {}
+            Ok(response) => return response.into_inner().result.expect("a result"),
+            Err(status) if is_retryable(status.code()) => {}
             Err(status) => panic!("request failed: {status}"),
         }
         assert!(Instant::now() < deadline, "no node returned a result");
@@ -98,15 +98,15 @@ pub async fn fill_journal(node: &Channel) {
 
 /// Flips a bit in the first journal block of a data directory, after the segment and block headers. The node may be
 /// running.
-pub fn damage_first_block(folder: &Path) {
-    let segment = folder.join("journal/00000000.journal");
+pub fn corrupt_first_block(dir: &Path) {
+    let segment = dir.join("journal/00000000.journal");
     let segment = OpenOptions::new().read(true).write(true).open(segment).expect("a segment");
     let mut byte = [0];
     segment.read_exact_at(&mut byte, 400).expect("a block");
     segment.write_all_at(&[byte[0] ^ 8], 400).expect("a block");
 }
 
-fn is_passing(code: Code) -> bool {
+fn is_retryable(code: Code) -> bool {
     // The transport reports a broken connection as `Unknown`.
     matches!(
         code,
@@ -133,7 +133,7 @@ pub async fn set_up(channels: &[Channel]) {
 pub struct Writers {
     stop: Arc<AtomicBool>,
     acknowledged: Arc<AtomicU64>,
-    answers: Arc<Mutex<Vec<(u128, CommandResult)>>>,
+    acked: Arc<Mutex<Vec<(u128, CommandResult)>>>,
     tasks: Vec<tokio::task::JoinHandle<()>>,
 }
 
@@ -142,17 +142,17 @@ impl Writers {
     pub fn start(endpoints: &[String], count: u64, first: u64) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let acknowledged = Arc::new(AtomicU64::new(0));
-        let answers = Arc::new(Mutex::new(Vec::new()));
+        let acked = Arc::new(Mutex::new(Vec::new()));
         let tasks = (0..count).map(|writer| {
             let channels: Vec<Channel> = endpoints.iter().map(|endpoint| channel(endpoint)).collect();
-            let (stop, acknowledged, answers) = (stop.clone(), acknowledged.clone(), answers.clone());
+            let (stop, acknowledged, acked) = (stop.clone(), acknowledged.clone(), acked.clone());
             tokio::spawn(async move {
                 for number in 0.. {
                     let id = u128::from(first + writer) << 64 | number;
                     let result = execute(&channels, transfer(id)).await;
                     assert_eq!(result.rejection, 0, "{result:?}");
                     acknowledged.fetch_add(1, Ordering::Relaxed);
-                    answers.lock().expect("the lock is not poisoned").push((id, result));
+                    acked.lock().expect("the lock is not poisoned").push((id, result));
                     if stop.load(Ordering::Relaxed) {
                         break;
                     }
@@ -160,7 +160,7 @@ impl Writers {
             })
         });
         let tasks = tasks.collect();
-        Self { stop, acknowledged, answers, tasks }
+        Self { stop, acknowledged, acked, tasks }
     }
 
     pub fn acknowledged(&self) -> u64 {
@@ -182,14 +182,14 @@ impl Writers {
         for task in self.tasks {
             task.await.expect("the writer does not panic");
         }
-        std::mem::take(&mut *self.answers.lock().expect("the lock is not poisoned"))
+        std::mem::take(&mut *self.acked.lock().expect("the lock is not poisoned"))
     }
 }
 
 /// Asserts that the node stores the same result for every acknowledged command.
-pub async fn expect_kept(node: &Channel, answers: &[(u128, CommandResult)]) {
+pub async fn assert_results_stored(node: &Channel, acked: &[(u128, CommandResult)]) {
     let mut client = QueryServiceClient::new(node.clone());
-    for (number, answer) in answers {
+    for (number, response) in acked {
         let request = GetCommandResultRequest {
             scope: CommandScope::Transfer.into(),
             id: id(*number),
@@ -198,7 +198,7 @@ pub async fn expect_kept(node: &Channel, answers: &[(u128, CommandResult)]) {
         };
         let kept = client.get_command_result(request).await.expect("the command is known").into_inner().result;
         let strip = |result: &CommandResult| CommandResult { duplicate: false, ..result.clone() };
-        assert_eq!(kept.as_ref().map(strip), Some(strip(answer)));
+        assert_eq!(kept.as_ref().map(strip), Some(strip(response)));
     }
 }
 

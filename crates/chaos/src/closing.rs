@@ -11,7 +11,7 @@ use super::nodes::{Nodes, RECOVERY_TIMEOUT};
 use super::recorder::Recorder;
 use super::target::Member;
 use crate::ChaosError;
-use counterfoil_checker::{Checker, NodeState, ReadKind, ReadLevel, Report, Seen, raised_from};
+use counterfoil_checker::{Checker, NodeState, ReadKind, ReadLevel, Report, RunFacts, raised_from};
 use counterfoil_client::{Client, ClientOptions, api};
 use counterfoil_core::rules::LEVEL_FIRST;
 
@@ -113,6 +113,6 @@ async fn journal(client: &Client, end: u64, mut each: impl FnMut(api::Record)) -
 }
 
 /// Collects the observations of the run that are not part of the clients' history.
-pub fn seen(closing: &Closing, faults: std::collections::BTreeMap<String, u64>, leader_changes: u64) -> Seen {
-    Seen { faults, leader_changes, final_reads: closing.final_reads }
+pub fn seen(closing: &Closing, faults: std::collections::BTreeMap<String, u64>, leader_changes: u64) -> RunFacts {
+    RunFacts { faults, leader_changes, final_reads: closing.final_reads }
 }

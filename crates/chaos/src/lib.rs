@@ -22,7 +22,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use counterfoil_checker::Demands;
+use counterfoil_checker::CoverageRequirements;
 use counterfoil_client::{Client, ClientOptions};
 use counterfoil_rng::Rng;
 
@@ -241,9 +241,9 @@ struct Findings {
 }
 
 /// Returns the minimum activity that a run with these faults must show to be conclusive.
-fn demands(faults: &[Fault], workload: Workload, elapsed: Duration) -> Demands {
+fn demands(faults: &[Fault], workload: Workload, elapsed: Duration) -> CoverageRequirements {
     let changes = faults.iter().filter(|fault| fault.changes_leader()).count();
-    Demands {
+    CoverageRequirements {
         acknowledged: elapsed.as_secs() * RATE_MIN,
         reads: READS_MIN,
         events: std::iter::once("transferred").chain(workload.events()).collect(),

@@ -9,7 +9,7 @@ use counterfoil_core::types::{AccountId, AssetId, CancelReason, OrderId, Quantit
 
 /// An order's total quantity, and how much of it is filled, open and cancelled.
 #[derive(Debug, Clone, Copy, Default)]
-struct Ordered {
+struct OrderTotals {
     quantity: u64,
     filled: u64,
     open: u64,
@@ -18,7 +18,7 @@ struct Ordered {
 
 /// A balance computed from its postings.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-struct Folded {
+struct ComputedBalance {
     posted: i64,
     reserved: i64,
     postings: u64,
@@ -29,8 +29,8 @@ struct Folded {
 #[derive(Debug, Default)]
 pub(crate) struct Books {
     ended: BTreeMap<OrderId, Option<CancelReason>>,
-    balances: BTreeMap<(AccountId, AssetId), Folded>,
-    open: BTreeMap<OrderId, Ordered>,
+    balances: BTreeMap<(AccountId, AssetId), ComputedBalance>,
+    open: BTreeMap<OrderId, OrderTotals>,
 }
 
 impl Books {
@@ -49,7 +49,7 @@ impl Books {
             *sums.entry(posting.asset).or_default() += i128::from(posting.amount.0);
             let folded = self.balances.entry((posting.account, posting.asset)).or_default();
             let before = folded.last_posting;
-            *folded = Folded {
+            *folded = ComputedBalance {
                 posted: folded.posted.saturating_add(posting.amount.0),
                 reserved: folded.reserved.saturating_add(posting.hold.0),
                 postings: folded.postings + 1,
@@ -72,7 +72,7 @@ impl Books {
         match body {
             EventBody::OrderAccepted(accepted) => {
                 let quantity = accepted.order.quantity.0;
-                let ordered = Ordered { quantity, open: quantity, ..Ordered::default() };
+                let ordered = OrderTotals { quantity, open: quantity, ..OrderTotals::default() };
                 self.open.insert(OrderId(sequence.0), ordered);
                 Ok(())
             }
@@ -82,7 +82,7 @@ impl Books {
             }
             EventBody::OrderReplaced(replaced) => self.change(replaced.order, |order| {
                 // The new total includes the filled quantity, but not what self-trade prevention removed.
-                *order = Ordered {
+                *order = OrderTotals {
                     quantity: replaced.quantity.0,
                     open: replaced.open.0,
                     cancelled: 0,
@@ -117,7 +117,7 @@ impl Books {
     }
 
     /// Updates an order and checks its quantities. `change` returns the open quantity according to the event.
-    fn change(&mut self, id: OrderId, change: impl FnOnce(&mut Ordered) -> u64) -> Result<(), String> {
+    fn change(&mut self, id: OrderId, change: impl FnOnce(&mut OrderTotals) -> u64) -> Result<(), String> {
         let order = self.open.get_mut(&id).ok_or_else(|| format!("order {id} is not open"))?;
         let open = change(order);
         if order.open != open {
@@ -144,7 +144,7 @@ impl Books {
     /// Compares the computed books with the ledger's state.
     pub(crate) fn compare(&self, ledger: &Ledger) -> Result<(), String> {
         for (&(account, asset), folded) in &self.balances {
-            let kept = ledger.balance(account, asset).map(|balance| Folded {
+            let kept = ledger.balance(account, asset).map(|balance| ComputedBalance {
                 posted: balance.posted.0,
                 reserved: balance.reserved.0,
                 postings: balance.postings,

@@ -6,7 +6,7 @@ use crate::report::Report;
 
 /// The minimum coverage for a run without violations to count as a pass.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Demands {
+pub struct CoverageRequirements {
     /// The minimum number of acknowledged commands.
     pub acknowledged: u64,
     /// The minimum number of completed reads.
@@ -21,7 +21,7 @@ pub struct Demands {
 
 /// Facts about a run that are not in the client history.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Seen {
+pub struct RunFacts {
     /// The number of injected faults, by kind.
     pub faults: BTreeMap<String, u64>,
     /// The number of leader changes.
@@ -30,10 +30,10 @@ pub struct Seen {
     pub final_reads: bool,
 }
 
-impl Demands {
+impl CoverageRequirements {
     /// Describes each unmet requirement. Returns an empty list if the run had enough coverage.
     #[must_use]
-    pub fn unmet(&self, report: &Report, seen: &Seen) -> Vec<String> {
+    pub fn unmet(&self, report: &Report, seen: &RunFacts) -> Vec<String> {
         let mut unmet = Vec::new();
         let mut need = |what: &str, least: u64, is: u64| {
             if is < least {

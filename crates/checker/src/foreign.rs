@@ -24,25 +24,25 @@ pub(crate) fn command_of(record: &api::Record) -> Option<api::Command> {
     }
     let mut bodies = record.events.iter().filter_map(|event| event.body.as_ref());
     let timed = bodies.clone().find_map(|event| cancel_all_after(event, record.time));
-    let body = timed.or_else(|| bodies.clone().find_map(|last| with_others(last, record)));
-    let body = body.or_else(|| bodies.clone().find_map(by_itself)).or_else(|| bodies.find_map(cancel));
+    let body = timed.or_else(|| bodies.clone().find_map(|last| from_record(last, record)));
+    let body = body.or_else(|| bodies.clone().find_map(from_event)).or_else(|| bodies.find_map(cancel));
     let body = body.or_else(|| record.events.first().map(|_| refused(record)))?;
     Some(api::Command { id: record.command_id.clone(), linked: false, body: Some(body) })
 }
 
 /// Returns whether the record is a rejection. Its stand-in is rejected for a different reason.
-pub(crate) fn is_refusal(record: &api::Record) -> bool {
+pub(crate) fn is_rejection(record: &api::Record) -> bool {
     record.events.first().is_some_and(|event| matches!(event.body, Some(Event::Rejected(_))))
 }
 
 /// Returns whether the command was rejected because its sender did not have the required permission.
-pub(crate) fn lacks_right(record: &api::Record) -> bool {
+pub(crate) fn is_permission_rejection(record: &api::Record) -> bool {
     record.events.iter().any(|event| matches!(event.body, Some(Event::RightMissing(_))))
 }
 
 /// Returns a stand-in for a rejected command: one that an anonymous caller may not send, or one that always fails.
 fn refused(record: &api::Record) -> Body {
-    if lacks_right(record) {
+    if is_permission_rejection(record) {
         return Body::SetAccess(api::SetAccess { enabled: true });
     }
     Body::VoidPending(api::VoidPending { transfer_id: NO_TRANSFER.to_vec().into() })
@@ -55,7 +55,7 @@ fn cancel_all_after(event: &Event, now: u64) -> Option<Body> {
 }
 
 /// Reconstructs a command that this event alone identifies.
-fn by_itself(event: &Event) -> Option<Body> {
+fn from_event(event: &Event) -> Option<Body> {
     Some(match event.clone() {
         Event::AssetCreated(it) => Body::CreateAsset(it),
         Event::AccountCreated(it) => Body::CreateAccount(it),
@@ -199,7 +199,7 @@ fn material(moved: api::MaterialMoved) -> api::Material {
 }
 
 /// Reconstructs a command that this event identifies together with the record's other events.
-fn with_others(event: &Event, record: &api::Record) -> Option<Body> {
+fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
     match event {
         Event::PlanFirmed(firmed) => firm_plan(firmed, record),
         // Stock movements to the work order may precede this event.
@@ -211,7 +211,7 @@ fn with_others(event: &Event, record: &api::Record) -> Option<Body> {
             Some(Body::ReleaseWorkOrder(api::ReleaseWorkOrder { work_order_id, partial }))
         }
         // A write-off may first have cancelled orders and voided transfers.
-        Event::StockMoved(it) if finds_gone(it) => stock(it.clone()),
+        Event::StockMoved(it) if is_write_off(it) => stock(it.clone()),
         // Holders of a quarantined lot release it before this event.
         Event::LotSet(it) => it.set.clone().map(Body::SetLot),
         // Later events may belong to other orders that this command's order triggered.
@@ -275,7 +275,7 @@ fn accepted(record: &api::Record) -> Option<api::NewOrder> {
     })
 }
 
-fn finds_gone(moved: &api::StockMoved) -> bool {
+fn is_write_off(moved: &api::StockMoved) -> bool {
     use api::StockMoveKind as Kind;
     [Kind::Adjustment, Kind::Count, Kind::Scrap].contains(&moved.kind())
 }

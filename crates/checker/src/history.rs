@@ -87,9 +87,9 @@ impl Operation {
     }
 
     /// Returns the result that the client received.
-    pub(crate) fn told(&self) -> Option<api::CommandResult> {
-        let (_, told) = self.answered.as_ref()?;
-        api::CommandResult::decode(&**told).ok()
+    pub(crate) fn received(&self) -> Option<api::CommandResult> {
+        let (_, received) = self.answered.as_ref()?;
+        api::CommandResult::decode(&**received).ok()
     }
 }
 
@@ -123,15 +123,15 @@ impl History {
 
     /// Records the result that a client received. A later result for the same operation must agree with the first.
     pub fn answered(&mut self, operation: OperationId, result: &api::CommandResult, at: Moment) {
-        let told = api::CommandResult { duplicate: false, ..result.clone() };
-        let bytes = told.encode_to_vec().into_boxed_slice();
+        let received = api::CommandResult { duplicate: false, ..result.clone() };
+        let bytes = received.encode_to_vec().into_boxed_slice();
         let recorded = &mut self.operations[operation.0];
         match &recorded.answered {
             None => recorded.answered = Some((at, bytes)),
             Some((_, first)) if *first != bytes => {
                 let before = api::CommandResult::decode(&**first).unwrap_or_default();
-                if !says(&told, &before) && !says(&before, &told) {
-                    self.contradictions.push((operation, format!("{told:?} after first returning {before:?}")));
+                if !matches_result(&received, &before) && !matches_result(&before, &received) {
+                    self.contradictions.push((operation, format!("{received:?} after first returning {before:?}")));
                 }
             }
             Some(_) => {}
@@ -174,7 +174,7 @@ impl History {
 
 /// Returns whether a received result matches the complete result. Balances may be missing: they are redacted for a
 /// principal that was suspended before the response was sent.
-pub(crate) fn says(told: &api::CommandResult, whole: &api::CommandResult) -> bool {
-    let are_balances_of_it = told.balances.iter().all(|left| whole.balances.contains(left));
-    are_balances_of_it && api::CommandResult { balances: whole.balances.clone(), ..told.clone() } == *whole
+pub(crate) fn matches_result(received: &api::CommandResult, whole: &api::CommandResult) -> bool {
+    let are_balances_of_it = received.balances.iter().all(|left| whole.balances.contains(left));
+    are_balances_of_it && api::CommandResult { balances: whole.balances.clone(), ..received.clone() } == *whole
 }

@@ -14,7 +14,7 @@
 //! - at the end, the invariants hold, each balance is the sum of its postings, each order's filled, open and cancelled
 //!   quantities sum to its total, and all nodes have the same digest.
 //!
-//! A run with too little coverage to prove anything is void. [`Demands`] sets the required coverage.
+//! A run with too little coverage to prove anything is void. [`CoverageRequirements`] sets the required coverage.
 //!
 //! The checker has no clock: the recorder supplies each [`Moment`]. This crate may use the core, the protobuf
 //! conversions and the client's types.
@@ -30,12 +30,12 @@ mod report;
 #[cfg(test)]
 mod tests;
 
-pub use demands::{Demands, Seen};
+pub use demands::{CoverageRequirements, RunFacts};
 pub use history::{History, Moment, OperationId, Read, ReadKind, ReadLevel};
 pub use report::{NodeState, Report, Verdict, Violation};
 
 use history::Operation;
-use order::Placed;
+use order::JournalPosition;
 use reads::PendingReads;
 use replay::Replay;
 
@@ -57,7 +57,7 @@ pub fn raised_from(record: &api::Record) -> Option<u32> {
 pub struct Checker {
     history: History,
     /// The position of each operation in the journal.
-    placed: Vec<Option<Placed>>,
+    placed: Vec<Option<JournalPosition>>,
     reads: PendingReads,
     replay: Replay,
     /// The records of the current log entry.
@@ -88,7 +88,7 @@ impl Checker {
     /// Checks the journal's next record. The first record must be the one with sequence 1.
     pub fn record(&mut self, record: api::Record) {
         let position = record.position.unwrap_or_default();
-        self.check_place(&record, position);
+        self.check_position(&record, position);
         if position.index != self.last.index {
             self.end_group();
         }
@@ -106,7 +106,7 @@ impl Checker {
     }
 
     /// Checks that sequences have no gaps, and that log positions and times never decrease.
-    fn check_place(&mut self, record: &api::Record, position: api::Position) {
+    fn check_position(&mut self, record: &api::Record, position: api::Position) {
         let (expected, found) = (Sequence(self.last.sequence + 1), Sequence(position.sequence));
         let numbers = record.events.iter().map(|event| event.sequence);
         let in_order = !record.events.is_empty() && numbers.eq((found.0..).take(record.events.len()));
@@ -122,10 +122,10 @@ impl Checker {
     }
 
     fn place(&mut self, operation: OperationId, position: api::Position) {
-        let here = Placed { index: LogIndex(position.index), sequence: Sequence(position.sequence) };
+        let here = JournalPosition { index: LogIndex(position.index), sequence: Sequence(position.sequence) };
         let recorded = &self.history.operations()[operation.0];
         if recorded.refused {
-            self.report.add(Violation::RefusedButDone { id: recorded.id(), sequence: here.sequence });
+            self.report.add(Violation::RefusedButApplied { id: recorded.id(), sequence: here.sequence });
         }
         match self.placed[operation.0] {
             Some(first) => {
@@ -179,9 +179,13 @@ impl Checker {
                 }
             }
         }
-        for (operation, told) in self.history.contradictions() {
+        for (operation, received) in self.history.contradictions() {
             let id = self.history.operations()[operation.0].id();
-            self.report.add(Violation::ToldOtherwise { id, told: told.clone(), is: "the first result".to_owned() });
+            self.report.add(Violation::WrongResult {
+                id,
+                received: received.clone(),
+                is: "the first result".to_owned(),
+            });
         }
     }
 }

@@ -6,16 +6,16 @@ use counterfoil_core::types::{LogIndex, Sequence};
 
 /// The position of a command in the journal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Placed {
+pub(crate) struct JournalPosition {
     pub index: LogIndex,
     pub sequence: Sequence,
 }
 
 /// Walks the log backwards and checks, for each command, that no command in the same or a later entry was acknowledged
 /// before it was sent.
-pub(crate) fn check_commands(history: &History, placed: &[Option<Placed>], report: &mut Report) {
+pub(crate) fn check_commands(history: &History, placed: &[Option<JournalPosition>], report: &mut Report) {
     let operations = history.operations();
-    let mut in_log: Vec<(Placed, usize)> =
+    let mut in_log: Vec<(JournalPosition, usize)> =
         placed.iter().enumerate().filter_map(|(operation, placed)| Some(((*placed)?, operation))).collect();
     in_log.sort_unstable_by_key(|(placed, _)| placed.sequence);
     // The earliest acknowledgement in this or a later entry, and its operation.
@@ -61,7 +61,7 @@ impl HighestByTime {
 
 /// Checks that a linearizable read sees everything acknowledged before it was sent, and that no read sees a command
 /// sent after the read completed.
-pub(crate) fn check_reads(history: &History, placed: &[Option<Placed>], report: &mut Report) {
+pub(crate) fn check_reads(history: &History, placed: &[Option<JournalPosition>], report: &mut Report) {
     let commands = history.operations().iter().zip(placed);
     let answers = commands.clone().filter_map(|(operation, placed)| {
         let (answered, _) = operation.answered.as_ref()?;

@@ -5,7 +5,7 @@ use bytes::Bytes;
 
 use crate::books::Books;
 use crate::foreign;
-use crate::history::{History, says};
+use crate::history::{History, matches_result};
 use crate::report::{Report, Violation};
 use counterfoil_client::{api, id_to_hex};
 use counterfoil_core::command::{CallerRun, Command, Proposal};
@@ -85,14 +85,14 @@ impl Replay {
         for (replayed, recorded) in self.effects.records().zip(group) {
             let made = convert::event::record(replayed);
             let own = history.find(&recorded.command_id);
-            let stands_in = own.is_none() && foreign::is_refusal(recorded) && foreign::is_refusal(&made);
-            if made != *recorded && !stands_in {
+            let is_stand_in = own.is_none() && foreign::is_rejection(recorded) && foreign::is_rejection(&made);
+            if made != *recorded && !is_stand_in {
                 return Err(format!("the journal has {recorded:?}, but the replay produced {made:?}"));
             }
             if let Some(operation) = own
-                && let Some(told) = history.operations()[operation.0].told()
+                && let Some(received) = history.operations()[operation.0].received()
             {
-                self.compare_answer(&told, &recorded.command_id, replayed, report);
+                self.compare_result(&received, &recorded.command_id, replayed, report);
             }
             self.books.add(replayed)?;
             report.count(replayed);
@@ -100,22 +100,22 @@ impl Replay {
         Ok(())
     }
 
-    fn compare_answer(&self, told: &api::CommandResult, id: &Bytes, record: RecordView<'_>, report: &mut Report) {
+    fn compare_result(&self, received: &api::CommandResult, id: &Bytes, record: RecordView<'_>, report: &mut Report) {
         let mut summary = Summary::of(record);
         if summary.rejection == Some(Rejection::OrderNotOpen) {
             // The record does not identify the order.
-            summary.order = told.order.and_then(|order| self.books.ending(OrderId(order.order_id)));
+            summary.order = received.order.and_then(|order| self.books.ending(OrderId(order.order_id)));
         }
         // Nodes of the first release do not report an end reason, and one may be the leader during an upgrade.
-        if told.order.is_some_and(|order| order.end_reason == 0)
+        if received.order.is_some_and(|order| order.end_reason == 0)
             && let Some(order) = &mut summary.order
         {
             order.reason = None;
         }
         let is = convert::result::result(id.clone(), &summary, false);
-        if !says(told, &is) {
+        if !matches_result(received, &is) {
             let id = id_to_hex(id);
-            report.add(Violation::ToldOtherwise { id, told: format!("{told:?}"), is: format!("{is:?}") });
+            report.add(Violation::WrongResult { id, received: format!("{received:?}"), is: format!("{is:?}") });
         }
     }
 
@@ -141,8 +141,8 @@ fn raised_level(event: &api::Event) -> Option<u32> {
 
 /// Returns the command's sender. The stand-in for a command rejected for a missing permission is anonymous.
 fn caller(record: &api::Record, history: &History) -> CallerRun {
-    let stands_in = foreign::lacks_right(record) && history.find(&record.command_id).is_none();
-    let by = if stands_in { PrincipalId(0) } else { PrincipalId(record.principal_id) };
+    let is_stand_in = foreign::is_permission_rejection(record) && history.find(&record.command_id).is_none();
+    let by = if is_stand_in { PrincipalId(0) } else { PrincipalId(record.principal_id) };
     CallerRun { by, commands: 1 }
 }
 

@@ -43,19 +43,19 @@ pub enum Violation {
     },
     /// A command that failed with a permanent error took effect.
     #[error("command {id} was refused but took effect at {sequence}")]
-    RefusedButDone {
+    RefusedButApplied {
         /// The command id.
         id: String,
         /// The sequence of the command's record.
         sequence: Sequence,
     },
     /// A client received a result that differs from what happened.
-    #[error("wrong result: command {id} returned {told}; expected {is}")]
-    ToldOtherwise {
+    #[error("wrong result: command {id} returned {received}; expected {is}")]
+    WrongResult {
         /// The command id.
         id: String,
         /// The result that the client received.
-        told: String,
+        received: String,
         /// The result according to the journal.
         is: String,
     },
@@ -231,10 +231,10 @@ impl Report {
         self.violations == 0
     }
 
-    /// Returns the verdict. `too_quiet` lists the unmet coverage requirements.
+    /// Returns the verdict. `unmet_coverage` lists the unmet coverage requirements.
     #[must_use]
-    pub fn verdict(&self, too_quiet: &[String]) -> Verdict {
-        match (self.holds(), too_quiet.is_empty()) {
+    pub fn verdict(&self, unmet_coverage: &[String]) -> Verdict {
+        match (self.holds(), unmet_coverage.is_empty()) {
             (false, _) => Verdict::Failed,
             (true, false) => Verdict::Void,
             (true, true) => Verdict::Ok,

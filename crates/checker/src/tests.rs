@@ -2,7 +2,9 @@
 
 use api::command::Body;
 
-use crate::{Checker, Demands, History, Moment, NodeState, OperationId, Read, ReadKind, ReadLevel, Report, Seen};
+use crate::{
+    Checker, CoverageRequirements, History, Moment, NodeState, OperationId, Read, ReadKind, ReadLevel, Report, RunFacts,
+};
 use crate::{Verdict, Violation};
 use counterfoil_client::{api, id_to_bytes};
 use counterfoil_core::command::Proposal;
@@ -169,7 +171,7 @@ impl World {
 }
 
 #[test]
-fn the_truth_holds() {
+fn correct_history_passes() {
     let mut world = World::new();
     world.send(order(ANN, api::Side::Sell, 5, 10));
     let resting = world.account(ANN);
@@ -192,7 +194,7 @@ fn the_truth_holds() {
 }
 
 #[test]
-fn what_others_did_is_replayed_from_what_they_did() {
+fn foreign_commands_are_reconstructed_from_records() {
     let mut world = World::new();
     let last = |world: &World| world.ledger.sequence().0;
     world.send(order(ANN, api::Side::Sell, 5, 10));
@@ -236,7 +238,7 @@ fn what_others_did_is_replayed_from_what_they_did() {
 }
 
 #[test]
-fn a_lost_command_is_found() {
+fn detects_lost_command() {
     let mut world = World::new();
     let lost = world.command(transfer(ANN, BOB, USD, 1));
     let operation = world.history.sent(&lost, Moment(world.now));
@@ -245,7 +247,7 @@ fn a_lost_command_is_found() {
 }
 
 #[test]
-fn a_doubled_command_is_found() {
+fn detects_command_applied_twice() {
     let mut world = World::new();
     let command = world.command(transfer(ANN, BOB, USD, 1));
     let at = world.tick();
@@ -257,18 +259,18 @@ fn a_doubled_command_is_found() {
 }
 
 #[test]
-fn a_refused_command_that_was_done_is_found() {
+fn detects_applied_refused_command() {
     let mut world = World::new();
     let command = world.command(transfer(ANN, BOB, USD, 1));
     let at = world.tick();
     let operation = world.history.sent(&command, at);
     world.history.refused(operation);
     world.apply(&[command]);
-    assert!(matches!(world.found(), Violation::RefusedButDone { .. }));
+    assert!(matches!(world.found(), Violation::RefusedButApplied { .. }));
 }
 
 #[test]
-fn swapped_answers_are_found() {
+fn detects_swapped_results() {
     let mut world = World::new();
     let commands = [1, 2].map(|amount| world.command(transfer(ANN, BOB, USD, amount)));
     let at = world.tick();
@@ -278,23 +280,23 @@ fn swapped_answers_are_found() {
     world.history.answered(operations[0], &results[1], at);
     world.history.answered(operations[1], &results[0], at);
     let report = world.check();
-    let told_otherwise = |violation: &Violation| matches!(violation, Violation::ToldOtherwise { .. });
+    let told_otherwise = |violation: &Violation| matches!(violation, Violation::WrongResult { .. });
     assert!(report.violations == 2 && report.kept.iter().all(told_otherwise), "{:#?}", report.kept);
 }
 
 #[test]
-fn a_second_answer_that_contradicts_the_first_is_found() {
+fn detects_contradictory_retry_result() {
     let mut world = World::new();
     let (operation, result) = world.send(transfer(ANN, BOB, USD, 1));
     let again = api::CommandResult { duplicate: true, ..result.clone() };
     world.history.answered(operation, &again, Moment(world.now));
     let other = api::CommandResult { time: 0, ..result };
     world.history.answered(operation, &other, Moment(world.now));
-    assert!(matches!(world.found(), Violation::ToldOtherwise { .. }));
+    assert!(matches!(world.found(), Violation::WrongResult { .. }));
 }
 
 #[test]
-fn an_order_against_real_time_is_found() {
+fn detects_real_time_order_violation() {
     let mut world = World::new();
     let [first, second] = [1, 2].map(|amount| world.command(transfer(ANN, BOB, USD, amount)));
     let at = world.tick();
@@ -310,7 +312,7 @@ fn an_order_against_real_time_is_found() {
 }
 
 #[test]
-fn one_log_entry_for_what_did_not_overlap_is_found() {
+fn detects_non_concurrent_commands_in_one_entry() {
     let mut world = World::new();
     let commands = [1, 2].map(|amount| world.command(transfer(ANN, BOB, USD, amount)));
     let at = world.tick();
@@ -324,7 +326,7 @@ fn one_log_entry_for_what_did_not_overlap_is_found() {
 }
 
 #[test]
-fn a_stale_read_is_found_where_it_claims_to_be_fresh() {
+fn detects_stale_read() {
     let mut world = World::new();
     let old = world.account(ANN);
     world.send(transfer(ANN, BOB, USD, 1));
@@ -338,7 +340,7 @@ fn a_stale_read_is_found_where_it_claims_to_be_fresh() {
 }
 
 #[test]
-fn reads_do_not_go_back() {
+fn detects_non_monotonic_reads() {
     let mut world = World::new();
     let command = world.command(transfer(ANN, BOB, USD, 1));
     let at = world.tick();
@@ -353,7 +355,7 @@ fn reads_do_not_go_back() {
 }
 
 #[test]
-fn a_read_of_the_future_is_found() {
+fn detects_future_read() {
     let mut world = World::new();
     let (sent, answered) = (world.tick(), world.tick());
     world.send(transfer(ANN, BOB, USD, 1));
@@ -369,7 +371,7 @@ fn a_read_of_the_future_is_found() {
 }
 
 #[test]
-fn a_read_of_what_never_was_is_found() {
+fn detects_read_of_wrong_state() {
     let mut world = World::new();
     let mut saw = world.account(ANN);
     saw.balances[0].posted += 1;
@@ -388,7 +390,7 @@ fn a_read_of_what_never_was_is_found() {
 }
 
 #[test]
-fn half_of_a_log_entry_is_no_state() {
+fn detects_read_of_partly_applied_entry() {
     let mut world = World::new();
     let before = world.ledger.sequence().0;
     let commands = [1, 2].map(|amount| world.command(transfer(ANN, BOB, USD, amount)));
@@ -404,7 +406,7 @@ fn half_of_a_log_entry_is_no_state() {
 }
 
 #[test]
-fn a_gap_is_found() {
+fn detects_sequence_gap() {
     let mut world = World::new();
     world.history = History::new();
     world.journal.remove(3);
@@ -413,7 +415,7 @@ fn a_gap_is_found() {
 }
 
 #[test]
-fn a_record_that_its_command_does_not_make_is_found() {
+fn detects_replay_divergence() {
     let mut world = World::new();
     world.send(transfer(ANN, BOB, USD, 5));
     let posting = &mut world.journal.last_mut().expect("records").events[0].postings[0];
@@ -422,7 +424,7 @@ fn a_record_that_its_command_does_not_make_is_found() {
 }
 
 #[test]
-fn a_journal_that_runs_backwards_is_found() {
+fn detects_decreasing_journal_time() {
     let mut world = World::new();
     world.send(transfer(ANN, BOB, USD, 5));
     let last = world.journal.last_mut().expect("records");
@@ -432,7 +434,7 @@ fn a_journal_that_runs_backwards_is_found() {
 }
 
 #[test]
-fn nodes_that_differ_are_found() {
+fn detects_diverged_nodes() {
     let found = |change: fn(&mut NodeState)| {
         let world = World::new();
         let mut nodes = world.states();
@@ -448,15 +450,15 @@ fn nodes_that_differ_are_found() {
 }
 
 #[test]
-fn a_quiet_run_is_void() {
+fn run_with_low_coverage_is_void() {
     let mut world = World::new();
     world.send(transfer(ANN, BOB, USD, 5));
     let report = world.check();
     let faults = [("kill".to_owned(), 2)].into_iter().collect();
-    let demands = Demands { acknowledged: 11, reads: 1, events: vec!["trade"], faults, leader_changes: 1 };
-    let unmet = demands.unmet(&report, &Seen::default());
+    let demands = CoverageRequirements { acknowledged: 11, reads: 1, events: vec!["trade"], faults, leader_changes: 1 };
+    let unmet = demands.unmet(&report, &RunFacts::default());
     assert_eq!(unmet.len(), 5, "{unmet:?}");
     assert_eq!(report.verdict(&unmet), Verdict::Void);
-    let none = Demands { acknowledged: 11, ..Demands::default() };
-    assert!(none.unmet(&report, &Seen { final_reads: true, ..Seen::default() }).is_empty());
+    let none = CoverageRequirements { acknowledged: 11, ..CoverageRequirements::default() };
+    assert!(none.unmet(&report, &RunFacts { final_reads: true, ..RunFacts::default() }).is_empty());
 }

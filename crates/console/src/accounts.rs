@@ -3,12 +3,12 @@
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
-use crate::api::Ask;
-use crate::format::{TIME_EXAMPLE, TIME_FORMS, count, hex, read_time, said, time, time_ms};
+use crate::api::ApiClient;
+use crate::format::{INVALID_TIME_MESSAGE, TIME_EXAMPLE, count, describe, hex, parse_time, time, time_ms};
 use crate::forms;
 use crate::names::Assets;
 use crate::orders;
-use crate::page::{Page, Place, Problem, Reader};
+use crate::page::{Page, PageError, Section, Viewer};
 use crate::query::Query;
 use crate::table::head;
 
@@ -24,9 +24,9 @@ const POSTINGS_SHOWN: u32 = 50;
 const COUNTERPARTIES_SHOWN: usize = 3;
 
 /// Renders the list of accounts that the user may read.
-pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
+pub async fn list(client: &ApiClient, query: &Query) -> Result<Page, PageError> {
     let page = Some(pb::Page { size: ACCOUNTS_SHOWN, token: query.get("page").to_owned(), descending: false });
-    let answer = ask.of(pb::ListAccountsRequest { page, consistency: ask.fresh() }).await?;
+    let answer = client.of(pb::ListAccountsRequest { page, consistency: client.read_consistency() }).await?;
     let next = &answer.next_page_token;
     let table = html! {
         form.line action="/search" {
@@ -60,7 +60,7 @@ pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
             }
         }
     };
-    Ok(Page::new(Place::Accounts, "Accounts").part("accounts", table))
+    Ok(Page::new(Section::Accounts, "Accounts").part("accounts", table))
 }
 
 /// Renders a link to an account, or a placeholder if the id is 0 (redacted or unknown).
@@ -77,7 +77,7 @@ pub fn link(id: u64) -> Markup {
 fn state(account: &pb::Account) -> Markup {
     let is_active = account.state == pb::AccountState::Active as i32;
     html! {
-        span.tag.bad[!is_active] { (said!(pb::AccountState, "ACCOUNT_STATE", account.state)) }
+        span.tag.bad[!is_active] { (describe!(pb::AccountState, "ACCOUNT_STATE", account.state)) }
     }
 }
 
@@ -90,9 +90,9 @@ fn kind(account: &pb::Account) -> &'static str {
 }
 
 /// Renders an account's page.
-pub async fn page(ask: &Ask, query: &Query, reader: &Reader, account_id: u64) -> Result<Page, Problem> {
-    let consistency = ask.fresh();
-    let answer = ask.of(pb::GetAccountRequest { account_id, consistency }).await?;
+pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, account_id: u64) -> Result<Page, PageError> {
+    let consistency = client.read_consistency();
+    let answer = client.of(pb::GetAccountRequest { account_id, consistency }).await?;
     let account = answer.account.clone().unwrap_or_default();
     let request = pb::ListOrdersRequest {
         account_id,
@@ -101,7 +101,7 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader, account_id: u64) ->
         consistency,
         ..pb::ListOrdersRequest::default()
     };
-    let listed = ask.of(request).await?;
+    let listed = client.of(request).await?;
     let asset_id = query.number("asset").unwrap_or(0);
     let request = pb::ListPostingsRequest {
         account_id,
@@ -110,16 +110,16 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader, account_id: u64) ->
         consistency,
         ..pb::ListPostingsRequest::default()
     };
-    let postings = ask.of(request).await?;
-    let past = past(ask, query, account_id).await?;
+    let postings = client.of(request).await?;
+    let past = past(client, query, account_id).await?;
     let ids = answer.balances.iter().map(|balance| balance.asset_id);
     let moved = postings.postings.iter().filter_map(|entry| Some(entry.posting.as_ref()?.asset_id));
-    let assets = ask.assets(ids.chain(moved)).await?;
-    let markets = orders::markets(ask, &listed.orders).await?;
+    let assets = client.assets(ids.chain(moved)).await?;
+    let markets = orders::markets(client, &listed.orders).await?;
     let head = html! {
         p { (state(&account)) " " (kind(&account)) }
     };
-    let page = Page::new(Place::Accounts, format!("Account {account_id}"))
+    let page = Page::new(Section::Accounts, format!("Account {account_id}"))
         .part("account", head)
         .part(
             "balances",
@@ -132,7 +132,7 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader, account_id: u64) ->
         .part("holds", holds(&answer, &assets))
         .part("orders", order_list(&listed, &markets, query, account_id))
         .part("postings", history(&postings, &assets, query, account_id));
-    Ok(match forms::transfer(reader, account_id) {
+    Ok(match forms::transfer(viewer, account_id) {
         Some(form) => page.part("enter", form),
         None => page,
     })
@@ -160,15 +160,19 @@ fn order_list(list: &pb::ListOrdersResponse, markets: &orders::Markets, query: &
 }
 
 /// Fetches the balances at the time in the `at` query field. Returns `None` if the field is empty or invalid.
-async fn past(ask: &Ask, query: &Query, account_id: u64) -> Result<Option<(u64, Vec<pb::Balance>)>, Problem> {
-    let Some(at) = read_time(query.get("at")) else { return Ok(None) };
+async fn past(
+    client: &ApiClient,
+    query: &Query,
+    account_id: u64,
+) -> Result<Option<(u64, Vec<pb::Balance>)>, PageError> {
+    let Some(at) = parse_time(query.get("at")) else { return Ok(None) };
     let request = pb::ListBalancesRequest {
         account_id,
         at_time: at.saturating_mul(crate::format::NANOS_PER_MS).max(1),
-        consistency: ask.fresh(),
+        consistency: client.read_consistency(),
         ..pb::ListBalancesRequest::default()
     };
-    Ok(Some((at, ask.of(request).await?.balances)))
+    Ok(Some((at, client.of(request).await?.balances)))
 }
 
 fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Assets, account_id: u64) -> Markup {
@@ -184,7 +188,7 @@ fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Ass
             h3 { "Before " (time_ms(*at)) " UTC" }
             (balances(then, assets, account_id))
         } @else if !query.get("at").is_empty() {
-            p.answer { (TIME_FORMS) }
+            p.answer { (INVALID_TIME_MESSAGE) }
         }
     }
 }
@@ -277,8 +281,8 @@ fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, acco
     let path = format!("/accounts/{account_id}");
     let parties = |ids: &[u64]| {
         html! {
-            @for (place, id) in ids.iter().take(COUNTERPARTIES_SHOWN).enumerate() {
-                @if place > 0 { ", " }
+            @for (index, id) in ids.iter().take(COUNTERPARTIES_SHOWN).enumerate() {
+                @if index > 0 { ", " }
                 (link(*id))
             }
             @if ids.len() > COUNTERPARTIES_SHOWN { " and " (ids.len() - COUNTERPARTIES_SHOWN) " more" }
@@ -351,7 +355,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_holds_a_balance_is_named() {
+    fn reservations_link_to_their_holder() {
         use pb::hold::Holder;
         let hold = |amount, holder| pb::Hold { asset_id: 1, amount, holder: Some(holder) };
         let holds_of = vec![hold(7_500, Holder::OrderId(42)), hold(1, Holder::TransferId(vec![7; 16].into()))];

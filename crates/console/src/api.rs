@@ -20,77 +20,77 @@ use tonic::codegen::http::Extensions;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, Request, Status, Streaming};
 
-use crate::names::Names;
+use crate::names::AssetCache;
 
 /// The timeout for an API call. Users do not wait longer than this for a page.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// How long [`Ask::seldom`] caches a response.
-const SELDOM: Duration = Duration::from_secs(15);
-/// The timeout for a call made by [`Ask::seldom`].
-const SELDOM_PATIENCE: Duration = Duration::from_secs(2);
+/// How long [`ApiClient::call_cached`] caches a response.
+const CACHE_TTL: Duration = Duration::from_secs(15);
+/// The timeout for a call made by [`ApiClient::call_cached`].
+const CACHED_CALL_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The maximum size of a response, in bytes. Pages request only what they display.
-const ANSWER_BYTES_MAX: usize = 32 << 20;
+const RESPONSE_BYTES_MAX: usize = 32 << 20;
 
 /// An API client that acts as one user. Cheap to clone.
 #[derive(Debug, Clone)]
-pub struct Ask {
+pub struct ApiClient {
     api: Api,
     /// The request extensions that describe the connection to the services.
-    about: Extensions,
+    extensions: Extensions,
     /// The `authorization` header value, if the user signed in with a token.
     token: Option<MetadataValue<Ascii>>,
     /// The sequence of the user's last write, which reads must include; 0 for none.
     after: u64,
     /// The requests for which this user was already denied permission.
-    refused: Arc<Mutex<HashSet<Question>>>,
-    /// The response cache of [`Ask::seldom`].
-    answers: Arc<Mutex<HashMap<Question, Known>>>,
+    denied: Arc<Mutex<HashSet<CacheKey>>>,
+    /// The response cache of [`ApiClient::call_cached`].
+    cache: Arc<Mutex<HashMap<CacheKey, CacheEntry>>>,
     /// The asset cache, shared by all users.
-    pub names: Arc<Names>,
+    pub names: Arc<AssetCache>,
 }
 
 /// A cache key: the request's type name and its encoded bytes.
-type Question = (&'static str, Vec<u8>);
+type CacheKey = (&'static str, Vec<u8>);
 
 /// A cached response and the time it was stored. The response is `None` if the call failed or timed out.
-type Known = (Instant, Option<Arc<dyn Any + Send + Sync>>);
+type CacheEntry = (Instant, Option<Arc<dyn Any + Send + Sync>>);
 
 /// A request of a unary API method.
-pub trait Asked: prost::Message + Sized {
+pub trait UnaryRequest: prost::Message + Sized {
     /// The response type.
-    type Answer: Clone + Send + Sync + 'static;
+    type Response: Clone + Send + Sync + 'static;
 
     /// Sends the request.
-    fn send(api: Api, request: Request<Self>) -> impl Future<Output = Result<Self::Answer, Status>> + Send;
+    fn send(api: Api, request: Request<Self>) -> impl Future<Output = Result<Self::Response, Status>> + Send;
 }
 
-macro_rules! asked {
+macro_rules! impl_unary_request {
     ($service:ident; $($(#[$doc:meta])* $name:ident($request:ident) -> $response:ident;)*) => {$(
-        impl Asked for pb::$request {
-            type Answer = pb::$response;
+        impl UnaryRequest for pb::$request {
+            type Response = pb::$response;
 
-            async fn send(api: Api, request: Request<Self>) -> Result<Self::Answer, Status> {
-                let mut service = $service::new(api).max_decoding_message_size(ANSWER_BYTES_MAX);
+            async fn send(api: Api, request: Request<Self>) -> Result<Self::Response, Status> {
+                let mut service = $service::new(api).max_decoding_message_size(RESPONSE_BYTES_MAX);
                 service.$name(request).await.map(tonic::Response::into_inner)
             }
         }
     )*};
 }
 
-counterfoil_proto::command_calls!(asked CommandServiceClient);
-counterfoil_proto::query_calls!(asked QueryServiceClient);
-counterfoil_proto::production_calls!(asked ProductionServiceClient);
-counterfoil_proto::marketdata_calls!(asked MarketDataServiceClient);
-counterfoil_proto::cluster_calls!(asked ClusterServiceClient);
-counterfoil_proto::backup_calls!(asked BackupServiceClient);
-counterfoil_proto::access_calls!(asked AccessServiceClient);
+counterfoil_proto::command_calls!(impl_unary_request CommandServiceClient);
+counterfoil_proto::query_calls!(impl_unary_request QueryServiceClient);
+counterfoil_proto::production_calls!(impl_unary_request ProductionServiceClient);
+counterfoil_proto::marketdata_calls!(impl_unary_request MarketDataServiceClient);
+counterfoil_proto::cluster_calls!(impl_unary_request ClusterServiceClient);
+counterfoil_proto::backup_calls!(impl_unary_request BackupServiceClient);
+counterfoil_proto::access_calls!(impl_unary_request AccessServiceClient);
 
-impl Ask {
-    /// Creates a client that acts as the peer of the connection that `about` describes.
-    pub fn new(api: Api, about: Extensions, names: Arc<Names>) -> Self {
-        Self { api, about, token: None, after: 0, refused: Arc::default(), answers: Arc::default(), names }
+impl ApiClient {
+    /// Creates a client that acts as the peer of the connection that `extensions` describes.
+    pub fn new(api: Api, extensions: Extensions, names: Arc<AssetCache>) -> Self {
+        Self { api, extensions, token: None, after: 0, denied: Arc::default(), cache: Arc::default(), names }
     }
 
     /// Sets the bearer token, which is sent unchanged.
@@ -108,7 +108,7 @@ impl Ask {
         if let Some(token) = &self.token {
             metadata.insert("authorization", token.clone());
         }
-        let mut request = Request::from_parts(metadata, self.about.clone(), message);
+        let mut request = Request::from_parts(metadata, self.extensions.clone(), message);
         request.set_timeout(TIMEOUT);
         request
     }
@@ -117,25 +117,25 @@ impl Ask {
     ///
     /// # Errors
     /// Returns the API's error if the call fails.
-    pub async fn of<T: Asked>(&self, message: T) -> Result<T::Answer, Status> {
+    pub async fn of<T: UnaryRequest>(&self, message: T) -> Result<T::Response, Status> {
         T::send(self.api.clone(), self.request(message)).await
     }
 
-    /// Like [`Ask::of`], but returns `None` if the data is not found, not permitted or not provided by this node. A
+    /// Like [`ApiClient::of`], but returns `None` if the data is not found, not permitted or not provided by this node. A
     /// denied request is not repeated for the same page, because each denial adds an entry to the audit trail.
     ///
     /// # Errors
     /// Returns the API's error if the call fails for any other reason.
-    pub async fn if_there<T: Asked>(&self, message: T) -> Result<Option<T::Answer>, Status> {
-        let question = (type_name::<T>(), message.encode_to_vec());
-        if self.refused().contains(&question) {
+    pub async fn call_optional<T: UnaryRequest>(&self, message: T) -> Result<Option<T::Response>, Status> {
+        let key = (type_name::<T>(), message.encode_to_vec());
+        if self.denied().contains(&key) {
             return Ok(None);
         }
         match self.of(message).await {
-            Ok(answer) => Ok(Some(answer)),
-            Err(status) if is_nothing(status.code()) => {
+            Ok(response) => Ok(Some(response)),
+            Err(status) if means_no_data(status.code()) => {
                 if status.code() == Code::PermissionDenied {
-                    self.refused().insert(question);
+                    self.denied().insert(key);
                 }
                 Ok(None)
             }
@@ -146,24 +146,25 @@ impl Ask {
     /// Sends a request that depends on other nodes or on the backup target, and caches the outcome for this page.
     /// Returns `None` on an error or after a short timeout: a page that reports a failure must not wait for the failed
     /// component.
-    pub async fn seldom<T: Asked>(&self, message: T) -> Option<T::Answer> {
-        let question = (type_name::<T>(), message.encode_to_vec());
-        let known = self.answers().get(&question).cloned();
-        if let Some((_, answer)) = known.filter(|(at, _)| at.elapsed() < SELDOM) {
-            return answer?.downcast_ref::<T::Answer>().cloned();
+    pub async fn call_cached<T: UnaryRequest>(&self, message: T) -> Option<T::Response> {
+        let key = (type_name::<T>(), message.encode_to_vec());
+        let entry = self.cache().get(&key).cloned();
+        if let Some((_, response)) = entry.filter(|(at, _)| at.elapsed() < CACHE_TTL) {
+            return response?.downcast_ref::<T::Response>().cloned();
         }
-        let answer = timeout(SELDOM_PATIENCE, self.if_there(message)).await.ok().and_then(Result::ok).flatten();
-        let kept = answer.clone().map(|answer| Arc::new(answer) as Arc<dyn Any + Send + Sync>);
-        self.answers().insert(question, (Instant::now(), kept));
-        answer
+        let response =
+            timeout(CACHED_CALL_TIMEOUT, self.call_optional(message)).await.ok().and_then(Result::ok).flatten();
+        let erased = response.clone().map(|response| Arc::new(response) as Arc<dyn Any + Send + Sync>);
+        self.cache().insert(key, (Instant::now(), erased));
+        response
     }
 
-    fn answers(&self) -> MutexGuard<'_, HashMap<Question, Known>> {
-        self.answers.lock().unwrap_or_else(PoisonError::into_inner)
+    fn cache(&self) -> MutexGuard<'_, HashMap<CacheKey, CacheEntry>> {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn refused(&self) -> MutexGuard<'_, HashSet<Question>> {
-        self.refused.lock().unwrap_or_else(PoisonError::into_inner)
+    fn denied(&self) -> MutexGuard<'_, HashSet<CacheKey>> {
+        self.denied.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Streams journal records, starting at the requested event.
@@ -171,7 +172,7 @@ impl Ask {
     /// # Errors
     /// Returns the API's error if the stream cannot be opened.
     pub async fn watch(&self, request: pb::WatchRequest) -> Result<Streaming<pb::WatchResponse>, Status> {
-        let mut service = EventServiceClient::new(self.api.clone()).max_decoding_message_size(ANSWER_BYTES_MAX);
+        let mut service = EventServiceClient::new(self.api.clone()).max_decoding_message_size(RESPONSE_BYTES_MAX);
         let mut request = self.request(request);
         // A stream has no deadline: the caller ends it by dropping it.
         request.metadata_mut().remove("grpc-timeout");
@@ -180,7 +181,7 @@ impl Ask {
 
     /// Returns the read consistency for pages: this node's local state, including the user's last write. Pages
     /// therefore work without a leader and put no load on the leader.
-    pub fn fresh(&self) -> Option<pb::Consistency> {
+    pub fn read_consistency(&self) -> Option<pb::Consistency> {
         let level = match self.after {
             0 => pb::consistency::Level::Stale(true),
             after => pb::consistency::Level::AtLeastSequence(after),
@@ -190,6 +191,6 @@ impl Ask {
 }
 
 /// Returns whether an error code means that there is nothing to display.
-fn is_nothing(code: Code) -> bool {
+fn means_no_data(code: Code) -> bool {
     matches!(code, Code::NotFound | Code::PermissionDenied | Code::FailedPrecondition | Code::Unimplemented)
 }

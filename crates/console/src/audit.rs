@@ -4,9 +4,9 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use pb::event::Body;
 
-use crate::api::Ask;
-use crate::format::{count, said, time};
-use crate::page::{Pace, Page, Place, Problem, Reader};
+use crate::api::ApiClient;
+use crate::format::{count, describe, time};
+use crate::page::{Page, PageError, Refresh, Section, Viewer};
 use crate::principals::Principals;
 use crate::query::Query;
 use crate::table::head;
@@ -15,31 +15,31 @@ use crate::table::head;
 const RECORDS_SHOWN: u32 = 50;
 
 /// Renders the audit trail. The page has no live updates, because every read of the trail is itself audited.
-pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Problem> {
+pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<Page, PageError> {
     let page = Some(pb::Page { size: RECORDS_SHOWN, token: query.get("page").to_owned(), descending: true });
-    let answer = ask.of(pb::ListAuditTrailRequest { page }).await?;
-    let principals = Principals::known_to(ask, reader).await?;
-    let next = &answer.next_page_token;
+    let response = client.of(pb::ListAuditTrailRequest { page }).await?;
+    let principals = Principals::visible_to(client, viewer).await?;
+    let next = &response.next_page_token;
     let body = html! {
         p {
             "Changes to permissions and reference data, denied requests, cluster operations and reads of the audit \
              trail. Newest first."
         }
-        @if answer.records.is_empty() {
+        @if response.records.is_empty() {
             p.quiet { "No audit records." }
         } @else {
             div.table {
                 table {
                     (head("Time (UTC) | Principal | Action"))
                     tbody {
-                        @for record in &answer.records {
+                        @for record in &response.records {
                             @for event in &record.events {
                                 @if let Some(body) = &event.body {
                                     tr {
                                         td {
                                             time { (time(record.time)) }
                                         }
-                                        td { (told_by(body).unwrap_or_else(|| principals.name(record.principal_id))) }
+                                        td { (audited_caller(body).unwrap_or_else(|| principals.name(record.principal_id))) }
                                         td.wraps { (what(body)) }
                                     }
                                 }
@@ -55,11 +55,11 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Pro
             }
         }
     };
-    Ok(Page::new(Place::Audit, "Audit trail").at(Pace::Still).part("trail", body))
+    Ok(Page::new(Section::Audit, "Audit trail").at(Refresh::Never).part("trail", body))
 }
 
 /// Returns the caller named in an audit entry that a node recorded, or `None` for any other event.
-fn told_by(body: &Body) -> Option<String> {
+fn audited_caller(body: &Body) -> Option<String> {
     match body {
         Body::AuditEntryAdded(it) if it.principal.is_empty() => Some(format!("anonymous ({})", it.address)),
         Body::AuditEntryAdded(it) => Some(it.principal.clone()),
@@ -77,7 +77,7 @@ fn right(right: Option<&pb::Right>) -> String {
         Some(Over::PlantId(id)) => format!("plant {id}"),
         Some(Over::SameAsPrincipalId(id)) => format!("the same resources as principal {id}"),
     };
-    format!("{} on {over}", said!(pb::Role, "ROLE", right.role))
+    format!("{} on {over}", describe!(pb::Role, "ROLE", right.role))
 }
 
 fn what(body: &Body) -> Markup {
@@ -99,7 +99,7 @@ fn what(body: &Body) -> Markup {
             Body::Rejected(reason) => {
                 span.bad { "Command rejected" }
                 ": "
-                (said!(pb::Rejection, "REJECTION", * reason))
+                (describe!(pb::Rejection, "REJECTION", * reason))
             }
             Body::RightMissing(missing) => { "Missing role: " (right(Some(missing))) }
             Body::RoleSet(it) => {
@@ -130,7 +130,7 @@ fn what(body: &Body) -> Markup {
                 "Set account "
                 (it.account_id)
                 " to "
-                (said!(pb::AccountState, "ACCOUNT_STATE", it.state))
+                (describe!(pb::AccountState, "ACCOUNT_STATE", it.state))
             }
             Body::AccountAssetSet(it) => { "Set the terms of account " (it.account_id) " for asset " (it.asset_id) }
             Body::MarketCreated(it) => {
@@ -138,7 +138,7 @@ fn what(body: &Body) -> Markup {
                 strong { (it.symbol) }
             }
             Body::MarketPhaseSet(it) => {
-                "Set the phase of market " (it.market_id) " to " (said!(pb::Phase, "PHASE", it.phase))
+                "Set the phase of market " (it.market_id) " to " (describe!(pb::Phase, "PHASE", it.phase))
             }
             Body::PlantDefined(it) => {
                 "Defined plant "
@@ -163,7 +163,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_refused_stays_text() {
+    fn denied_request_text_is_escaped() {
         let entry = pb::AddAuditEntry {
             act: pb::AuditAct::Refused.into(),
             principal: "<b>eve</b>".to_owned(),
@@ -174,11 +174,11 @@ mod tests {
         let body = Body::AuditEntryAdded(entry);
         let text = what(&body).into_string();
         assert!(text.contains("&lt;script&gt;") && text.contains("3 times") && !text.contains("<script>"), "{text}");
-        assert_eq!(told_by(&body).as_deref(), Some("<b>eve</b>"));
+        assert_eq!(audited_caller(&body).as_deref(), Some("<b>eve</b>"));
     }
 
     #[test]
-    fn a_right_is_said_with_what_it_is_over() {
+    fn role_is_formatted_with_its_scope() {
         let over = |over| right(Some(&pb::Right { role: pb::Role::Trader.into(), over: Some(over) }));
         assert_eq!(over(pb::right::Over::AccountId(7)), "trader on account 7");
         assert_eq!(over(pb::right::Over::Everything(true)), "trader on all resources");

@@ -5,11 +5,12 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tokio::time::{Duration, timeout};
 
-use crate::api::Ask;
+use crate::api::ApiClient;
 use crate::format::{
-    DAY_MS, NANOS_PER_MS, TIME_EXAMPLE, TIME_FORMS, bytes, count, in_form, read_time, said, span, time, time_ms,
+    DAY_MS, INVALID_TIME_MESSAGE, NANOS_PER_MS, TIME_EXAMPLE, bytes, count, describe, format_with, parse_time, span,
+    time, time_ms,
 };
-use crate::page::{Pace, Page, Place, Problem};
+use crate::page::{Page, PageError, Refresh, Section};
 use crate::query::Query;
 use crate::table::head;
 
@@ -31,9 +32,9 @@ struct Range {
 }
 
 /// Renders the backups page.
-pub async fn page(ask: &Ask, query: &Query) -> Result<Page, Problem> {
-    let page = Page::new(Place::Backups, "Backups").at(Pace::Time);
-    let Some(status) = ask.seldom(pb::GetBackupStatusRequest {}).await else {
+pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> {
+    let page = Page::new(Section::Backups, "Backups").at(Refresh::Time);
+    let Some(status) = client.call_cached(pb::GetBackupStatusRequest {}).await else {
         let why = "The backup status is unavailable: the node is too busy, or you do not have permission to view it.";
         return Ok(page.part(
             "restore",
@@ -53,7 +54,7 @@ pub async fn page(ask: &Ask, query: &Query) -> Result<Page, Problem> {
         };
         return Ok(page.part("restore", body));
     }
-    let Some(list) = ask.seldom(pb::ListBackupsRequest {}).await else {
+    let Some(list) = client.call_cached(pb::ListBackupsRequest {}).await else {
         let why = "The backup target is not responding, so the restorable ranges are unknown.";
         return Ok(page
             .part(
@@ -66,7 +67,7 @@ pub async fn page(ask: &Ask, query: &Query) -> Result<Page, Problem> {
     };
     let mut ranges = ranges(&list.backups);
     for range in &mut ranges {
-        range.from_ms = began(ask, range).await?;
+        range.from_ms = start_time(client, range).await?;
     }
     Ok(page
         .part("restore", restore(&ranges, &list.backups, query.get("at"), machine::unix_ms()))
@@ -102,9 +103,9 @@ fn ranges(backups: &[pb::Backup]) -> Vec<Range> {
 }
 
 /// Reads a range's start time from the journal.
-async fn began(ask: &Ask, range: &Range) -> Result<u64, Problem> {
+async fn start_time(client: &ApiClient, range: &Range) -> Result<u64, PageError> {
     let from_sequence = range.after_sequence.max(1);
-    let mut records = ask.watch(pb::WatchRequest { from_sequence, filter: None }).await?;
+    let mut records = client.watch(pb::WatchRequest { from_sequence, filter: None }).await?;
     let first = async {
         loop {
             match records.message().await {
@@ -122,7 +123,7 @@ async fn began(ask: &Ask, range: &Range) -> Result<u64, Problem> {
 fn can_restore(ranges: &[Range], at: u64) -> String {
     let Some(newest) = ranges.last() else { return "Not restorable: there is no valid backup.".to_owned() };
     if ranges.iter().any(|range| (range.from_ms..=range.until_ms).contains(&at)) {
-        return format!("Restorable: run counterfoil restore --to-time {}", in_form(at, "%Y-%m-%dT%H:%M:%SZ"));
+        return format!("Restorable: run counterfoil restore --to-time {}", format_with(at, "%Y-%m-%dT%H:%M:%SZ"));
     }
     match ranges.first() {
         _ if at > newest.until_ms => {
@@ -152,14 +153,14 @@ fn day(ranges: &[Range], begin: u64) -> &'static str {
     }
 }
 
-fn restore(ranges: &[Range], backups: &[pb::Backup], asked: &str, now: u64) -> Markup {
+fn restore(ranges: &[Range], backups: &[pb::Backup], entered: &str, now: u64) -> Markup {
     let today = now - now % DAY_MS;
     let trial = backups.iter().filter_map(|backup| Some((backup, backup.check.as_ref().filter(|check| check.trial)?)));
     let trial = trial.max_by_key(|(_, check)| check.at_ms);
-    let answer = match read_time(asked) {
-        _ if asked.is_empty() => None,
+    let answer = match parse_time(entered) {
+        _ if entered.is_empty() => None,
         Some(at) => Some(can_restore(ranges, at)),
-        None => Some(TIME_FORMS.to_owned()),
+        None => Some(INVALID_TIME_MESSAGE.to_owned()),
     };
     html! {
         h2 { "Point-in-time restore" }
@@ -179,7 +180,7 @@ fn restore(ranges: &[Range], backups: &[pb::Backup], asked: &str, now: u64) -> M
                 dt { "Restorable range" }
                 dd { "None: there is no valid backup yet." }
             }
-            dt { "Yesterday, " (in_form(today.saturating_sub(DAY_MS), "%Y-%m-%d")) }
+            dt { "Yesterday, " (format_with(today.saturating_sub(DAY_MS), "%Y-%m-%d")) }
             dd { (day(ranges, today.saturating_sub(DAY_MS))) }
             dt { "Last test restore" }
             dd {
@@ -204,7 +205,7 @@ fn restore(ranges: &[Range], backups: &[pb::Backup], asked: &str, now: u64) -> M
         form.line {
             label {
                 "Time (UTC) "
-                input name="at" value=(asked) placeholder=(TIME_EXAMPLE) size="22";
+                input name="at" value=(entered) placeholder=(TIME_EXAMPLE) size="22";
             }
             button { "Check if restorable" }
         }
@@ -272,7 +273,7 @@ fn list_of(backups: &[pb::Backup]) -> Markup {
                                 td {
                                     time title=(backup.backup_id) { (time_ms(backup.begun_ms)) }
                                 }
-                                td { (said!(pb::BackupKind, "BACKUP_KIND", backup.kind)) }
+                                td { (describe!(pb::BackupKind, "BACKUP_KIND", backup.kind)) }
                                 td.number { (bytes(backup.bytes)) }
                                 td { (backup.node_id) }
                                 td { (time(backup.last_time)) }
@@ -311,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn backups_that_meet_are_one_range() {
+    fn adjacent_backups_merge_into_one_range() {
         let list =
             [backup(0, 10, 100, ""), backup(10, 20, 200, ""), backup(20, 30, 300, "corrupt"), backup(30, 40, 400, "")];
         let found: Vec<_> =
@@ -320,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn whether_a_moment_can_be_restored_is_said() {
+    fn restorability_is_reported_for_times_and_days() {
         let range = |after_sequence, from_ms, until_ms| Range {
             after_sequence,
             through_sequence: after_sequence + 9,
@@ -328,19 +329,19 @@ mod tests {
             until_ms,
         };
         let ranges = [range(0, 1_000, 5_000), range(20, 7_000, 9_000)];
-        for (at, said) in [
+        for (at, describe) in [
             (500, "Nothing to restore"),
             (3_000, "Restorable:"),
             (6_000, "Not restorable"),
             (9_500, "not backed up yet"),
         ] {
-            assert!(can_restore(&ranges, at).contains(said), "{at}: {}", can_restore(&ranges, at));
+            assert!(can_restore(&ranges, at).contains(describe), "{at}: {}", can_restore(&ranges, at));
         }
         assert!(can_restore(&[], 7).starts_with("Not restorable"));
         let days = [range(0, DAY_MS + 5, 3 * DAY_MS + 7)];
-        let said = [0, 1, 2, 3, 4].map(|it| day(&days, it * DAY_MS));
-        assert_eq!(said[0], "Before the start of the ledger");
-        assert_eq!((said[1], said[2]), ("Fully restorable", "Fully restorable"));
-        assert_eq!((said[3], said[4]), ("Partly restorable", "Not covered by any backup"));
+        let describe = [0, 1, 2, 3, 4].map(|it| day(&days, it * DAY_MS));
+        assert_eq!(describe[0], "Before the start of the ledger");
+        assert_eq!((describe[1], describe[2]), ("Fully restorable", "Fully restorable"));
+        assert_eq!((describe[3], describe[4]), ("Partly restorable", "Not covered by any backup"));
     }
 }

@@ -3,7 +3,7 @@
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
-use crate::format::{NANOS_PER_MS, in_form};
+use crate::format::{NANOS_PER_MS, format_with};
 use crate::names::Assets;
 
 /// A chart's full width or height, in hundredths of a percent.
@@ -42,11 +42,11 @@ pub fn candles(candles: &[pb::Candle], market: &pb::Market, assets: &Assets, sec
     let timed =
         candles.iter().enumerate().step_by(CANDLES_PER_TIME).filter(|(place, _)| left(*place) < CANDLES * 3 / 4);
     let form = if seconds >= 86_400 { "%Y-%m-%d" } else { "%m-%d %H:%M" };
-    let said = |candle: &pb::Candle| {
+    let describe = |candle: &pb::Candle| {
         let price = |price: u64| assets.amount(quote, price);
         format!(
             "{} UTC  open {}  high {}  low {}  close {}  volume {}  trades {}",
-            in_form(candle.time / NANOS_PER_MS, form),
+            format_with(candle.time / NANOS_PER_MS, form),
             price(candle.open),
             price(candle.high),
             price(candle.low),
@@ -56,7 +56,7 @@ pub fn candles(candles: &[pb::Candle], market: &pb::Market, assets: &Assets, sec
         )
     };
     html! {
-        output.says { (candles.last().map(said).unwrap_or_default()) }
+        output.says { (candles.last().map(describe).unwrap_or_default()) }
         svg.candles role="img" aria-label="Prices and volumes" {
             @for line in 0..=LINES {
                 @let price = lowest.saturating_add(part(line, LINES, range));
@@ -64,7 +64,7 @@ pub fn candles(candles: &[pb::Candle], market: &pb::Market, assets: &Assets, sec
                 text.price x="100%" y=(per_cent(at(price))) dy="-3" { (assets.amount(quote, price)) }
             }
             @for (place, candle) in timed {
-                text x=(per_cent(left(place))) y="99%" { (in_form(candle.time / NANOS_PER_MS, form)) }
+                text x=(per_cent(left(place))) y="99%" { (format_with(candle.time / NANOS_PER_MS, form)) }
             }
             @for (place, candle) in candles.iter().enumerate() {
                 @let (top, bottom) = (
@@ -74,7 +74,7 @@ pub fn candles(candles: &[pb::Candle], market: &pb::Market, assets: &Assets, sec
                 @let middle = per_cent(left(place) + wide / 2);
                 @let volume = part(candle.quantity, most, VOLUMES.1 - VOLUMES.0);
                 @let (x, width) = (per_cent(left(place) + wide / 6), per_cent(wide * 2 / 3));
-                g class=(if candle.close >= candle.open { "up" } else { "down" }) data-says=(said(candle)) {
+                g class=(if candle.close >= candle.open { "up" } else { "down" }) data-says=(describe(candle)) {
                     rect.slot x=(per_cent(left(place))) width=(per_cent(wide)) y="0" height="100%" {}
                     line x1=(middle) x2=(middle) y1=(per_cent(at(candle.high))) y2=(per_cent(at(candle.low))) {}
                     rect x=(x) width=(width) y=(per_cent(top)) height=(per_cent((bottom - top).max(40))) {}
@@ -103,7 +103,7 @@ pub fn depth(book: &pb::GetBookResponse) -> Markup {
     let across = |price: u64| u128::from(price - lowest) * 1_000 / range;
     let up = |sum: u64| 100 - u128::from(sum) * 96 / u128::from(most);
     // A stepped outline, from the best price outwards.
-    let hill = |side: &[(u64, u64)], end: u128| {
+    let outline = |side: &[(u64, u64)], end: u128| {
         let Some((best, _)) = side.first() else { return String::new() };
         let mut path = format!("M{} 100", across(*best));
         for (price, sum) in side {
@@ -113,8 +113,8 @@ pub fn depth(book: &pb::GetBookResponse) -> Markup {
     };
     html! {
         svg.depth viewBox="0 0 1000 100" preserveAspectRatio="none" role="img" aria-label="Market depth" {
-            path.bid d=(hill(&bids, 0)) {}
-            path.ask d=(hill(&asks, 1_000)) {}
+            path.bid d=(outline(&bids, 0)) {}
+            path.ask d=(outline(&asks, 1_000)) {}
         }
     }
 }
@@ -186,7 +186,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn charts_keep_within_their_frame() {
+    fn charts_stay_in_bounds_for_extreme_values() {
         let candle =
             |open, high, low, close, quantity| pb::Candle { open, high, low, close, quantity, ..Default::default() };
         let market = pb::Market { base_asset_id: 2, quote_asset_id: 1, ..pb::Market::default() };

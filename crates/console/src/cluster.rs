@@ -5,20 +5,20 @@ use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
-use crate::api::Ask;
-use crate::format::{NOTHING, bytes, count, said, span, time, time_ms};
+use crate::api::ApiClient;
+use crate::format::{PLACEHOLDER, bytes, count, describe, span, time, time_ms};
 use crate::leaders;
-use crate::page::{Pace, Page, Place, Problem, Reader};
+use crate::page::{Page, PageError, Refresh, Section, Viewer};
 use crate::query::Query;
 use crate::survey::{Survey, merge_terms};
 use crate::table::head;
 
 /// The maximum number of recent events listed.
-const HAPPENINGS_MAX: usize = 30;
+const EVENTS_MAX: usize = 30;
 
 /// The data from which the cluster page is rendered.
 #[derive(Debug)]
-struct Seen<'a> {
+struct ClusterView<'a> {
     status: &'a pb::GetStatusResponse,
     /// The status of each other member that responded.
     others: Vec<pb::GetStatusResponse>,
@@ -27,7 +27,7 @@ struct Seen<'a> {
     backups: Vec<pb::Backup>,
 }
 
-impl Seen<'_> {
+impl ClusterView<'_> {
     /// Returns this node's status, followed by that of each member that responded.
     fn all(&self) -> impl Iterator<Item = &pb::GetStatusResponse> {
         std::iter::once(self.status).chain(&self.others)
@@ -42,35 +42,35 @@ impl Seen<'_> {
 }
 
 /// Renders the cluster page.
-pub async fn page(ask: &Ask, query: &Query, reader: &Reader, survey: Survey) -> Result<Page, Problem> {
+pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, survey: Survey) -> Result<Page, PageError> {
     // If backups are not configured, the page does not mention them.
-    let backup = ask.seldom(pb::GetBackupStatusRequest {}).await.filter(|backup| !backup.target.is_empty());
+    let backup = client.call_cached(pb::GetBackupStatusRequest {}).await.filter(|backup| !backup.target.is_empty());
     let backups = match &backup {
-        Some(_) => ask.seldom(pb::ListBackupsRequest {}).await.map(|list| list.backups).unwrap_or_default(),
+        Some(_) => client.call_cached(pb::ListBackupsRequest {}).await.map(|list| list.backups).unwrap_or_default(),
         None => Vec::new(),
     };
-    let status = &reader.status;
+    let status = &viewer.status;
     let terms = merge_terms(status.terms.iter().copied().chain(survey.terms));
     let terms = leaders::until_now(terms, status, machine::unix_ms());
-    let seen = Seen { status, others: survey.others, terms, backup, backups };
-    Ok(Page::new(Place::Cluster, "Cluster")
-        .at(Pace::Time)
-        .part("attention", attention(&worries(&seen)))
-        .part("members", members(&seen))
-        .part("led", leaders::led(&seen.terms, query.get("at")))
-        .part("happened", happened(&happenings(&seen)))
-        .part("node", node(seen.status)))
+    let view = ClusterView { status, others: survey.others, terms, backup, backups };
+    Ok(Page::new(Section::Cluster, "Cluster")
+        .at(Refresh::Time)
+        .part("attention", attention(&worries(&view)))
+        .part("members", members(&view))
+        .part("led", leaders::led(&view.terms, query.get("at")))
+        .part("happened", event_list(&happenings(&view)))
+        .part("node", node(view.status)))
 }
 
 /// Returns the health findings as sentences, most severe first.
-fn worries(seen: &Seen<'_>) -> Vec<String> {
+fn worries(view: &ClusterView<'_>) -> Vec<String> {
     let sentence = |mut message: String| {
         if let Some(first) = message.get_mut(..1) {
             first.make_ascii_uppercase();
         }
         message + "."
     };
-    seen.observation().findings().into_iter().map(|finding| sentence(finding.message)).collect()
+    view.observation().findings().into_iter().map(|finding| sentence(finding.message)).collect()
 }
 
 fn attention(worries: &[String]) -> Markup {
@@ -80,8 +80,8 @@ fn attention(worries: &[String]) -> Markup {
         } @else {
             h2 { "Needs attention" }
             ul.worries {
-                @for worry in worries {
-                    li { (worry) }
+                @for warning in worries {
+                    li { (warning) }
                 }
             }
         }
@@ -97,8 +97,8 @@ fn commit(status: &pb::GetStatusResponse) -> Option<&str> {
     Some(status.commit.as_str()).filter(|commit| !commit.is_empty())
 }
 
-fn members(seen: &Seen<'_>) -> Markup {
-    let (status, observation) = (seen.status, seen.observation());
+fn members(view: &ClusterView<'_>) -> Markup {
+    let (status, observation) = (view.status, view.observation());
     html! {
         h2 { "Members" }
         div.table {
@@ -106,7 +106,7 @@ fn members(seen: &Seen<'_>) -> Markup {
                 (head("Node | Role | Lag (entries): | Last contact: | Free disk: | Version | Commit | Client address"))
                 tbody {
                     @for member in &status.members {
-                        @let told = observation.status_of(member.node_id);
+                        @let reported = observation.status_of(member.node_id);
                         tr {
                             td {
                                 (member.node_id)
@@ -117,18 +117,18 @@ fn members(seen: &Seen<'_>) -> Markup {
                             }
                             td { (part(status, member)) }
                             td.number {
-                                @if let Some(lag) = observation.lag(member.node_id) { (lag) } @else { (NOTHING) }
+                                @if let Some(lag) = observation.lag(member.node_id) { (lag) } @else { (PLACEHOLDER) }
                             }
                             td.number {
-                                @if member.node_id != status.node_id { (heard(member)) }
+                                @if member.node_id != status.node_id { (last_contact(member)) }
                             }
                             td.number {
-                                @if let Some(free) = told.and_then(disk_free) {
+                                @if let Some(free) = reported.and_then(disk_free) {
                                     span.bad[free < DISK_FREE_MIN] { (bytes(free)) }
-                                } @else { (NOTHING) }
+                                } @else { (PLACEHOLDER) }
                             }
-                            td { (told.map_or(NOTHING, |told| told.version.as_str())) }
-                            td { (told.and_then(commit).unwrap_or(NOTHING)) }
+                            td { (reported.map_or(PLACEHOLDER, |reported| reported.version.as_str())) }
+                            td { (reported.and_then(commit).unwrap_or(PLACEHOLDER)) }
                             td { (member.client_endpoint) }
                         }
                     }
@@ -139,7 +139,7 @@ fn members(seen: &Seen<'_>) -> Markup {
 }
 
 /// Renders the time since the last contact with a member.
-fn heard(member: &pb::Member) -> Markup {
+fn last_contact(member: &pb::Member) -> Markup {
     html! {
         @match member.silence_ms {
             Some(silence) if silence <= SILENCE_MAX_MS => "now",
@@ -162,28 +162,28 @@ fn part(status: &pb::GetStatusResponse, member: &pb::Member) -> Markup {
 }
 
 /// A cluster event: its time in milliseconds since the Unix epoch, and its description.
-type Happening = (u64, String);
+type ClusterEvent = (u64, String);
 
 /// Returns the recent leader changes, repairs and backup events, newest first.
-fn happenings(seen: &Seen<'_>) -> Vec<Happening> {
+fn happenings(view: &ClusterView<'_>) -> Vec<ClusterEvent> {
     let mut list = Vec::new();
-    for (place, term) in seen.terms.iter().enumerate().rev().take(HAPPENINGS_MAX) {
-        let gap = place.checked_sub(1).and_then(|before| seen.terms.get(before)).map(|before| {
+    for (index, term) in view.terms.iter().enumerate().rev().take(EVENTS_MAX) {
+        let gap = index.checked_sub(1).and_then(|before| view.terms.get(before)).map(|before| {
             let gap = span(term.from_ms.saturating_sub(before.until_ms));
             format!(", {gap} after node {} was last seen as leader", before.node_id)
         });
         let gap = gap.unwrap_or_default();
         list.push((term.from_ms, format!("Node {} became leader in term {}{gap}.", term.node_id, term.term)));
     }
-    for (id, repair) in seen.all().filter_map(|told| Some((told.node_id, told.repair.as_ref()?))) {
+    for (id, repair) in view.all().filter_map(|reported| Some((reported.node_id, reported.repair.as_ref()?))) {
         list.push((repair.begun_ms, format!("Repair of node {id} started: {}.", repair.damage)));
         if repair.ended_ms > 0 {
             let (got, from) = (bytes(repair.bytes), repair.from_node_id);
             list.push((repair.ended_ms, format!("Repair of node {id} completed: received {got} from node {from}.")));
         }
     }
-    for backup in &seen.backups {
-        let kind = said!(pb::BackupKind, "BACKUP_KIND", backup.kind);
+    for backup in &view.backups {
+        let kind = describe!(pb::BackupKind, "BACKUP_KIND", backup.kind);
         list.push((
             backup.ended_ms,
             format!("Node {} completed a backup ({kind}, {}).", backup.node_id, bytes(backup.bytes)),
@@ -194,18 +194,18 @@ fn happenings(seen: &Seen<'_>) -> Vec<Happening> {
             list.push((check.at_ms, format!("{what} of the backup from {} UTC: {found}.", time_ms(backup.begun_ms))));
         }
     }
-    for failure in seen.backup.iter().flat_map(|backup| &backup.failures) {
+    for failure in view.backup.iter().flat_map(|backup| &backup.failures) {
         list.push((
             failure.at_ms,
             format!("Backup task failed on node {} ({}): {}.", failure.node_id, failure.work, failure.reason),
         ));
     }
     list.sort_by_key(|(at, _)| std::cmp::Reverse(*at));
-    list.truncate(HAPPENINGS_MAX);
+    list.truncate(EVENTS_MAX);
     list
 }
 
-fn happened(list: &[Happening]) -> Markup {
+fn event_list(list: &[ClusterEvent]) -> Markup {
     html! {
         h2 { "Recent events" }
         @if list.is_empty() {
@@ -229,7 +229,7 @@ fn happened(list: &[Happening]) -> Markup {
 fn node(status: &pb::GetStatusResponse) -> Markup {
     let figures = status.figures.unwrap_or_default();
     let average = figures.log_sync_total_us.checked_div(figures.log_syncs).unwrap_or(0);
-    let gone = match figures.leaderless_count {
+    let leaderless = match figures.leaderless_count {
         0 => "None".to_owned(),
         times => format!(
             "{}, {} in total",
@@ -254,7 +254,7 @@ fn node(status: &pb::GetStatusResponse) -> Markup {
             dt { "Log fsync latency" }
             dd { (average) " µs average, " (figures.log_sync_max_us) " µs maximum" }
             dt { "Time without a leader since startup" }
-            dd { (gone) }
+            dd { (leaderless) }
             dt { "State digest" }
             dd {
                 code { (status.state_digest.get(..16).unwrap_or(&status.state_digest)) }
@@ -290,20 +290,20 @@ mod tests {
         }
     }
 
-    fn seen(status: &pb::GetStatusResponse, others: Vec<pb::GetStatusResponse>) -> Seen<'_> {
-        Seen { status, others, terms: status.terms.clone(), backup: None, backups: Vec::new() }
+    fn view(status: &pb::GetStatusResponse, others: Vec<pb::GetStatusResponse>) -> ClusterView<'_> {
+        ClusterView { status, others, terms: status.terms.clone(), backup: None, backups: Vec::new() }
     }
 
     #[test]
-    fn what_needs_attention_comes_first() {
+    fn warnings_are_sorted_by_severity() {
         let status = status();
-        let seen = seen(&status, Vec::new());
-        let worries = worries(&seen);
+        let view = view(&status, Vec::new());
+        let worries = worries(&view);
         assert_eq!(worries.len(), 2, "{worries:?}");
         assert!(worries[0].contains("Node 1 has been silent for 90 s"));
         assert!(worries[1].contains("Node 3 is 4990 log entries behind"));
-        let happened = happenings(&seen);
-        assert!(happened[0].1.contains("Node 2 became leader in term 3, 400 ms after node 1"), "{happened:?}");
+        let event_list = happenings(&view);
+        assert!(event_list[0].1.contains("Node 2 became leader in term 3, 400 ms after node 1"), "{event_list:?}");
     }
 
     #[test]
@@ -312,20 +312,20 @@ mod tests {
         let older = pb::GetStatusResponse { node_id: 3, version: "0.1.0".to_owned(), ..status() };
         assert!(node(&newer).into_string().contains("0.2.0 (commit 0123abc), feature level"));
         assert!(node(&older).into_string().contains("0.1.0, feature level"));
-        let table = members(&seen(&newer, vec![older])).into_string();
+        let table = members(&view(&newer, vec![older])).into_string();
         assert!(table.contains("<td>0.2.0</td><td>0123abc</td>"), "{table}");
-        assert!(table.contains(&format!("<td>0.1.0</td><td>{NOTHING}</td>")), "{table}");
+        assert!(table.contains(&format!("<td>0.1.0</td><td>{PLACEHOLDER}</td>")), "{table}");
     }
 
     #[test]
     fn diverged_state_is_reported() {
         let other = pb::GetStatusResponse { node_id: 3, state_digest: "other".to_owned(), ..status() };
-        let worries = worries(&seen(&status(), vec![other]));
-        assert!(worries.iter().any(|worry| worry.contains("nodes 2 and 3 have diverged")), "{worries:?}");
+        let worries = worries(&view(&status(), vec![other]));
+        assert!(worries.iter().any(|warning| warning.contains("nodes 2 and 3 have diverged")), "{worries:?}");
     }
 
     #[test]
-    fn a_follower_shows_what_the_others_say() {
+    fn follower_reports_the_status_of_other_members() {
         let load = Some(pb::Load { disk_free_bytes: Some(3 << 30), ..pb::Load::default() });
         let leader = pb::GetStatusResponse { load, version: "0.2.0".to_owned(), ..status() };
         let members = (1..=3).map(|node_id| pb::Member { node_id, ..pb::Member::default() }).collect();
@@ -335,6 +335,6 @@ mod tests {
             "Node 3 is 4990 log entries behind.",
             "The nodes run different versions: 0.1.0 and 0.2.0.",
         ];
-        assert_eq!(worries(&seen(&follower, vec![leader])), expected);
+        assert_eq!(worries(&view(&follower, vec![leader])), expected);
     }
 }

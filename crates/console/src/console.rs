@@ -12,15 +12,15 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
 use tonic::Status;
 
-use crate::api::Ask;
-use crate::names::Names;
-use crate::page::{Page, Problem, Reader};
+use crate::api::ApiClient;
+use crate::names::AssetCache;
+use crate::page::{Page, PageError, Viewer};
 use crate::query::Query;
 use crate::survey::Surveys;
-use crate::{answer, forms, live, page, route, sign_in};
+use crate::{forms, live, page, respond, route, sign_in};
 
 /// The maximum number of pages rendered concurrently. Further requests wait.
-const PAGES_AT_ONCE: usize = 8;
+const CONCURRENT_RENDERS_MAX: usize = 8;
 /// How long a request waits for a render permit.
 const PAGE_WAIT: Duration = Duration::from_secs(5);
 
@@ -31,90 +31,91 @@ pub struct Console {
     surveys: Surveys,
     /// Whether the console is served over TLS. Without TLS there are no principals and no access control.
     is_secure: bool,
-    names: Arc<Names>,
-    turns: Arc<Semaphore>,
+    names: Arc<AssetCache>,
+    render_permits: Arc<Semaphore>,
     live: Arc<Semaphore>,
 }
 
 /// A request's path and fields, with an API client for its user.
 #[derive(Debug, Clone)]
-pub struct Address {
+pub struct PageRequest {
     pub path: String,
     pub query: Query,
-    pub ask: Ask,
+    pub client: ApiClient,
     pub has_token: bool,
 }
 
 impl Console {
     pub fn new(api: Api, surveys: Surveys, is_secure: bool) -> Self {
-        let turns = Arc::new(Semaphore::new(PAGES_AT_ONCE));
+        let render_permits = Arc::new(Semaphore::new(CONCURRENT_RENDERS_MAX));
         Self {
             api,
             surveys,
             is_secure,
             names: Arc::default(),
-            turns,
-            live: Arc::new(Semaphore::new(live::READERS_MAX)),
+            render_permits,
+            live: Arc::new(Semaphore::new(live::STREAMS_MAX)),
         }
     }
 
     /// Handles a request.
-    pub async fn answer(self: Arc<Self>, request: Request<Incoming>) -> Response<Body> {
+    pub async fn respond(self: Arc<Self>, request: Request<Incoming>) -> Response<Body> {
         let path = request.uri().path();
         match *request.method() {
             Method::GET | Method::HEAD => {}
             Method::POST => return self.post(request).await,
             _ => {
-                let problem = Problem::Missing("Method not allowed. Use GET or POST.".to_owned());
-                let answer = answer::page(StatusCode::METHOD_NOT_ALLOWED, page::trouble(&problem, &Reader::default()));
-                return answer::allowing(answer, "GET, HEAD, POST");
+                let problem = PageError::Missing("Method not allowed. Use GET or POST.".to_owned());
+                let respond =
+                    respond::page(StatusCode::METHOD_NOT_ALLOWED, page::error_page(&problem, &Viewer::default()));
+                return respond::with_allow(respond, "GET, HEAD, POST");
             }
         }
-        if let Some(file) = answer::file(path) {
+        if let Some(file) = respond::file(path) {
             return file;
         }
         let address = self.address(&request);
         if wants_events(request.headers()) {
             return match self.live.clone().try_acquire_owned() {
-                Ok(place) => live::events(self, address, place),
+                Ok(permit) => live::events(self, address, permit),
                 Err(_) => {
-                    answer::response(StatusCode::SERVICE_UNAVAILABLE, "text/plain", "too many live pages\n".into())
+                    respond::response(StatusCode::SERVICE_UNAVAILABLE, "text/plain", "too many live pages\n".into())
                 }
             };
         }
-        let (reader, standing) = match self.reader(&address).await {
-            Ok(reader) => (reader, Ok(())),
-            Err(status) => (Reader { has_token: address.has_token, ..Reader::default() }, Err(status)),
+        let (viewer, identified) = match self.viewer(&address).await {
+            Ok(viewer) => (viewer, Ok(())),
+            Err(status) => (Viewer { has_token: address.has_token, ..Viewer::default() }, Err(status)),
         };
         if address.path == sign_in::PATH {
-            return answer::page(StatusCode::OK, sign_in::page(&reader, address.query.get("to"), None));
+            return respond::page(StatusCode::OK, sign_in::page(&viewer, address.query.get("to"), None));
         }
-        let made = match standing {
-            Ok(()) => self.page(&address, &reader).await,
+        let rendered = match identified {
+            Ok(()) => self.page(&address, &viewer).await,
             Err(status) => Err(status.into()),
         };
-        match made {
-            Ok(page) => answer::page(StatusCode::OK, page::whole(&page, &reader)),
+        match rendered {
+            Ok(page) => respond::page(StatusCode::OK, page::document(&page, &viewer)),
             Err(problem) if problem.status() == StatusCode::UNAUTHORIZED => {
-                let wrong = Some(problem.message()).filter(|_| address.has_token);
+                let error = Some(problem.message()).filter(|_| address.has_token);
                 let to = request.uri().path_and_query().map_or("/", |to| to.as_str());
-                answer::page(problem.status(), sign_in::page(&reader, to, wrong))
+                respond::page(problem.status(), sign_in::page(&viewer, to, error))
             }
-            Err(problem) => answer::page(problem.status(), page::trouble(&problem, &reader)),
+            Err(problem) => respond::page(problem.status(), page::error_page(&problem, &viewer)),
         }
     }
 
     async fn post(self: Arc<Self>, request: Request<Incoming>) -> Response<Body> {
         let refuse = |why: &str| {
-            let problem = Problem::Refused(Status::permission_denied(why));
-            answer::page(problem.status(), page::trouble(&problem, &Reader::default()))
+            let problem = PageError::Failed(Status::permission_denied(why));
+            respond::page(problem.status(), page::error_page(&problem, &Viewer::default()))
         };
         let is_form =
             |kind: &hyper::header::HeaderValue| kind.as_bytes().starts_with(b"application/x-www-form-urlencoded");
         if !request.headers().get(CONTENT_TYPE).is_some_and(is_form) {
             return refuse("The request body must be a URL-encoded form.");
         }
-        if !forms::is_own(request.headers(), request.uri()) {
+        if !forms::is_same_origin(request.headers(), request.uri()) {
             return refuse("The form was not submitted from this console. Cross-origin requests are not allowed.");
         }
         let mut address = self.address(&request);
@@ -125,51 +126,52 @@ impl Console {
         match address.path.as_str() {
             sign_in::PATH => sign_in::sign_in(&self, &address).await,
             sign_in::OUT => sign_in::sign_out(),
-            _ => forms::take(&self, &address).await,
+            _ => forms::submit(&self, &address).await,
         }
     }
 
     /// Extracts the path, the query and the user's credentials from a request.
-    fn address(&self, request: &Request<Incoming>) -> Address {
+    fn address(&self, request: &Request<Incoming>) -> PageRequest {
         let uri = request.uri();
         let query = Query::read(uri.query().unwrap_or_default().as_bytes());
-        let ask = Ask::new(self.api.clone(), request.extensions().clone(), self.names.clone());
-        let ask = ask.after(query.number("after").unwrap_or(0));
+        let client = ApiClient::new(self.api.clone(), request.extensions().clone(), self.names.clone());
+        let client = client.after(query.number("after").unwrap_or(0));
         let token = request.headers().get(COOKIE).filter(|_| self.is_secure).and_then(sign_in::token);
         let has_token = token.is_some();
-        let ask = match token {
-            Some(token) => ask.with_token(&token),
-            None => ask,
+        let client = match token {
+            Some(token) => client.with_token(&token),
+            None => client,
         };
-        Address { path: uri.path().to_owned(), query, ask, has_token }
+        PageRequest { path: uri.path().to_owned(), query, client, has_token }
     }
 
     /// Fetches the user's identity and the node's status.
     ///
     /// # Errors
     /// Returns `UNAUTHENTICATED` if the user must sign in, or the API's error if a call fails.
-    pub async fn reader(&self, address: &Address) -> Result<Reader, Status> {
-        let caller = address.ask.of(pb::GetCallerRequest {}).await?;
+    pub async fn viewer(&self, address: &PageRequest) -> Result<Viewer, Status> {
+        let caller = address.client.of(pb::GetCallerRequest {}).await?;
         if caller.enabled && caller.principal.is_empty() {
             // The API would return the same error, but would also add an entry to the audit trail.
             return Err(Status::unauthenticated("Sign in to view this page."));
         }
-        let status = address.ask.of(pb::GetStatusRequest {}).await?;
-        Ok(Reader { status, caller, has_token: address.has_token })
+        let status = address.client.of(pb::GetStatusRequest {}).await?;
+        Ok(Viewer { status, caller, has_token: address.has_token })
     }
 
     /// Waits for a render permit, then renders the page at `address`.
     ///
     /// # Errors
-    /// Returns a [`Problem`] if the page does not exist, the user may not view it, or the wait or an API call fails.
-    pub async fn page(&self, address: &Address, reader: &Reader) -> Result<Page, Problem> {
-        let _turn = self.turn().await?;
-        route::page(address, reader, &self.surveys).await
+    /// Returns a [`PageError`] if the page does not exist, the user may not view it, or the wait or an API call fails.
+    pub async fn page(&self, address: &PageRequest, viewer: &Viewer) -> Result<Page, PageError> {
+        let _permit = self.render_permit().await?;
+        route::page(address, viewer, &self.surveys).await
     }
 
-    async fn turn(&self) -> Result<OwnedSemaphorePermit, Status> {
-        let turn = timeout(PAGE_WAIT, self.turns.clone().acquire_owned()).await;
-        turn.ok()
+    async fn render_permit(&self) -> Result<OwnedSemaphorePermit, Status> {
+        let render_permit = timeout(PAGE_WAIT, self.render_permits.clone().acquire_owned()).await;
+        render_permit
+            .ok()
             .and_then(Result::ok)
             .ok_or_else(|| Status::resource_exhausted("The console is serving too many requests. Try again shortly."))
     }

@@ -16,7 +16,7 @@ pub const NANOS_PER_MS: u64 = 1_000_000;
 pub const DAY_MS: u64 = 86_400_000;
 
 /// The placeholder for a missing value.
-pub const NOTHING: &str = "–";
+pub const PLACEHOLDER: &str = "–";
 
 /// Formats nanoseconds since the Unix epoch as a UTC date and time.
 pub fn time(nanoseconds: u64) -> String {
@@ -25,37 +25,37 @@ pub fn time(nanoseconds: u64) -> String {
 
 /// Formats milliseconds since the Unix epoch as a UTC date and time.
 pub fn time_ms(milliseconds: u64) -> String {
-    if milliseconds == 0 { NOTHING.to_owned() } else { dates::format_time_ms(milliseconds) }
+    if milliseconds == 0 { PLACEHOLDER.to_owned() } else { dates::format_time_ms(milliseconds) }
 }
 
 /// Formats only the time of day, for recent timestamps.
 pub fn clock_ms(milliseconds: u64) -> String {
-    in_form(milliseconds, "%H:%M:%S")
+    format_with(milliseconds, "%H:%M:%S")
 }
 
 /// Formats a timestamp as the time of day if it is from today, and with its date otherwise.
-pub fn lately(milliseconds: u64, today: i32) -> String {
+pub fn time_short(milliseconds: u64, today: i32) -> String {
     let is_today = i32::try_from(milliseconds / DAY_MS) == Ok(today);
-    if is_today { clock_ms(milliseconds) } else { in_form(milliseconds, "%Y-%m-%d %H:%M:%S") }
+    if is_today { clock_ms(milliseconds) } else { format_with(milliseconds, "%Y-%m-%d %H:%M:%S") }
 }
 
 /// Formats milliseconds since the Unix epoch with a `chrono` format string.
-pub fn in_form(milliseconds: u64, form: &str) -> String {
+pub fn format_with(milliseconds: u64, form: &str) -> String {
     let time = i64::try_from(milliseconds).ok().and_then(DateTime::from_timestamp_millis);
-    time.filter(|_| milliseconds > 0).map_or_else(|| NOTHING.to_owned(), |time| time.format(form).to_string())
+    time.filter(|_| milliseconds > 0).map_or_else(|| PLACEHOLDER.to_owned(), |time| time.format(form).to_string())
 }
 
 /// The placeholder text of a time field.
 pub const TIME_EXAMPLE: &str = "2026-11-28 17:00";
 /// The error message for a time that cannot be parsed.
-pub const TIME_FORMS: &str = "Invalid time. Use 2026-11-28 17:00, yesterday 17:00, or 17:00 for today.";
+pub const INVALID_TIME_MESSAGE: &str = "Invalid time. Use 2026-11-28 17:00, yesterday 17:00, or 17:00 for today.";
 
 /// Parses a UTC time entered in a form into milliseconds since the Unix epoch.
-pub fn read_time(text: &str) -> Option<u64> {
-    read_time_on(text, today())
+pub fn parse_time(text: &str) -> Option<u64> {
+    parse_time_on(text, today())
 }
 
-fn read_time_on(text: &str, today: i32) -> Option<u64> {
+fn parse_time_on(text: &str, today: i32) -> Option<u64> {
     let text = text.trim().trim_end_matches(['Z', 'z']).trim_end_matches("UTC").trim_end();
     let (first, rest) = text.split_once(' ').unwrap_or((text, ""));
     let text = match first.to_ascii_lowercase().as_str() {
@@ -82,7 +82,7 @@ pub fn span(milliseconds: u64) -> String {
 }
 
 /// Parses a command id, given as up to 32 hexadecimal digits or as a UUID, into its 16 bytes.
-pub fn read_hex(text: &str) -> Option<Vec<u8>> {
+pub fn parse_hex(text: &str) -> Option<Vec<u8>> {
     id_from_hex(text).map(|id| id_to_bytes(id).to_vec())
 }
 
@@ -92,14 +92,14 @@ pub fn word(name: &str, prefix: &str) -> String {
 }
 
 /// Formats the numeric value of a protobuf enum as words, or as the number if the value is unknown.
-macro_rules! said {
+macro_rules! describe {
     ($kind:ty, $prefix:literal, $number:expr) => {{
         let number: i32 = $number;
         <$kind>::try_from(number)
             .map_or_else(|_| number.to_string(), |value| $crate::format::word(value.as_str_name(), $prefix))
     }};
 }
-pub(crate) use said;
+pub(crate) use describe;
 
 /// Formats a count with its noun: `1 order`, `2 orders`.
 pub fn count(number: usize, what: &str) -> String {
@@ -111,26 +111,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_read_back_as_they_are_said() {
+    fn times_round_trip() {
         assert_eq!(time(1_798_001_779_448_143_020), "2026-12-23 04:56:19.448");
-        assert_eq!(read_time("2026-12-23 04:56:19.448"), Some(1_798_001_779_448));
-        assert_eq!(read_time("2026-12-23T04:56"), read_time("2026-12-23 04:56:00 UTC"));
-        assert_eq!(read_time("2026-12-23").map(|time| time % DAY_MS), Some(0));
-        assert_eq!((read_time("soon"), time(0).as_str()), (None, NOTHING));
-        let said = [20_810, 20_811].map(|today| lately(1_798_001_779_448, today));
-        assert_eq!(said, ["04:56:19", "2026-12-23 04:56:19"]);
+        assert_eq!(parse_time("2026-12-23 04:56:19.448"), Some(1_798_001_779_448));
+        assert_eq!(parse_time("2026-12-23T04:56"), parse_time("2026-12-23 04:56:00 UTC"));
+        assert_eq!(parse_time("2026-12-23").map(|time| time % DAY_MS), Some(0));
+        assert_eq!((parse_time("soon"), time(0).as_str()), (None, PLACEHOLDER));
+        let describe = [20_810, 20_811].map(|today| time_short(1_798_001_779_448, today));
+        assert_eq!(describe, ["04:56:19", "2026-12-23 04:56:19"]);
         let meant =
             [("4:56", "2026-12-23 04:56"), ("Yesterday 23:59:07", "2026-12-22 23:59:07"), ("today", "2026-12-23")];
         for (short, whole) in meant {
-            assert_eq!(read_time_on(short, 20_810).expect(short), read_time(whole).expect(whole));
+            assert_eq!(parse_time_on(short, 20_810).expect(short), parse_time(whole).expect(whole));
         }
         assert_eq!((day(0), day(20_810)), ("1970-01-01".to_owned(), "2026-12-23".to_owned()));
     }
 
     #[test]
     fn ids_are_hexadecimal() {
-        assert_eq!(read_hex("a1").map(|id| hex(&id)).as_deref(), Some("000000000000000000000000000000a1"));
-        assert_eq!(read_hex("0f0e0d0c-0b0a-0908-0706-050403020100").map(|id| id[0]), Some(15));
-        assert_eq!([read_hex(""), read_hex("0"), read_hex("x1"), read_hex(&"1".repeat(33))], [const { None }; 4]);
+        assert_eq!(parse_hex("a1").map(|id| hex(&id)).as_deref(), Some("000000000000000000000000000000a1"));
+        assert_eq!(parse_hex("0f0e0d0c-0b0a-0908-0706-050403020100").map(|id| id[0]), Some(15));
+        assert_eq!([parse_hex(""), parse_hex("0"), parse_hex("x1"), parse_hex(&"1".repeat(33))], [const { None }; 4]);
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! A form leads to a confirmation page, which submits the command through the same API call as any other client. The
 //! confirmation page carries the command id, so a form that is submitted twice takes effect once. There are two
-//! defences against cross-site request forgery: the browser must report the console as the form's origin ([`is_own`]),
+//! defences against cross-site request forgery: the browser must report the console as the form's origin ([`is_same_origin`]),
 //! and the token cookie is `SameSite=Strict`.
 
 use std::time::Duration;
@@ -21,27 +21,27 @@ use pb::command::Body as Command;
 use tokio::time::timeout;
 use tonic::Status;
 
-use crate::api::Ask;
-use crate::console::{Address, Console};
-use crate::format::{hex, read_hex, said};
-use crate::page::{Pace, Page, Place, Problem, Reader, trouble};
+use crate::api::ApiClient;
+use crate::console::{Console, PageRequest};
+use crate::format::{describe, hex, parse_hex};
+use crate::page::{Page, PageError, Refresh, Section, Viewer, error_page};
 use crate::query::Query;
-use crate::{answer, page};
+use crate::{page, respond};
 
 /// The maximum size of a form body, in bytes.
 const FORM_BYTES_MAX: usize = 64 << 10;
 /// The timeout for receiving a form body.
-const ARRIVAL_MAX: Duration = Duration::from_secs(10);
+const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Reads the fields of a submitted form. Returns `None` if the body is too large, incomplete or times out.
 pub async fn read(body: Incoming) -> Option<Query> {
-    let body = timeout(ARRIVAL_MAX, Limited::new(body, FORM_BYTES_MAX).collect()).await.ok()?.ok()?;
+    let body = timeout(BODY_TIMEOUT, Limited::new(body, FORM_BYTES_MAX).collect()).await.ok()?.ok()?;
     Some(Query::read(&body.to_bytes()))
 }
 
 /// Returns whether a form was submitted from this console. Browsers have sent `Sec-Fetch-Site` since 2020; for older
 /// ones, `Origin` must match the host.
-pub fn is_own(headers: &HeaderMap, uri: &Uri) -> bool {
+pub fn is_same_origin(headers: &HeaderMap, uri: &Uri) -> bool {
     let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
     if let Some(site) = text("sec-fetch-site") {
         return site == "same-origin";
@@ -52,13 +52,13 @@ pub fn is_own(headers: &HeaderMap, uri: &Uri) -> bool {
 }
 
 /// Returns whether access control is enabled and the user has `role` in any scope.
-fn may(reader: &Reader, role: pb::Role) -> bool {
-    reader.caller.enabled && reader.caller.rights.iter().any(|right| right.role == i32::from(role))
+fn has_role(viewer: &Viewer, role: pb::Role) -> bool {
+    viewer.caller.enabled && viewer.caller.rights.iter().any(|right| right.role == i32::from(role))
 }
 
 /// Renders the order form for a market, if the user is a trader.
-pub fn order(reader: &Reader, market: &pb::Market) -> Option<Markup> {
-    may(reader, pb::Role::Trader).then(|| {
+pub fn order(viewer: &Viewer, market: &pb::Market) -> Option<Markup> {
+    has_role(viewer, pb::Role::Trader).then(|| {
         html! {
             h2 { "Place an order" }
             form.sheet action="/enter/order" {
@@ -89,8 +89,8 @@ pub fn order(reader: &Reader, market: &pb::Market) -> Option<Markup> {
 }
 
 /// Renders the form for a transfer from an account, if the user is a trader.
-pub fn transfer(reader: &Reader, account: u64) -> Option<Markup> {
-    may(reader, pb::Role::Trader).then(|| {
+pub fn transfer(viewer: &Viewer, account: u64) -> Option<Markup> {
+    has_role(viewer, pb::Role::Trader).then(|| {
         html! {
             h2 { "New transfer" }
             form.sheet action="/enter/transfer" {
@@ -114,8 +114,8 @@ pub fn transfer(reader: &Reader, account: u64) -> Option<Markup> {
 }
 
 /// Renders the stock movement form for a plant, if the user is a planner.
-pub fn stock(reader: &Reader, plant: &pb::Plant) -> Option<Markup> {
-    may(reader, pb::Role::Planner).then(|| {
+pub fn stock(viewer: &Viewer, plant: &pb::Plant) -> Option<Markup> {
+    has_role(viewer, pb::Role::Planner).then(|| {
         html! {
             h2 { "New stock movement" }
             form.sheet action="/enter/stock" {
@@ -158,26 +158,30 @@ pub fn stock(reader: &Reader, plant: &pb::Plant) -> Option<Markup> {
     })
 }
 
-fn wrong(what: String) -> Problem {
-    Problem::Refused(Status::invalid_argument(what))
+fn invalid_input(what: String) -> PageError {
+    PageError::Failed(Status::invalid_argument(what))
 }
 
-fn account(form: &Query, name: &str) -> Result<u64, Problem> {
-    form.number(name).ok_or_else(|| wrong(format!("{:?} is not a valid account ID.", form.get(name))))
+fn account(form: &Query, name: &str) -> Result<u64, PageError> {
+    form.number(name).ok_or_else(|| invalid_input(format!("{:?} is not a valid account ID.", form.get(name))))
 }
 
-fn amount(form: &Query, name: &str, asset: &pb::Asset) -> Result<u64, Problem> {
+fn amount(form: &Query, name: &str, asset: &pb::Asset) -> Result<u64, PageError> {
     let text = form.get(name);
     amounts::parse(text, asset.scale)
-        .map_err(|why| wrong(format!("{text:?} is not a valid {} amount: {why}.", asset.code)))
+        .map_err(|why| invalid_input(format!("{text:?} is not a valid {} amount: {why}.", asset.code)))
 }
 
 /// Builds the command that a form specifies, and its description for the confirmation page.
-async fn command(ask: &Ask, kind: &str, form: &Query) -> Result<(Command, String), Problem> {
+async fn command(client: &ApiClient, kind: &str, form: &Query) -> Result<(Command, String), PageError> {
     if kind == "order" {
         let key = Some(pb::get_market_request::Key::Symbol(form.get("market").to_owned()));
-        let market = ask.of(pb::GetMarketRequest { key, consistency: ask.fresh() }).await?.market.unwrap_or_default();
-        let (base, quote) = (asset(ask, market.base_asset_id).await?, asset(ask, market.quote_asset_id).await?);
+        let market = client
+            .of(pb::GetMarketRequest { key, consistency: client.read_consistency() })
+            .await?
+            .market
+            .unwrap_or_default();
+        let (base, quote) = (asset(client, market.base_asset_id).await?, asset(client, market.quote_asset_id).await?);
         let side = if form.get("side") == "sell" { pb::Side::Sell } else { pb::Side::Buy };
         let order = pb::NewOrder {
             account_id: account(form, "account")?,
@@ -187,7 +191,7 @@ async fn command(ask: &Ask, kind: &str, form: &Query) -> Result<(Command, String
             pricing: Some(pb::new_order::Pricing::LimitPrice(amount(form, "price", &quote)?)),
             ..pb::NewOrder::default()
         };
-        let said = format!(
+        let describe = format!(
             "Account {} will {} {} {} at {} {} or better, good till cancelled.",
             order.account_id,
             if side == pb::Side::Sell { "sell" } else { "buy" },
@@ -196,14 +200,15 @@ async fn command(ask: &Ask, kind: &str, form: &Query) -> Result<(Command, String
             form.get("price"),
             quote.code
         );
-        return Ok((Command::NewOrder(order), said));
+        return Ok((Command::NewOrder(order), describe));
     }
     let key = Some(pb::get_asset_request::Key::Code(form.get("asset").to_owned()));
-    let asset = ask.of(pb::GetAssetRequest { key, consistency: ask.fresh() }).await?.asset.unwrap_or_default();
+    let asset =
+        client.of(pb::GetAssetRequest { key, consistency: client.read_consistency() }).await?.asset.unwrap_or_default();
     let (from, to, quantity, asset_id) =
         (account(form, "from")?, account(form, "to")?, amount(form, "quantity", &asset)?, asset.asset_id);
     let lot = form.get("lot").to_owned();
-    let (command, does) = match (kind, form.get("kind")) {
+    let (command, verb) = match (kind, form.get("kind")) {
         ("transfer", _) => {
             let (debit_account_id, credit_account_id, amount) = (from, to, quantity);
             let transfer = pb::Transfer { debit_account_id, credit_account_id, asset_id, amount, ..Default::default() };
@@ -221,31 +226,31 @@ async fn command(ask: &Ask, kind: &str, form: &Query) -> Result<(Command, String
             let moved = pb::MoveStock { from_location_id: from, to_location_id: to, asset_id, quantity, lot };
             (Command::MoveStock(moved), "moved")
         }
-        _ => return Err(Problem::Missing("Form not found.".to_owned())),
+        _ => return Err(PageError::Missing("Form not found.".to_owned())),
     };
     let lot = if form.get("lot").is_empty() { String::new() } else { format!(" of lot {}", form.get("lot")) };
-    let said =
-        format!("{} {}{lot} will be {does} from account {from} to account {to}.", form.get("quantity"), asset.code);
-    Ok((command, said))
+    let describe =
+        format!("{} {}{lot} will be {verb} from account {from} to account {to}.", form.get("quantity"), asset.code);
+    Ok((command, describe))
 }
 
-async fn asset(ask: &Ask, id: u32) -> Result<pb::Asset, Status> {
+async fn asset(client: &ApiClient, id: u32) -> Result<pb::Asset, Status> {
     let key = Some(pb::get_asset_request::Key::AssetId(id));
-    Ok(ask.of(pb::GetAssetRequest { key, consistency: ask.fresh() }).await?.asset.unwrap_or_default())
+    Ok(client.of(pb::GetAssetRequest { key, consistency: client.read_consistency() }).await?.asset.unwrap_or_default())
 }
 
 /// The names of all form fields, which the confirmation page carries over as hidden inputs.
 const FIELDS: [&str; 10] = ["market", "account", "side", "quantity", "price", "asset", "from", "to", "kind", "lot"];
 
 /// Renders the confirmation page for a form, with a new random command id.
-pub async fn confirm(ask: &Ask, reader: &Reader, kind: &str, form: &Query) -> Result<Page, Problem> {
-    check_enabled(reader)?;
-    let (_, said) = command(ask, kind, form).await?;
+pub async fn confirm(client: &ApiClient, viewer: &Viewer, kind: &str, form: &Query) -> Result<Page, PageError> {
+    check_enabled(viewer)?;
+    let (_, describe) = command(client, kind, form).await?;
     let id = (u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1));
-    Ok(Page::new(Place::Elsewhere, "Review and confirm").at(Pace::Still).part(
+    Ok(Page::new(Section::Other, "Review and confirm").at(Refresh::Never).part(
         "confirm",
         html! {
-            p.headline { (said) }
+            p.headline { (describe) }
             form.line method="post" {
                 input type="hidden" name="id" value=(format!("{id:032x}"));
                 @for name in FIELDS {
@@ -261,8 +266,8 @@ pub async fn confirm(ask: &Ask, reader: &Reader, kind: &str, form: &Query) -> Re
 }
 
 /// Denies forms unless access control is enabled. Without it, any web page could submit a form anonymously.
-fn check_enabled(reader: &Reader) -> Result<(), Problem> {
-    if reader.caller.enabled {
+fn check_enabled(viewer: &Viewer) -> Result<(), PageError> {
+    if viewer.caller.enabled {
         return Ok(());
     }
     Err(Status::permission_denied(
@@ -272,15 +277,15 @@ fn check_enabled(reader: &Reader) -> Result<(), Problem> {
 }
 
 /// Executes a confirmed form's command, then redirects to the result or shows the rejection or error.
-pub async fn take(console: &Console, address: &Address) -> Response<Body> {
-    let reader = match console.reader(address).await {
-        Ok(reader) => reader,
-        Err(status) => return refused(&status.into(), &Reader::default()),
+pub async fn submit(console: &Console, address: &PageRequest) -> Response<Body> {
+    let viewer = match console.viewer(address).await {
+        Ok(viewer) => viewer,
+        Err(status) => return error_response(&status.into(), &Viewer::default()),
     };
-    match try_take(address, &reader).await {
-        Ok(Done::At(path)) => answer::see(&path),
-        Ok(Done::Rejected(why)) => {
-            let page = Page::new(Place::Elsewhere, "Command rejected").at(Pace::Still).part(
+    match try_submit(address, &viewer).await {
+        Ok(Outcome::Applied(path)) => respond::redirect(&path),
+        Ok(Outcome::Rejected(why)) => {
+            let page = Page::new(Section::Other, "Command rejected").at(Refresh::Never).part(
                 "refused",
                 html! {
                     p.headline {
@@ -291,32 +296,32 @@ pub async fn take(console: &Console, address: &Address) -> Response<Body> {
                     p { "Nothing was changed. Go back to correct the form." }
                 },
             );
-            answer::page(hyper::StatusCode::OK, page::whole(&page, &reader))
+            respond::page(hyper::StatusCode::OK, page::document(&page, &viewer))
         }
-        Err(problem) => refused(&problem, &reader),
+        Err(problem) => error_response(&problem, &viewer),
     }
 }
 
-fn refused(problem: &Problem, reader: &Reader) -> Response<Body> {
-    answer::page(problem.status(), trouble(problem, reader))
+fn error_response(problem: &PageError, viewer: &Viewer) -> Response<Body> {
+    respond::page(problem.status(), error_page(problem, viewer))
 }
 
-enum Done {
+enum Outcome {
     /// The command was applied. Holds the URL of the page that shows the result.
-    At(String),
+    Applied(String),
     Rejected(String),
 }
 
-async fn try_take(address: &Address, reader: &Reader) -> Result<Done, Problem> {
-    check_enabled(reader)?;
+async fn try_submit(address: &PageRequest, viewer: &Viewer) -> Result<Outcome, PageError> {
+    check_enabled(viewer)?;
     let kind = address.path.strip_prefix("/enter/").unwrap_or_default();
-    let (body, _) = command(&address.ask, kind, &address.query).await?;
-    let no_id = || Problem::Refused(Status::invalid_argument("The form's command ID is missing or invalid."));
-    let id: Bytes = read_hex(address.query.get("id")).ok_or_else(no_id)?.into();
+    let (body, _) = command(&address.client, kind, &address.query).await?;
+    let no_id = || PageError::Failed(Status::invalid_argument("The form's command ID is missing or invalid."));
+    let id: Bytes = parse_hex(address.query.get("id")).ok_or_else(no_id)?.into();
     let command = pb::Command { id: id.clone(), linked: false, body: Some(body) };
-    let result = address.ask.of(pb::ExecuteRequest { command: Some(command) }).await?.result.unwrap_or_default();
+    let result = address.client.of(pb::ExecuteRequest { command: Some(command) }).await?.result.unwrap_or_default();
     if result.rejection != 0 {
-        return Ok(Done::Rejected(said!(pb::Rejection, "REJECTION", result.rejection)));
+        return Ok(Outcome::Rejected(describe!(pb::Rejection, "REJECTION", result.rejection)));
     }
     // The next page must include this command's effects (read-your-writes).
     let after = result.position.unwrap_or_default().sequence;
@@ -325,7 +330,7 @@ async fn try_take(address: &Address, reader: &Reader) -> Result<Done, Problem> {
         (None, "transfer") => format!("/transfers/{}", hex(&id)),
         _ => "/production".to_owned(),
     };
-    Ok(Done::At(format!("{at}?after={after}")))
+    Ok(Outcome::Applied(format!("{at}?after={after}")))
 }
 
 #[cfg(test)]
@@ -333,12 +338,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_form_of_another_page_is_none_of_ours() {
+    fn cross_origin_forms_are_denied() {
         let own = |headers: &[(&'static str, &str)]| {
             let headers = headers.iter().map(|(name, value)| {
                 (hyper::header::HeaderName::from_static(name), value.parse().expect("valid header value"))
             });
-            is_own(&headers.collect(), &Uri::from_static("/enter/order"))
+            is_same_origin(&headers.collect(), &Uri::from_static("/enter/order"))
         };
         let host = ("host", "10.0.0.1:7700");
         assert!(own(&[host, ("sec-fetch-site", "same-origin")]));

@@ -10,7 +10,6 @@
 //! through `counterfoil_http`, and the client library for formatting and health rules.
 
 mod accounts;
-mod answer;
 mod api;
 mod audit;
 mod backups;
@@ -28,6 +27,7 @@ mod page;
 mod principals;
 mod production;
 mod query;
+mod respond;
 mod route;
 mod search;
 mod sign_in;
@@ -49,6 +49,6 @@ pub fn pages(api: Api, surveys: Surveys, is_secure: bool) -> Pages {
     let console = Arc::new(Console::new(api, surveys, is_secure));
     BoxCloneSyncService::new(tower::service_fn(move |request| {
         let console = console.clone();
-        async move { Ok(console.answer(request).await) }
+        async move { Ok(console.respond(request).await) }
     }))
 }

@@ -18,106 +18,107 @@ use serde_json::json;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, sleep};
 
-use crate::console::{Address, Console};
-use crate::page::{Pace, Page, Problem, Reader, STANDING, standing};
-use crate::{answer, page};
+use crate::console::{Console, PageRequest};
+use crate::page::{Page, PageError, Refresh, STATUS_LINE_ID, Viewer, status_line};
+use crate::{page, respond};
 
 /// The content type of an update stream.
 pub const KIND: &str = "text/event-stream";
 /// The maximum number of concurrent update streams.
-pub const READERS_MAX: usize = 128;
+pub const STREAMS_MAX: usize = 128;
 /// The polling interval.
 const TICK: Duration = Duration::from_millis(500);
 /// The number of ticks after which a page is re-rendered even without new events.
 const TICKS_QUIET: u32 = 20;
 /// After a render, a page waits this many times the render time. This bounds its share of the node's time, whatever its
 /// size.
-const RESTS: u32 = 40;
+const COOLDOWN_FACTOR: u32 = 40;
 /// The upper limit on the wait after a render.
-const REST_MAX: Duration = Duration::from_secs(10);
+const COOLDOWN_MAX: Duration = Duration::from_secs(10);
 /// The minimum number of ticks between renders of an expensive page.
-const TICKS_SELDOM: u32 = 6;
+const TICKS_THROTTLED: u32 = 6;
 /// The number of ticks between renders of a page that shows elapsed times. Faster updates would be unreadable.
 const TICKS_TIME: u32 = 2;
 /// The lifetime of a stream. It ends, and the browser opens another, before the server would close the connection for
 /// exceeding `READING_MAX`.
-const LIFE: Duration = Duration::from_secs(READING_MAX.as_secs() / 5 * 4);
+const STREAM_LIFETIME: Duration = Duration::from_secs(READING_MAX.as_secs() / 5 * 4);
 
 /// The state of one update stream.
 #[derive(Debug)]
-struct Follower {
+struct UpdateStream {
     console: Arc<Console>,
-    address: Address,
+    address: PageRequest,
     until: Instant,
     /// The HTML last sent for each part.
     sent: HashMap<&'static str, String>,
     /// The last render.
-    made: Option<Made>,
+    last_render: Option<LastRender>,
     /// The error message, if the last update failed.
-    trouble: Option<String>,
+    error: Option<String>,
     /// Whether the user has lost access to the page, which ends the stream.
     is_over: bool,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
 /// The record of a render, used to schedule the next one.
 #[derive(Debug, Clone, Copy)]
-struct Made {
-    pace: Pace,
+struct LastRender {
+    refresh: Refresh,
     /// The sequence of the last event at the time of the render.
     sequence: u64,
     /// The number of ticks since the render.
-    looks: u32,
+    ticks: u32,
     /// The earliest time for the next render.
-    rests_until: Instant,
+    cooldown_until: Instant,
 }
 
 /// Returns the response that streams a page's updates.
-pub fn events(console: Arc<Console>, address: Address, place: OwnedSemaphorePermit) -> Response<Body> {
-    let until = Instant::now() + LIFE;
+pub fn events(console: Arc<Console>, address: PageRequest, permit: OwnedSemaphorePermit) -> Response<Body> {
+    let until = Instant::now() + STREAM_LIFETIME;
     let sent = HashMap::new();
-    let follower = Follower { console, address, until, sent, made: None, trouble: None, is_over: false, _place: place };
-    let events = futures::stream::unfold((follower, Duration::ZERO), |(mut follower, pause)| async move {
+    let state =
+        UpdateStream { console, address, until, sent, last_render: None, error: None, is_over: false, _permit: permit };
+    let events = futures::stream::unfold((state, Duration::ZERO), |(mut state, pause)| async move {
         sleep(pause).await;
-        let is_over = follower.is_over || Instant::now() > follower.until;
-        if is_over { None } else { Some((follower.look().await, (follower, TICK))) }
+        let is_over = state.is_over || Instant::now() > state.until;
+        if is_over { None } else { Some((state.poll().await, (state, TICK))) }
     });
     // Make the browser reconnect 100 ms after the stream ends.
     let events = futures::stream::once(async { "retry: 100\n\n".to_owned() }).chain(events);
     let frames = events.map(|text| Ok(Frame::data(Bytes::from(text))));
-    answer::with_headers(StatusCode::OK, KIND, StreamBody::new(frames).boxed_unsync())
+    respond::with_headers(StatusCode::OK, KIND, StreamBody::new(frames).boxed_unsync())
 }
 
-impl Follower {
+impl UpdateStream {
     /// Returns the changes since the last poll as server-sent events. The clock in the status line changes every
     /// second, so a browser that receives nothing knows that the node is unreachable.
-    async fn look(&mut self) -> String {
+    async fn poll(&mut self) -> String {
         let mut text = String::new();
-        match self.console.reader(&self.address).await {
-            Ok(reader) => {
-                self.send(&mut text, STANDING, standing(&reader).into_string());
-                if self.made.as_mut().is_none_or(|made| made.is_due(reader.status.sequence)) {
-                    self.make(&mut text, &reader).await;
+        match self.console.viewer(&self.address).await {
+            Ok(viewer) => {
+                self.send(&mut text, STATUS_LINE_ID, status_line(&viewer).into_string());
+                if self.last_render.as_mut().is_none_or(|last_render| last_render.is_due(viewer.status.sequence)) {
+                    self.render(&mut text, &viewer).await;
                 }
             }
             Err(status) => self.fail(&status.into()),
         }
-        if let Some(trouble) = &self.trouble {
-            text += &event(if self.is_over { "over" } else { "trouble" }, &json!(trouble));
+        if let Some(error) = &self.error {
+            text += &event(if self.is_over { "over" } else { "trouble" }, &json!(error));
         }
         // An empty comment, as a keep-alive.
         if text.is_empty() { ":\n\n".to_owned() } else { text }
     }
 
-    async fn make(&mut self, text: &mut String, reader: &Reader) {
+    async fn render(&mut self, text: &mut String, viewer: &Viewer) {
         let begun = Instant::now();
-        let page = self.console.page(&self.address, reader).await;
-        let rests_until = Instant::now() + (begun.elapsed() * RESTS).min(REST_MAX);
-        let pace = page.as_ref().map_or(Pace::Events, |page| page.pace);
-        self.made = Some(Made { pace, sequence: reader.status.sequence, looks: 0, rests_until });
+        let page = self.console.page(&self.address, viewer).await;
+        let cooldown_until = Instant::now() + (begun.elapsed() * COOLDOWN_FACTOR).min(COOLDOWN_MAX);
+        let refresh = page.as_ref().map_or(Refresh::Events, |page| page.refresh);
+        self.last_render = Some(LastRender { refresh, sequence: viewer.status.sequence, ticks: 0, cooldown_until });
         match page {
             Ok(page) => {
-                self.trouble = None;
+                self.error = None;
                 for (id, body) in parts(page) {
                     self.send(text, id, body);
                 }
@@ -126,8 +127,8 @@ impl Follower {
         }
     }
 
-    fn fail(&mut self, problem: &Problem) {
-        self.trouble = Some(problem.message().to_owned());
+    fn fail(&mut self, problem: &PageError) {
+        self.error = Some(problem.message().to_owned());
         // End the stream after a denial, so that the audit trail records the denial only once.
         self.is_over = matches!(problem.status(), StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN);
     }
@@ -140,18 +141,18 @@ impl Follower {
     }
 }
 
-impl Made {
+impl LastRender {
     /// Counts a tick and returns whether the page should be re-rendered.
     fn is_due(&mut self, sequence: u64) -> bool {
-        self.looks += 1;
-        let has_news = self.sequence != sequence || self.looks >= TICKS_QUIET;
-        let is_wanted = match self.pace {
-            Pace::Still => false,
-            Pace::Events => has_news,
-            Pace::Seldom => has_news && self.looks >= TICKS_SELDOM,
-            Pace::Time => self.looks >= TICKS_TIME,
+        self.ticks += 1;
+        let has_news = self.sequence != sequence || self.ticks >= TICKS_QUIET;
+        let is_wanted = match self.refresh {
+            Refresh::Never => false,
+            Refresh::Events => has_news,
+            Refresh::Throttled => has_news && self.ticks >= TICKS_THROTTLED,
+            Refresh::Time => self.ticks >= TICKS_TIME,
         };
-        is_wanted && Instant::now() >= self.rests_until
+        is_wanted && Instant::now() >= self.cooldown_until
     }
 }
 
@@ -169,7 +170,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_event_is_one_whatever_its_text_has() {
+    fn line_breaks_in_data_do_not_split_an_event() {
         let text = event("part", &json!({ "html": "a\n\ndata: b\r\nevent: c" }));
         assert_eq!(text.lines().count(), 3, "{text}");
     }

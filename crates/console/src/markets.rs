@@ -3,12 +3,12 @@
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
-use crate::api::Ask;
+use crate::api::ApiClient;
 use crate::chart;
-use crate::format::{self, NANOS_PER_MS, NOTHING, grouped, lately, said};
+use crate::format::{self, NANOS_PER_MS, PLACEHOLDER, describe, grouped, time_short};
 use crate::forms;
 use crate::names::Assets;
-use crate::page::{Page, Place, Problem, Reader};
+use crate::page::{Page, PageError, Section, Viewer};
 use crate::query::Query;
 use crate::table::head;
 
@@ -25,18 +25,18 @@ const TRADES_SHOWN: u32 = 20;
 const INTERVALS: [(u32, &str); 5] = [(60, "1 min"), (300, "5 min"), (3_600, "1 h"), (14_400, "4 h"), (86_400, "1 day")];
 
 /// Renders the market list.
-pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
+pub async fn list(ask: &ApiClient, query: &Query) -> Result<Page, PageError> {
     let page = Some(pb::Page { size: MARKETS_SHOWN, token: query.get("page").to_owned(), descending: false });
-    let answer = ask.of(pb::ListMarketsRequest { page, consistency: ask.fresh() }).await?;
+    let response = ask.of(pb::ListMarketsRequest { page, consistency: ask.read_consistency() }).await?;
     let mut rows = Vec::new();
-    for market in answer.markets {
-        let request = pb::GetStatisticsRequest { market_id: market.market_id, consistency: ask.fresh() };
+    for market in response.markets {
+        let request = pb::GetStatisticsRequest { market_id: market.market_id, consistency: ask.read_consistency() };
         // A market is listed even if the user may not read its statistics.
-        let statistics = ask.if_there(request).await?.and_then(|answer| answer.statistics).unwrap_or_default();
+        let statistics = ask.call_optional(request).await?.and_then(|response| response.statistics).unwrap_or_default();
         rows.push((market, statistics));
     }
     let assets = ask.assets(rows.iter().flat_map(|(market, _)| [market.base_asset_id, market.quote_asset_id])).await?;
-    let next = &answer.next_page_token;
+    let next = &response.next_page_token;
     let table = html! {
         @if rows.is_empty() {
             p.quiet { "No markets. Create one with counterfoil ctl market create." }
@@ -56,12 +56,12 @@ pub async fn list(ask: &Ask, query: &Query) -> Result<Page, Problem> {
             }
         }
     };
-    Ok(Page::new(Place::Markets, "Markets").part("markets", table))
+    Ok(Page::new(Section::Markets, "Markets").part("markets", table))
 }
 
 fn row(market: &pb::Market, day: &pb::MarketStatistics, assets: &Assets) -> Markup {
     let price = |level: Option<&pb::BookLevel>| {
-        level.map_or_else(|| NOTHING.to_owned(), |level| assets.amount(market.quote_asset_id, level.price))
+        level.map_or_else(|| PLACEHOLDER.to_owned(), |level| assets.amount(market.quote_asset_id, level.price))
     };
     html! {
         tr {
@@ -79,14 +79,14 @@ fn row(market: &pb::Market, day: &pb::MarketStatistics, assets: &Assets) -> Mark
 }
 
 fn last(market: &pb::Market, price: u64, assets: &Assets) -> String {
-    if price == 0 { NOTHING.to_owned() } else { assets.amount(market.quote_asset_id, price) }
+    if price == 0 { PLACEHOLDER.to_owned() } else { assets.amount(market.quote_asset_id, price) }
 }
 
 /// Renders the percentage change of the last price from the previous close.
 fn change(day: &pb::MarketStatistics) -> Markup {
     if day.previous_close == 0 || day.last_price == 0 {
         return html! {
-            (NOTHING)
+            (PLACEHOLDER)
         };
     }
     let (last, before) = (i128::from(day.last_price), i128::from(day.previous_close));
@@ -101,13 +101,13 @@ fn change(day: &pb::MarketStatistics) -> Markup {
 fn phase(number: i32) -> Markup {
     let is_open = number == pb::Phase::Continuous as i32;
     html! {
-        span.tag.bad[!is_open] { (said!(pb::Phase, "PHASE", number)) }
+        span.tag.bad[!is_open] { (describe!(pb::Phase, "PHASE", number)) }
     }
 }
 
 /// Renders a market's page.
-pub async fn page(ask: &Ask, query: &Query, reader: &Reader, market_id: u32) -> Result<Page, Problem> {
-    let consistency = ask.fresh();
+pub async fn page(ask: &ApiClient, query: &Query, viewer: &Viewer, market_id: u32) -> Result<Page, PageError> {
+    let consistency = ask.read_consistency();
     let key = Some(pb::get_market_request::Key::MarketId(market_id));
     let market = ask.of(pb::GetMarketRequest { key, consistency }).await?.market.unwrap_or_default();
     let assets = ask.assets([market.base_asset_id, market.quote_asset_id]).await?;
@@ -139,12 +139,12 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader, market_id: u32) -> 
             p.quiet { "No trades yet." }
         } @else { (chart::candles(&candles, &market, &assets, seconds)) }
     };
-    let page = Page::new(Place::Markets, market.symbol.clone())
+    let page = Page::new(Section::Markets, market.symbol.clone())
         .part("day", today(&market, &day, &assets))
         .part("chart", chart)
         .part("book", ladder(&market, &book, &assets))
         .part("trades", tape(&market, &trades, &assets));
-    Ok(match forms::order(reader, &market) {
+    Ok(match forms::order(viewer, &market) {
         Some(form) => page.part("enter", form),
         None => page,
     })
@@ -266,7 +266,7 @@ fn tape(market: &pb::Market, trades: &[pb::Trade], assets: &Assets) -> Markup {
                         @let buys = trade.taker_side == pb::Side::Buy as i32;
                         tr {
                             td {
-                                time title=(format::time(trade.time)) { (lately(trade.time / NANOS_PER_MS, format::today())) }
+                                time title=(format::time(trade.time)) { (time_short(trade.time / NANOS_PER_MS, format::today())) }
                             }
                             td.number {
                                 span.(if buys { "bid" } else { "ask" }) { (assets.amount(quote, trade.price)) }

@@ -8,37 +8,37 @@ use counterfoil_proto::v1 as pb;
 use futures::future::BoxFuture;
 use tonic::Status;
 
-use crate::api::Ask;
+use crate::api::ApiClient;
 use crate::format::grouped;
 
 /// The maximum number of cached assets. The cache is cleared when it is full.
-const KNOWN_MAX: usize = 100_000;
+const CACHE_ENTRIES_MAX: usize = 100_000;
 
 /// The asset cache, keyed by asset id.
 #[derive(Debug, Default)]
-pub struct Names(Mutex<HashMap<u32, pb::Asset>>);
+pub struct AssetCache(Mutex<HashMap<u32, pb::Asset>>);
 
 /// The assets that one page displays.
 #[derive(Debug, Default, Clone)]
 pub struct Assets(HashMap<u32, pb::Asset>);
 
-impl Ask {
+impl ApiClient {
     /// Returns the assets with these ids, omitting any that do not exist.
     ///
     /// # Errors
     /// Returns the API's error if fetching an asset fails.
     pub fn assets(&self, ids: impl IntoIterator<Item = u32>) -> BoxFuture<'_, Result<Assets, Status>> {
         let ids = ids.into_iter().filter(|id| *id != 0).collect();
-        Box::pin(self.known_or_asked(ids))
+        Box::pin(self.get_or_fetch(ids))
     }
 
-    async fn known_or_asked(&self, ids: BTreeSet<u32>) -> Result<Assets, Status> {
+    async fn get_or_fetch(&self, ids: BTreeSet<u32>) -> Result<Assets, Status> {
         let mut found = HashMap::new();
         let mut missing = Vec::new();
         {
-            let known = self.names.0.lock().unwrap_or_else(PoisonError::into_inner);
+            let cache = self.names.0.lock().unwrap_or_else(PoisonError::into_inner);
             for id in ids {
-                match known.get(&id) {
+                match cache.get(&id) {
                     Some(asset) => drop(found.insert(id, asset.clone())),
                     None => missing.push(id),
                 }
@@ -46,15 +46,17 @@ impl Ask {
         }
         for id in missing {
             let key = Some(pb::get_asset_request::Key::AssetId(id));
-            let Some(answer) = self.if_there(pb::GetAssetRequest { key, consistency: self.fresh() }).await? else {
+            let Some(response) =
+                self.call_optional(pb::GetAssetRequest { key, consistency: self.read_consistency() }).await?
+            else {
                 continue;
             };
-            let asset = answer.asset.unwrap_or_default();
-            let mut known = self.names.0.lock().unwrap_or_else(PoisonError::into_inner);
-            if known.len() >= KNOWN_MAX {
-                known.clear();
+            let asset = response.asset.unwrap_or_default();
+            let mut cache = self.names.0.lock().unwrap_or_else(PoisonError::into_inner);
+            if cache.len() >= CACHE_ENTRIES_MAX {
+                cache.clear();
             }
-            known.insert(id, asset.clone());
+            cache.insert(id, asset.clone());
             found.insert(id, asset);
         }
         Ok(Assets(found))

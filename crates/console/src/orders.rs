@@ -10,15 +10,15 @@ use tokio::time::timeout;
 use tonic::Status;
 
 use crate::accounts::{link, transfer as transfer_link};
-use crate::api::Ask;
-use crate::format::{count, hex, read_hex, said, time};
+use crate::api::ApiClient;
+use crate::format::{count, describe, hex, parse_hex, time};
 use crate::names::Assets;
-use crate::page::{Page, Place, Problem, Reader};
+use crate::page::{Page, PageError, Section, Viewer};
 use crate::principals::Principals;
 use crate::table::head;
 
 /// The time limit for searching the journal for an order's history.
-const SEARCH: Duration = Duration::from_millis(1_500);
+const SEARCH_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The maximum number of events shown in an order's history.
 const STEPS_SHOWN: usize = 200;
 
@@ -30,17 +30,18 @@ pub struct Markets {
 }
 
 /// Fetches the markets of these orders.
-pub async fn markets(ask: &Ask, orders: &[pb::Order]) -> Result<Markets, Status> {
+pub async fn markets(client: &ApiClient, orders: &[pb::Order]) -> Result<Markets, Status> {
     let mut markets = HashMap::new();
     for order in orders {
         if markets.contains_key(&order.market_id) {
             continue;
         }
         let key = Some(pb::get_market_request::Key::MarketId(order.market_id));
-        let answer = ask.if_there(pb::GetMarketRequest { key, consistency: ask.fresh() }).await?;
+        let answer = client.call_optional(pb::GetMarketRequest { key, consistency: client.read_consistency() }).await?;
         markets.insert(order.market_id, answer.and_then(|answer| answer.market).unwrap_or_default());
     }
-    let assets = ask.assets(markets.values().flat_map(|market| [market.base_asset_id, market.quote_asset_id])).await?;
+    let assets =
+        client.assets(markets.values().flat_map(|market| [market.base_asset_id, market.quote_asset_id])).await?;
     Ok(Markets { markets, assets })
 }
 
@@ -93,10 +94,10 @@ pub fn list(orders: &[pb::Order], markets: &Markets) -> Markup {
                                 td.number { (markets.price(order)) }
                                 td.number { (markets.quantity(order, order.quantity)) }
                                 td.number { (markets.quantity(order, order.open)) }
-                                td title=[why(order.end_reason)] {
+                                td title=[cancel_explanation(order.end_reason)] {
                                     (status(order))
                                     @if order.end_reason != 0 {
-                                        span.quiet { " " (said!(pb::CancelReason, "CANCEL_REASON", order.end_reason)) }
+                                        span.quiet { " " (describe!(pb::CancelReason, "CANCEL_REASON", order.end_reason)) }
                                     }
                                 }
                                 td {
@@ -114,7 +115,7 @@ pub fn list(orders: &[pb::Order], markets: &Markets) -> Markup {
 fn side(number: i32) -> Markup {
     let class = if number == pb::Side::Buy as i32 { "bid" } else { "ask" };
     html! {
-        span.(class) { (said!(pb::Side, "SIDE", number)) }
+        span.(class) { (describe!(pb::Side, "SIDE", number)) }
     }
 }
 
@@ -122,12 +123,12 @@ fn status(order: &pb::Order) -> String {
     if order.waiting {
         "waiting for stop price".to_owned()
     } else {
-        said!(pb::OrderStatus, "ORDER_STATUS", order.status)
+        describe!(pb::OrderStatus, "ORDER_STATUS", order.status)
     }
 }
 
 /// Returns a sentence that explains why an order ended before it was completely filled.
-fn why(reason: i32) -> Option<&'static str> {
+fn cancel_explanation(reason: i32) -> Option<&'static str> {
     use pb::CancelReason as Reason;
     Some(match Reason::try_from(reason).ok()? {
         Reason::Unspecified => return None,
@@ -155,34 +156,35 @@ fn why(reason: i32) -> Option<&'static str> {
 }
 
 /// Renders an order's page, including its history.
-pub async fn order(ask: &Ask, reader: &Reader, order_id: u64) -> Result<Page, Problem> {
+pub async fn order(client: &ApiClient, viewer: &Viewer, order_id: u64) -> Result<Page, PageError> {
     let reference = pb::OrderReference { reference: Some(pb::order_reference::Reference::OrderId(order_id)) };
-    let answer =
-        ask.of(pb::GetOrderRequest { account_id: 0, order: Some(reference), consistency: ask.fresh() }).await?;
+    let answer = client
+        .of(pb::GetOrderRequest { account_id: 0, order: Some(reference), consistency: client.read_consistency() })
+        .await?;
     let order = answer.order.unwrap_or_default();
-    let markets = markets(ask, std::slice::from_ref(&order)).await?;
-    let life = life(ask, &order, answer.position.unwrap_or_default().sequence).await?;
-    let principals = Principals::known_to(ask, reader).await?;
+    let markets = markets(client, std::slice::from_ref(&order)).await?;
+    let history = history(client, &order, answer.position.unwrap_or_default().sequence).await?;
+    let principals = Principals::visible_to(client, viewer).await?;
     let title = format!("Order {order_id}");
-    Ok(Page::new(Place::Accounts, title)
+    Ok(Page::new(Section::Accounts, title)
         .part("order", summary(&order, &markets, &principals))
         .part(
             "life",
             html! {
                 h2 { "History" }
                 ol.happenings {
-                    @for step in &life.steps {
+                    @for step in &history.steps {
                         li {
                             time { (time(step.time)) }
                             " "
-                            (step.said(&order, &markets, &principals))
+                            (step.describe(&order, &markets, &principals))
                         }
                     }
                 }
-                @if !life.is_whole {
+                @if !history.is_complete {
                     p.quiet {
                         "The history may be incomplete: the search stops after "
-                        (SEARCH.as_millis())
+                        (SEARCH_TIMEOUT.as_millis())
                         " ms or when the list is full. The order's current status is shown above."
                     }
                 }
@@ -204,8 +206,8 @@ fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Mar
             ": "
             strong { (status(order)) }
         }
-        @if let Some(why) = why(order.end_reason) {
-            p.answer { "Reason: " (why) }
+        @if let Some(cancel_explanation) = cancel_explanation(order.end_reason) {
+            p.answer { "Reason: " (cancel_explanation) }
         }
         dl {
             dt { "Account" }
@@ -243,7 +245,7 @@ fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Mar
             dd { (markets.quantity(order, order.open)) }
             dt { "Time in force" }
             dd {
-                (said!(pb::TimeInForce, "TIME_IN_FORCE", order.time_in_force))
+                (describe!(pb::TimeInForce, "TIME_IN_FORCE", order.time_in_force))
                 @if order.expires_at != 0 { " until " (time(order.expires_at)) " UTC" }
             }
             dt { "Client order ID" }
@@ -294,10 +296,10 @@ fn fills(order: &pb::Order, fills: &[pb::Trade], markets: &Markets) -> Markup {
 
 /// An order's history, as read from the journal.
 #[derive(Debug, Default)]
-struct Life {
+struct OrderHistory {
     steps: Vec<Step>,
     /// Whether the history is complete.
-    is_whole: bool,
+    is_complete: bool,
 }
 
 #[derive(Debug)]
@@ -309,11 +311,11 @@ struct Step {
 }
 
 /// Reads an order's events from the journal. Stops at the order's end, at sequence `last`, after [`STEPS_SHOWN`] events
-/// or after [`SEARCH`], whichever comes first.
-async fn life(ask: &Ask, order: &pb::Order, last: u64) -> Result<Life, Status> {
+/// or after [`SEARCH_TIMEOUT`], whichever comes first.
+async fn history(client: &ApiClient, order: &pb::Order, last: u64) -> Result<OrderHistory, Status> {
     let filter = pb::EventFilter { account_ids: vec![order.account_id], ..pb::EventFilter::default() };
-    let mut records = ask.watch(pb::WatchRequest { from_sequence: order.order_id, filter: Some(filter) }).await?;
-    let mut life = Life::default();
+    let mut records = client.watch(pb::WatchRequest { from_sequence: order.order_id, filter: Some(filter) }).await?;
+    let mut history = OrderHistory::default();
     let read = async {
         while let Some(message) = records.message().await? {
             for record in message.records {
@@ -322,25 +324,25 @@ async fn life(ask: &Ask, order: &pb::Order, last: u64) -> Result<Life, Status> {
                         continue;
                     };
                     let is_end = matches!(body, Body::OrderCancelled(_)) || is_filled(&body, order.order_id);
-                    life.steps.push(Step { time: record.time, principal: record.principal_id, body });
-                    if is_end || life.steps.len() == STEPS_SHOWN {
-                        life.is_whole = is_end;
+                    history.steps.push(Step { time: record.time, principal: record.principal_id, body });
+                    if is_end || history.steps.len() == STEPS_SHOWN {
+                        history.is_complete = is_end;
                         return Ok(());
                     }
                 }
             }
             if message.through_sequence >= last {
-                life.is_whole = true;
+                history.is_complete = true;
                 return Ok(());
             }
         }
         Ok::<(), Status>(())
     };
     // On a timeout, return the events found so far.
-    if let Ok(read) = timeout(SEARCH, read).await {
+    if let Ok(read) = timeout(SEARCH_TIMEOUT, read).await {
         read?;
     }
-    Ok(life)
+    Ok(history)
 }
 
 fn concerns(body: &Body, id: u64, sequence: u64) -> bool {
@@ -364,7 +366,7 @@ fn is_filled(body: &Body, id: u64) -> bool {
 }
 
 impl Step {
-    fn said(&self, order: &pb::Order, markets: &Markets, principals: &Principals) -> Markup {
+    fn describe(&self, order: &pb::Order, markets: &Markets, principals: &Principals) -> Markup {
         let quantity = |quantity| markets.quantity(order, quantity);
         let by = match self.principal {
             0 => String::new(),
@@ -419,7 +421,7 @@ impl Step {
                     " open"
                     (by)
                     ". "
-                    (why(it.reason).unwrap_or_default())
+                    (cancel_explanation(it.reason).unwrap_or_default())
                 }
             }
             _ => html! {},
@@ -428,12 +430,13 @@ impl Step {
 }
 
 /// Renders a transfer's page.
-pub async fn transfer(ask: &Ask, id: &str) -> Result<Page, Problem> {
-    let bytes = read_hex(id).ok_or_else(|| Problem::Missing(format!("{id:?} is not a valid transfer ID.")))?;
-    let answer = ask.of(pb::GetTransferRequest { transfer_id: bytes.into(), consistency: ask.fresh() }).await?;
+pub async fn transfer(client: &ApiClient, id: &str) -> Result<Page, PageError> {
+    let bytes = parse_hex(id).ok_or_else(|| PageError::Missing(format!("{id:?} is not a valid transfer ID.")))?;
+    let answer =
+        client.of(pb::GetTransferRequest { transfer_id: bytes.into(), consistency: client.read_consistency() }).await?;
     let transfer = answer.transfer.unwrap_or_default();
-    let assets = ask.assets([transfer.asset_id]).await?;
-    let state = said!(pb::TransferState, "TRANSFER_STATE", answer.state);
+    let assets = client.assets([transfer.asset_id]).await?;
+    let state = describe!(pb::TransferState, "TRANSFER_STATE", answer.state);
     let rejected = answer.rejection != 0;
     let body = html! {
         p.headline {
@@ -442,7 +445,7 @@ pub async fn transfer(ask: &Ask, id: &str) -> Result<Page, Problem> {
             strong { (state) }
         }
         @if rejected {
-            p.answer { "Rejected: " (said!(pb::Rejection, "REJECTION", answer.rejection)) "." }
+            p.answer { "Rejected: " (describe!(pb::Rejection, "REJECTION", answer.rejection)) "." }
         } @else {
             dl {
                 dt { "From" }
@@ -472,7 +475,7 @@ pub async fn transfer(ask: &Ask, id: &str) -> Result<Page, Problem> {
             }
         }
     };
-    Ok(Page::new(Place::Accounts, "Transfer").part("transfer", body))
+    Ok(Page::new(Section::Accounts, "Transfer").part("transfer", body))
 }
 
 /// Renders a command's result.
@@ -483,7 +486,7 @@ pub fn result(scope: &str, answer: &pb::GetCommandResultResponse, principals: &P
         h3 { "Command: " (scope) }
         p {
             @if result.rejection == 0 { "Applied" } @else {
-                strong { "Rejected: " (said!(pb::Rejection, "REJECTION", result.rejection)) }
+                strong { "Rejected: " (describe!(pb::Rejection, "REJECTION", result.rejection)) }
             }
             " at "
             (time(result.time))
@@ -523,10 +526,13 @@ mod tests {
     fn every_reason_has_its_sentence() {
         for number in 1..64 {
             if pb::CancelReason::try_from(number).is_ok() {
-                assert!(why(number).is_some_and(|why| why.ends_with('.')), "{number}");
+                assert!(
+                    cancel_explanation(number).is_some_and(|cancel_explanation| cancel_explanation.ends_with('.')),
+                    "{number}"
+                );
             }
         }
-        assert_eq!((why(0), why(-1)), (None, None));
+        assert_eq!((cancel_explanation(0), cancel_explanation(-1)), (None, None));
     }
 
     #[test]

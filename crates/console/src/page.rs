@@ -7,12 +7,12 @@ use hyper::StatusCode;
 use maud::{DOCTYPE, Markup, html};
 use tonic::{Code, Status};
 
-use crate::answer::{ICON, SCRIPT, STYLE};
 use crate::format::{clock_ms, span};
+use crate::respond::{ICON, SCRIPT, STYLE};
 
 /// A section of the console's navigation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Place {
+pub enum Section {
     Cluster,
     Markets,
     Accounts,
@@ -20,27 +20,27 @@ pub enum Place {
     Backups,
     Audit,
     /// No section is highlighted.
-    Elsewhere,
+    Other,
 }
 
-const PLACES: [(Place, &str, &str); 6] = [
-    (Place::Cluster, "/", "Cluster"),
-    (Place::Markets, "/markets", "Markets"),
-    (Place::Accounts, "/accounts", "Accounts"),
-    (Place::Production, "/production", "Production"),
-    (Place::Backups, "/backups", "Backups"),
-    (Place::Audit, "/audit", "Audit"),
+const SECTIONS: [(Section, &str, &str); 6] = [
+    (Section::Cluster, "/", "Cluster"),
+    (Section::Markets, "/markets", "Markets"),
+    (Section::Accounts, "/accounts", "Accounts"),
+    (Section::Production, "/production", "Production"),
+    (Section::Backups, "/backups", "Backups"),
+    (Section::Audit, "/audit", "Audit"),
 ];
 
 /// When a page is re-rendered for live updates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Pace {
+pub enum Refresh {
     /// Never: the page is static.
-    Still,
+    Never,
     /// As soon as there are new events.
     Events,
     /// After new events, but at a reduced rate, because the page is expensive to render.
-    Seldom,
+    Throttled,
     /// Periodically, because the page shows elapsed times.
     Time,
 }
@@ -49,8 +49,8 @@ pub enum Pace {
 #[derive(Debug)]
 pub struct Page {
     pub title: String,
-    pub place: Place,
-    pub pace: Pace,
+    pub nav_section: Section,
+    pub refresh: Refresh,
     pub parts: Vec<Part>,
 }
 
@@ -63,13 +63,13 @@ pub struct Part {
 
 impl Page {
     /// Creates an empty page that is re-rendered after new events.
-    pub fn new(place: Place, title: impl Into<String>) -> Self {
-        Self { title: title.into(), place, pace: Pace::Events, parts: Vec::new() }
+    pub fn new(nav_section: Section, title: impl Into<String>) -> Self {
+        Self { title: title.into(), nav_section, refresh: Refresh::Events, parts: Vec::new() }
     }
 
     /// Sets the page's pace.
-    pub fn at(self, pace: Pace) -> Self {
-        Self { pace, ..self }
+    pub fn at(self, refresh: Refresh) -> Self {
+        Self { refresh, ..self }
     }
 
     /// Appends a part.
@@ -81,25 +81,25 @@ impl Page {
 
 /// An error that prevents a page from being rendered.
 #[derive(Debug)]
-pub enum Problem {
+pub enum PageError {
     /// The URL does not identify a page.
     Missing(String),
     /// An API call failed, or the request was invalid or denied.
-    Refused(Status),
+    Failed(Status),
 }
 
-impl From<Status> for Problem {
+impl From<Status> for PageError {
     fn from(status: Status) -> Self {
-        Self::Refused(status)
+        Self::Failed(status)
     }
 }
 
-impl Problem {
+impl PageError {
     /// Returns the message for the user.
     pub fn message(&self) -> &str {
         match self {
             Self::Missing(what) => what,
-            Self::Refused(status) => status.message(),
+            Self::Failed(status) => status.message(),
         }
     }
 
@@ -107,7 +107,7 @@ impl Problem {
     pub fn status(&self) -> StatusCode {
         match self {
             Self::Missing(_) => StatusCode::NOT_FOUND,
-            Self::Refused(status) => match status.code() {
+            Self::Failed(status) => match status.code() {
                 Code::NotFound => StatusCode::NOT_FOUND,
                 Code::Unauthenticated => StatusCode::UNAUTHORIZED,
                 Code::PermissionDenied => StatusCode::FORBIDDEN,
@@ -123,7 +123,7 @@ impl Problem {
 
 /// The user and the serving node, as shown at the top of every page.
 #[derive(Debug, Clone, Default)]
-pub struct Reader {
+pub struct Viewer {
     /// The serving node's status, including its view of the cluster.
     pub status: pb::GetStatusResponse,
     /// The user's identity and permissions, as reported by the API.
@@ -133,7 +133,7 @@ pub struct Reader {
 }
 
 /// Returns a warning if the node's data may be stale because it has no contact with a leader.
-pub fn old(status: &pb::GetStatusResponse) -> Option<String> {
+pub fn stale_warning(status: &pb::GetStatusResponse) -> Option<String> {
     let figures = status.figures.unwrap_or_default();
     if status.leader_id == 0 {
         let since = match figures.leaderless_now_ms {
@@ -154,19 +154,19 @@ pub fn old(status: &pb::GetStatusResponse) -> Option<String> {
 }
 
 /// The element id of the status line.
-pub const STANDING: &str = "standing";
+pub const STATUS_LINE_ID: &str = "standing";
 
 /// Renders the status line: the node's role, its last event, the current time and any staleness warning.
-pub fn standing(reader: &Reader) -> Markup {
-    let status = &reader.status;
+pub fn status_line(viewer: &Viewer) -> Markup {
+    let status = &viewer.status;
     let role = match status.leader_id {
         0 => "(no leader)".to_owned(),
         leader if leader == status.node_id => "(leader)".to_owned(),
         leader => format!("(follower of node {leader})"),
     };
-    let old = old(status);
+    let stale_warning = stale_warning(status);
     html! {
-        p.state.bad[old.is_some()] {
+        p.state.bad[stale_warning.is_some()] {
             span.dot {}
             span { "Node " (status.node_id) " " (role) }
             span.wide { " · event " (status.sequence) }
@@ -176,19 +176,19 @@ pub fn standing(reader: &Reader) -> Markup {
                 " UTC"
             }
         }
-        @if let Some(why) = old {
+        @if let Some(why) = stale_warning {
             p.alert role="status" { (why) }
         }
     }
 }
 
 /// Renders a page as a complete HTML document.
-pub fn whole(page: &Page, reader: &Reader) -> Markup {
+pub fn document(page: &Page, viewer: &Viewer) -> Markup {
     frame(
         &page.title,
-        page.place,
-        page.pace != Pace::Still,
-        reader,
+        page.nav_section,
+        page.refresh != Refresh::Never,
+        viewer,
         &html! {
             @for part in &page.parts {
                 section id=(part.id) { (part.body) }
@@ -198,12 +198,12 @@ pub fn whole(page: &Page, reader: &Reader) -> Markup {
 }
 
 /// Renders an error page.
-pub fn trouble(problem: &Problem, reader: &Reader) -> Markup {
+pub fn error_page(problem: &PageError, viewer: &Viewer) -> Markup {
     frame(
         "Unable to load this page",
-        Place::Elsewhere,
+        Section::Other,
         false,
-        reader,
+        viewer,
         &html! {
             section {
                 p { (problem.message()) }
@@ -224,8 +224,8 @@ pub fn trouble(problem: &Problem, reader: &Reader) -> Markup {
 }
 
 /// Renders the document head, the navigation and the status line around `body`.
-pub fn frame(title: &str, place: Place, is_live: bool, reader: &Reader, body: &Markup) -> Markup {
-    let has_audit = reader.caller.enabled;
+pub fn frame(title: &str, nav_section: Section, is_live: bool, viewer: &Viewer, body: &Markup) -> Markup {
+    let has_audit = viewer.caller.enabled;
     html! {
         (DOCTYPE)
         html lang="en" {
@@ -249,21 +249,21 @@ pub fn frame(title: &str, place: Place, is_live: bool, reader: &Reader, body: &M
                     a.brand href="/" { "Counterfoil" }
                     nav aria-label="Main" {
                         @for (other, path, name) in {
-                            PLACES
+                            SECTIONS
                                 .iter()
-                                .filter(|(place, ..)| *place != Place::Audit || has_audit)
+                                .filter(|(nav_section, ..)| *nav_section != Section::Audit || has_audit)
                         } {
-                            a href=(path) aria-current=[(*other == place).then_some("page")] { (name) }
+                            a href=(path) aria-current=[(*other == nav_section).then_some("page")] { (name) }
                         }
                     }
                     form.search action="/search" role="search" {
                         input type="search" name="q" aria-label="Search" placeholder="Search ( / )";
                     }
-                    (who(reader))
+                    (who(viewer))
                 }
-                div id=(STANDING) {
+                div id=(STATUS_LINE_ID) {
                     // Omit the status line if the node's status was not fetched, as for an unauthenticated user.
-                    @if reader.status.node_id != 0 { (standing(reader)) }
+                    @if viewer.status.node_id != 0 { (status_line(viewer)) }
                 }
                 p #silent.alert role="status" hidden {}
                 main id="main" {
@@ -276,8 +276,8 @@ pub fn frame(title: &str, place: Place, is_live: bool, reader: &Reader, body: &M
 }
 
 /// Renders the user's name and the sign-in or sign-out control, if access control is enabled.
-fn who(reader: &Reader) -> Markup {
-    let caller = &reader.caller;
+fn who(viewer: &Viewer) -> Markup {
+    let caller = &viewer.caller;
     html! {
         @if caller.enabled {
             @if caller.principal.is_empty() {
@@ -285,7 +285,7 @@ fn who(reader: &Reader) -> Markup {
             } @else {
                 span.who { (caller.principal) }
             }
-            @if reader.has_token {
+            @if viewer.has_token {
                 form method="post" action="/sign-out" {
                     button.plain { "Sign out" }
                 }
@@ -299,7 +299,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_says_when_it_may_be_old() {
+    fn page_warns_when_data_may_be_stale() {
         let member = |node_id, silence_ms| pb::Member { node_id, silence_ms, ..pb::Member::default() };
         let status = |leader_id, silence| pb::GetStatusResponse {
             node_id: 2,
@@ -307,20 +307,20 @@ mod tests {
             members: vec![member(1, Some(silence)), member(2, None)],
             ..pb::GetStatusResponse::default()
         };
-        assert_eq!(old(&status(1, 400)), None);
-        assert_eq!(old(&status(2, 9_000)), None, "a silent follower does not make the leader's data stale");
-        assert!(old(&status(1, 9_000)).is_some_and(|why| why.contains("node 1, for 9.0 s")));
-        assert!(old(&status(0, 0)).is_some_and(|why| why.contains("no leader")));
+        assert_eq!(stale_warning(&status(1, 400)), None);
+        assert_eq!(stale_warning(&status(2, 9_000)), None, "a silent follower does not make the leader's data stale");
+        assert!(stale_warning(&status(1, 9_000)).is_some_and(|why| why.contains("node 1, for 9.0 s")));
+        assert!(stale_warning(&status(0, 0)).is_some_and(|why| why.contains("no leader")));
     }
 
     #[test]
-    fn what_users_wrote_stays_text() {
-        let page = Page::new(Place::Markets, "<script>alert(1)</script>");
-        let reader = Reader {
+    fn user_input_is_escaped() {
+        let page = Page::new(Section::Markets, "<script>alert(1)</script>");
+        let viewer = Viewer {
             caller: pb::GetCallerResponse { principal: "\"><img>".to_owned(), enabled: true, ..Default::default() },
-            ..Reader::default()
+            ..Viewer::default()
         };
-        let text = whole(&page, &reader).into_string();
+        let text = document(&page, &viewer).into_string();
         assert!(!text.contains("<script>alert") && !text.contains("<img"), "{text}");
     }
 }

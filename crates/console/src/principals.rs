@@ -5,8 +5,8 @@ use std::collections::HashMap;
 use counterfoil_proto::v1 as pb;
 use tonic::Status;
 
-use crate::api::Ask;
-use crate::page::Reader;
+use crate::api::ApiClient;
+use crate::page::Viewer;
 
 /// The maximum number of principal names fetched.
 const PRINCIPALS_MAX: u32 = 1_000;
@@ -21,12 +21,12 @@ impl Principals {
     ///
     /// # Errors
     /// Returns the API's error if listing the principals fails.
-    pub async fn known_to(ask: &Ask, reader: &Reader) -> Result<Self, Status> {
-        let caller = &reader.caller;
+    pub async fn visible_to(client: &ApiClient, viewer: &Viewer) -> Result<Self, Status> {
+        let caller = &viewer.caller;
         let mut names = HashMap::from([(caller.principal_id, caller.principal.clone())]);
         if caller.rights.iter().any(|right| right.role() == pb::Role::Administrator) {
             let page = Some(pb::Page { size: PRINCIPALS_MAX, ..pb::Page::default() });
-            let all = ask.if_there(pb::ListPrincipalsRequest { page }).await?.unwrap_or_default().principals;
+            let all = client.call_optional(pb::ListPrincipalsRequest { page }).await?.unwrap_or_default().principals;
             names.extend(all.into_iter().map(|it| (it.principal_id, it.name)));
         }
         Ok(Self(names))

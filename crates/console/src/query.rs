@@ -52,7 +52,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_keeps_its_other_fields() {
+    fn changing_a_field_keeps_the_others() {
         let query = Query::read(b"asset=7&page=a%2Bb&page=c");
         assert_eq!((query.get("page"), query.number::<u32>("asset"), query.get("none")), ("a+b", Some(7), ""));
         assert_eq!(query.with("/accounts/7", "page", "<&"), "/accounts/7?asset=7&page=%3C%26");
@@ -60,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn any_text_fits_into_a_path() {
+    fn path_segments_round_trip() {
         for text in ["L-1", "a b", "=1+1", "<script>", "50%/é&?#", "a=b&c"] {
             let part = in_path(text);
             assert!(!part.contains(['/', '?', '#', '<', ' ']), "{part}");

@@ -5,29 +5,29 @@ use maud::{Markup, html};
 use tonic::Status;
 
 use crate::accounts;
-use crate::api::Ask;
-use crate::format::{hex, read_hex};
+use crate::api::ApiClient;
+use crate::format::{hex, parse_hex};
 use crate::orders::result;
-use crate::page::{Pace, Page, Place, Problem, Reader};
+use crate::page::{Page, PageError, Refresh, Section, Viewer};
 use crate::principals::Principals;
 use crate::query::{Query, in_path};
 
 /// Renders the search form and its results.
-pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Problem> {
-    let asked = query.get("q");
+pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<Page, PageError> {
+    let term = query.get("q");
     let mut found = Vec::new();
-    if let Ok(number) = asked.parse::<u64>() {
-        numbered(ask, number, &mut found).await?;
+    if let Ok(number) = term.parse::<u64>() {
+        find_by_number(client, number, &mut found).await?;
     }
-    if let Some(id) = read_hex(asked) {
-        identified(ask, reader, &id, query.number("account"), &mut found).await?;
+    if let Some(id) = parse_hex(term) {
+        find_by_command_id(client, viewer, &id, query.number("account"), &mut found).await?;
     }
-    named(ask, asked, &mut found).await?;
+    find_by_name(client, term, &mut found).await?;
     let body = html! {
         form.line {
             label {
                 "Search for "
-                input type="search" name="q" value=(asked) size="36";
+                input type="search" name="q" value=(term) size="36";
             }
             label {
                 "Account (optional) "
@@ -35,10 +35,10 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Pro
             }
             button { "Search" }
         }
-        @if found.is_empty() && !asked.is_empty() {
+        @if found.is_empty() && !term.is_empty() {
             p.answer {
                 "No results for "
-                strong { (asked) }
+                strong { (term) }
                 ". Results include only what you have permission to view."
             }
         }
@@ -51,25 +51,29 @@ pub async fn page(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Pro
              account."
         }
     };
-    Ok(Page::new(Place::Elsewhere, "Search").at(Pace::Still).part("found", body))
+    Ok(Page::new(Section::Other, "Search").at(Refresh::Never).part("found", body))
 }
 
-async fn numbered(ask: &Ask, id: u64, found: &mut Vec<Markup>) -> Result<(), Status> {
-    let consistency = ask.fresh();
-    if ask.if_there(pb::GetAccountRequest { account_id: id, consistency }).await?.is_some() {
+async fn find_by_number(client: &ApiClient, id: u64, found: &mut Vec<Markup>) -> Result<(), Status> {
+    let consistency = client.read_consistency();
+    if client.call_optional(pb::GetAccountRequest { account_id: id, consistency }).await?.is_some() {
         found.push(html! {
             "Account "
             (accounts::link(id))
         });
     }
     let order = Some(pb::OrderReference { reference: Some(pb::order_reference::Reference::OrderId(id)) });
-    if ask.if_there(pb::GetOrderRequest { account_id: 0, order, consistency }).await?.is_some() {
+    if client.call_optional(pb::GetOrderRequest { account_id: 0, order, consistency }).await?.is_some() {
         found.push(html! {
             "Order "
             a href=(format!("/orders/{id}")) { (id) }
         });
     }
-    if ask.if_there(pb::GetWorkOrderRequest { work_order_id: id, consistency, with_standard: false }).await?.is_some() {
+    if client
+        .call_optional(pb::GetWorkOrderRequest { work_order_id: id, consistency, with_standard: false })
+        .await?
+        .is_some()
+    {
         found.push(html! {
             "Work order "
             a href=(format!("/work-orders/{id}")) { (id) }
@@ -78,15 +82,15 @@ async fn numbered(ask: &Ask, id: u64, found: &mut Vec<Markup>) -> Result<(), Sta
     Ok(())
 }
 
-async fn identified(
-    ask: &Ask,
-    reader: &Reader,
+async fn find_by_command_id(
+    client: &ApiClient,
+    viewer: &Viewer,
     id: &[u8],
     account: Option<u64>,
     found: &mut Vec<Markup>,
 ) -> Result<(), Status> {
     use pb::CommandScope as Scope;
-    let consistency = ask.fresh();
+    let consistency = client.read_consistency();
     let scopes = [
         (Scope::Transfer, "transfers"),
         (Scope::Admin, "assets, accounts, markets and permissions"),
@@ -101,12 +105,15 @@ async fn identified(
         };
         let request =
             pb::GetCommandResultRequest { scope: scope.into(), account_id, id: id.to_vec().into(), consistency };
-        if let Some(answer) = ask.if_there(request).await? {
-            found.push(result(name, &answer, &Principals::known_to(ask, reader).await?));
+        if let Some(answer) = client.call_optional(request).await? {
+            found.push(result(name, &answer, &Principals::visible_to(client, viewer).await?));
         }
     }
     if found.is_empty()
-        && ask.if_there(pb::GetTransferRequest { transfer_id: id.to_vec().into(), consistency }).await?.is_some()
+        && client
+            .call_optional(pb::GetTransferRequest { transfer_id: id.to_vec().into(), consistency })
+            .await?
+            .is_some()
     {
         found.push(html! {
             "Transfer "
@@ -118,20 +125,24 @@ async fn identified(
     Ok(())
 }
 
-async fn named(ask: &Ask, name: &str, found: &mut Vec<Markup>) -> Result<(), Status> {
+async fn find_by_name(client: &ApiClient, name: &str, found: &mut Vec<Markup>) -> Result<(), Status> {
     if name.is_empty() {
         return Ok(());
     }
-    let consistency = ask.fresh();
+    let consistency = client.read_consistency();
     let key = Some(pb::get_market_request::Key::Symbol(name.to_owned()));
-    if let Some(market) = there(ask.of(pb::GetMarketRequest { key, consistency }).await)?.and_then(|it| it.market) {
+    if let Some(market) =
+        ignore_lookup_error(client.of(pb::GetMarketRequest { key, consistency }).await)?.and_then(|it| it.market)
+    {
         found.push(html! {
             "Market "
             a href=(format!("/markets/{}", market.market_id)) { (market.symbol) }
         });
     }
     let key = Some(pb::get_asset_request::Key::Code(name.to_owned()));
-    if let Some(asset) = there(ask.of(pb::GetAssetRequest { key, consistency }).await)?.and_then(|it| it.asset) {
+    if let Some(asset) =
+        ignore_lookup_error(client.of(pb::GetAssetRequest { key, consistency }).await)?.and_then(|it| it.asset)
+    {
         found.push(html! {
             "Asset "
             a href=(format!("/items/{}", asset.asset_id)) { (asset.code) }
@@ -139,18 +150,18 @@ async fn named(ask: &Ask, name: &str, found: &mut Vec<Markup>) -> Result<(), Sta
     }
     // A lot number is unique only within an item, so check every lot-tracked item.
     let page = Some(pb::Page { size: 1_000, ..pb::Page::default() });
-    let items = ask.if_there(pb::ListItemsRequest { page, consistency }).await?.unwrap_or_default().items;
+    let items = client.call_optional(pb::ListItemsRequest { page, consistency }).await?.unwrap_or_default().items;
     for item in items.iter().filter(|item| item.lot_tracked) {
         let of = Some(pb::list_lots_request::Of::Lot(name.to_owned()));
         let page = Some(pb::Page { size: 1, ..pb::Page::default() });
         let request = pb::ListLotsRequest { asset_id: item.asset_id, of, page, consistency };
-        let lots = match ask.of(request).await {
+        let lots = match client.of(request).await {
             // A user who may not list one item's lots may not list those of any item.
             Err(status) if status.code() == tonic::Code::PermissionDenied => break,
-            answer => there(answer)?.unwrap_or_default().lots,
+            answer => ignore_lookup_error(answer)?.unwrap_or_default().lots,
         };
         if !lots.is_empty() {
-            let code = ask.assets([item.asset_id]).await?.code(item.asset_id);
+            let code = client.assets([item.asset_id]).await?.code(item.asset_id);
             found.push(html! {
                 "Lot "
                 a href=(format!("/lots/{}/{}", item.asset_id, in_path(name))) { (name) }
@@ -163,7 +174,7 @@ async fn named(ask: &Ask, name: &str, found: &mut Vec<Markup>) -> Result<(), Sta
 }
 
 /// Treats an error, such as an invalid name, as no match. Passes on only `UNAVAILABLE` and `RESOURCE_EXHAUSTED`.
-fn there<T>(answer: Result<T, Status>) -> Result<Option<T>, Status> {
+fn ignore_lookup_error<T>(answer: Result<T, Status>) -> Result<Option<T>, Status> {
     match answer {
         Ok(answer) => Ok(Some(answer)),
         Err(status) if matches!(status.code(), tonic::Code::Unavailable | tonic::Code::ResourceExhausted) => {

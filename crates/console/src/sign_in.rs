@@ -6,9 +6,9 @@ use hyper::header::{HeaderValue, SET_COOKIE};
 use hyper::{Response, StatusCode};
 use maud::{Markup, html};
 
-use crate::answer;
-use crate::console::{Address, Console};
-use crate::page::{Place, Problem, Reader, frame};
+use crate::console::{Console, PageRequest};
+use crate::page::{PageError, Section, Viewer, frame};
+use crate::respond;
 
 /// The sign-in path.
 pub const PATH: &str = "/sign-in";
@@ -18,7 +18,7 @@ pub const OUT: &str = "/sign-out";
 /// The name of the token cookie. Browsers accept a `__Host-` cookie only over TLS and only for this host. Its
 /// attributes hide it from scripts and exclude it from cross-site requests.
 const COOKIE: &str = "__Host-counterfoil-token";
-const TERMS: &str = "Path=/; Secure; HttpOnly; SameSite=Strict";
+const COOKIE_ATTRIBUTES: &str = "Path=/; Secure; HttpOnly; SameSite=Strict";
 
 /// The maximum length of a token, in bytes.
 const TOKEN_BYTES_MAX: usize = 512;
@@ -31,21 +31,21 @@ pub fn token(cookies: &HeaderValue) -> Option<String> {
 
 /// Returns whether `text` has a valid length and can be used in a cookie and a header without escaping.
 fn is_token(text: &str) -> bool {
-    let may = |letter: char| letter.is_ascii_alphanumeric() || "-_.~+/=:".contains(letter);
-    (1..=TOKEN_BYTES_MAX).contains(&text.len()) && text.chars().all(may)
+    let is_allowed = |letter: char| letter.is_ascii_alphanumeric() || "-_.~+/=:".contains(letter);
+    (1..=TOKEN_BYTES_MAX).contains(&text.len()) && text.chars().all(is_allowed)
 }
 
-/// Renders the sign-in form, which redirects to `to` on success. `wrong` is the error of the previous attempt.
-pub fn page(reader: &Reader, to: &str, wrong: Option<&str>) -> Markup {
+/// Renders the sign-in form, which redirects to `to` on success. `error` is the error of the previous attempt.
+pub fn page(viewer: &Viewer, to: &str, error: Option<&str>) -> Markup {
     frame(
         "Sign in",
-        Place::Elsewhere,
+        Section::Other,
         false,
-        reader,
+        viewer,
         &html! {
             section {
-                @if let Some(wrong) = wrong {
-                    p.alert role="alert" { (wrong) }
+                @if let Some(error) = error {
+                    p.alert role="alert" { (error) }
                 }
                 form.sheet method="post" action=(PATH) {
                     input type="hidden" name="to" value=(to);
@@ -68,31 +68,34 @@ pub fn page(reader: &Reader, to: &str, wrong: Option<&str>) -> Markup {
 }
 
 /// Validates the submitted token. Stores it in a cookie and redirects if it is valid, or shows the form again if not.
-pub async fn sign_in(console: &Console, address: &Address) -> Response<Body> {
+pub async fn sign_in(console: &Console, address: &PageRequest) -> Response<Body> {
     let given = address.query.get("token");
-    let known = if is_token(given) {
-        address.ask.clone().with_token(given).of(pb::GetCallerRequest {}).await
+    let result = if is_token(given) {
+        address.client.clone().with_token(given).of(pb::GetCallerRequest {}).await
     } else {
         Err(tonic::Status::unauthenticated("Invalid token format."))
     };
-    if let Err(status) = known {
-        let reader = console.reader(address).await.unwrap_or_default();
-        let status = Problem::from(status);
-        return answer::page(status.status(), page(&reader, address.query.get("to"), Some(status.message())));
+    if let Err(status) = result {
+        let viewer = console.viewer(address).await.unwrap_or_default();
+        let status = PageError::from(status);
+        return respond::page(status.status(), page(&viewer, address.query.get("to"), Some(status.message())));
     }
-    with_cookie(answer::see(own_page(address.query.get("to"))), &format!("{COOKIE}={given}; {TERMS}"))
+    with_cookie(
+        respond::redirect(local_path(address.query.get("to"))),
+        &format!("{COOKIE}={given}; {COOKIE_ATTRIBUTES}"),
+    )
 }
 
 /// Returns `to` if it is a local path and `/` otherwise, to prevent open redirects. A leading `//` names another host,
 /// and browsers ignore a tab between the slashes.
-fn own_page(to: &str) -> &str {
+fn local_path(to: &str) -> &str {
     let is_plain = to.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\');
     if is_plain && to.starts_with('/') && !to.starts_with("//") { to } else { "/" }
 }
 
 /// Clears the token cookie and redirects to the sign-in page.
 pub fn sign_out() -> Response<Body> {
-    with_cookie(answer::see(PATH), &format!("{COOKIE}=; {TERMS}; Max-Age=0"))
+    with_cookie(respond::redirect(PATH), &format!("{COOKIE}=; {COOKIE_ATTRIBUTES}; Max-Age=0"))
 }
 
 fn with_cookie(mut response: Response<Body>, cookie: &str) -> Response<Body> {
@@ -108,9 +111,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn signing_in_leads_to_no_other_host() {
-        assert_eq!(own_page("/accounts/7?at=a%20b"), "/accounts/7?at=a%20b");
-        assert_eq!(["", "//x", "/\\x", "/\t/x", "https://x"].map(own_page), ["/"; 5]);
+    fn sign_in_does_not_redirect_to_another_host() {
+        assert_eq!(local_path("/accounts/7?at=a%20b"), "/accounts/7?at=a%20b");
+        assert_eq!(["", "//x", "/\\x", "/\t/x", "https://x"].map(local_path), ["/"; 5]);
     }
 
     #[test]

@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_term_lasts_as_long_as_anybody_knew_it() {
+    fn merged_term_spans_all_observations() {
         let term = |term, from_ms, until_ms| pb::TermLeader { term, node_id: term % 3, from_ms, until_ms };
         let merged = merge_terms([term(4, 70, 90), term(1, 10, 20), term(4, 50, 60), term(1, 11, 40)]);
         assert_eq!(merged, [term(1, 10, 40), term(4, 50, 90)]);

@@ -13,14 +13,14 @@ const COUNT: usize = 200;
 
 fn main() {
     // Skip the option that `cargo bench` adds.
-    let place = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
-    let Some(place) = place.and_then(|place| place.parse::<usize>().ok()) else {
+    let position = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
+    let Some(position) = position.and_then(|position| position.parse::<usize>().ok()) else {
         for case in counterfoil_testkit::cases::ALL.map(|make| make(COUNT)) {
             println!("{}, {}", case.group, case.name);
         }
         return;
     };
-    let case = counterfoil_testkit::cases::ALL.get(place).expect("no case has this index")(COUNT);
+    let case = counterfoil_testkit::cases::ALL.get(position).expect("no case has this index")(COUNT);
     counted(&mut (case.driver)(), &case.proposals);
     println!("{}", case.proposals.len() * PER_PROPOSAL);
 }

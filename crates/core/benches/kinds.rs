@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use counterfoil_core::command::{CommandKey, Proposal};
 use counterfoil_core::event::Effects;
 use counterfoil_core::types::Stamp;
-use counterfoil_core::{History, Ledger, Used};
+use counterfoil_core::{History, HistoryEntry, Ledger};
 
 use counterfoil_rng::Rng;
 use counterfoil_testkit::generate::Generator;
@@ -23,13 +23,13 @@ const SEQUENCES: u64 = 2_000;
 const STEPS: u64 = 300;
 
 /// A history in which every id is unused.
-struct Fresh;
+struct EmptyHistory;
 
-impl History for Fresh {
-    fn find(&self, _: &CommandKey) -> Option<Used> {
+impl History for EmptyHistory {
+    fn find(&self, _: &CommandKey) -> Option<HistoryEntry> {
         None
     }
-    fn remember(&mut self, _: CommandKey, _: Used) {}
+    fn remember(&mut self, _: CommandKey, _: HistoryEntry) {}
 }
 
 /// Generates a sequence without duplicate commands, because detecting those is the store's cost.
@@ -44,14 +44,14 @@ fn sequence(seed: u64) -> Vec<(Stamp, Proposal)> {
 }
 
 /// Returns the median cost of reading the clock.
-fn look() -> Duration {
-    let mut looks: Vec<Duration> = (0..10_001).map(|_| black_box(Instant::now()).elapsed()).collect();
-    looks.sort_unstable();
-    looks[looks.len() / 2]
+fn clock_overhead() -> Duration {
+    let mut samples: Vec<Duration> = (0..10_001).map(|_| black_box(Instant::now()).elapsed()).collect();
+    samples.sort_unstable();
+    samples[samples.len() / 2]
 }
 
 fn main() {
-    let look = look();
+    let clock_overhead = clock_overhead();
     let mut kinds: BTreeMap<String, Vec<Duration>> = BTreeMap::new();
     let (mut effects, mut changes) = (Effects::default(), Vec::new());
     for seed in 0..SEQUENCES {
@@ -61,8 +61,8 @@ fn main() {
             let fingerprints = proposal.fingerprints();
             let begin = Instant::now();
             effects.clear();
-            ledger.apply_fingerprinted(*stamp, proposal, &fingerprints, &mut Fresh, &mut effects);
-            let spent = begin.elapsed().saturating_sub(look);
+            ledger.apply_fingerprinted(*stamp, proposal, &fingerprints, &mut EmptyHistory, &mut effects);
+            let spent = begin.elapsed().saturating_sub(clock_overhead);
             changes.clear();
             ledger.take_changes(&mut changes, usize::MAX);
             if let [command] = &proposal.commands[..] {

@@ -542,7 +542,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_reads_back_from_its_bytes() {
+    fn value_round_trips() {
         let sample = Sample { id: 7, note: Some(300), list: vec![1, 2, 3] };
         let bytes = sample.to_bytes();
         assert_eq!(bytes, [7, 0, 0, 0, 0, 0, 0, 0, 1, 44, 1, 3, 0, 0, 0, 1, 2, 3]);
@@ -550,7 +550,7 @@ mod tests {
     }
 
     #[test]
-    fn every_cut_and_every_extra_byte_is_refused() {
+    fn truncated_input_and_trailing_bytes_are_errors() {
         let bytes = Sample { id: 7, note: Some(300), list: vec![1, 2, 3] }.to_bytes();
         for cut in 0..bytes.len() {
             assert!(Sample::from_bytes(&bytes[..cut]).is_err(), "truncated at {cut}");
@@ -561,7 +561,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lying_count_does_not_reserve_memory() {
+    fn oversized_count_does_not_allocate() {
         let bytes = u32::MAX.to_bytes();
         assert_eq!(Vec::<u64>::from_bytes(&bytes), Err(DecodeError::Truncated("u64")));
     }
@@ -575,7 +575,7 @@ mod tests {
     }
 
     #[test]
-    fn no_value_has_fewer_bytes_than_its_type_says() {
+    fn bytes_min_is_the_smallest_encoding() {
         let sample = Sample { id: 7, note: None, list: Vec::new() };
         assert_eq!(sample.to_bytes().len(), Sample::BYTES_MIN);
         assert_eq!(Choice::Small(1).to_bytes().len(), Choice::BYTES_MIN);

@@ -23,7 +23,7 @@ impl std::fmt::Display for DecimalError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Empty => write!(f, "no digits"),
-            Self::NotADigit(letter) => write!(f, "{letter:?} is not a digit"),
+            Self::NotADigit(character) => write!(f, "{character:?} is not a digit"),
             Self::ExcessDigits { scale: 0 } => write!(f, "only whole numbers are allowed"),
             Self::ExcessDigits { scale } => write!(f, "more than {scale} decimal places"),
             Self::Overflow => write!(f, "the number is too large"),
@@ -53,8 +53,8 @@ pub fn parse(text: &str, scale: u8) -> Result<u64, DecimalError> {
     if whole.is_empty() && places.is_empty() {
         return Err(DecimalError::Empty);
     }
-    if let Some(letter) = whole.chars().chain(places.chars()).find(|letter| !letter.is_ascii_digit()) {
-        return Err(DecimalError::NotADigit(letter));
+    if let Some(character) = whole.chars().chain(places.chars()).find(|character| !character.is_ascii_digit()) {
+        return Err(DecimalError::NotADigit(character));
     }
     let (places, excess) = places.split_at(places.len().min(usize::from(scale)));
     if excess.bytes().any(|digit| digit != b'0') {
@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_written_with_all_their_places() {
+    fn format_writes_all_decimal_places() {
         for (number, scale, text) in [
             (18_723, 2, "187.23"),
             (5, 2, "0.05"),
@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn texts_are_read_exactly() {
+    fn parse_is_exact() {
         for (text, scale, number) in [
             ("187.23", 2, 18_723),
             ("187.2", 2, 18_720),
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_exact_is_refused() {
+    fn parse_rejects_invalid_or_inexact_input() {
         for (text, scale, error) in [
             ("", 2, DecimalError::Empty),
             (".", 2, DecimalError::Empty),

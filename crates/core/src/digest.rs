@@ -121,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_bit_and_every_length_counts() {
+    fn hash_depends_on_every_bit_and_the_length() {
         let base = [7_u8; 40];
         let mut seen = std::collections::BTreeSet::new();
         for len in 0..=base.len() {
@@ -135,8 +135,8 @@ mod tests {
     }
 
     #[test]
-    fn a_rest_is_padded_with_zeroes() {
-        let bytes: [u8; 47] = std::array::from_fn(|place| place as u8 + 1);
+    fn partial_block_is_zero_padded() {
+        let bytes: [u8; 47] = std::array::from_fn(|index| index as u8 + 1);
         for len in (1..bytes.len()).filter(|len| len % 16 != 0) {
             let rest = &bytes[len / 16 * 16..len];
             let mut expected = [0; 16];
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_state_digest_forgets_what_is_taken_away_and_ignores_order() {
+    fn state_digest_supports_removal_and_ignores_order() {
         let add = |digest: &mut StateDigest, table, record: &[u8]| {
             digest.replace(RecordDigest::NONE, RecordDigest::of(table, record));
         };

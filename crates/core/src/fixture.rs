@@ -84,9 +84,9 @@ impl Exchange {
     /// Sends commands as one proposal, as a linked chain if `linked` is set. Returns each command's record.
     pub fn propose(&mut self, linked: bool, bodies: Vec<Body>) -> Vec<Record> {
         let last = bodies.len();
-        let commands = (1..).zip(bodies).map(|(place, body)| {
+        let commands = (1..).zip(bodies).map(|(position, body)| {
             self.last_id += 1;
-            Command { id: CommandId(self.last_id), linked: linked && place < last, body }
+            Command { id: CommandId(self.last_id), linked: linked && position < last, body }
         });
         let callers = vec![CallerRun { by: self.by, commands: u32::MAX }];
         let callers = if self.by == PrincipalId(0) { Vec::new() } else { callers };
@@ -94,7 +94,7 @@ impl Exchange {
         self.apply(&proposal);
         let records = self.effects.outcomes.iter().map(|outcome| match outcome {
             Outcome::Applied { record } => self.effects.record(*record as usize).to_record(),
-            answered => panic!("a new command had the outcome {answered:?}"),
+            other => panic!("a new command had the outcome {other:?}"),
         });
         records.collect()
     }
@@ -133,8 +133,8 @@ impl Exchange {
     }
 
     /// Returns the id that the n-th command from now will get.
-    pub fn id_of_next(&self, place: u128) -> CommandId {
-        CommandId(self.last_id + place)
+    pub fn id_of_next(&self, position: u128) -> CommandId {
+        CommandId(self.last_id + position)
     }
 
     /// Sends one command and returns its record.
@@ -150,7 +150,7 @@ impl Exchange {
     }
 
     /// Sends a command, asserts that it is rejected without changing the state, and returns the reason.
-    pub fn refuse(&mut self, body: Body) -> Rejection {
+    pub fn expect_rejection(&mut self, body: Body) -> Rejection {
         let before = self.content();
         let events = self.send(body).events;
         assert_eq!(self.content(), before, "a rejected command must not change the state");

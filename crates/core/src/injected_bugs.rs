@@ -29,13 +29,13 @@ bugs! {
     /// The log acknowledges entries as durable before the fsync.
     AcknowledgedBeforeSync = "acknowledged-before-sync",
     /// A vote is kept only in memory.
-    VoteNotKept = "vote-not-kept",
+    VoteNotPersisted = "vote-not-kept",
     /// A log truncation is not persisted.
     TruncationForgotten = "truncation-forgotten",
     /// A duplicate command is applied again.
-    DuplicateUnseen = "duplicate-unseen",
+    DuplicateUndetected = "duplicate-unseen",
     /// A follower is occasionally counted as having entries that it was never sent.
-    MinorityAnswers = "minority-answers",
+    MinorityCommits = "minority-answers",
     /// A linearizable read is served from local state without confirming leadership.
     ReadUnconfirmed = "read-unconfirmed",
     /// A linearizable read is confirmed, but does not wait for the state to catch up.
@@ -53,9 +53,9 @@ bugs! {
     /// Each node stamps records with its own clock.
     OwnClock = "own-clock",
     /// A session continues after one of its requests has failed.
-    SessionGoesOn = "session-goes-on",
+    SessionContinuesAfterError = "session-goes-on",
     /// The feature level is raised without checking that every member supports it.
-    LevelUnasked = "level-unasked",
+    LevelUnchecked = "level-unasked",
     /// A candidate requests votes with a log position that it does not have.
     LogEndClaimed = "log-end-claimed",
     /// A node that restarts with an empty disk is accepted as the same node.
@@ -67,7 +67,7 @@ bugs! {
     /// A node keeps its old membership when it installs a snapshot.
     SnapshotMembershipForgotten = "snapshot-membership-forgotten",
     /// A suspended principal keeps its permissions.
-    SuspendedGoesOn = "suspended-goes-on",
+    SuspensionIgnored = "suspended-goes-on",
 }
 
 /// Returns the names of all bugs.
@@ -82,9 +82,9 @@ static INJECTED: std::sync::atomic::AtomicUsize = std::sync::atomic::AtomicUsize
 /// Activates the named bug for the whole process. Returns whether a bug with that name exists.
 #[cfg(feature = "testing")]
 pub fn inject(name: &str) -> bool {
-    let place = Bug::ALL.iter().position(|bug| bug.name() == name);
-    INJECTED.store(place.unwrap_or(usize::MAX), std::sync::atomic::Ordering::Relaxed);
-    place.is_some()
+    let index = Bug::ALL.iter().position(|bug| bug.name() == name);
+    INJECTED.store(index.unwrap_or(usize::MAX), std::sync::atomic::Ordering::Relaxed);
+    index.is_some()
 }
 
 /// Returns whether this bug is active.

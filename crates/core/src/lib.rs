@@ -28,7 +28,7 @@ pub use digest::StateDigest;
 pub use event::{Effects, Outcome, Record};
 pub use ledger::Ledger;
 pub use rejection::Rejection;
-pub use state::{History, MemoryHistory, RecordKey, RestoreError, Table, Used};
+pub use state::{History, HistoryEntry, MemoryHistory, RecordKey, RestoreError, Table};
 pub use table::{HashSeed, Index, Slot};
 
 #[cfg(any(test, feature = "testing"))]

@@ -24,25 +24,25 @@ fn prefetch<T>(value: &T) {
 
 /// Prefetches the row at this index, if it exists.
 #[inline(always)]
-pub fn prefetch_at<T>(rows: &[T], place: usize) {
-    if let Some(row) = rows.get(place) {
+pub fn prefetch_at<T>(rows: &[T], position: usize) {
+    if let Some(row) = rows.get(position) {
         prefetch(row);
     }
 }
 
 #[inline(always)]
-fn prefetch_line(place: *const i8) {
+fn prefetch_line(position: *const i8) {
     #[cfg(target_arch = "x86_64")]
     // SAFETY: a prefetch has no observable effect and does not fault, whatever the address.
     unsafe {
         use std::arch::x86_64::{_MM_HINT_T0, _mm_prefetch};
-        _mm_prefetch::<_MM_HINT_T0>(place);
+        _mm_prefetch::<_MM_HINT_T0>(position);
     }
     #[cfg(target_arch = "aarch64")]
     // SAFETY: as above.
     unsafe {
-        std::arch::asm!("prfm pldl1keep, [{}]", in(reg) place, options(nostack, preserves_flags, readonly));
+        std::arch::asm!("prfm pldl1keep, [{}]", in(reg) position, options(nostack, preserves_flags, readonly));
     }
     #[cfg(not(any(target_arch = "x86_64", target_arch = "aarch64")))]
-    let _ = place;
+    let _ = position;
 }

@@ -217,11 +217,11 @@ impl Rejection {
     #[must_use]
     pub fn code(self) -> String {
         let mut code = String::new();
-        for (place, letter) in format!("{self:?}").char_indices() {
-            if letter.is_ascii_uppercase() && place > 0 {
+        for (index, character) in format!("{self:?}").char_indices() {
+            if character.is_ascii_uppercase() && index > 0 {
                 code.push('_');
             }
-            code.push(letter.to_ascii_uppercase());
+            code.push(character.to_ascii_uppercase());
         }
         code
     }

@@ -102,7 +102,7 @@ impl Summary {
             work_order: None,
             lacking: Vec::new(),
             right_missing: None,
-            balances: balances_left(record.postings(), trader),
+            balances: balances_after(record.postings(), trader),
         };
         let mut own = None;
         for (sequence, body, _) in record.events() {
@@ -113,7 +113,7 @@ impl Summary {
                 EventBody::RightMissing(right) => summary.right_missing = Some(*right),
                 EventBody::MassCancelled(mass) => summary.cancelled_count = Some(mass.count),
                 EventBody::ReservationLost(lost) => {
-                    let (component, short) = (lost.line.component, lost.order.lacks(&lost.line));
+                    let (component, short) = (lost.line.component, lost.order.shortage_of(&lost.line));
                     summary.lacking.push(Shortage { work_order: lost.order.id, component, short });
                 }
                 EventBody::MaterialsMissing(missing) => {
@@ -138,13 +138,13 @@ impl Summary {
 
 /// Returns the final value of each balance in the postings, in order of first appearance. If `account` is set, includes
 /// only that account.
-fn balances_left(postings: &[Posting], account: Option<AccountId>) -> Vec<BalanceLeft> {
+fn balances_after(postings: &[Posting], account: Option<AccountId>) -> Vec<BalanceLeft> {
     let mut balances: Vec<BalanceLeft> = Vec::new();
     for posting in postings.iter().filter(|posting| account.is_none_or(|account| account == posting.account)) {
         let Posting { account, asset, posted, reserved, .. } = *posting;
         let left = BalanceLeft { account, asset, posted, reserved };
-        match balances.iter_mut().find(|known| (known.account, known.asset) == (account, asset)) {
-            Some(known) => *known = left,
+        match balances.iter_mut().find(|existing| (existing.account, existing.asset) == (account, asset)) {
+            Some(existing) => *existing = left,
             None => balances.push(left),
         }
     }
@@ -235,12 +235,12 @@ mod tests {
     }
 
     #[test]
-    fn an_order_is_told_its_fills_and_its_account_alone() {
+    fn order_result_has_its_fills_and_only_its_own_balances() {
         let mut exchange = Exchange::with_fees(0, 10_000);
         exchange.enter(limit(ANN, Side::Sell, 4, 100));
         exchange.enter(limit(ANN, Side::Sell, 3, 110));
-        let told = summary(&mut exchange, Body::NewOrder(limit(BOB, Side::Buy, 10, 110)));
-        let order = told.order.expect("the command entered an order");
+        let result = summary(&mut exchange, Body::NewOrder(limit(BOB, Side::Buy, 10, 110)));
+        let order = result.order.expect("the command entered an order");
         let done = (order.filled.0, order.open.0, order.notional.0, order.fee.0, order.trades);
         assert_eq!((order.status, done), (OrderStatus::PartiallyFilled, (7, 3, 730, 8, 2)));
         let left = |asset, posted, reserved| BalanceLeft {
@@ -250,24 +250,24 @@ mod tests {
             reserved: Amount(reserved),
         };
         // Reserved: 3 at 110, plus 1% of 1,060, minus the 8 already paid in fees.
-        assert_eq!(told.balances, [left(USD, FUNDS - 738, 333), left(BOLT, FUNDS + 7, 0)]);
+        assert_eq!(result.balances, [left(USD, FUNDS - 738, 333), left(BOLT, FUNDS + 7, 0)]);
     }
 
     #[test]
-    fn the_status_tells_how_an_order_ended() {
+    fn status_reports_how_an_order_ended() {
         let mut exchange = Exchange::new();
         let (resting, _) = exchange.enter(limit(ANN, Side::Sell, 5, 100));
         let ioc = |quantity| NewOrder {
             time_in_force: TimeInForce::ImmediateOrCancel,
             ..limit(BOB, Side::Buy, quantity, 100)
         };
-        let mut told = |body| {
+        let mut result = |body| {
             let order = summary(&mut exchange, body).order.expect("the result has an order");
             (order.status, order.filled.0, order.cancelled.0)
         };
-        assert_eq!(told(Body::NewOrder(ioc(2))), (OrderStatus::Filled, 2, 0));
-        assert_eq!(told(Body::NewOrder(ioc(4))), (OrderStatus::Cancelled, 3, 1));
-        assert_eq!(told(Body::NewOrder(limit(BOB, Side::Buy, 1, 1))), (OrderStatus::New, 0, 0));
+        assert_eq!(result(Body::NewOrder(ioc(2))), (OrderStatus::Filled, 2, 0));
+        assert_eq!(result(Body::NewOrder(ioc(4))), (OrderStatus::Cancelled, 3, 1));
+        assert_eq!(result(Body::NewOrder(limit(BOB, Side::Buy, 1, 1))), (OrderStatus::New, 0, 0));
         assert_eq!(exchange.ledger.order(resting), None);
     }
 
@@ -277,24 +277,24 @@ mod tests {
         exchange.enter(limit(ANN, Side::Sell, 5, 100));
         let order =
             NewOrder { self_trade_prevention: SelfTradePrevention::CancelOldest, ..limit(ANN, Side::Buy, 2, 100) };
-        let told = summary(&mut exchange, Body::NewOrder(order)).order.expect("the command entered an order");
-        assert_eq!((told.status, told.open.0, told.cancelled.0), (OrderStatus::New, 2, 0));
-        let cancel = CancelOrder { account: ANN, order: OrderRef::OrderId(told.order) };
-        let told = summary(&mut exchange, Body::CancelOrder(cancel)).order.expect("the command cancelled an order");
-        assert_eq!((told.status, told.open.0, told.cancelled.0), (OrderStatus::Cancelled, 0, 2));
+        let result = summary(&mut exchange, Body::NewOrder(order)).order.expect("the command entered an order");
+        assert_eq!((result.status, result.open.0, result.cancelled.0), (OrderStatus::New, 2, 0));
+        let cancel = CancelOrder { account: ANN, order: OrderRef::OrderId(result.order) };
+        let result = summary(&mut exchange, Body::CancelOrder(cancel)).order.expect("the command cancelled an order");
+        assert_eq!((result.status, result.open.0, result.cancelled.0), (OrderStatus::Cancelled, 0, 2));
     }
 
     #[test]
-    fn other_commands_are_told_what_concerns_them() {
+    fn transfer_and_mass_cancel_results_are_summarized() {
         let mut exchange = Exchange::new();
-        let told = summary(&mut exchange, Body::Transfer(transfer(ANN, BOB, USD, 1)));
-        assert_eq!(told.balances.iter().map(|left| left.account).collect::<Vec<_>>(), [ANN, BOB]);
-        let told = summary(&mut exchange, Body::Transfer(transfer(ANN, BOB, USD, FUNDS)));
-        assert_eq!(told.rejection, Some(Rejection::InsufficientAvailable));
+        let result = summary(&mut exchange, Body::Transfer(transfer(ANN, BOB, USD, 1)));
+        assert_eq!(result.balances.iter().map(|left| left.account).collect::<Vec<_>>(), [ANN, BOB]);
+        let result = summary(&mut exchange, Body::Transfer(transfer(ANN, BOB, USD, FUNDS)));
+        assert_eq!(result.rejection, Some(Rejection::InsufficientAvailable));
         exchange.enter(limit(ANN, Side::Sell, 5, 100));
         exchange.enter(limit(ANN, Side::Sell, 5, 101));
         let mass = MassCancel { account: ANN, market: None, side: None };
-        let told = summary(&mut exchange, Body::MassCancel(mass));
-        assert_eq!((told.cancelled_count, told.order), (Some(2), None));
+        let result = summary(&mut exchange, Body::MassCancel(mass));
+        assert_eq!((result.cancelled_count, result.order), (Some(2), None));
     }
 }

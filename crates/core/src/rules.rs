@@ -36,17 +36,17 @@ pub(crate) enum Rule {
     /// Markets are allowed in which price × quantity can be a fraction of a quote unit (`trading/rounding.rs`).
     Fractions,
     /// Goods that leave a plant consume the demand of its firmed plans.
-    DemandUsedUp,
+    DeliveriesConsumeDemand,
     /// Demand may be due on a non-working day.
     DueOnDayOff,
     /// A count, an adjustment or scrap writes off missing goods even if they are reserved.
-    GoneThoughHeld,
+    WriteOffReserved,
     /// Releasing a work order covers shortages at its location from the plant's other locations.
-    BroughtToOrder,
+    StageFromOtherLocations,
     /// A rejected release reports the missing materials.
-    MissingTold,
+    ReportShortages,
     /// A work order that allows over-issue may also produce more than its quantity.
-    MoreThanOrdered,
+    OverProduction,
 }
 
 impl Rule {
@@ -57,12 +57,12 @@ impl Rule {
             | Self::ReplacedToFilled
             | Self::BudgetSpent
             | Self::Fractions
-            | Self::DemandUsedUp
+            | Self::DeliveriesConsumeDemand
             | Self::DueOnDayOff
-            | Self::GoneThoughHeld
-            | Self::BroughtToOrder
-            | Self::MissingTold
-            | Self::MoreThanOrdered => 2,
+            | Self::WriteOffReserved
+            | Self::StageFromOtherLocations
+            | Self::ReportShortages
+            | Self::OverProduction => 2,
         }
     }
 }

@@ -128,13 +128,13 @@ impl Table {
 /// Its content is derived only from the log, so lookups keep the ledger deterministic.
 pub trait History {
     /// Returns the command that used this key, if any.
-    fn find(&self, key: &CommandKey) -> Option<Used>;
+    fn find(&self, key: &CommandKey) -> Option<HistoryEntry>;
 
     /// Hints that this key will soon be looked up and recorded, so that the implementation can prefetch.
     fn prefetch(&self, _key: &CommandKey) {}
 
     /// Records a command that was just applied or rejected.
-    fn remember(&mut self, key: CommandKey, used: Used);
+    fn remember(&mut self, key: CommandKey, used: HistoryEntry);
 
     /// Returns the reversible part of a transfer, as of the previous proposal. A history that stores only ids returns
     /// `None`.
@@ -149,16 +149,16 @@ pub trait History {
 /// A complete in-memory history, for verification and tests.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct MemoryHistory {
-    used: BTreeMap<CommandKey, Used>,
+    used: BTreeMap<CommandKey, HistoryEntry>,
     transfers: BTreeMap<CommandId, Reversible>,
 }
 
 impl History for MemoryHistory {
-    fn find(&self, key: &CommandKey) -> Option<Used> {
+    fn find(&self, key: &CommandKey) -> Option<HistoryEntry> {
         self.used.get(key).copied()
     }
 
-    fn remember(&mut self, key: CommandKey, used: Used) {
+    fn remember(&mut self, key: CommandKey, used: HistoryEntry) {
         let before = self.used.insert(key, used);
         debug_assert!(before.is_none() || cfg!(feature = "testing"), "{key:?} was recorded twice");
     }
@@ -180,7 +180,7 @@ impl History for MemoryHistory {
 
 /// The history entry of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Used {
+pub struct HistoryEntry {
     /// The command's fingerprint.
     pub fingerprint: u64,
     /// The first event of the command's record.

@@ -194,12 +194,12 @@ impl Index {
     #[inline]
     fn find_hashed(&self, hash: u32, is: impl Fn(Slot) -> bool) -> Option<Slot> {
         let mask = self.entries.len().wrapping_sub(1);
-        let mut place = hash as usize & mask;
-        while let Some(entry) = self.entries.get(place).filter(|entry| !entry.is_empty()) {
+        let mut bucket = hash as usize & mask;
+        while let Some(entry) = self.entries.get(bucket).filter(|entry| !entry.is_empty()) {
             if entry.hash == hash && is(entry.slot) {
                 return Some(entry.slot);
             }
-            place = (place + 1) & mask;
+            bucket = (bucket + 1) & mask;
         }
         None
     }
@@ -220,15 +220,15 @@ impl Index {
             assert!(!self.entries[hole].is_empty(), "the slot to remove is not in the index");
             hole = (hole + 1) & mask;
         }
-        let mut place = (hole + 1) & mask;
-        while !self.entries[place].is_empty() {
-            let home = self.entries[place].hash as usize & mask;
+        let mut bucket = (hole + 1) & mask;
+        while !self.entries[bucket].is_empty() {
+            let home = self.entries[bucket].hash as usize & mask;
             // The entry may fill the hole unless that would move it before its home bucket.
-            if place.wrapping_sub(home) & mask >= place.wrapping_sub(hole) & mask {
-                self.entries[hole] = self.entries[place];
-                hole = place;
+            if bucket.wrapping_sub(home) & mask >= bucket.wrapping_sub(hole) & mask {
+                self.entries[hole] = self.entries[bucket];
+                hole = bucket;
             }
-            place = (place + 1) & mask;
+            bucket = (bucket + 1) & mask;
         }
         self.entries[hole] = Entry::EMPTY;
         self.len -= 1;
@@ -236,11 +236,11 @@ impl Index {
 
     fn put(&mut self, entry: Entry) {
         let mask = self.entries.len() - 1;
-        let mut place = entry.hash as usize & mask;
-        while !self.entries[place].is_empty() {
-            place = (place + 1) & mask;
+        let mut bucket = entry.hash as usize & mask;
+        while !self.entries[bucket].is_empty() {
+            bucket = (bucket + 1) & mask;
         }
-        self.entries[place] = entry;
+        self.entries[bucket] = entry;
     }
 
     fn grow(&mut self) {
@@ -282,14 +282,14 @@ mod tests {
     }
 
     #[test]
-    fn an_index_finds_what_is_in_it_and_nothing_else() {
+    fn index_matches_a_reference_map() {
         against_a_map(1);
         against_a_map(7);
         against_a_map(u64::from(u32::MAX));
     }
 
     #[test]
-    fn a_guess_is_right_where_no_other_key_has_the_hash() {
+    fn guess_is_correct_without_collisions() {
         let mut index = Index::new(HashSeed(3, 4));
         assert_eq!(index.guess(index.prefetch(OrderId(1))), None);
         (0..1_000).for_each(|slot| index.insert(OrderId(u64::from(slot) * 7), slot));
@@ -314,12 +314,12 @@ mod tests {
     fn distance(index: &Index) -> f64 {
         let mask = index.entries.len() - 1;
         let entries = (0..).zip(&index.entries).filter(|(_, entry)| !entry.is_empty());
-        let distances = entries.map(|(place, entry): (usize, _)| place.wrapping_sub(entry.hash as usize) & mask);
+        let distances = entries.map(|(bucket, entry): (usize, _)| bucket.wrapping_sub(entry.hash as usize) & mask);
         distances.sum::<usize>() as f64 / index.len as f64
     }
 
     #[test]
-    fn ids_that_follow_each_other_are_spread_whatever_the_seed() {
+    fn consecutive_ids_are_spread_for_any_seed() {
         let mut random = 1;
         let mut next = || {
             random = fold(random ^ SECRETS[2], SECRETS[3]).wrapping_add(1);
@@ -341,7 +341,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_chosen_to_collide_do_not_under_another_seed() {
+    fn crafted_collisions_disappear_with_another_seed() {
         // If one factor is zero, the other word has no effect on the hash.
         let ids = (1..=1_000_u128).map(|high| CommandId(high << 64 | u128::from(SECRETS[0])));
         let hashes = |seed| ids.clone().map(|id| id.hash(seed)).collect::<std::collections::BTreeSet<u32>>().len();

@@ -16,8 +16,8 @@ use tokio::time::timeout;
 use tokio_util::sync::DropGuard;
 use tonic::codec::Streaming;
 
-use crate::refusal::Refusal;
-use crate::text::Room;
+use crate::refusal::HttpError;
+use crate::text::Budget;
 
 /// The body of a response.
 pub type Body = UnsyncBoxBody<Bytes, Infallible>;
@@ -28,7 +28,7 @@ pub const MESSAGE_BYTES_MAX: usize = 8 << 20;
 
 /// The interval between keepalive comments on an idle stream. Proxies may otherwise close the stream, and a
 /// disconnected client is detected only on a write.
-const QUIET_MAX: Duration = Duration::from_secs(15);
+const STREAM_KEEPALIVE_INTERVAL: Duration = Duration::from_secs(15);
 
 /// The name of the final event of a stream that ends with an error.
 const REFUSED: &str = "refused";
@@ -48,7 +48,7 @@ pub fn json(status: StatusCode, text: Bytes) -> Response<Body> {
 }
 
 /// Returns the response for an error.
-pub fn refused(refusal: &Refusal) -> Response<Body> {
+pub fn refused(refusal: &HttpError) -> Response<Body> {
     let text = format!("{}\n", refusal.to_json());
     let mut response = json(refusal.status(), text.into());
     let said = match refusal.status() {
@@ -70,25 +70,25 @@ pub fn refused(refusal: &Refusal) -> Response<Body> {
 pub async fn message(
     descriptor: MessageDescriptor,
     encoded: Bytes,
-    room: &Room,
+    budget: &Budget,
     written: DropGuard,
-) -> Result<Response<Body>, Refusal> {
-    let (mut text, _) = read(descriptor, encoded, room).await?;
+) -> Result<Response<Body>, HttpError> {
+    let (mut text, _) = read(descriptor, encoded, budget).await?;
     text.push(b'\n');
-    Ok(json(StatusCode::OK, room.keep(text, Some(written))?))
+    Ok(json(StatusCode::OK, budget.keep(text, Some(written))?))
 }
 
 /// Returns a stream's messages as server-sent events. A message after which a client can resume has the sequence of its
 /// last ledger event as its id.
-pub fn events(descriptor: MessageDescriptor, answers: Streaming<Bytes>, room: Room) -> Response<Body> {
+pub fn events(descriptor: MessageDescriptor, answers: Streaming<Bytes>, budget: Budget) -> Response<Body> {
     let events = futures::stream::unfold(Some(answers), move |answers| {
-        let (descriptor, room) = (descriptor.clone(), room.clone());
+        let (descriptor, budget) = (descriptor.clone(), budget.clone());
         async move {
             let mut answers = answers?;
-            let event = match timeout(QUIET_MAX, answers.message()).await {
+            let event = match timeout(STREAM_KEEPALIVE_INTERVAL, answers.message()).await {
                 Err(_) => Ok(Bytes::from_static(b":\n\n")),
                 Ok(Ok(None)) => return None,
-                Ok(Ok(Some(encoded))) => event(descriptor, encoded, &room).await,
+                Ok(Ok(Some(encoded))) => event(descriptor, encoded, &budget).await,
                 Ok(Err(status)) => Err(status.into()),
             };
             Some(match event {
@@ -104,26 +104,30 @@ fn frames(events: impl Stream<Item = Bytes>) -> impl Stream<Item = Result<Frame<
     futures::StreamExt::map(events, |event| Ok(Frame::data(event)))
 }
 
-async fn event(descriptor: MessageDescriptor, encoded: Bytes, room: &Room) -> Result<Bytes, Refusal> {
-    let (text, id) = read(descriptor, encoded, room).await?;
+async fn event(descriptor: MessageDescriptor, encoded: Bytes, budget: &Budget) -> Result<Bytes, HttpError> {
+    let (text, id) = read(descriptor, encoded, budget).await?;
     let id = id.map(|id| format!("id: {id}\n")).unwrap_or_default();
-    room.keep([id.as_bytes(), b"data: ", &text, b"\n\n"].concat(), None)
+    budget.keep([id.as_bytes(), b"data: ", &text, b"\n\n"].concat(), None)
 }
 
 /// Converts a message to JSON. Also returns the sequence after which a client that received it can resume.
-async fn read(descriptor: MessageDescriptor, encoded: Bytes, room: &Room) -> Result<(Vec<u8>, Option<u64>), Refusal> {
+async fn read(
+    descriptor: MessageDescriptor,
+    encoded: Bytes,
+    budget: &Budget,
+) -> Result<(Vec<u8>, Option<u64>), HttpError> {
     let bytes = encoded.len();
     if bytes > MESSAGE_BYTES_MAX {
-        return Err(Refusal::answer_too_large(bytes, MESSAGE_BYTES_MAX));
+        return Err(HttpError::response_too_large(bytes, MESSAGE_BYTES_MAX));
     }
-    let place = room.place(bytes)?;
+    let reservation = budget.reservation(bytes)?;
     let work = move || {
-        let _place = place;
+        let _reservation = reservation;
         let message = DynamicMessage::decode(descriptor, encoded).map_err(io::Error::other)?;
         Ok::<_, io::Error>((serde_json::to_vec(&message)?, sequence(&message)))
     };
     // Decoding should not fail, because both sides use the same descriptors.
-    room.work(bytes, work).await?.map_err(|_| Refusal::interrupted())
+    budget.work(bytes, work).await?.map_err(|_| HttpError::interrupted())
 }
 
 /// Returns the last event that a stream message covers, or `None` if the next message continues the same events.

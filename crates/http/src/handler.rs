@@ -16,9 +16,9 @@ use tonic::codegen::http::Extensions;
 use tower::ServiceExt as _;
 
 use crate::answer::{self, Body};
-use crate::method::{self, Encoded, Method, ROOT};
-use crate::refusal::Refusal;
-use crate::text::Room;
+use crate::method::{self, Method, PassThroughCodec, ROOT};
+use crate::refusal::HttpError;
+use crate::text::Budget;
 use crate::{Api, Config, Names, Pages, openapi, request};
 
 /// The time allowed for reading a response of any size. A slower client loses its connection.
@@ -34,14 +34,14 @@ pub struct Handler {
     request_bytes_max: usize,
     names: Option<Box<Names>>,
     pages: Option<Pages>,
-    room: Room,
+    budget: Budget,
 }
 
 impl Handler {
     pub fn new(config: Config) -> Self {
         let Config { api, request_bytes_max, names, pages } = config;
         let api = Grpc::new(api).max_decoding_message_size(ENCODED_BYTES_MAX);
-        Self { api, request_bytes_max, names, pages, room: Room::default() }
+        Self { api, request_bytes_max, names, pages, budget: Budget::default() }
     }
 
     /// Handles a request. `about` holds the connection's information for the services, and `hang_up` closes the
@@ -52,34 +52,34 @@ impl Handler {
         about: Extensions,
         hang_up: CancellationToken,
     ) -> Response<Body> {
-        self.try_answer(request, about, hang_up).await.unwrap_or_else(|refusal| answer::refused(&refusal))
+        self.try_respond(request, about, hang_up).await.unwrap_or_else(|refusal| answer::refused(&refusal))
     }
 
-    async fn try_answer(
+    async fn try_respond(
         &self,
         request: Request<Incoming>,
         about: Extensions,
         hang_up: CancellationToken,
-    ) -> Result<Response<Body>, Refusal> {
+    ) -> Result<Response<Body>, HttpError> {
         self.check_name(&request)?;
         let path = request.uri().path();
         // A request with a JSON body is meant for the API, even if its path is wrong.
-        let is_page = !path.starts_with(ROOT) && !request::brings_json(request.headers());
+        let is_page = !path.starts_with(ROOT) && !request::has_json_body(request.headers());
         if let Some(pages) = self.pages.as_ref().filter(|_| is_page) {
             return Ok(page(pages.clone(), request, about, hang_up).await);
         }
-        let place = path.strip_prefix(ROOT).unwrap_or_default();
-        if place == openapi::PATH {
+        let rpc_path = path.strip_prefix(ROOT).unwrap_or_default();
+        if rpc_path == openapi::PATH {
             let is_get = *request.method() == Verb::GET;
             return if is_get {
                 Ok(answer::json(StatusCode::OK, openapi::document()))
             } else {
-                Err(Refusal::method("GET"))
+                Err(HttpError::method("GET"))
             };
         }
-        let method = method::find(place).ok_or_else(|| Refusal::no_path(path))?;
+        let method = method::find(rpc_path).ok_or_else(|| HttpError::no_path(path))?;
         if method.descriptor.is_client_streaming() {
-            return Err(Refusal::needs_grpc());
+            return Err(HttpError::needs_grpc());
         }
         self.call(method, request, about, hang_up).await
     }
@@ -90,39 +90,39 @@ impl Handler {
         request: Request<Incoming>,
         about: Extensions,
         hang_up: CancellationToken,
-    ) -> Result<Response<Body>, Refusal> {
+    ) -> Result<Response<Body>, HttpError> {
         let metadata = request::metadata(request.headers());
-        let (room, bytes_max) = (self.room.clone(), self.request_bytes_max);
+        let (budget, bytes_max) = (self.budget.clone(), self.request_bytes_max);
         let refused = Arc::new(OnceLock::new());
         let why = refused.clone();
         // The services poll for the message only after admitting the caller, so the body of a refused request is never
         // read.
         let message = async move {
-            let message = request::message(method, request, &room, bytes_max).await;
+            let message = request::message(method, request, &budget, bytes_max).await;
             message.map_err(|refusal| why.set(refusal)).ok()
         };
         let message = futures::stream::once(message).filter_map(std::future::ready);
         let asked = tonic::Request::from_parts(metadata, about, message);
         let (path, output) = (method.grpc.clone(), method.descriptor.output());
         // If the message was invalid, the services only report that it is missing. Return the original error instead.
-        let explain = |status| refused.get().cloned().unwrap_or_else(|| Refusal::from(status));
+        let explain = |status| refused.get().cloned().unwrap_or_else(|| HttpError::from(status));
         // The services are always ready: they refuse excess load instead of applying backpressure.
         let mut api = self.api.clone();
         if method.descriptor.is_server_streaming() {
-            let answers = api.streaming(asked, path, Encoded).await.map_err(explain)?.into_inner();
-            return Ok(answer::events(output, answers, self.room.clone()));
+            let answers = api.streaming(asked, path, PassThroughCodec).await.map_err(explain)?.into_inner();
+            return Ok(answer::events(output, answers, self.budget.clone()));
         }
-        let answer = api.client_streaming(asked, path, Encoded).await.map_err(explain)?;
-        answer::message(output, answer.into_inner(), &self.room, read_in_time(hang_up)).await
+        let answer = api.client_streaming(asked, path, PassThroughCodec).await.map_err(explain)?;
+        answer::message(output, answer.into_inner(), &self.budget, read_in_time(hang_up)).await
     }
 
     /// Checks that the request's host is one of this node's names, to prevent DNS rebinding.
-    fn check_name(&self, request: &Request<Incoming>) -> Result<(), Refusal> {
+    fn check_name(&self, request: &Request<Incoming>) -> Result<(), HttpError> {
         let Some(names) = &self.names else { return Ok(()) };
         let named = request.headers().get(HOST).and_then(|host| host.to_str().ok());
         // HTTP/2 carries the host in the URI. A request without a host does not come from a browser.
         let Some(host) = request.uri().authority().map(|authority| authority.as_str()).or(named) else { return Ok(()) };
-        if is_own(host, names) { Ok(()) } else { Err(Refusal::other_host(host)) }
+        if is_own(host, names) { Ok(()) } else { Err(HttpError::other_host(host)) }
     }
 }
 
@@ -177,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_that_somebody_gave_the_node_is_not_its_own() {
+    fn foreign_host_names_are_refused() {
         let names = || vec!["node1".to_owned()];
         for own in ["127.0.0.1:7700", "10.0.0.1", "[::1]:7700", "[::1]", "localhost:7700", "LocalHost", "Node1:7700"] {
             assert!(is_own(own, names), "{own}");

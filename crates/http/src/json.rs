@@ -14,7 +14,7 @@ use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Kind, Messa
 use serde_json::Value;
 use serde_path_to_error::Track;
 
-use crate::refusal::Refusal;
+use crate::refusal::HttpError;
 
 /// The protobuf package of the client API.
 pub const PACKAGE: &str = "counterfoil.v1";
@@ -45,14 +45,14 @@ pub fn to_json<M: Message>(message: &M) -> Value {
 ///
 /// # Errors
 /// Returns a `MALFORMED` error if a field is unknown or has an invalid value.
-pub fn read(descriptor: &MessageDescriptor, mut json: Value) -> Result<DynamicMessage, Refusal> {
-    write_out(&Kind::Message(descriptor.clone()), &mut json);
+pub fn read(descriptor: &MessageDescriptor, mut json: Value) -> Result<DynamicMessage, HttpError> {
+    expand_shorthand(&Kind::Message(descriptor.clone()), &mut json);
     let mut track = Track::new();
     let read =
         DynamicMessage::deserialize(descriptor.clone(), serde_path_to_error::Deserializer::new(json, &mut track));
     read.map_err(|error| {
         let path = track.path().to_string();
-        Refusal::malformed(if path == "." { "" } else { &path }, &error.to_string())
+        HttpError::malformed(if path == "." { "" } else { &path }, &error.to_string())
     })
 }
 
@@ -62,13 +62,13 @@ pub fn field(descriptor: &MessageDescriptor, name: &str) -> Option<FieldDescript
 }
 
 /// Expands hexadecimal bytes and short enum names to their standard forms.
-fn write_out(kind: &Kind, json: &mut Value) {
+fn expand_shorthand(kind: &Kind, json: &mut Value) {
     match (kind, json) {
-        (kind, Value::Array(list)) => list.iter_mut().for_each(|json| write_out(kind, json)),
+        (kind, Value::Array(list)) => list.iter_mut().for_each(|json| expand_shorthand(kind, json)),
         (Kind::Message(message), Value::Object(fields)) => {
             for (name, json) in fields {
                 if let Some(field) = field(message, name) {
-                    write_out(&field.kind(), json);
+                    expand_shorthand(&field.kind(), json);
                 }
             }
         }
@@ -115,7 +115,7 @@ mod tests {
 
     use super::*;
 
-    fn read_as<M: Message + Default>(name: &str, json: Value) -> Result<M, Refusal> {
+    fn read_as<M: Message + Default>(name: &str, json: Value) -> Result<M, HttpError> {
         let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("known message type");
         read(&descriptor, json).map(|message| message.transcode_to().expect("same message type"))
     }
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn an_order_is_read_with_either_names_and_its_id_in_any_writing() {
+    fn order_parses_with_either_field_names_and_any_id_format() {
         let id = 0x0195_c6e0_1f2a_7cc3_98c4_dc0c_0c07_398f_u128;
         let base64 = BASE64_STANDARD.encode(id.to_be_bytes());
         for text in ["0195c6e0-1f2a-7cc3-98c4-dc0c0c07398f", "0195C6E01F2A7CC398C4DC0C0C07398F", &base64] {
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_named() {
+    fn parse_errors_name_the_field() {
         for (json, field, word) in [
             (json!({ "newOrder": { "quantity": -1 } }), "newOrder.quantity", "out of range"),
             (json!({ "newOrder": { "side": "LONG" } }), "newOrder.side", "'LONG'"),

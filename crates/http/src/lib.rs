@@ -76,7 +76,7 @@ const HEADER_BYTES_MAX: usize = 64 << 10;
 /// The maximum number of concurrent calls and streams on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 256;
 /// The idle timeout before a connection's first request, and between HTTP/1 requests.
-const SILENCE_MAX: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// The keepalive ping interval and timeout for idle HTTP/2 connections.
 const KEEPALIVE: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(10));
 /// How long in-flight requests may continue after shutdown begins.
@@ -119,8 +119,8 @@ where
     // Like the gRPC transport, pass the connection information that the services use to authenticate the caller.
     let mut about = Extensions::new();
     about.insert(stream.connect_info());
-    let (hang_up, has_spoken) = (CancellationToken::new(), Arc::new(AtomicBool::new(false)));
-    let (cut, spoken) = (hang_up.clone(), has_spoken.clone());
+    let (hang_up, has_request) = (CancellationToken::new(), Arc::new(AtomicBool::new(false)));
+    let (cut, spoken) = (hang_up.clone(), has_request.clone());
     let service = service_fn(move |request| {
         spoken.store(true, Ordering::Relaxed);
         let (handler, about, cut) = (handler.clone(), about.clone(), cut.clone());
@@ -128,7 +128,7 @@ where
     });
     let builder = builder();
     let mut serving = pin!(builder.serve_connection(TokioIo::new(stream), service));
-    let (mut silence, mut is_over, mut is_known) = (pin!(sleep(SILENCE_MAX)), false, false);
+    let (mut silence, mut is_over, mut is_known) = (pin!(sleep(IDLE_TIMEOUT)), false, false);
     loop {
         tokio::select! {
             // Connection errors concern only the client.
@@ -138,9 +138,9 @@ where
                 is_over = true;
                 serving.as_mut().graceful_shutdown();
             }
-            // Check `has_spoken` here, because `select!` evaluates a precondition only when the wait starts.
+            // Check `has_request` here, because `select!` evaluates a precondition only when the wait starts.
             () = silence.as_mut(), if !is_known => {
-                if !has_spoken.load(Ordering::Relaxed) {
+                if !has_request.load(Ordering::Relaxed) {
                     return;
                 }
                 is_known = true;
@@ -153,7 +153,7 @@ where
 fn builder() -> Builder<TokioExecutor> {
     let mut builder = Builder::new(TokioExecutor::new());
     let mut http1 = builder.http1();
-    http1.timer(TokioTimer::new()).header_read_timeout(SILENCE_MAX).max_buf_size(HEADER_BYTES_MAX);
+    http1.timer(TokioTimer::new()).header_read_timeout(IDLE_TIMEOUT).max_buf_size(HEADER_BYTES_MAX);
     let mut http2 = builder.http2();
     http2
         .timer(TokioTimer::new())
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn only_a_connection_that_says_nothing_is_ended_for_its_silence() {
+    async fn idle_timeout_spares_active_connections() {
         let open = || {
             let (client, server) = duplex(1 << 10);
             tokio::spawn(connection(server, handler(), CancellationToken::new()));
@@ -203,7 +203,7 @@ mod tests {
         };
         let begun = tokio::time::Instant::now();
         assert_eq!(all(open()).await, "");
-        assert_eq!(begun.elapsed().as_secs(), SILENCE_MAX.as_secs());
+        assert_eq!(begun.elapsed().as_secs(), IDLE_TIMEOUT.as_secs());
         let mut client = open();
         client.write_all(b"GET / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n").await.expect("write the request");
         assert_eq!(all(client).await.matches("word ").count(), 4);

@@ -15,7 +15,7 @@ use crate::json::{PACKAGE, pool};
 pub const ROOT: &str = "/v1/";
 
 /// The name prefixes of read-only RPCs, by the API's convention. These RPCs accept GET. Every RPC accepts POST.
-const READING: [&str; 7] = ["Explode", "Get", "List", "RollUp", "Stream", "Trace", "Watch"];
+const READ_ONLY_PREFIXES: [&str; 7] = ["Explode", "Get", "List", "RollUp", "Stream", "Trace", "Watch"];
 
 /// An RPC.
 #[derive(Debug, Clone)]
@@ -39,7 +39,7 @@ impl Method {
 
     /// Returns whether the RPC is read-only.
     pub fn reads(&self) -> bool {
-        READING.iter().any(|verb| self.descriptor.name().starts_with(verb))
+        READ_ONLY_PREFIXES.iter().any(|verb| self.descriptor.name().starts_with(verb))
     }
 }
 
@@ -59,9 +59,9 @@ pub fn find(path: &str) -> Option<&'static Method> {
 
 /// A codec that passes already encoded messages through unchanged.
 #[derive(Debug, Default, Clone, Copy)]
-pub struct Encoded;
+pub struct PassThroughCodec;
 
-impl Codec for Encoded {
+impl Codec for PassThroughCodec {
     type Encode = Bytes;
     type Decode = Bytes;
     type Encoder = Self;
@@ -76,7 +76,7 @@ impl Codec for Encoded {
     }
 }
 
-impl Encoder for Encoded {
+impl Encoder for PassThroughCodec {
     type Item = Bytes;
     type Error = Status;
 
@@ -86,7 +86,7 @@ impl Encoder for Encoded {
     }
 }
 
-impl Decoder for Encoded {
+impl Decoder for PassThroughCodec {
     type Item = Bytes;
     type Error = Status;
 
@@ -101,7 +101,7 @@ mod tests {
 
     /// A web page can make a browser send any GET to a node, with the user's certificate (CSRF).
     #[test]
-    fn what_changes_something_is_no_get() {
+    fn mutating_rpcs_do_not_accept_get() {
         let changes: Vec<String> = methods().filter(|method| !method.reads()).map(|it| it.path()).collect();
         let expected = [
             "CommandService/Execute",

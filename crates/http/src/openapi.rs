@@ -194,7 +194,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_document_describes_what_is_served() {
+    fn document_describes_the_served_api() {
         let document: Value = serde_json::from_slice(&document()).expect("valid JSON");
         let execute = &document["paths"]["/v1/CommandService/Execute"];
         assert_eq!(execute["post"]["description"], "Executes one command.");

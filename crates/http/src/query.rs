@@ -4,13 +4,13 @@ use prost_reflect::{Kind, MessageDescriptor};
 use serde_json::{Map, Value};
 
 use crate::json::field;
-use crate::refusal::Refusal;
+use crate::refusal::HttpError;
 
 /// Parses query parameters. A repeated parameter forms a list, and a dotted name addresses a nested field.
 ///
 /// # Errors
 /// Returns a `MALFORMED` error if a field is unknown, is set twice or is a list of messages.
-pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, Refusal> {
+pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, HttpError> {
     let mut request = Map::new();
     for (name, value) in form_urlencoded::parse(query.as_bytes()) {
         put(descriptor, &mut request, &name, &name, &value)?;
@@ -25,18 +25,18 @@ fn put(
     whole: &str,
     rest: &str,
     value: &str,
-) -> Result<(), Refusal> {
+) -> Result<(), HttpError> {
     let (name, inner) = rest.split_once('.').map_or((rest, None), |(name, inner)| (name, Some(inner)));
-    let field = field(descriptor, name).ok_or_else(|| Refusal::malformed(whole, "no such parameter"))?;
+    let field = field(descriptor, name).ok_or_else(|| HttpError::malformed(whole, "no such parameter"))?;
     let slot = message.entry(field.json_name());
     match (field.kind(), inner) {
         (Kind::Message(descriptor), Some(inner)) if !field.is_list() => {
             let slot = slot.or_insert_with(|| Value::Object(Map::new()));
-            let Value::Object(message) = slot else { return Err(Refusal::malformed(whole, "specified twice")) };
+            let Value::Object(message) = slot else { return Err(HttpError::malformed(whole, "specified twice")) };
             put(&descriptor, message, whole, inner, value)
         }
         (Kind::Message(_), _) | (_, Some(_)) => {
-            Err(Refusal::malformed(whole, "cannot be set by a query parameter; POST the request as JSON"))
+            Err(HttpError::malformed(whole, "cannot be set by a query parameter; POST the request as JSON"))
         }
         (kind, None) => {
             let value = match (kind, value) {
@@ -51,7 +51,7 @@ fn put(
             } else if let serde_json::map::Entry::Vacant(slot) = slot {
                 slot.insert(value);
             } else {
-                return Err(Refusal::malformed(whole, "specified twice"));
+                return Err(HttpError::malformed(whole, "specified twice"));
             }
             Ok(())
         }
@@ -65,7 +65,7 @@ mod tests {
     use super::*;
     use crate::json::{PACKAGE, pool};
 
-    fn read_as(name: &str, query: &str) -> Result<Value, Refusal> {
+    fn read_as(name: &str, query: &str) -> Result<Value, HttpError> {
         read(&pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("known message type"), query)
     }
 
@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn a_parameter_that_is_wrong_is_named() {
+    fn parameter_errors_name_the_parameter() {
         for (query, field, word) in [
             ("acountId=7", "acountId", "no such"),
             ("page.length=7", "page.length", "no such"),

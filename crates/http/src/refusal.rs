@@ -9,7 +9,7 @@ use tonic_types::StatusExt as _;
 
 /// An error that applies to a whole request.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Refusal {
+pub struct HttpError {
     code: Code,
     status: StatusCode,
     reason: String,
@@ -21,7 +21,7 @@ pub struct Refusal {
     allowed: &'static str,
 }
 
-impl Refusal {
+impl HttpError {
     fn new(code: Code, reason: &str, message: impl Into<String>) -> Self {
         Self {
             code,
@@ -57,7 +57,7 @@ impl Refusal {
     }
 
     /// Returns the error for a response that is too large to convert to JSON.
-    pub fn answer_too_large(bytes: usize, bytes_max: usize) -> Self {
+    pub fn response_too_large(bytes: usize, bytes_max: usize) -> Self {
         let message = format!(
             "the response has {bytes} bytes, but the limit for JSON is {bytes_max}: request less data, or use gRPC"
         );
@@ -141,7 +141,7 @@ impl Refusal {
     }
 }
 
-impl From<Status> for Refusal {
+impl From<Status> for HttpError {
     fn from(status: Status) -> Self {
         let details = status.get_error_details();
         let info = details.error_info();
@@ -156,10 +156,10 @@ impl From<Status> for Refusal {
 }
 
 /// The maximum length of client input that an error message echoes.
-const REPEATED_BYTES_MAX: usize = 256;
+const ECHO_BYTES_MAX: usize = 256;
 
 fn shortened(text: &str) -> String {
-    let end = text.floor_char_boundary(REPEATED_BYTES_MAX);
+    let end = text.floor_char_boundary(ECHO_BYTES_MAX);
     if end < text.len() { format!("{}…", &text[..end]) } else { text.to_owned() }
 }
 

@@ -19,16 +19,16 @@ use tokio::time::timeout;
 use tonic::metadata::MetadataMap;
 
 use crate::method::Method;
-use crate::refusal::Refusal;
-use crate::text::{Place, Room};
+use crate::refusal::HttpError;
+use crate::text::{Budget, Reservation};
 use crate::{json, query};
 
 /// The timeout for receiving a request body.
-const ARRIVAL_MAX: Duration = Duration::from_secs(60);
+const BODY_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// How much of an oversized body is drained, as a multiple of the size limit. A client that is cut off while sending
 /// may not see the error.
-const READ_ON_TIMES: usize = 4;
+const DRAIN_FACTOR: usize = 4;
 
 /// The maximum number of JSON objects in a request: several per command of the largest batch. An object needs only 2
 /// bytes of text, but up to 2,000 bytes of memory during parsing.
@@ -56,40 +56,40 @@ pub fn metadata(headers: &HeaderMap) -> MetadataMap {
 pub async fn message(
     method: &Method,
     request: Request<Incoming>,
-    room: &Room,
+    budget: &Budget,
     bytes_max: usize,
-) -> Result<Bytes, Refusal> {
+) -> Result<Bytes, HttpError> {
     let descriptor = method.descriptor.input();
     let last = request.headers().get(LAST_EVENT_ID).map(last_event).transpose()?;
     let parameters = request.uri().query().unwrap_or_default();
     match *request.method() {
         Verb::GET if method.reads() => encode(&descriptor, query::read(&descriptor, parameters)?, last),
         Verb::POST => {
-            if !brings_json(request.headers()) {
-                return Err(Refusal::not_json());
+            if !has_json_body(request.headers()) {
+                return Err(HttpError::not_json());
             }
             if !parameters.is_empty() {
-                return Err(Refusal::malformed(
+                return Err(HttpError::malformed(
                     "",
                     "query parameters are allowed only with GET; put them in the JSON body",
                 ));
             }
-            let arriving = timeout(ARRIVAL_MAX, read(request.into_body(), room, bytes_max));
-            let (text, place) = arriving.await.map_err(|_| Refusal::late())??;
+            let arriving = timeout(BODY_TIMEOUT, read(request.into_body(), budget, bytes_max));
+            let (text, reservation) = arriving.await.map_err(|_| HttpError::late())??;
             let bytes = text.len();
             let work = move || {
-                let _place = place;
+                let _reservation = reservation;
                 let json = serde_json::from_slice(if text.is_empty() { b"{}" } else { &text });
-                encode(&descriptor, json.map_err(|error| Refusal::malformed("", &error.to_string()))?, last)
+                encode(&descriptor, json.map_err(|error| HttpError::malformed("", &error.to_string()))?, last)
             };
-            room.work(bytes, work).await?
+            budget.work(bytes, work).await?
         }
-        _ => Err(Refusal::method(if method.reads() { "GET, POST" } else { "POST" })),
+        _ => Err(HttpError::method(if method.reads() { "GET, POST" } else { "POST" })),
     }
 }
 
 /// Returns whether a request declares a JSON content type.
-pub fn brings_json(headers: &HeaderMap) -> bool {
+pub fn has_json_body(headers: &HeaderMap) -> bool {
     headers.get(CONTENT_TYPE).is_some_and(is_json)
 }
 
@@ -98,37 +98,37 @@ fn is_json(content_type: &HeaderValue) -> bool {
     essence.trim().eq_ignore_ascii_case("application/json")
 }
 
-fn last_event(id: &HeaderValue) -> Result<u64, Refusal> {
+fn last_event(id: &HeaderValue) -> Result<u64, HttpError> {
     let number = id.to_str().ok().and_then(|id| id.trim().parse().ok());
-    number.ok_or_else(|| Refusal::malformed("Last-Event-ID", "not an event id issued by this API"))
+    number.ok_or_else(|| HttpError::malformed("Last-Event-ID", "not an event id issued by this API"))
 }
 
 /// Reads a whole body, and returns it with its share of the memory budget.
-async fn read(mut body: Incoming, room: &Room, bytes_max: usize) -> Result<(Vec<u8>, Place), Refusal> {
-    let (mut text, mut place, mut bytes) = (Vec::new(), room.place(0)?, 0);
+async fn read(mut body: Incoming, budget: &Budget, bytes_max: usize) -> Result<(Vec<u8>, Reservation), HttpError> {
+    let (mut text, mut reservation, mut bytes) = (Vec::new(), budget.reservation(0)?, 0);
     while let Some(frame) = body.frame().await {
         // An error means that the client has disconnected.
-        let frame = frame.map_err(|error| Refusal::malformed("", &error.to_string()))?;
+        let frame = frame.map_err(|error| HttpError::malformed("", &error.to_string()))?;
         let Ok(data) = frame.into_data() else { continue };
         bytes += data.len();
         if bytes <= bytes_max {
-            place.merge(room.place(data.len())?);
+            reservation.merge(budget.reservation(data.len())?);
             text.extend_from_slice(&data);
-        } else if bytes / READ_ON_TIMES > bytes_max {
+        } else if bytes / DRAIN_FACTOR > bytes_max {
             break;
         }
     }
     if bytes > bytes_max {
-        return Err(Refusal::too_large(format!("the request exceeds the limit of {bytes_max} bytes")));
+        return Err(HttpError::too_large(format!("the request exceeds the limit of {bytes_max} bytes")));
     }
     if text.iter().filter(|byte| **byte == b'{').count() > OBJECTS_MAX {
-        return Err(Refusal::too_large(format!("the request exceeds the limit of {OBJECTS_MAX} objects")));
+        return Err(HttpError::too_large(format!("the request exceeds the limit of {OBJECTS_MAX} objects")));
     }
-    Ok((text, place))
+    Ok((text, reservation))
 }
 
 /// Encodes a JSON request as protobuf. A stream that supports `from_sequence` resumes after event `last`.
-fn encode(descriptor: &MessageDescriptor, json: Value, last: Option<u64>) -> Result<Bytes, Refusal> {
+fn encode(descriptor: &MessageDescriptor, json: Value, last: Option<u64>) -> Result<Bytes, HttpError> {
     let mut message: DynamicMessage = json::read(descriptor, json)?;
     if let (Some(last), Some(from)) = (last, descriptor.get_field_by_name(FROM)) {
         message.set_field(&from, Reflected::U64(last.saturating_add(1)));

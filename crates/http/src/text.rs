@@ -10,7 +10,7 @@ use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::DropGuard;
 
-use crate::refusal::Refusal;
+use crate::refusal::HttpError;
 use counterfoil_machine as machine;
 
 /// The total size of requests and responses held at one time: several of the largest.
@@ -22,27 +22,27 @@ const LARGE_AT_ONCE: usize = 2;
 
 /// The shared budget. Cheap to clone.
 #[derive(Debug, Clone)]
-pub struct Room {
+pub struct Budget {
     bytes: Arc<Semaphore>,
     large: Arc<Semaphore>,
 }
 
 /// A share of the memory budget, released when dropped.
-pub type Place = OwnedSemaphorePermit;
+pub type Reservation = OwnedSemaphorePermit;
 
-impl Default for Room {
+impl Default for Budget {
     fn default() -> Self {
         Self { bytes: Arc::new(Semaphore::new(BYTES_MAX)), large: Arc::new(Semaphore::new(LARGE_AT_ONCE)) }
     }
 }
 
-impl Room {
+impl Budget {
     /// Reserves `bytes` bytes of the budget.
     ///
     /// # Errors
     /// Returns an `OVERLOADED` error if the budget is exhausted.
-    pub fn place(&self, bytes: usize) -> Result<Place, Refusal> {
-        let full = || Refusal::overloaded("requests and responses in flight");
+    pub fn reservation(&self, bytes: usize) -> Result<Reservation, HttpError> {
+        let full = || HttpError::overloaded("requests and responses in flight");
         let count = u32::try_from(bytes).map_err(|_| full())?;
         self.bytes.clone().try_acquire_many_owned(count).map_err(|_| full())
     }
@@ -55,12 +55,12 @@ impl Room {
         &self,
         bytes: usize,
         work: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, Refusal> {
+    ) -> Result<T, HttpError> {
         if bytes <= LARGE {
             return Ok(work());
         }
-        let _turn = self.large.acquire().await.map_err(|_| Refusal::interrupted())?;
-        machine::blocking(work).await.map_err(|_| Refusal::interrupted())
+        let _turn = self.large.acquire().await.map_err(|_| HttpError::interrupted())?;
+        machine::blocking(work).await.map_err(|_| HttpError::interrupted())
     }
 
     /// Returns `text` as bytes that hold their share of the budget until they are written. `written` is dropped at the
@@ -68,19 +68,19 @@ impl Room {
     ///
     /// # Errors
     /// Returns an `OVERLOADED` error if the budget is exhausted.
-    pub fn keep(&self, text: Vec<u8>, written: Option<DropGuard>) -> Result<Bytes, Refusal> {
-        let place = self.place(text.len())?;
-        Ok(Bytes::from_owner(Kept { text, _place: place, _written: written }))
+    pub fn keep(&self, text: Vec<u8>, written: Option<DropGuard>) -> Result<Bytes, HttpError> {
+        let reservation = self.reservation(text.len())?;
+        Ok(Bytes::from_owner(BudgetedBytes { text, _reservation: reservation, _written: written }))
     }
 }
 
-struct Kept {
+struct BudgetedBytes {
     text: Vec<u8>,
-    _place: Place,
+    _reservation: Reservation,
     _written: Option<DropGuard>,
 }
 
-impl AsRef<[u8]> for Kept {
+impl AsRef<[u8]> for BudgetedBytes {
     fn as_ref(&self) -> &[u8] {
         &self.text
     }
@@ -91,14 +91,14 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn what_is_kept_takes_its_place_until_it_is_written() {
-        let room = Room::default();
-        let half = room.keep(vec![0; BYTES_MAX / 2 + 1], None).expect("within the budget");
-        assert!(room.place(BYTES_MAX / 2).is_err());
+    async fn response_holds_budget_until_written() {
+        let budget = Budget::default();
+        let half = budget.keep(vec![0; BYTES_MAX / 2 + 1], None).expect("within the budget");
+        assert!(budget.reservation(BYTES_MAX / 2).is_err());
         drop(half.clone());
-        assert!(room.place(BYTES_MAX / 2).is_err(), "the share is held until the last clone is dropped");
+        assert!(budget.reservation(BYTES_MAX / 2).is_err(), "the share is held until the last clone is dropped");
         drop(half);
-        assert!(room.place(BYTES_MAX).is_ok());
-        assert_eq!(room.work(LARGE + 1, || 7).await, Ok(7));
+        assert!(budget.reservation(BYTES_MAX).is_ok());
+        assert_eq!(budget.work(LARGE + 1, || 7).await, Ok(7));
     }
 }

@@ -161,7 +161,7 @@ pub fn rest(time: Duration) {
 }
 
 /// Poll interval of a simulated thread that waits for a condition without a waker.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Receives the next message, like [`Receiver::recv`].
 ///
@@ -173,7 +173,7 @@ pub fn receive<T>(receiver: &Receiver<T>) -> Result<T, RecvError> {
         match receiver.try_recv() {
             Ok(message) => return Ok(message),
             Err(TryRecvError::Disconnected) => return Err(RecvError),
-            Err(TryRecvError::Empty) => drop(turns.wait(Some(LOOK_EVERY))),
+            Err(TryRecvError::Empty) => drop(turns.wait(Some(POLL_INTERVAL))),
         }
     }
 }
@@ -185,7 +185,7 @@ pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
         match mutex.try_lock() {
             Ok(guard) => return guard,
             Err(TryLockError::Poisoned(poisoned)) => return poisoned.into_inner(),
-            Err(TryLockError::WouldBlock) => drop(turns.wait(Some(LOOK_EVERY))),
+            Err(TryLockError::WouldBlock) => drop(turns.wait(Some(POLL_INTERVAL))),
         }
     }
 }
@@ -214,7 +214,7 @@ impl Signal {
     pub fn wait<'a, T>(&self, mutex: &'a Mutex<T>, guard: MutexGuard<'a, T>) -> MutexGuard<'a, T> {
         match turns() {
             None => self.condvar.wait(guard).unwrap_or_else(PoisonError::into_inner),
-            Some(turns) => self.give_away(turns.as_ref(), mutex, guard, None).0,
+            Some(turns) => self.yield_and_relock(turns.as_ref(), mutex, guard, None).0,
         }
     }
 
@@ -231,11 +231,11 @@ impl Signal {
                 let (guard, waited) = waited.unwrap_or_else(PoisonError::into_inner);
                 (guard, !waited.timed_out())
             }
-            Some(turns) => self.give_away(turns.as_ref(), mutex, guard, Some(limit)),
+            Some(turns) => self.yield_and_relock(turns.as_ref(), mutex, guard, Some(limit)),
         }
     }
 
-    fn give_away<'a, T>(
+    fn yield_and_relock<'a, T>(
         &self,
         turns: &dyn Turns,
         mutex: &'a Mutex<T>,
@@ -245,8 +245,8 @@ impl Signal {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner).push(turns.waker());
         self.awaited.store(true, Ordering::Relaxed);
         drop(guard);
-        let told = turns.wait(limit);
-        (lock(mutex), told)
+        let notified = turns.wait(limit);
+        (lock(mutex), notified)
     }
 }
 
@@ -257,7 +257,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_signal_wakes_who_waits_and_a_limit_ends_the_wait() {
+    fn signal_wakes_waiters_and_wait_times_out() {
         let shared = Arc::new((Mutex::new(false), Signal::default()));
         let theirs = Arc::clone(&shared);
         spawn("notifier", move || {
@@ -265,21 +265,21 @@ mod tests {
             theirs.1.notify();
         })
         .expect("a thread");
-        let mut told = shared.0.lock().expect("not poisoned");
-        while !*told {
-            told = shared.1.wait(&shared.0, told);
+        let mut notified = shared.0.lock().expect("not poisoned");
+        while !*notified {
+            notified = shared.1.wait(&shared.0, notified);
         }
-        let (guard, woken) = shared.1.wait_for(&shared.0, told, Duration::from_millis(1));
+        let (guard, woken) = shared.1.wait_for(&shared.0, notified, Duration::from_millis(1));
         assert!(*guard && !woken);
     }
 
     #[test]
-    fn a_process_takes_memory() {
+    fn usage_reports_peak_memory() {
         assert!(usage().expect("the system reports usage").memory_max > 1 << 20);
     }
 
     #[tokio::test]
-    async fn what_blocks_gives_its_result_and_a_panic_an_error() {
+    async fn blocking_returns_the_result_or_an_error_on_panic() {
         assert_eq!(blocking(|| 7).await.expect("done"), 7);
         assert!(blocking(|| panic!("on purpose")).await.is_err());
         assert_ne!((random(), random()), (random(), random()));

@@ -12,7 +12,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tonic::transport::server::Connected;
 
 /// Writes of at least this many bytes are sent immediately.
-const ENOUGH_BYTES: usize = 1_024;
+const IMMEDIATE_WRITE_BYTES: usize = 1_024;
 
 /// A connection that yields to other ready tasks before a small write, once per read-write cycle of its task.
 #[derive(Debug)]
@@ -25,7 +25,7 @@ pub struct Coalescing<S> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Turn {
     /// Coalescing is disabled.
-    Passing,
+    Disabled,
     /// Nothing has been written in this cycle.
     Begun,
     /// The task has yielded; its next write is sent.
@@ -41,26 +41,26 @@ impl<S> Coalescing<S> {
     }
 
     /// Disables coalescing, so that all writes are sent immediately.
-    pub fn passing(self) -> Self {
-        Self { turn: Turn::Passing, ..self }
+    pub fn disabled(self) -> Self {
+        Self { turn: Turn::Disabled, ..self }
     }
 }
 
 impl<S: AsyncWrite + Unpin> Coalescing<S> {
-    fn poll_gathered(
+    fn poll_coalesced(
         &mut self,
         context: &mut Context<'_>,
         bytes: usize,
         write: impl FnOnce(Pin<&mut S>, &mut Context<'_>) -> Poll<io::Result<usize>>,
     ) -> Poll<io::Result<usize>> {
-        if self.turn == Turn::Begun && bytes < ENOUGH_BYTES {
+        if self.turn == Turn::Begun && bytes < IMMEDIATE_WRITE_BYTES {
             self.turn = Turn::Waited;
             // A task that wakes itself is scheduled after the tasks that are already ready.
             context.waker().wake_by_ref();
             return Poll::Pending;
         }
         let written = ready!(write(Pin::new(&mut self.stream), context));
-        if self.turn != Turn::Passing {
+        if self.turn != Turn::Disabled {
             self.turn = Turn::Written;
         }
         Poll::Ready(written)
@@ -90,7 +90,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Coalescing<S> {
 
 impl<S: AsyncWrite + Unpin> AsyncWrite for Coalescing<S> {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        self.poll_gathered(context, bytes.len(), |stream, context| stream.poll_write(context, bytes))
+        self.poll_coalesced(context, bytes.len(), |stream, context| stream.poll_write(context, bytes))
     }
 
     fn poll_write_vectored(
@@ -99,7 +99,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Coalescing<S> {
         parts: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
         let bytes = parts.iter().map(|part| part.len()).sum();
-        self.poll_gathered(context, bytes, |stream, context| stream.poll_write_vectored(context, parts))
+        self.poll_coalesced(context, bytes, |stream, context| stream.poll_write_vectored(context, parts))
     }
 
     fn is_write_vectored(&self) -> bool {
@@ -125,9 +125,11 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_small_write_lets_others_go_first_and_a_large_one_does_not() {
-        for (bytes, expected) in [(5, ["the other task", "written"]), (ENOUGH_BYTES, ["written", "the other task"])] {
-            let (near, _far) = duplex(4 * ENOUGH_BYTES);
+    async fn small_write_yields_and_large_write_does_not() {
+        for (bytes, expected) in
+            [(5, ["the other task", "written"]), (IMMEDIATE_WRITE_BYTES, ["written", "the other task"])]
+        {
+            let (near, _far) = duplex(4 * IMMEDIATE_WRITE_BYTES);
             let mut near = Coalescing::new(near);
             let order = Arc::new(Mutex::new(Vec::new()));
             let note = |what| {
@@ -144,8 +146,8 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_writes_of_one_turn_wait_once() {
-        let (near, _far) = duplex(ENOUGH_BYTES);
+    async fn writes_in_one_cycle_yield_once() {
+        let (near, _far) = duplex(IMMEDIATE_WRITE_BYTES);
         let mut near = Coalescing::new(near);
         let mut waits = 0;
         for _ in 0..2 {

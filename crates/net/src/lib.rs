@@ -24,7 +24,7 @@ use tower::ServiceExt as _;
 
 pub use coalesce::Coalescing;
 pub use peer::{Identity, Peer};
-use tls::Dialled;
+use tls::OutgoingStream;
 
 /// A connector: creates a channel for a configured endpoint, without waiting for the connection.
 pub type Dial = Arc<dyn Fn(Endpoint) -> Channel + Send + Sync>;
@@ -33,9 +33,9 @@ pub type Dial = Arc<dyn Fn(Endpoint) -> Channel + Send + Sync>;
 #[must_use]
 pub fn dial_tcp() -> Dial {
     Arc::new(|endpoint| {
-        let gathered =
-            tcp(&endpoint).map_response(|stream| TokioIo::new(Coalescing::new(Dialled::plain(stream.into_inner()))));
-        endpoint.connect_with_connector_lazy(gathered)
+        let connector = tcp(&endpoint)
+            .map_response(|stream| TokioIo::new(Coalescing::new(OutgoingStream::plain(stream.into_inner()))));
+        endpoint.connect_with_connector_lazy(connector)
     })
 }
 
@@ -85,7 +85,7 @@ pub trait Listener: Send + Sync + Sized + 'static {
     }
 
     /// Disables write coalescing on a connection, because the layer above it coalesces.
-    fn ungathered(stream: Self::Stream) -> Self::Stream {
+    fn without_coalescing(stream: Self::Stream) -> Self::Stream {
         stream
     }
 }
@@ -115,8 +115,8 @@ impl Listener for TcpListener {
         Ok(Coalescing::new(stream))
     }
 
-    fn ungathered(stream: Self::Stream) -> Self::Stream {
-        stream.passing()
+    fn without_coalescing(stream: Self::Stream) -> Self::Stream {
+        stream.disabled()
     }
 }
 
@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_probe_sees_who_listens_and_keeps_nobody_from_it() {
+    fn probe_detects_a_listener_without_blocking_the_port() {
         // Simulates the copy of the socket that a newly forked process holds.
         let copy = TcpSocket::new_v4().expect("a socket");
         copy.set_reuseaddr(true).expect("an option");

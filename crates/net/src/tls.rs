@@ -6,7 +6,7 @@
 
 mod certificate;
 mod credentials;
-mod named;
+mod host_verifier;
 mod refusals;
 
 use std::any::Any;
@@ -31,9 +31,9 @@ use tower::ServiceExt as _;
 
 use self::credentials::identity;
 pub use self::credentials::{Credentials, TlsError, TlsFiles};
-pub use self::named::Hosts;
-pub use self::refusals::Dialled;
-use self::refusals::{Refusals, tell};
+pub use self::host_verifier::Hosts;
+pub use self::refusals::OutgoingStream;
+use self::refusals::{HandshakeLog, log_failure};
 use crate::{Coalescing, Dial, Listener, Peer, tcp};
 
 /// Timeout of a TLS handshake.
@@ -55,7 +55,7 @@ pub fn dial_uncertified(authority: &Path) -> Result<Dial, TlsError> {
 }
 
 fn dial_by(client: impl Fn() -> Arc<ClientConfig> + Clone + Send + Sync + 'static) -> Dial {
-    let refusals = Refusals::default();
+    let refusals = HandshakeLog::default();
     Arc::new(move |endpoint| {
         let (tcp, client, refusals) = (tcp(&endpoint), client.clone(), refusals.clone());
         let limit = endpoint.get_connect_timeout().unwrap_or(HANDSHAKE_MAX);
@@ -67,8 +67,8 @@ fn dial_by(client: impl Fn() -> Arc<ClientConfig> + Clone + Send + Sync + 'stati
                 let stream = tcp.oneshot(uri).await.map_err(io::Error::other)?;
                 let connecting = TlsConnector::from(client).connect(name, stream.into_inner());
                 let connected = timeout(limit, connecting).await.unwrap_or_else(|late| Err(late.into()));
-                let stream = connected.inspect_err(|error| tell(&refusals, &host, error))?;
-                Ok::<_, io::Error>(TokioIo::new(Coalescing::new(Dialled::new(stream, host, refusals))))
+                let stream = connected.inspect_err(|error| log_failure(&refusals, &host, error))?;
+                Ok::<_, io::Error>(TokioIo::new(Coalescing::new(OutgoingStream::new(stream, host, refusals))))
             }
         }))
     })
@@ -76,23 +76,23 @@ fn dial_by(client: impl Fn() -> Arc<ClientConfig> + Clone + Send + Sync + 'stati
 
 /// A listener that requires TLS if it has credentials, and accepts plain connections otherwise.
 #[derive(Debug)]
-pub struct Guarded<L> {
+pub struct TlsListener<L> {
     listener: L,
     credentials: Option<Credentials>,
     members: Option<Credentials>,
     is_web: bool,
-    refusals: Refusals,
+    refusals: HandshakeLog,
 }
 
-impl<L> Guarded<L> {
+impl<L> TlsListener<L> {
     /// Wraps a listener.
     pub fn new(listener: L, credentials: Option<Credentials>) -> Self {
-        Self { listener, credentials, members: None, is_web: false, refusals: Refusals::default() }
+        Self { listener, credentials, members: None, is_web: false, refusals: HandshakeLog::default() }
     }
 
     /// Marks a peer as a cluster member if the node credentials in `members` would accept it too.
     #[must_use]
-    pub fn telling_members(self, members: Option<Credentials>) -> Self {
+    pub fn with_member_detection(self, members: Option<Credentials>) -> Self {
         Self { members, ..self }
     }
 
@@ -103,8 +103,8 @@ impl<L> Guarded<L> {
     }
 }
 
-impl<L: Listener> Listener for Guarded<L> {
-    type Stream = Accepted<L::Stream>;
+impl<L: Listener> Listener for TlsListener<L> {
+    type Stream = IncomingStream<L::Stream>;
 
     fn local_addr(&self) -> io::Result<SocketAddr> {
         self.listener.local_addr()
@@ -119,10 +119,10 @@ impl<L: Listener> Listener for Guarded<L> {
             Some(credentials) => {
                 let server = if self.is_web { credentials.web_server() } else { credentials.server() };
                 let acceptor = TlsAcceptor::from(server);
-                State::Handshake(Box::pin(timeout(HANDSHAKE_MAX, acceptor.accept(L::ungathered(stream)))))
+                State::Handshake(Box::pin(timeout(HANDSHAKE_MAX, acceptor.accept(L::without_coalescing(stream)))))
             }
         };
-        Ok(Accepted { state, info, peer, members, refusals: self.refusals.clone() })
+        Ok(IncomingStream { state, info, peer, members, refusals: self.refusals.clone() })
     }
 
     fn peer(stream: &Self::Stream) -> Peer {
@@ -132,12 +132,12 @@ impl<L: Listener> Listener for Guarded<L> {
 
 /// An incoming connection. The handshake runs in its first read or write, on its own task, so that a slow handshake
 /// does not block other connections.
-pub struct Accepted<S: Connected> {
+pub struct IncomingStream<S: Connected> {
     state: State<S>,
     info: S::ConnectInfo,
     peer: Peer,
     members: Option<Credentials>,
-    refusals: Refusals,
+    refusals: HandshakeLog,
 }
 
 /// Returns the remote address without the port, which differs for each connection.
@@ -153,7 +153,7 @@ enum State<S> {
     Failed,
 }
 
-impl<S> Accepted<S>
+impl<S> IncomingStream<S>
 where
     S: AsyncRead + AsyncWrite + Connected<ConnectInfo: std::fmt::Debug + 'static> + Unpin,
 {
@@ -163,8 +163,8 @@ where
         let outcome = ready!(handshake.as_mut().poll(context)).unwrap_or_else(|late| Err(late.into()));
         match outcome {
             Ok(stream) => {
-                let shown = stream.get_ref().1.peer_certificates().unwrap_or_default();
-                self.peer.set(identity(shown, self.members.as_ref(), from(&self.info)));
+                let presented = stream.get_ref().1.peer_certificates().unwrap_or_default();
+                self.peer.set(identity(presented, self.members.as_ref(), from(&self.info)));
                 self.state = State::Open(Box::new(Coalescing::new(stream)));
             }
             Err(error) => {
@@ -180,7 +180,7 @@ where
     }
 }
 
-impl<S: Connected> Connected for Accepted<S> {
+impl<S: Connected> Connected for IncomingStream<S> {
     type ConnectInfo = S::ConnectInfo;
 
     fn connect_info(&self) -> S::ConnectInfo {
@@ -200,7 +200,7 @@ macro_rules! on_open {
     }};
 }
 
-impl<S> AsyncRead for Accepted<S>
+impl<S> AsyncRead for IncomingStream<S>
 where
     S: AsyncRead + AsyncWrite + Connected<ConnectInfo: std::fmt::Debug + Unpin + 'static> + Unpin,
 {
@@ -213,7 +213,7 @@ where
     }
 }
 
-impl<S> AsyncWrite for Accepted<S>
+impl<S> AsyncWrite for IncomingStream<S>
 where
     S: AsyncRead + AsyncWrite + Connected<ConnectInfo: std::fmt::Debug + Unpin + 'static> + Unpin,
 {

@@ -45,7 +45,7 @@ pub use self::error::NodeError;
 pub use self::links::Links;
 use self::opening::Store;
 pub use self::own_id::adopt_stored_id;
-use self::startup::backup::{open_keeper, spawn_keeper};
+use self::startup::backup::{open_backup_manager, spawn_backup_manager};
 use self::startup::replication::spawn_replication;
 use self::startup::server::{server_config, spawn_service};
 use self::survey::{LEADERS_FILE, Surveyor};
@@ -53,7 +53,7 @@ use self::tasks::Tasks;
 use crate::config::Config;
 use counterfoil_machine as machine;
 use counterfoil_net::Bind;
-use counterfoil_net::tls::Guarded;
+use counterfoil_net::tls::TlsListener;
 use counterfoil_replication::backup::BackupManager;
 use counterfoil_replication::{FaultCell, Peers, Replica, ReplicationConfig, apply_thread};
 use counterfoil_server::load::DiskSpace;
@@ -61,7 +61,7 @@ use counterfoil_server::metrics::Sources;
 use counterfoil_server::trace::Tracer;
 use counterfoil_server::{self as server, Parts, Service};
 use counterfoil_store::Disk;
-use counterfoil_store::identity::{self, DataFolder, Identity};
+use counterfoil_store::identity::{self, DataDir, Identity};
 
 /// How long shutdown waits for the last responses to reach clients and peers.
 const FINISH_MAX: Duration = Duration::from_secs(1);
@@ -82,12 +82,12 @@ pub struct Node {
     replica: Replica,
     faults: FaultCell,
     parts: Tasks,
-    keeper: Option<BackupManager>,
+    backup_manager: Option<BackupManager>,
     ended: tokio::sync::Mutex<mpsc::Receiver<NodeError>>,
     /// Keeps alive the weak references through which certificate checks look up the members.
     _members: Arc<Replica>,
     // Holds the lock on the data directory until the node is dropped.
-    _folder: DataFolder,
+    _folder: DataDir,
 }
 
 impl Node {
@@ -137,12 +137,12 @@ impl Node {
             Ok(Peers::new(cluster, node.0, disk, replication.clone(), links.dial.clone(), faults.clone())?)
         };
         let mut store = opening::open(&config, &disk, cluster, peers_of).await?;
-        if config.node.goes_by_host() {
+        if config.node.is_identified_by_host() {
             own_id::renew(&mut config, &mut store, peers_of).await?;
         }
-        let Store { folder, log, log_writer, engine, persister, repair, damaged_history } = store;
-        if damaged_history {
-            faults.bear_damaged_history();
+        let Store { folder, log, log_writer, engine, persister, repair, corrupt_history } = store;
+        if corrupt_history {
+            faults.tolerate_corrupt_history();
         }
         let readers = engine.readers();
         let (apply, apply_body) = apply_thread(engine, replication.reads_max, faults.clone());
@@ -153,10 +153,10 @@ impl Node {
         let identity = folder.identity.ok_or(NodeError::Ended("recovery"))?;
         let others = peers_of(identity)?;
         let replica = Replica::open(others.clone(), log, apply, repair).await?;
-        if config.node.goes_by_host() {
+        if config.node.is_identified_by_host() {
             parts.task("node id monitor", own_id::watch(others, replica.clone(), own_id::others(&config)));
         }
-        let keeper = open_keeper(&config, cluster, &replica, &readers).await?;
+        let backup_manager = open_backup_manager(&config, cluster, &replica, &readers).await?;
         let tracer = match config.telemetry.collector() {
             Some(collector) => {
                 let (tracer, spans) = Tracer::new(config.telemetry.traces_one_in);
@@ -169,7 +169,7 @@ impl Node {
         let service = Service::new(Parts {
             cluster,
             replica: replica.clone(),
-            keeper: keeper.clone(),
+            backup_manager: backup_manager.clone(),
             readers,
             faults: faults.clone(),
             config: server_config(&config, open_files),
@@ -189,20 +189,24 @@ impl Node {
             let surveyor = Surveyor::new(cluster, replica.clone(), disk, config.node.data_dir.join(LEADERS_FILE));
             let sources = (&service.server, surveyor.surveys());
             let serving = web::service(&config, open_files, &links, sources, members, listener, stop);
-            parts.infallible_task(WEB, async move { surveyor.beside(serving).await });
+            parts.infallible_task(WEB, async move { surveyor.run_while(serving).await });
         }
         if !credentials.is_empty() {
             parts.infallible_task("certificate reloader", links::renew(credentials));
         }
         if let Some(listener) = metrics {
-            let (load, keeper) = (service.load.clone(), keeper.clone());
-            let sources = Sources { replica: replica.clone(), load, keeper, certificates };
+            let (load, backup_manager) = (service.load.clone(), backup_manager.clone());
+            let sources = Sources { replica: replica.clone(), load, backup_manager, certificates };
             parts.infallible_task("metrics server", server::metrics::serve(listener, sources));
         }
-        spawn_service(&parts, service, Guarded::new(clients, links.clients).telling_members(links.nodes.clone()));
-        spawn_replication(&parts, &replica, &config, Guarded::new(peers, links.nodes));
-        if let Some(keeper) = &keeper {
-            spawn_keeper(&parts, keeper);
+        spawn_service(
+            &parts,
+            service,
+            TlsListener::new(clients, links.clients).with_member_detection(links.nodes.clone()),
+        );
+        spawn_replication(&parts, &replica, &config, TlsListener::new(peers, links.nodes));
+        if let Some(backup_manager) = &backup_manager {
+            spawn_backup_manager(&parts, backup_manager);
         }
         tracing::info!(node = config.node.id, cluster = %config.cluster.name, clients = %client_endpoint, "started");
         Ok(Self {
@@ -210,7 +214,7 @@ impl Node {
             replica,
             faults,
             parts,
-            keeper,
+            backup_manager,
             ended: tokio::sync::Mutex::new(ended),
             _members: members,
             _folder: folder,
@@ -245,8 +249,8 @@ impl Node {
     /// Shuts down gracefully: transfers leadership, finishes in-flight requests, and flushes to disk.
     pub async fn shutdown(self) {
         self.parts.stopping.cancel();
-        if let Some(keeper) = &self.keeper {
-            keeper.stop();
+        if let Some(backup_manager) = &self.backup_manager {
+            backup_manager.stop();
         }
         self.replica.shutdown().await;
         self.parts.stop_clients.cancel();

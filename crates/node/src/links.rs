@@ -76,7 +76,7 @@ pub(crate) fn member_hosts(config: &Config, replica: Weak<Replica>) -> Box<Hosts
 
 /// Reloads the certificates when their files change, and logs upcoming expiries. Runs until the node stops.
 pub(crate) async fn renew(credentials: Vec<Credentials>) {
-    let (mut last, mut told) = (None, BTreeMap::new());
+    let (mut last, mut logged) = (None, BTreeMap::new());
     for fault in credentials.iter().take(1).filter_map(Credentials::fault) {
         tracing::error!(
             %fault,
@@ -85,7 +85,7 @@ pub(crate) async fn renew(credentials: Vec<Credentials>) {
         );
     }
     loop {
-        credentials.iter().for_each(|credentials| tell_expiry(&credentials.expiries(), &mut told));
+        credentials.iter().for_each(|credentials| log_expiry(&credentials.expiries(), &mut logged));
         tokio::time::sleep(RENEW_EVERY).await;
         let renewing = credentials.clone();
         let renewed = machine::blocking(move || {
@@ -106,14 +106,14 @@ pub(crate) async fn renew(credentials: Vec<Credentials>) {
     }
 }
 
-/// Logs each certificate's expiry time: once when it is loaded, and daily when expiry is near. `told` holds, for each
+/// Logs each certificate's expiry time: once when it is loaded, and daily when expiry is near. `logged` holds, for each
 /// file, the expiry time last logged and the day on which it was logged.
-fn tell_expiry(expiries: &[(PathBuf, u64)], told: &mut BTreeMap<PathBuf, (u64, u64)>) {
+fn log_expiry(expiries: &[(PathBuf, u64)], logged: &mut BTreeMap<PathBuf, (u64, u64)>) {
     let now = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     for (path, until) in expiries {
         let is_near = until.saturating_sub(now) < EXPIRY_NEAR_SECS;
         let today = if is_near { now / DAY_SECS } else { 0 };
-        if told.insert(path.clone(), (*until, today)) == Some((*until, today)) {
+        if logged.insert(path.clone(), (*until, today)) == Some((*until, today)) {
             continue;
         }
         let (file, expires) = (path.display(), time_text(Timestamp(until.saturating_mul(1_000_000_000))));

@@ -13,12 +13,12 @@ use std::time::Duration;
 use crate::config::Config;
 use crate::error::NodeError;
 use counterfoil_machine as machine;
-use counterfoil_replication::repair::journal_repair::mend_from;
+use counterfoil_replication::repair::journal_repair::repair_from_peers;
 use counterfoil_replication::repair::log_repair::{Others, Repair, is_newer_vote, is_vote, others};
 use counterfoil_replication::{Node, Peers};
 use counterfoil_store::engine::{Engine, EngineOptions};
-use counterfoil_store::identity::{self, ClusterId, DataFolder, DiskId, Identity, NodeId};
-use counterfoil_store::journal::{self, DamagedBlock};
+use counterfoil_store::identity::{self, ClusterId, DataDir, DiskId, Identity, NodeId};
+use counterfoil_store::journal::{self, CorruptBlock};
 use counterfoil_store::log::{Log, LogOptions, LogWriter};
 use counterfoil_store::persister::Persister;
 use counterfoil_store::repair::{self, Damage, RepairHistory, Scope, Stage};
@@ -31,14 +31,14 @@ const ROUNDS_MAX: usize = 3;
 
 /// The opened and recovered contents of the data directory.
 pub(crate) struct Store {
-    pub folder: DataFolder,
+    pub folder: DataDir,
     pub log: Log,
     pub log_writer: LogWriter,
     pub engine: Engine,
     pub persister: Persister,
     pub repair: Repair,
     /// Whether the journal has corrupt blocks and there is no node to repair them from.
-    pub damaged_history: bool,
+    pub corrupt_history: bool,
 }
 
 /// The parameters for opening the data directory.
@@ -47,11 +47,11 @@ struct Opening<'a> {
     disk: Disk,
     cluster: ClusterId,
     /// Whether a journal block that the previous run found corrupt makes opening fail.
-    stops_at_damage: bool,
+    fail_on_corruption: bool,
 }
 
 /// The part of the data directory that failed to open.
-struct Broken {
+struct OpenFailure {
     scope: Scope,
     /// The log, if it is intact. It stays readable as long as its writer exists.
     log: Option<(Log, LogWriter)>,
@@ -62,13 +62,13 @@ struct Broken {
 
 /// A way to repair the directory.
 enum Remedy {
-    Mend(Vec<DamagedBlock>, BTreeMap<u64, Node>),
+    RepairBlocks(Vec<CorruptBlock>, BTreeMap<u64, Node>),
     Repair(Damage),
 }
 
 /// The progress of block-level journal repair.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Mending {
+enum BlockRepair {
     /// Not attempted yet.
     Possible,
     Done,
@@ -76,11 +76,11 @@ enum Mending {
 }
 
 /// The result of an attempt to open the directory.
-pub(crate) enum Opened {
+pub(crate) enum OpenOutcome {
     /// The node can run.
-    Whole(Box<Store>),
+    Ready(Box<Store>),
     /// Only journal blocks are corrupt, and these nodes have copies of them.
-    Mendable(Vec<DamagedBlock>, BTreeMap<u64, Node>),
+    BlocksRepairable(Vec<CorruptBlock>, BTreeMap<u64, Node>),
 }
 
 /// Opens this node's data directory. Corrupt journal blocks are first repaired from the other nodes, which `peers`
@@ -94,16 +94,16 @@ pub(crate) async fn open(
     cluster: ClusterId,
     peers: impl Fn(Identity) -> Result<Peers, NodeError>,
 ) -> Result<Store, NodeError> {
-    let open = |mending| {
+    let open = |block_repair| {
         let (config, disk) = (config.clone(), disk.clone());
-        machine::blocking(move || open_store(&config, disk, cluster, mending))
+        machine::blocking(move || open_store(&config, disk, cluster, block_repair))
     };
     let failed = |_| NodeError::Ended("recovery");
-    let (blocks, others) = match open(Mending::Possible).await.map_err(failed)?? {
-        Opened::Whole(store) => return Ok(*store),
-        Opened::Mendable(blocks, others) => (blocks, others),
+    let (blocks, others) = match open(BlockRepair::Possible).await.map_err(failed)?? {
+        OpenOutcome::Ready(store) => return Ok(*store),
+        OpenOutcome::BlocksRepairable(blocks, others) => (blocks, others),
     };
-    let mut mending = Mending::Failed;
+    let mut block_repair = BlockRepair::Failed;
     if let Some(identity) = identity::read(disk, &config.node.data_dir)? {
         let count = blocks.len();
         tracing::warn!(
@@ -111,42 +111,47 @@ pub(crate) async fn open(
             damage = %blocks[0],
             "the journal is corrupt; fetching the affected records from other nodes"
         );
-        match mend_from(&peers(identity)?, &others, disk, blocks).await {
+        match repair_from_peers(&peers(identity)?, &others, disk, blocks).await {
             Ok(bytes) => {
                 tracing::info!(blocks = count, bytes, "repaired the journal");
-                mending = Mending::Done;
+                block_repair = BlockRepair::Done;
             }
             Err(reason) => tracing::warn!(reason, "failed to repair the corrupt journal blocks individually"),
         }
     }
-    match open(mending).await.map_err(failed)?? {
-        Opened::Whole(store) => Ok(*store),
-        Opened::Mendable(..) => Err(NodeError::Ended("recovery")),
+    match open(block_repair).await.map_err(failed)?? {
+        OpenOutcome::Ready(store) => Ok(*store),
+        OpenOutcome::BlocksRepairable(..) => Err(NodeError::Ended("recovery")),
     }
 }
 
-fn open_store(config: &Config, disk: Disk, cluster: ClusterId, mending: Mending) -> Result<Opened, NodeError> {
+fn open_store(
+    config: &Config,
+    disk: Disk,
+    cluster: ClusterId,
+    block_repair: BlockRepair,
+) -> Result<OpenOutcome, NodeError> {
     let dir: &Path = &config.node.data_dir;
-    backup::restore::refuse_unfinished(&disk, dir)?;
+    backup::restore::ensure_no_unfinished_restore(&disk, dir)?;
     let node = NodeId(config.node.id);
-    let mut folder = DataFolder::open(&disk, dir)?;
+    let mut folder = DataDir::open(&disk, dir)?;
     folder.check(cluster, node)?;
     // Do this first: on a full disk, even opening the log would fail.
     store::remove_unfinished(&disk, dir)?;
     // Do not discard an intact log and state because no peer could supply old blocks. The next startup retries.
-    let stops_at_damage = mending != Mending::Failed;
-    let mut opening = Opening { config, disk: disk.clone(), cluster, stops_at_damage };
-    let mut book = repair::carry_on(&disk, dir, repair::read(&disk, dir)?, opening.segment_bytes())?;
+    let fail_on_corruption = block_repair != BlockRepair::Failed;
+    let mut opening = Opening { config, disk: disk.clone(), cluster, fail_on_corruption };
+    let mut history = repair::resume_repair(&disk, dir, repair::read(&disk, dir)?, opening.segment_bytes())?;
     let mut rounds = 0;
     loop {
-        let broken = match opening.open(&mut folder, &book) {
+        let broken = match opening.open(&mut folder, &history) {
             Ok((log, log_writer, engine, persister)) => {
-                let repair = Repair::new(disk, dir, book);
+                let repair = Repair::new(disk, dir, history);
                 // If peers have the blocks, the corruption is not tolerated: a read of them stops the node, and the
                 // next startup retries the repair.
-                let damaged_history = !opening.stops_at_damage && mending != Mending::Failed;
-                let store = Store { folder, log, log_writer, engine, persister, repair, damaged_history };
-                return Ok(Opened::Whole(Box::new(store)));
+                let corrupt_history = !opening.fail_on_corruption && block_repair != BlockRepair::Failed;
+                let store = Store { folder, log, log_writer, engine, persister, repair, corrupt_history };
+                return Ok(OpenOutcome::Ready(Box::new(store)));
             }
             Err(broken) => broken,
         };
@@ -155,20 +160,20 @@ fn open_store(config: &Config, disk: Disk, cluster: ClusterId, mending: Mending)
             return Err(broken.error.into());
         }
         let (error, suspected) = (broken.error.clone(), broken.suspected);
-        match opening.remedy(&book, broken, mending == Mending::Possible)? {
-            Some(Remedy::Mend(blocks, others)) => return Ok(Opened::Mendable(blocks, others)),
+        match opening.remedy(&history, broken, block_repair == BlockRepair::Possible)? {
+            Some(Remedy::RepairBlocks(blocks, others)) => return Ok(OpenOutcome::BlocksRepairable(blocks, others)),
             Some(Remedy::Repair(damage)) => {
-                opening.stops_at_damage = true;
-                book = repair::begin(&disk, dir, book, &damage, machine::unix_ms(), opening.segment_bytes())?;
+                opening.fail_on_corruption = true;
+                history = repair::begin(&disk, dir, history, &damage, machine::unix_ms(), opening.segment_bytes())?;
                 tracing::warn!(
                     damage = damage.cause,
-                    aside = book.mark.as_ref().map(|mark| mark.case.aside()),
+                    aside = history.mark.as_ref().map(|mark| mark.case.aside()),
                     "under repair: the corrupt files were moved aside, and this node will not vote or become \
                      leader until it has caught up from the other nodes"
                 );
             }
             // Only reads of that part of the history will fail.
-            None if suspected => opening.stops_at_damage = false,
+            None if suspected => opening.fail_on_corruption = false,
             None => return Err(error.into()),
         }
     }
@@ -176,7 +181,7 @@ fn open_store(config: &Config, disk: Disk, cluster: ClusterId, mending: Mending)
 
 /// Returns whether the error means that stored data is lost.
 fn is_lost(error: &StoreError) -> bool {
-    matches!(error, StoreError::JournalShort { .. } | StoreError::Unrecoverable { .. }) || error.is_damage()
+    matches!(error, StoreError::JournalShort { .. } | StoreError::Unrecoverable { .. }) || error.is_corruption()
 }
 
 impl Opening<'_> {
@@ -190,10 +195,10 @@ impl Opening<'_> {
 
     fn open(
         &self,
-        folder: &mut DataFolder,
-        book: &RepairHistory,
-    ) -> Result<(Log, LogWriter, Engine, Persister), Box<Broken>> {
-        let in_log = |error| Box::new(Broken { scope: Scope::Log, log: None, suspected: false, error });
+        folder: &mut DataDir,
+        history: &RepairHistory,
+    ) -> Result<(Log, LogWriter, Engine, Persister), Box<OpenFailure>> {
+        let in_log = |error| Box::new(OpenFailure { scope: Scope::Log, log: None, suspected: false, error });
         let options = LogOptions {
             segment_bytes: self.segment_bytes(),
             cache_bytes: (self.config.store.log_cache_mib << 20) as usize,
@@ -207,7 +212,7 @@ impl Opening<'_> {
         folder.claim(self.cluster, NodeId(self.config.node.id), DiskId::random()).map_err(in_log)?;
         let bounds = log.bounds();
         // During a log repair, an empty log does not mean that history starts here: the state covers earlier entries.
-        let empty = bounds.last.is_none() && keeps_state(book);
+        let empty = bounds.last.is_none() && keeps_state(history);
         let options = EngineOptions {
             disk: self.disk.clone(),
             cluster: self.cluster,
@@ -215,8 +220,8 @@ impl Opening<'_> {
             sync_interval: Duration::from_millis(self.config.store.state_sync_ms),
             ..EngineOptions::default()
         };
-        let suspicion = match self.stops_at_damage {
-            true => journal::suspected_damage(&self.disk, &self.dir().join("journal")).transpose(),
+        let suspicion = match self.fail_on_corruption {
+            true => journal::recheck_suspected_corruption(&self.disk, &self.dir().join("journal")).transpose(),
             false => None,
         };
         let suspected = suspicion.is_some();
@@ -226,14 +231,19 @@ impl Opening<'_> {
             Ok((engine, persister)) => Ok((log, log_writer, engine, persister)),
             Err(error) => {
                 let log = Some((log, log_writer));
-                Err(Box::new(Broken { scope: Scope::Everything, log, suspected, error }))
+                Err(Box::new(OpenFailure { scope: Scope::Everything, log, suspected, error }))
             }
         }
     }
 
     /// Chooses a way to repair the directory. If there is none, logs the reason and returns `None`.
-    fn remedy(&self, book: &RepairHistory, broken: Box<Broken>, may_mend: bool) -> Result<Option<Remedy>, NodeError> {
-        let Broken { scope, log, error, .. } = *broken;
+    fn remedy(
+        &self,
+        history: &RepairHistory,
+        broken: Box<OpenFailure>,
+        may_repair_blocks: bool,
+    ) -> Result<Option<Remedy>, NodeError> {
+        let OpenFailure { scope, log, error, .. } = *broken;
         let stop = |reason: &str| {
             tracing::error!(damage = %error, "{reason}");
             Ok(None)
@@ -246,10 +256,13 @@ impl Opening<'_> {
         if !others.values().any(|(_, votes)| *votes) && !waits {
             return stop("the data directory is corrupt, and there is no other voter to repair it from");
         }
-        if may_mend && log.is_some() && book.mark.is_none() {
-            let blocks = journal::damaged_blocks(&self.disk, &self.dir().join("journal"))?;
+        if may_repair_blocks && log.is_some() && history.mark.is_none() {
+            let blocks = journal::corrupt_blocks(&self.disk, &self.dir().join("journal"))?;
             if let Some(blocks) = blocks.filter(|blocks| !blocks.is_empty()) {
-                return Ok(Some(Remedy::Mend(blocks, others.into_iter().map(|(id, (node, _))| (id, node)).collect())));
+                return Ok(Some(Remedy::RepairBlocks(
+                    blocks,
+                    others.into_iter().map(|(id, (node, _))| (id, node)).collect(),
+                )));
             }
         }
         let vote = match whole {
@@ -267,7 +280,7 @@ impl Opening<'_> {
             );
         };
         // A log that was recreated during this repair does not show what was acknowledged before.
-        let last = whole.and_then(|log| log.bounds().last).filter(|_| book.mark.is_none());
+        let last = whole.and_then(|log| log.bounds().last).filter(|_| history.mark.is_none());
         Ok(Some(Remedy::Repair(Damage { scope, cause: error.to_string(), vote, last })))
     }
 
@@ -278,6 +291,6 @@ impl Opening<'_> {
 }
 
 /// Returns whether a repair is in progress that discarded only the log.
-fn keeps_state(book: &RepairHistory) -> bool {
-    book.mark.as_ref().is_some_and(|mark| mark.stage == Stage::Following && mark.scope == Scope::Log)
+fn keeps_state(history: &RepairHistory) -> bool {
+    history.mark.as_ref().is_some_and(|mark| mark.stage == Stage::Following && mark.scope == Scope::Log)
 }

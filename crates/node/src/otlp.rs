@@ -16,7 +16,7 @@ use tonic::Code;
 use counterfoil_server::trace::{Span, Spans};
 
 /// How long spans are batched before they are sent.
-const GATHERED_FOR: Duration = Duration::from_secs(1);
+const BATCH_DELAY: Duration = Duration::from_secs(1);
 
 /// Maximum number of spans per request.
 const SPANS_MAX: usize = 1_024;
@@ -33,25 +33,25 @@ const STATUS_ERROR: u8 = 2;
 /// Sends a node's spans to a collector until the channel closes. Spans that the collector does not accept are dropped.
 pub async fn export(collector: Uri, node: u64, mut spans: Spans) {
     let client: Client<HttpConnector, Full<Bytes>> = Client::builder(TokioExecutor::new()).build_http();
-    let mut was_taken = true;
+    let mut last_succeeded = true;
     let mut batch = Vec::with_capacity(SPANS_MAX);
     while spans.recv_many(&mut batch, 1).await > 0 {
-        sleep(GATHERED_FOR).await;
+        sleep(BATCH_DELAY).await;
         while batch.len() < SPANS_MAX
             && let Ok(span) = spans.try_recv()
         {
             batch.push(span);
         }
-        let told = send(&client, &collector, &message(node, &batch)).await;
+        let result = send(&client, &collector, &message(node, &batch)).await;
         // Log only changes, not every batch.
-        match &told {
-            Err(error) if was_taken => {
+        match &result {
+            Err(error) if last_succeeded => {
                 tracing::warn!(%collector, error, "failed to export traces; dropping them until the collector recovers")
             }
-            Ok(()) if !was_taken => tracing::info!(%collector, "trace export resumed"),
+            Ok(()) if !last_succeeded => tracing::info!(%collector, "trace export resumed"),
             _ => {}
         }
-        was_taken = told.is_ok();
+        last_succeeded = result.is_ok();
         batch.clear();
     }
 }
@@ -59,14 +59,14 @@ pub async fn export(collector: Uri, node: u64, mut spans: Spans) {
 async fn send(client: &Client<HttpConnector, Full<Bytes>>, collector: &Uri, message: &Value) -> Result<(), String> {
     let request = Request::post(collector).header(CONTENT_TYPE, "application/json");
     let request = request.body(Full::from(message.to_string())).map_err(|error| error.to_string())?;
-    let answer = async {
-        let answer = client.request(request).await.map_err(|error| error.to_string())?;
-        let status = answer.status();
+    let response = async {
+        let response = client.request(request).await.map_err(|error| error.to_string())?;
+        let status = response.status();
         // Drain the body so that the connection can be reused.
-        let _ = answer.into_body().collect().await;
+        let _ = response.into_body().collect().await;
         if status.is_success() { Ok(()) } else { Err(format!("the collector returned {status}")) }
     };
-    timeout(TIMEOUT, answer).await.unwrap_or_else(|_| Err(format!("no response within {TIMEOUT:?}")))
+    timeout(TIMEOUT, response).await.unwrap_or_else(|_| Err(format!("no response within {TIMEOUT:?}")))
 }
 
 fn attribute(key: &str, value: &str) -> Value {

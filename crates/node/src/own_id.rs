@@ -17,7 +17,7 @@ use counterfoil_store::{Disk, StoreError};
 /// # Errors
 /// Returns an error if the directory's identity cannot be read.
 pub fn adopt_stored_id(config: &mut Config, disk: &Disk) -> Result<(), StoreError> {
-    if config.node.goes_by_host()
+    if config.node.is_identified_by_host()
         && let Some(stored) = identity::read(disk, &config.node.data_dir)?
         && succeeds(stored.node.0, config.node.id)
     {

@@ -5,7 +5,7 @@ use counterfoil_replication::backup::restore::found;
 use counterfoil_replication::membership::recover::Survivor;
 use counterfoil_replication::{Fault, Node};
 use counterfoil_store::backup::check::survey;
-use counterfoil_store::backup::fallback::{restore_by_any_way, without_known_damage};
+use counterfoil_store::backup::fallback::{restore_with_fallback, without_known_corrupt};
 use counterfoil_store::backup::plan::{Catalogue, Goal, Plan};
 use counterfoil_store::backup::point::{self, Point};
 use counterfoil_store::backup::restore::{RestoreOptions, Restored};
@@ -131,7 +131,7 @@ impl<'a> Restore<'a> {
     /// # Errors
     /// Returns an error if the backups cannot be read or do not cover the goal.
     pub fn dry_run(&self) -> Result<RestoreReport, RestoreError> {
-        let usable = without_known_damage(self.vault, &self.catalogue, &self.goal)?;
+        let usable = without_known_corrupt(self.vault, &self.catalogue, &self.goal)?;
         let plan = usable.plan_among(&self.catalogue, &self.goal)?;
         Ok(RestoreReport::new(&plan, point::of_plan(self.vault, &plan)?, None))
     }
@@ -144,7 +144,7 @@ impl<'a> Restore<'a> {
     pub fn run(&self, control: &Control, skipped: &dyn Fn(&BackupError)) -> Result<RestoreReport, RestoreError> {
         let (config, cluster) = (self.config, cluster_id(self.config));
         let (dir, options) = (config.node.data_dir.as_path(), RestoreOptions { disk: Disk::real(), cluster });
-        let result = restore_by_any_way(self.vault, &self.catalogue, &self.goal, (dir, &options, control), skipped);
+        let result = restore_with_fallback(self.vault, &self.catalogue, &self.goal, (dir, &options, control), skipped);
         let (used, restored) = result.map_err(|error| self.with_newest(error))?;
         let plan = used.plan_among(&self.catalogue, &self.goal)?;
         let node = (NodeId(config.node.id), self.node.clone());
@@ -154,7 +154,7 @@ impl<'a> Restore<'a> {
 
     /// Adds the newest restorable point to an error that reports corruption.
     fn with_newest(&self, error: BackupError) -> RestoreError {
-        if error.is_damage()
+        if error.is_corruption()
             && let Ok(result) = survey(self.vault, &self.catalogue, &Control::default())
         {
             return RestoreError::Corrupt { problem: error.to_string(), newest: mark_text(result.newest.as_ref()) };

@@ -63,12 +63,12 @@ impl Surveyor {
     }
 
     /// Runs the surveyor until `serving` completes.
-    pub async fn beside(self, serving: impl Future<Output = ()>) {
+    pub async fn run_while(self, serving: impl Future<Output = ()>) {
         tokio::select! {
             biased;
             () = serving => {}
             () = self.survey() => {}
-            () = self.keep() => {}
+            () = self.persist_history() => {}
         }
         // The node is stopping whether or not this write succeeds.
         let _ = self.write(&self.terms()).await;
@@ -83,14 +83,16 @@ impl Surveyor {
                 continue;
             }
             let status = self.replica.status();
-            let mut asked = Vec::new();
+            let mut requests = Vec::new();
             channels.retain(|endpoint, _| status.members.values().any(|member| member.node.client == *endpoint));
             for (id, member) in status.members.iter().filter(|(id, _)| **id != status.node) {
                 let Ok(endpoint) = Endpoint::from_shared(format!("http://{}", member.node.client)) else { continue };
                 let dial = || (self.replica.dial())(endpoint.connect_timeout(TIMEOUT));
-                asked.push(self.ask(*id, channels.entry(member.node.client.clone()).or_insert_with(dial).clone()));
+                requests.push(
+                    self.fetch_status(*id, channels.entry(member.node.client.clone()).or_insert_with(dial).clone()),
+                );
             }
-            let others: Vec<_> = join_all(asked).await.into_iter().flatten().collect();
+            let others: Vec<_> = join_all(requests).await.into_iter().flatten().collect();
             let theirs = others.iter().flat_map(|other| other.terms.iter().copied());
             let terms = merge_terms(self.terms().into_iter().chain(theirs));
             self.last.send_replace(Survey { at: Some(Instant::now()), others, terms });
@@ -99,7 +101,7 @@ impl Surveyor {
     }
 
     /// Returns a member's status, or `None` if the request fails or a different node responds.
-    async fn ask(&self, id: NodeId, channel: Channel) -> Option<pb::GetStatusResponse> {
+    async fn fetch_status(&self, id: NodeId, channel: Channel) -> Option<pb::GetStatusResponse> {
         let mut request = tonic::Request::new(pb::GetStatusRequest {});
         mark_forwarded(&mut request);
         Caller::node(self.replica.principals()).pass_on(&mut request);
@@ -109,7 +111,7 @@ impl Surveyor {
     }
 
     /// Keeps the history file up to date. Never returns.
-    async fn keep(&self) {
+    async fn persist_history(&self) {
         let (mut newest, mut past, mut written_at, mut was_written) = (None, Vec::new(), Instant::now(), true);
         loop {
             sleep(PAUSE).await;
@@ -169,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_led_reads_back_but_for_lines_that_are_damaged() {
+    fn leadership_history_round_trips_and_skips_corrupt_lines() {
         let term = |term| pb::TermLeader { term, node_id: 2, from_ms: term * 10, until_ms: term * 10 + 5 };
         let written = text(&[term(1), term(4)]);
         assert_eq!(read(&written), [term(1), term(4)]);

@@ -11,7 +11,7 @@ use crate::NodeError;
 use counterfoil_machine as machine;
 
 /// Capacity of the channel on which threads and tasks report their exit. Each reports at most once.
-const PARTS_MAX: usize = 16;
+const EXIT_REPORTS_MAX: usize = 16;
 
 /// How long each thread may take to flush its data at shutdown.
 const WRITE_OUT_MAX: Duration = Duration::from_secs(30);
@@ -37,7 +37,7 @@ pub struct Tasks {
 
 impl Tasks {
     pub fn new() -> (Self, mpsc::Receiver<NodeError>) {
-        let (ended, receiver) = mpsc::channel(PARTS_MAX);
+        let (ended, receiver) = mpsc::channel(EXIT_REPORTS_MAX);
         let parts = Self {
             ended,
             tasks: Mutex::default(),
@@ -56,8 +56,8 @@ impl Tasks {
         body: impl FnOnce() -> Result<(), E> + Send + 'static,
     ) -> Result<(), NodeError> {
         let (done, waits) = oneshot::channel();
-        let end = EndOfThread { name, told: false, ended: self.ended.clone(), stopping: self.stopping.clone(), done };
-        machine::spawn(name, move || end.tell(body().map_err(Into::into)))
+        let end = ExitGuard { name, told: false, ended: self.ended.clone(), stopping: self.stopping.clone(), done };
+        machine::spawn(name, move || end.report(body().map_err(Into::into)))
             .map_err(|source| NodeError::Thread { name, source })?;
         self.threads.lock().expect("the lock is not poisoned").push((name, waits));
         Ok(())
@@ -142,7 +142,7 @@ impl Tasks {
 }
 
 /// Reports a thread's exit, even if the thread panicked.
-struct EndOfThread {
+struct ExitGuard {
     name: &'static str,
     told: bool,
     ended: mpsc::Sender<NodeError>,
@@ -150,8 +150,8 @@ struct EndOfThread {
     done: oneshot::Sender<()>,
 }
 
-impl EndOfThread {
-    fn tell(mut self, result: Result<(), NodeError>) {
+impl ExitGuard {
+    fn report(mut self, result: Result<(), NodeError>) {
         self.told = true;
         if let Err(error) = result {
             let _ = self.ended.try_send(error);
@@ -161,7 +161,7 @@ impl EndOfThread {
     }
 }
 
-impl Drop for EndOfThread {
+impl Drop for ExitGuard {
     fn drop(&mut self) {
         if !self.told {
             let _ = self.ended.try_send(NodeError::Ended(self.name));

@@ -12,7 +12,7 @@ const LAYERS: [&str; 11] =
     ["checker", "client", "core", "http", "machine", "net", "node", "proto", "replication", "server", "store"];
 
 /// Prefixes of the known log targets: this program and its dependencies.
-const WRITERS: [&str; 11] =
+const KNOWN_TARGETS: [&str; 11] =
     ["counterfoil", "h2", "hyper", "object_store", "openraft", "reqwest", "rustls", "sled", "tokio", "tonic", "tower"];
 
 /// Parses a log filter.
@@ -27,8 +27,8 @@ pub(crate) fn filter(text: &str) -> Result<EnvFilter, ConfigError> {
 /// Parses a log filter, or returns why it is invalid.
 fn read(text: &str) -> Result<EnvFilter, String> {
     let is_known = |word: &str| {
-        let is_writer = WRITERS.iter().any(|writer| word.starts_with(writer));
-        word.is_empty() || word.contains(['=', '[']) || is_writer || word.parse::<LevelFilter>().is_ok()
+        let is_target = KNOWN_TARGETS.iter().any(|writer| word.starts_with(writer));
+        word.is_empty() || word.contains(['=', '[']) || is_target || word.parse::<LevelFilter>().is_ok()
     };
     if let Some(unknown) = text.split(',').map(str::trim).find(|word| !is_known(word)) {
         let levels = "off, error, warn, info, debug or trace";
@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_filter_may_name_a_layer_as_a_module() {
+    fn filter_accepts_old_module_paths() {
         let filter =
             by_crate("info,counterfoil::replication::raft::network=debug,counterfoil::cli=warn,counterfoil=info");
         assert_eq!(filter, "info,counterfoil_replication::raft::network=debug,counterfoil::cli=warn,counterfoil=info");

@@ -5,7 +5,7 @@ use std::sync::Weak;
 use counterfoil_console as console;
 use counterfoil_http as http;
 use counterfoil_net::Listener;
-use counterfoil_net::tls::Guarded;
+use counterfoil_net::tls::TlsListener;
 use counterfoil_replication::Replica;
 use counterfoil_server::{Server, connection};
 use tower::util::BoxCloneSyncService;
@@ -35,7 +35,7 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
         request_bytes_max: config.server.message_mib << 20,
         names: links.clients.is_none().then_some(names),
     };
-    let listener = Guarded::new(listener, links.clients.clone()).for_web();
+    let listener = TlsListener::new(listener, links.clients.clone()).for_web();
     let incoming = connection::incoming(listener, CONNECTIONS_MAX.min(open_files / 8));
     http::serve(http, incoming, stopping)
 }

@@ -8,28 +8,28 @@ use tonic::Status;
 use tonic::codec::{DecodeBuf, EncodeBuf};
 use tonic_prost::ProstEncoder;
 
-use crate::weight::{MEMORY_TIMES_MAX, Shaped, WEIGHED_BYTES_MIN, memory};
+use crate::weight::{ESTIMATED_BYTES_MIN, EXPANSION_RATIO_MAX, Shaped, memory};
 
 /// A codec that sends `E` and receives `D`. It differs from prost's codec only in the buffers that it uses.
-pub type Codec<E, D> = With<E, D, Encoder<E>, Decoder<D>>;
+pub type Codec<E, D> = GenericCodec<E, D, Encoder<E>, Decoder<D>>;
 
 /// A codec for client-facing services. It [estimates](crate::weight) a request's memory use before decoding it.
-pub type RequestCodec<E, D> = With<E, D, Encoder<E>, RequestDecoder<D>>;
+pub type RequestCodec<E, D> = GenericCodec<E, D, Encoder<E>, RequestDecoder<D>>;
 
 /// Like [`RequestCodec`], but for [pre-encoded](crate::Encoded) responses, whose bytes are copied only once.
-pub type EncodedCodec<E, D> = With<E, D, ProstEncoder<E>, RequestDecoder<D>>;
+pub type EncodedCodec<E, D> = GenericCodec<E, D, ProstEncoder<E>, RequestDecoder<D>>;
 
 /// A codec with the encoder `W` and the decoder `R`.
 #[derive(Debug)]
-pub struct With<E, D, W, R>(PhantomData<fn(E, D, W, R)>);
+pub struct GenericCodec<E, D, W, R>(PhantomData<fn(E, D, W, R)>);
 
-impl<E, D, W, R> Default for With<E, D, W, R> {
+impl<E, D, W, R> Default for GenericCodec<E, D, W, R> {
     fn default() -> Self {
         Self(PhantomData)
     }
 }
 
-impl<E, D, W, R> tonic::codec::Codec for With<E, D, W, R>
+impl<E, D, W, R> tonic::codec::Codec for GenericCodec<E, D, W, R>
 where
     E: Send + 'static,
     D: Send + 'static,
@@ -111,9 +111,9 @@ impl<D: Message + Shaped + Default> tonic::codec::Decoder for RequestDecoder<D> 
 
     fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<D>, Status> {
         let bytes = buffer.copy_to_bytes(buffer.remaining());
-        if bytes.len() >= WEIGHED_BYTES_MIN {
+        if bytes.len() >= ESTIMATED_BYTES_MIN {
             let memory = memory(D::SHAPE, &bytes);
-            if memory / MEMORY_TIMES_MAX > bytes.len() {
+            if memory / EXPANSION_RATIO_MAX > bytes.len() {
                 // Use the same prefix as the transport's error for oversized messages.
                 let message = "decoded message length too large: its lists of mostly empty messages would occupy";
                 return Err(Status::out_of_range(format!("{message} {memory} bytes")));

@@ -7,10 +7,10 @@ use prost::encoding::{DecodeContext, WireType, decode_key, decode_varint, skip_f
 
 /// The maximum ratio of a request's decoded size to its encoded size. Valid commands have an id and a body, so they
 /// stay below it.
-pub const MEMORY_TIMES_MAX: usize = 16;
+pub const EXPANSION_RATIO_MAX: usize = 16;
 
 /// Requests below this size are not checked, because they use little memory whatever they contain.
-pub const WEIGHED_BYTES_MIN: usize = 16 << 10;
+pub const ESTIMATED_BYTES_MIN: usize = 16 << 10;
 
 /// The maximum nesting depth to inspect. It exceeds that of every message in the API.
 const DEPTH_MAX: usize = 16;
@@ -44,10 +44,10 @@ pub trait Shaped {
 #[must_use]
 pub fn memory(shape: &Shape, message: &[u8]) -> usize {
     let mut rest = message;
-    weigh(shape, &mut rest, 0)
+    estimate(shape, &mut rest, 0)
 }
 
-fn weigh(shape: &Shape, rest: &mut &[u8], depth: usize) -> usize {
+fn estimate(shape: &Shape, rest: &mut &[u8], depth: usize) -> usize {
     let mut sum = 0_usize;
     while !rest.is_empty() {
         let Ok((number, wire_type)) = decode_key(rest) else { break };
@@ -59,11 +59,11 @@ fn weigh(shape: &Shape, rest: &mut &[u8], depth: usize) -> usize {
             continue;
         };
         let length = decode_varint(rest).ok().and_then(|length| usize::try_from(length).ok());
-        let Some((mut content, behind)) = length.and_then(|length| rest.split_at_checked(length)) else { break };
-        *rest = behind;
+        let Some((mut content, remainder)) = length.and_then(|length| rest.split_at_checked(length)) else { break };
+        *rest = remainder;
         sum = sum.saturating_add(field.bytes);
         if !field.shape.fields.is_empty() {
-            sum = sum.saturating_add(weigh(field.shape, &mut content, depth + 1));
+            sum = sum.saturating_add(estimate(field.shape, &mut content, depth + 1));
         }
     }
     sum
@@ -90,20 +90,20 @@ mod tests {
     }
 
     #[test]
-    fn what_has_no_content_weighs_far_more_than_what_has() {
+    fn only_empty_messages_exceed_the_expansion_ratio() {
         let empty = pb::SubmitRequest { commands: vec![pb::Command::default(); 1_000] };
         assert_eq!(memory(pb::SubmitRequest::SHAPE, &empty.encode_to_vec()), 1_000 * size_of::<pb::Command>());
-        assert!(times(&empty) > 2 * MEMORY_TIMES_MAX);
+        assert!(times(&empty) > 2 * EXPANSION_RATIO_MAX);
         let small = pb::VoidPending { transfer_id: vec![7; 16].into() };
-        assert!(times(&batch(Body::VoidPending(small))) < MEMORY_TIMES_MAX, "smallest valid command");
+        assert!(times(&batch(Body::VoidPending(small))) < EXPANSION_RATIO_MAX, "smallest valid command");
         let line = |line| pb::DefineBom { lines: vec![line; 500], ..Default::default() };
         let real = line(pb::BomLine { component_id: 9, quantity: 1, ..Default::default() });
-        assert!(times(&batch(Body::DefineBom(real))) < MEMORY_TIMES_MAX, "small numbers");
-        assert!(times(&batch(Body::DefineBom(line(pb::BomLine::default())))) > MEMORY_TIMES_MAX);
+        assert!(times(&batch(Body::DefineBom(real))) < EXPANSION_RATIO_MAX, "small numbers");
+        assert!(times(&batch(Body::DefineBom(line(pb::BomLine::default())))) > EXPANSION_RATIO_MAX);
     }
 
     #[test]
-    fn bytes_that_are_no_message_are_weighed_to_where_they_are_one() {
+    fn malformed_input_is_estimated_up_to_the_first_error() {
         let whole = batch(Body::Transfer(pb::Transfer::default())).encode_to_vec();
         for end in 0..200 {
             assert!(memory(pb::SubmitRequest::SHAPE, &whole[..end]) <= 10 * size_of::<pb::Command>());

@@ -53,7 +53,7 @@ pub struct Checker<'a> {
     pub book: Book,
     orders: HashMap<Step, u64>,
     /// The counts so far.
-    pub tally: Counts,
+    pub counts: Counts,
     /// The invariant audit, if the replay has random orders.
     pub audit: Option<Audit>,
 }
@@ -63,15 +63,15 @@ impl<'a> Checker<'a> {
     #[must_use]
     pub fn new(day: &'a Day, stage: &Stage) -> Self {
         let audit = stage.seed.map(|_| Audit::new(stage));
-        Self { day, book: Book::default(), orders: HashMap::new(), tally: Counts::default(), audit }
+        Self { day, book: Book::default(), orders: HashMap::new(), counts: Counts::default(), audit }
     }
 
     /// Counts a command's result. `planned` is `None` for a random command.
     pub fn answer(&mut self, planned: Option<&PlannedCommand>, result: &api::CommandResult) {
-        self.tally.commands += 1;
-        self.tally.duplicates += u64::from(result.duplicate);
-        self.tally.rejected += u64::from(result.rejection != 0);
-        self.tally.seeds +=
+        self.counts.commands += 1;
+        self.counts.duplicates += u64::from(result.duplicate);
+        self.counts.rejected += u64::from(result.rejection != 0);
+        self.counts.seeds +=
             u64::from(matches!(planned, Some(PlannedCommand { action: Action::Enter { seed: true, .. }, .. })));
     }
 
@@ -94,7 +94,7 @@ impl<'a> Checker<'a> {
 
     fn execution(&mut self, maker: Option<Step>, record: &api::Record) {
         let Some(maker) = maker else {
-            self.tally.executions_unknown += 1;
+            self.counts.executions_unknown += 1;
             return;
         };
         let expected = self.orders.get(&maker);
@@ -104,9 +104,9 @@ impl<'a> Checker<'a> {
         });
         let first = makers.next();
         let equal = first.is_some() && first.as_ref() == expected && makers.all(|other| Some(&other) == expected);
-        self.tally.executions_known += 1;
-        self.tally.makers_equal += u64::from(equal);
-        self.tally.makers_differ += u64::from(!equal);
+        self.counts.executions_known += 1;
+        self.counts.makers_equal += u64::from(equal);
+        self.counts.makers_differ += u64::from(!equal);
     }
 
     /// Processes a record that this replay did not cause.
@@ -115,7 +115,7 @@ impl<'a> Checker<'a> {
         // The auctions that random price bands trigger end on a timer, in a record without a command.
         let is_due = record.command_id.is_empty() && self.audit.is_some();
         if !is_due && !record.events.iter().all(refused) {
-            self.tally.foreign_records += 1;
+            self.counts.foreign_records += 1;
         }
         self.follow(record);
     }
@@ -131,8 +131,8 @@ impl<'a> Checker<'a> {
     pub fn end_of_event(&mut self, event: u32) {
         let row = &self.day.rows[event as usize];
         for side in [Side::Buy, Side::Sell] {
-            self.tally.sides_total += 1;
-            self.tally.sides_equal += u64::from(self.book.equals(side, row, self.day.depth));
+            self.counts.sides_total += 1;
+            self.counts.sides_equal += u64::from(self.book.equals(side, row, self.day.depth));
         }
     }
 }

@@ -69,7 +69,7 @@ pub struct Report {
     pub checked: bool,
     /// The counts of commands and comparisons.
     #[serde(flatten)]
-    pub tally: Counts,
+    pub counts: Counts,
     /// The duration of the replay.
     pub seconds: f64,
     /// The average throughput.
@@ -97,7 +97,7 @@ impl Report {
         if let Some(broken) = self.audit.as_ref().and_then(|audit| audit.broken.clone()) {
             return Err(ReplayError::Check(broken));
         }
-        if self.book_equal == Some(false) && self.tally.foreign_records == 0 {
+        if self.book_equal == Some(false) && self.counts.foreign_records == 0 {
             return Err(ReplayError::Check(
                 "the queried order book differs from the one rebuilt from the records".to_owned(),
             ));
@@ -131,9 +131,9 @@ pub async fn run(client: &Client, day: &Day, options: &Options, progress: &dyn F
         open_orders: options.check.then(|| checker.book.order_count()),
         book_equal,
         assets_sum_to_zero: assets_sum_to_zero(client).await?,
-        commands_per_second: checker.tally.commands as f64 / seconds.max(f64::EPSILON),
+        commands_per_second: checker.counts.commands as f64 / seconds.max(f64::EPSILON),
         seconds,
-        tally: checker.tally,
+        counts: checker.counts,
         audit,
     })
 }

@@ -125,7 +125,7 @@ impl<'a> Judge<'a> {
             for item in batch.items {
                 match (item, &mut results) {
                     (Item::EndOfEvent(event), _) => {
-                        self.checker.tally.events += 1;
+                        self.checker.counts.events += 1;
                         if self.records.is_some() {
                             self.checker.end_of_event(event);
                         }
@@ -138,7 +138,7 @@ impl<'a> Judge<'a> {
                     },
                 }
             }
-            (self.progress)(self.checker.tally.events);
+            (self.progress)(self.checker.counts.events);
         }
         Ok(self.checker)
     }
@@ -160,7 +160,7 @@ impl<'a> Judge<'a> {
         self.checker.answer(planned, result);
         let sequence = result.position.map_or(0, |position| position.sequence);
         if sequence <= self.last {
-            let event = self.checker.tally.events + 1;
+            let event = self.checker.counts.events + 1;
             let last = self.last;
             return Err(ReplayError::Check(format!(
                 "event {event}: a command was applied at sequence {sequence}, but the previous command at {last}"

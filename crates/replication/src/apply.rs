@@ -17,7 +17,7 @@ use crate::errors::ReadError;
 use crate::fault::{Fault, FaultCell};
 use crate::principals::Principals;
 use crate::raft::codec;
-use crate::types::{Applied, NodeId, Published, Reply, TypeConfig};
+use crate::types::{Applied, AppliedPosition, NodeId, Reply, TypeConfig};
 use counterfoil_core::types::{LogIndex, Stamp, Term};
 use counterfoil_core::{DecodeError, Ledger, StateDigest};
 use counterfoil_machine::{Instant, Signal};
@@ -29,10 +29,10 @@ use counterfoil_store::{Position, StoreError};
 const JOBS_MAX: usize = 64;
 
 /// Maximum number of reads that run before the next job.
-const LOOKS_PER_TURN: usize = 64;
+const READS_PER_TURN: usize = 64;
 
 /// A closure that reads the state.
-type Look = Box<dyn FnOnce(&Ledger) + Send>;
+type ReadFn = Box<dyn FnOnce(&Ledger) + Send>;
 
 /// A request to the apply thread.
 enum Job {
@@ -53,9 +53,9 @@ enum Job {
 
 /// The apply thread's queues.
 #[derive(Default)]
-struct Waiting {
+struct Queues {
     jobs: VecDeque<Job>,
-    looks: VecDeque<Look>,
+    reads: VecDeque<ReadFn>,
     /// Whether new work is refused. Work that is already queued still runs.
     closed: bool,
     /// Whether the last step was a job.
@@ -63,11 +63,11 @@ struct Waiting {
 }
 
 struct ApplyInner {
-    waiting: Mutex<Waiting>,
+    waiting: Mutex<Queues>,
     wake: Signal,
-    looks_max: usize,
-    published: watch::Sender<Published>,
-    roll: Mutex<Roll>,
+    max_reads: usize,
+    published: watch::Sender<AppliedPosition>,
+    member_ids: Mutex<MemberIds>,
     principals: Principals,
     bytes_since_snapshot: AtomicU64,
 }
@@ -75,16 +75,16 @@ struct ApplyInner {
 /// The applied membership, and every id that has ever been a member. It is derived from the log alone, so it is the
 /// same on every node.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Roll {
+pub(crate) struct MemberIds {
     pub members: BTreeSet<NodeId>,
     pub used: BTreeSet<NodeId>,
 }
 
-impl Roll {
+impl MemberIds {
     fn of(engine: &Engine) -> Result<Self, Fault> {
         let Some((position, bytes)) = engine.applied().membership else { return Ok(Self::default()) };
         let bad = |error: DecodeError| Fault::Entry { index: position.index, reason: error.to_string() };
-        let (membership, used) = codec::decode_roll(&bytes).map_err(bad)?;
+        let (membership, used) = codec::decode_stored_membership(&bytes).map_err(bad)?;
         Ok(Self { members: membership.nodes().map(|(id, _)| *id).collect(), used })
     }
 
@@ -95,11 +95,11 @@ impl Roll {
 }
 
 impl ApplyInner {
-    fn roll(&self) -> MutexGuard<'_, Roll> {
-        self.roll.lock().unwrap_or_else(PoisonError::into_inner)
+    fn member_ids(&self) -> MutexGuard<'_, MemberIds> {
+        self.member_ids.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn lock(&self) -> MutexGuard<'_, Waiting> {
+    fn lock(&self) -> MutexGuard<'_, Queues> {
         // No code under this lock can panic halfway through an update.
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -114,7 +114,7 @@ impl ApplyInner {
 /// The thread's next step.
 enum Step {
     Job(Job),
-    Looks(Vec<Look>),
+    Reads(Vec<ReadFn>),
     Idle,
     Closed,
 }
@@ -124,22 +124,22 @@ impl ApplyInner {
     fn next(&self, rest: Duration) -> Step {
         let mut waiting = self.lock();
         loop {
-            let looks_first = waiting.job_done && !waiting.looks.is_empty();
-            if !looks_first && let Some(job) = waiting.jobs.pop_front() {
+            let reads_first = waiting.job_done && !waiting.reads.is_empty();
+            if !reads_first && let Some(job) = waiting.jobs.pop_front() {
                 waiting.job_done = true;
                 return Step::Job(job);
             }
-            if !waiting.looks.is_empty() {
+            if !waiting.reads.is_empty() {
                 waiting.job_done = false;
-                let count = waiting.looks.len().min(LOOKS_PER_TURN);
-                return Step::Looks(waiting.looks.drain(..count).collect());
+                let count = waiting.reads.len().min(READS_PER_TURN);
+                return Step::Reads(waiting.reads.drain(..count).collect());
             }
             if waiting.closed {
                 return Step::Closed;
             }
             let (back, told) = self.wake.wait_for(&self.waiting, waiting, rest);
             waiting = back;
-            if !told && waiting.jobs.is_empty() && waiting.looks.is_empty() && !waiting.closed {
+            if !told && waiting.jobs.is_empty() && waiting.reads.is_empty() && !waiting.closed {
                 return Step::Idle;
             }
         }
@@ -183,10 +183,10 @@ pub fn apply_thread(mut engine: Engine, reads_max: usize, faults: FaultCell) -> 
     let shared = Arc::new(ApplyInner {
         waiting: Mutex::default(),
         wake: Signal::default(),
-        looks_max: reads_max,
+        max_reads: reads_max,
         published: watch::Sender::new(published(&engine)),
         // A decoding error is reported later, when Raft requests the applied membership.
-        roll: Mutex::new(Roll::of(&engine).unwrap_or_default()),
+        member_ids: Mutex::new(MemberIds::of(&engine).unwrap_or_default()),
         principals,
         bytes_since_snapshot: AtomicU64::new(0),
     });
@@ -199,9 +199,9 @@ pub fn apply_thread(mut engine: Engine, reads_max: usize, faults: FaultCell) -> 
     (handle, ApplyThread { engine, shared, faults })
 }
 
-fn published(engine: &Engine) -> Published {
+fn published(engine: &Engine) -> AppliedPosition {
     let position = engine.position().unwrap_or_default();
-    Published {
+    AppliedPosition {
         term: position.term,
         index: position.index,
         sequence: engine.ledger().sequence(),
@@ -218,7 +218,7 @@ impl ApplyThread {
         let result = self.serve();
         self.shared.close();
         // Dropping the queued work drops its response channels, which wakes the remaining callers.
-        *self.shared.lock() = Waiting { closed: true, ..Waiting::default() };
+        *self.shared.lock() = Queues { closed: true, ..Queues::default() };
         let result = match result {
             Ok(()) => self.engine.close().map_err(Fault::Store),
             Err(fault) => Err(fault),
@@ -243,7 +243,7 @@ impl ApplyThread {
                         since = Instant::now();
                     }
                 }
-                Step::Looks(looks) => looks.into_iter().for_each(|look| look(self.engine.ledger())),
+                Step::Reads(reads) => reads.into_iter().for_each(|read_fn| read_fn(self.engine.ledger())),
                 Step::Idle => {}
                 Step::Closed => return Ok(()),
             }
@@ -262,18 +262,18 @@ impl ApplyThread {
                 drop(done.send(as_io(&result)));
                 result
             }
-            Job::Applied(answer) => {
-                drop(answer.send(self.engine.applied()));
+            Job::Applied(result_tx) => {
+                drop(result_tx.send(self.engine.applied()));
                 Ok(())
             }
-            Job::Digest(answer) => {
-                drop(answer.send((self.engine.applied(), self.engine.digest())));
+            Job::Digest(result_tx) => {
+                drop(result_tx.send((self.engine.applied(), self.engine.digest())));
                 Ok(())
             }
-            Job::BeginSnapshot(answer) => {
+            Job::BeginSnapshot(result_tx) => {
                 let applied = self.engine.position().is_some();
                 self.shared.bytes_since_snapshot.store(0, Ordering::Relaxed);
-                drop(answer.send(applied.then(|| self.engine.begin_snapshot())));
+                drop(result_tx.send(applied.then(|| self.engine.begin_snapshot())));
                 Ok(())
             }
             Job::Install(received, done) => {
@@ -284,7 +284,9 @@ impl ApplyThread {
                     result.is_err() || self.engine.applied().membership == told,
                     "the applied membership must match the snapshot"
                 );
-                let result = result.and_then(|()| Roll::of(&self.engine)).map(|roll| *self.shared.roll() = roll);
+                let result = result
+                    .and_then(|()| MemberIds::of(&self.engine))
+                    .map(|member_ids| *self.shared.member_ids() = member_ids);
                 if result.is_ok() {
                     self.shared.principals.follow(&mut self.engine);
                     self.shared.published.send_replace(published(&self.engine));
@@ -292,8 +294,8 @@ impl ApplyThread {
                 drop(done.send(as_io(&result)));
                 result
             }
-            Job::Digests(answer) => {
-                drop(answer.send(self.engine.digests().recent()));
+            Job::Digests(result_tx) => {
+                drop(result_tx.send(self.engine.digests().recent()));
                 Ok(())
             }
         }
@@ -310,11 +312,11 @@ impl ApplyThread {
                 EntryPayload::Membership(membership) => {
                     let mut bytes = Vec::new();
                     {
-                        let mut roll = self.shared.roll();
-                        roll.members = membership.nodes().map(|(id, _)| *id).collect();
-                        let Roll { members, used } = &mut *roll;
+                        let mut member_ids = self.shared.member_ids();
+                        member_ids.members = membership.nodes().map(|(id, _)| *id).collect();
+                        let MemberIds { members, used } = &mut *member_ids;
                         used.extend(members.iter());
-                        codec::encode_roll(membership, used, &mut bytes);
+                        codec::encode_stored_membership(membership, used, &mut bytes);
                     }
                     self.engine.apply(position, Payload::Membership(&bytes))?;
                     Reply(None)
@@ -341,7 +343,7 @@ impl ApplyThread {
 
     fn publish(&self, term: Term, index: LogIndex) {
         let ledger = self.engine.ledger();
-        self.shared.published.send_replace(Published {
+        self.shared.published.send_replace(AppliedPosition {
             term,
             index,
             sequence: ledger.sequence(),
@@ -356,7 +358,7 @@ fn as_io(result: &Result<(), Fault>) -> io::Result<()> {
 
 impl ApplyHandle {
     /// Queues a job and waits for its result.
-    async fn ask<T>(&self, job: impl FnOnce(oneshot::Sender<T>) -> Job) -> io::Result<T> {
+    async fn submit<T>(&self, job: impl FnOnce(oneshot::Sender<T>) -> Job) -> io::Result<T> {
         let (sender, receiver) = oneshot::channel();
         {
             let mut waiting = self.shared.lock();
@@ -380,34 +382,34 @@ impl ApplyHandle {
     }
 
     pub(crate) async fn apply(&self, entries: Vec<EntryResponder<TypeConfig>>) -> io::Result<()> {
-        self.ask(|done| Job::Entries(entries, done)).await?
+        self.submit(|done| Job::Entries(entries, done)).await?
     }
 
     pub(crate) async fn applied(&self) -> io::Result<engine::Applied> {
-        self.ask(Job::Applied).await
+        self.submit(Job::Applied).await
     }
 
     /// Returns the applied position and the state digest at that position.
     pub(crate) async fn digest(&self) -> io::Result<(engine::Applied, StateDigest)> {
-        self.ask(Job::Digest).await
+        self.submit(Job::Digest).await
     }
 
     pub(crate) async fn begin_snapshot(&self) -> io::Result<Option<SnapshotJob>> {
-        self.ask(Job::BeginSnapshot).await
+        self.submit(Job::BeginSnapshot).await
     }
 
     pub(crate) async fn install(&self, received: ReceivedSnapshot) -> io::Result<()> {
-        self.ask(|done| Job::Install(Box::new(received), done)).await?
+        self.submit(|done| Job::Install(Box::new(received), done)).await?
     }
 
     pub(crate) async fn digests(&self) -> io::Result<Vec<(LogIndex, StateDigest)>> {
-        self.ask(Job::Digests).await
+        self.submit(Job::Digests).await
     }
 
-    /// Runs `look` on the state as of some point after this call.
+    /// Runs `read_fn` on the state as of some point after this call.
     pub(crate) async fn read<T: Send + 'static>(
         &self,
-        look: impl FnOnce(&Ledger) -> T + Send + 'static,
+        read_fn: impl FnOnce(&Ledger) -> T + Send + 'static,
     ) -> Result<T, ReadError> {
         let (sender, receiver) = oneshot::channel();
         {
@@ -415,10 +417,10 @@ impl ApplyHandle {
             if waiting.closed {
                 return Err(ReadError::ShuttingDown);
             }
-            if waiting.looks.len() >= self.shared.looks_max {
+            if waiting.reads.len() >= self.shared.max_reads {
                 return Err(ReadError::Overloaded);
             }
-            waiting.looks.push_back(Box::new(move |ledger| drop(sender.send(look(ledger)))));
+            waiting.reads.push_back(Box::new(move |ledger| drop(sender.send(read_fn(ledger)))));
             self.shared.wake.notify();
         }
         receiver.await.map_err(|_| ReadError::ShuttingDown)
@@ -426,7 +428,7 @@ impl ApplyHandle {
 
     /// Subscribes to the applied position.
     #[must_use]
-    pub fn published(&self) -> watch::Receiver<Published> {
+    pub fn published(&self) -> watch::Receiver<AppliedPosition> {
         self.shared.published.subscribe()
     }
 
@@ -443,13 +445,13 @@ impl ApplyHandle {
     }
 
     /// Returns the current members and every id that has ever been a member.
-    pub(crate) fn roll(&self) -> Roll {
-        self.shared.roll().clone()
+    pub(crate) fn member_ids(&self) -> MemberIds {
+        self.shared.member_ids().clone()
     }
 
     /// Returns whether `id` belonged to a member that was removed.
     pub(crate) fn removed(&self, id: NodeId) -> bool {
-        self.shared.roll().removed(id)
+        self.shared.member_ids().removed(id)
     }
 
     /// Returns the bytes of proposals applied since the last snapshot started.

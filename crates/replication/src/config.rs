@@ -90,7 +90,7 @@ pub struct ReplicationConfig {
     pub snapshot_bytes: u64,
     /// Number of entries kept in the log before the snapshot, so that a briefly absent follower needs no snapshot.
     pub keep_entries: u64,
-    /// Whether the log is retained for backups. If so, only [`Replica::tend_log`](crate::Replica::tend_log) purges it.
+    /// Whether the log is retained for backups. If so, only [`Replica::purge_log_loop`](crate::Replica::tend_log) purges it.
     pub hold_log: bool,
     /// Maximum number of entries in one message.
     pub append_entries_max: u64,
@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_that_contradict_each_other_are_named() {
+    fn validation_names_the_conflicting_setting() {
         let base = ReplicationConfig::default();
         let cases = [
             (ReplicationConfig { heartbeat: Duration::from_millis(60), ..base.clone() }, "election_min"),

@@ -28,7 +28,7 @@ pub enum Fault {
     Raft(String),
     /// Another node does not accept this node's identity.
     #[error("node {by} refused this node: {reason}")]
-    Expelled {
+    IdentityRefused {
         /// The node that refused this one.
         by: u64,
         /// The reason, and what the operator should do.
@@ -83,15 +83,15 @@ impl FaultCell {
 
     /// Reports an error from reading the event history. [Tolerated](Self::bear_damaged_history) corruption is not a
     /// fault.
-    pub fn report_unread(&self, error: StoreError) {
-        if !(error.is_damage() && self.bears_damage.load(Ordering::Relaxed)) {
+    pub fn report_read_error(&self, error: StoreError) {
+        if !(error.is_corruption() && self.bears_damage.load(Ordering::Relaxed)) {
             self.report(Fault::Store(error));
         }
     }
 
     /// Keeps the node running although part of its history is corrupt. There is no other node to repair it from, so the
     /// node would otherwise stop every time a client reads that part.
-    pub fn bear_damaged_history(&self) {
+    pub fn tolerate_corrupt_history(&self) {
         self.bears_damage.store(true, Ordering::Relaxed);
     }
 

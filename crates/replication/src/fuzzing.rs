@@ -19,7 +19,7 @@ pub fn log_payload(bytes: &[u8]) {
         let again = codec::decode_entry(position, codec::encode_payload(&entry.payload));
         assert_eq!(again.map(|entry| entry.payload), Ok(entry.payload), "an entry must round-trip");
     }
-    let _ = codec::decode_roll(bytes);
+    let _ = codec::decode_stored_membership(bytes);
     if let Ok(vote) = codec::decode_vote(bytes) {
         assert_eq!(codec::encode_vote(&vote), bytes, "a vote has one encoding");
     }
@@ -46,13 +46,13 @@ pub fn peer_message(bytes: &[u8]) {
         let _ = wire::parse_append(request);
     }
     if let Ok(response) = pb::AppendResponse::decode(bytes) {
-        let _ = wire::parse_append_answer(response);
+        let _ = wire::parse_append_response(response);
     }
     if let Ok(ballot) = pb::Ballot::decode(bytes) {
         let _ = wire::parse_ballot(Some(ballot));
     }
     if let Ok(answer) = pb::BallotAnswer::decode(bytes) {
-        let _ = wire::parse_ballot_answer(Some(answer));
+        let _ = wire::parse_vote_response(Some(answer));
     }
     if let Ok(meta) = pb::SnapshotMeta::decode(bytes) {
         let _ = wire::parse_snapshot_meta(&meta);

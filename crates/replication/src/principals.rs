@@ -21,14 +21,14 @@ pub struct Principals(Arc<PrincipalsInner>);
 
 #[derive(Debug, Default)]
 struct PrincipalsInner {
-    known: RwLock<Known>,
+    known: RwLock<PrincipalTable>,
     /// The current policy. Also signals every change of permissions.
-    measure: watch::Sender<Measure>,
+    measure: watch::Sender<AccessPolicy>,
 }
 
 /// The cluster-wide settings against which requests are checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Measure {
+pub struct AccessPolicy {
     /// Whether access control is enabled.
     pub asks: bool,
     /// The feature level. Requests that need a higher level are not accepted yet.
@@ -37,21 +37,21 @@ pub struct Measure {
     pub changes: u64,
 }
 
-impl Default for Measure {
+impl Default for AccessPolicy {
     fn default() -> Self {
         Self { asks: false, level: LEVEL_FIRST, changes: 0 }
     }
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct PrincipalTable {
     names: HashMap<PrincipalName, PrincipalId>,
     /// Ordered by principal id. Ids start at 1.
     entries: Vec<PrincipalEntry>,
     tokens: HashMap<CommandId, PrincipalId>,
 }
 
-impl Known {
+impl PrincipalTable {
     fn get(&self, id: PrincipalId) -> Option<&PrincipalEntry> {
         self.entries.get(id.0.checked_sub(1)? as usize)
     }
@@ -78,14 +78,14 @@ impl Known {
 }
 
 impl Principals {
-    fn known(&self) -> RwLockReadGuard<'_, Known> {
+    fn known(&self) -> RwLockReadGuard<'_, PrincipalTable> {
         self.0.known.read().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Copies the changes from the engine's state.
     pub(crate) fn follow(&self, engine: &mut Engine) {
         let changed = engine.take_changed_principals();
-        let (asks, level) = (engine.ledger().asks_for_rights(), engine.ledger().feature_level());
+        let (asks, level) = (engine.ledger().access_control_enabled(), engine.ledger().feature_level());
         let now = self.measure();
         if changed.is_empty() && (now.asks, now.level) == (asks, level) {
             return;
@@ -94,18 +94,18 @@ impl Principals {
             let mut known = self.0.known.write().unwrap_or_else(PoisonError::into_inner);
             changed.into_iter().for_each(|entry| known.put(entry));
         }
-        self.0.measure.send_replace(Measure { asks, level, changes: now.changes + 1 });
+        self.0.measure.send_replace(AccessPolicy { asks, level, changes: now.changes + 1 });
     }
 
     /// Returns the settings against which requests are currently checked.
     #[must_use]
-    pub fn measure(&self) -> Measure {
+    pub fn measure(&self) -> AccessPolicy {
         *self.0.measure.borrow()
     }
 
     /// Subscribes to changes of those settings and of permissions.
     #[must_use]
-    pub fn changes(&self) -> watch::Receiver<Measure> {
+    pub fn changes(&self) -> watch::Receiver<AccessPolicy> {
         self.0.measure.subscribe()
     }
 
@@ -143,9 +143,9 @@ impl Principals {
 
     /// Returns whether a principal has `role` for at least one plant.
     #[must_use]
-    pub fn may_in_a_plant(&self, name: PrincipalName, role: Role) -> bool {
+    pub fn has_role_in_any_plant(&self, name: PrincipalName, role: Role) -> bool {
         let known = self.known();
-        known.named(name).is_some_and(|entry| entry.may_in_a_plant(role, |id| known.get(id)))
+        known.named(name).is_some_and(|entry| entry.has_role_in_any_plant(role, |id| known.get(id)))
     }
 
     /// Returns whether a principal has any role and is not suspended.

@@ -22,10 +22,10 @@ use crate::backup::work::BackupJobs;
 use crate::config::{PROPOSAL_BYTES_MAX, PROPOSALS_BYTES_MAX, PROPOSALS_MAX};
 use crate::errors::{ProposeError, ReadError};
 use crate::fault::Fault;
-use crate::health::metrics::Measured;
+use crate::health::metrics::ReplicaMetrics;
 use crate::health::status::{self, Leadership, Status};
 use crate::leadership::read_index::ReadIndex;
-use crate::membership::absence::Presence;
+use crate::membership::absence::MissingNodes;
 use crate::principals::Principals;
 use crate::raft::log_store::LogStore;
 use crate::raft::state_machine::{Raft, StateMachine};
@@ -34,7 +34,7 @@ use crate::snapshot::on_start;
 use crate::snapshot::receive::Receiver;
 use crate::transport::peers::Peers;
 use crate::transport::service::Service;
-use crate::types::{Applied, NodeId, ProposalBytes, Published, TypeConfig};
+use crate::types::{Applied, AppliedPosition, NodeId, ProposalBytes, TypeConfig};
 use counterfoil_core::Ledger;
 use counterfoil_core::StateDigest;
 use counterfoil_core::injected_bugs::{self, Bug};
@@ -51,16 +51,16 @@ pub struct StateReader {
 }
 
 impl StateReader {
-    /// Runs `look` on the state as of some point after this call. Keep the closure short: no entries are applied while
+    /// Runs `read_fn` on the state as of some point after this call. Keep the closure short: no entries are applied while
     /// it runs.
     ///
     /// # Errors
     /// Returns a [`ReadError`] if too many reads are queued or the node is stopping.
     pub async fn read<T: Send + 'static>(
         &self,
-        look: impl FnOnce(&Ledger) -> T + Send + 'static,
+        read_fn: impl FnOnce(&Ledger) -> T + Send + 'static,
     ) -> Result<T, ReadError> {
-        self.apply.read(look).await
+        self.apply.read(read_fn).await
     }
 }
 
@@ -102,7 +102,7 @@ pub(crate) struct ReplicaInner {
     pub leadership: watch::Sender<Leadership>,
     pub stopping: AtomicBool,
     /// Whether requests from peers are served. Cleared shortly before Raft stops.
-    answers_peers: watch::Sender<bool>,
+    serves_peers: watch::Sender<bool>,
     /// Whether the cluster's initial feature level is set, so that commands may be accepted.
     pub level_settled: AtomicBool,
     read_index: ReadIndex,
@@ -112,7 +112,7 @@ pub(crate) struct ReplicaInner {
     pub backup_jobs: Arc<BackupJobs>,
     /// This node's repair state.
     pub repair: Repair,
-    pub presence: Presence,
+    pub presence: MissingNodes,
     in_flight: Arc<Semaphore>,
 }
 
@@ -150,7 +150,7 @@ impl Replica {
             peers,
             leadership: watch::Sender::new(Leadership::default()),
             stopping: AtomicBool::new(false),
-            answers_peers: watch::Sender::new(true),
+            serves_peers: watch::Sender::new(true),
             level_settled: AtomicBool::new(settled),
             read_index,
             receiver,
@@ -158,7 +158,7 @@ impl Replica {
             log,
             backup_jobs: Arc::default(),
             repair,
-            presence: Presence::default(),
+            presence: MissingNodes::default(),
         };
         Ok(Self { shared: Arc::new(shared) })
     }
@@ -182,7 +182,7 @@ impl Replica {
             receiver: self.shared.receiver.clone(),
             backup_jobs: self.shared.backup_jobs.clone(),
             repair: self.shared.repair.clone(),
-            answers_peers: self.shared.answers_peers.subscribe(),
+            serves_peers: self.shared.serves_peers.subscribe(),
         }
     }
 
@@ -208,7 +208,7 @@ impl Replica {
         let term = {
             let leadership = self.shared.leadership.borrow();
             if !leadership.serving {
-                return Err(refusal(&leadership, self.shared.peers.me()));
+                return Err(not_serving_error(&leadership, self.shared.peers.me()));
             }
             leadership.term
         };
@@ -253,7 +253,8 @@ impl Replica {
     async fn lost(&self, term: Term) -> ProposeError {
         let mut leadership = self.shared.leadership.subscribe();
         let me = self.shared.peers.me();
-        let lost = leadership.wait_for(|now| !now.serving || now.term != term).await.map(|now| refusal(&now, me));
+        let lost =
+            leadership.wait_for(|now| !now.serving || now.term != term).await.map(|now| not_serving_error(&now, me));
         let Ok(error) = lost else { return ProposeError::ShuttingDown };
         if let ProposeError::NotLeader { .. } = error {
             // The new leader may have the entry, in which case the result arrives with the next entries.
@@ -329,7 +330,10 @@ impl Replica {
     #[must_use]
     pub fn status(&self) -> Status {
         let sequence = self.shared.apply.published().borrow().sequence;
-        let measured = Measured { log_syncs: self.shared.log.sync_times(), ..self.shared.peers.figures().measured() };
+        let measured = ReplicaMetrics {
+            log_syncs: self.shared.log.sync_times(),
+            ..self.shared.peers.cluster_metrics().measured()
+        };
         let own = self.shared.repair.status();
         let under_repair = self.shared.peers.roster().all_under_repair();
         status::status(&self.shared.raft, sequence, measured, own, &under_repair, self.shared.presence.absent())
@@ -340,7 +344,8 @@ impl Replica {
     #[must_use]
     pub fn can_serve(&self) -> bool {
         let peers = &self.shared.peers;
-        !self.shared.stopping.load(Ordering::Relaxed) && peers.figures().led_within(peers.config().quorum_loss * 2)
+        !self.shared.stopping.load(Ordering::Relaxed)
+            && peers.cluster_metrics().led_within(peers.config().quorum_loss * 2)
     }
 
     /// Subscribes to leadership changes.
@@ -351,7 +356,7 @@ impl Replica {
 
     /// Subscribes to the applied position.
     #[must_use]
-    pub fn published(&self) -> watch::Receiver<Published> {
+    pub fn published(&self) -> watch::Receiver<AppliedPosition> {
         self.shared.apply.published()
     }
 
@@ -385,7 +390,7 @@ impl Replica {
             tracing::warn!("stopping with proposals still in flight");
         }
         // openraft treats a call to a stopped Raft as an error. Refuse new calls, and let those in flight finish.
-        self.shared.answers_peers.send_replace(false);
+        self.shared.serves_peers.send_replace(false);
         sleep(self.shared.peers.config().heartbeat).await;
         if let Err(error) = self.shared.raft.shutdown().await {
             tracing::error!(%error, "raft did not stop cleanly");
@@ -396,7 +401,7 @@ impl Replica {
 }
 
 /// Returns the error for a proposal made while this node is not serving.
-fn refusal(leadership: &Leadership, me: NodeId) -> ProposeError {
+fn not_serving_error(leadership: &Leadership, me: NodeId) -> ProposeError {
     match &leadership.leader {
         Some((id, _)) if *id == me => ProposeError::Unavailable,
         leader => ProposeError::NotLeader { leader: leader.clone() },

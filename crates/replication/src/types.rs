@@ -91,7 +91,7 @@ impl fmt::Display for ProposalBytes {
 
 /// This node's applied position. All events up to `sequence` can be read from the journal.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Published {
+pub struct AppliedPosition {
     /// The term of the last applied entry.
     pub term: Term,
     /// The index of the last applied entry, or zero if there is none.

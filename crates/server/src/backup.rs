@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use tonic::{Request, Response, Status};
 
-use crate::auth::audit::saying;
-use crate::errors::Refusal;
+use crate::auth::audit::with_audit_subject;
+use crate::errors::ApiError;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::NodeId;
-use counterfoil_replication::backup::work::Declined;
+use counterfoil_replication::backup::work::DeclineReason;
 use counterfoil_replication::backup::{BackupManager, Failure, RunError, Work};
 use counterfoil_store::backup::check::{Depth, Finding};
 use counterfoil_store::backup::{BackupError, Kind, Manifest};
@@ -18,32 +18,32 @@ use counterfoil_store::backup::{BackupError, Kind, Manifest};
 /// The backup service of one node. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Backups {
-    keeper: Option<BackupManager>,
+    backup_manager: Option<BackupManager>,
 }
 
 impl Backups {
-    /// Creates the service. `keeper` is `None` on a node without a backup target.
+    /// Creates the service. `backup_manager` is `None` on a node without a backup target.
     #[must_use]
-    pub fn new(keeper: Option<BackupManager>) -> Self {
-        Self { keeper }
+    pub fn new(backup_manager: Option<BackupManager>) -> Self {
+        Self { backup_manager }
     }
 
-    fn keeper(&self) -> Result<&BackupManager, Refusal> {
-        self.keeper.as_ref().ok_or_else(|| RunError::from(Declined::NoTarget).into())
+    fn backup_manager(&self) -> Result<&BackupManager, ApiError> {
+        self.backup_manager.as_ref().ok_or_else(|| RunError::from(DeclineReason::NoTarget).into())
     }
 }
 
-impl From<RunError> for Refusal {
+impl From<RunError> for ApiError {
     fn from(error: RunError) -> Self {
-        let RunError::Declined(declined) = error;
+        let RunError::DeclineReason(declined) = error;
         match declined {
-            Declined::Busy => Self::Overloaded("backup jobs"),
-            Declined::NoTarget | Declined::AtIt { .. } => Self::BackupRefused(declined.to_string()),
+            DeclineReason::Busy => Self::Overloaded("backup jobs"),
+            DeclineReason::NoTarget | DeclineReason::Duplicate { .. } => Self::BackupRefused(declined.to_string()),
         }
     }
 }
 
-impl From<BackupError> for Refusal {
+impl From<BackupError> for ApiError {
     fn from(error: BackupError) -> Self {
         match error {
             BackupError::Stopped => Self::ShuttingDown,
@@ -120,17 +120,17 @@ impl pb::backup_service_server::BackupService for Backups {
         &self,
         request: Request<pb::RunBackupRequest>,
     ) -> Result<Response<pb::RunBackupResponse>, Status> {
-        let kind = kind(request.into_inner().kind).map_err(Refusal::from)?;
-        let (node_id, backup_id) = self.keeper()?.run(Work::BackUp(kind)).await.map_err(Refusal::from)?;
+        let kind = kind(request.into_inner().kind).map_err(ApiError::from)?;
+        let (node_id, backup_id) = self.backup_manager()?.run(Work::BackUp(kind)).await.map_err(ApiError::from)?;
         let what = format!("{backup_id} on node {node_id}");
-        Ok(saying(pb::RunBackupResponse { node_id, backup_id }, what))
+        Ok(with_audit_subject(pb::RunBackupResponse { node_id, backup_id }, what))
     }
 
     async fn list_backups(
         &self,
         _request: Request<pb::ListBackupsRequest>,
     ) -> Result<Response<pb::ListBackupsResponse>, Status> {
-        let (backups, problems) = self.keeper()?.list().await.map_err(Refusal::from)?;
+        let (backups, problems) = self.backup_manager()?.list().await.map_err(ApiError::from)?;
         let backups = backups.iter().map(|(manifest, finding)| backup(manifest, finding.as_ref())).collect();
         Ok(Response::new(pb::ListBackupsResponse { backups, problems }))
     }
@@ -140,13 +140,13 @@ impl pb::backup_service_server::BackupService for Backups {
         request: Request<pb::CheckBackupRequest>,
     ) -> Result<Response<pb::CheckBackupResponse>, Status> {
         let pb::CheckBackupRequest { backup_id, trial } = request.into_inner();
-        let keeper = self.keeper()?;
-        let (backups, _) = keeper.list().await.map_err(Refusal::from)?;
+        let backup_manager = self.backup_manager()?;
+        let (backups, _) = backup_manager.list().await.map_err(ApiError::from)?;
         if !backups.iter().any(|(manifest, _)| manifest.id == backup_id) {
-            return Err(Refusal::NotFound { what: "backup", key: backup_id }.into());
+            return Err(ApiError::NotFound { what: "backup", key: backup_id }.into());
         }
         let depth = if trial { Depth::Trial } else { Depth::Parts };
-        let (node_id, _) = keeper.run(Work::Check(backup_id, depth)).await.map_err(Refusal::from)?;
+        let (node_id, _) = backup_manager.run(Work::Check(backup_id, depth)).await.map_err(ApiError::from)?;
         Ok(Response::new(pb::CheckBackupResponse { node_id }))
     }
 
@@ -154,8 +154,10 @@ impl pb::backup_service_server::BackupService for Backups {
         &self,
         _request: Request<pb::GetBackupStatusRequest>,
     ) -> Result<Response<pb::GetBackupStatusResponse>, Status> {
-        let Some(keeper) = &self.keeper else { return Ok(Response::new(pb::GetBackupStatusResponse::default())) };
-        let (status, failures) = (keeper.status(), keeper.failures().await);
+        let Some(backup_manager) = &self.backup_manager else {
+            return Ok(Response::new(pb::GetBackupStatusResponse::default()));
+        };
+        let (status, failures) = (backup_manager.status(), backup_manager.failures().await);
         let (newest_good_id, age) = status.newest_good.unwrap_or_default();
         let (work, work_bytes) = status.work.unwrap_or_default();
         Ok(Response::new(pb::GetBackupStatusResponse {

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use crate::auth::authenticate::Caller;
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::sequencer::Batch;
 use counterfoil_core::Command;
 use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess};
@@ -15,9 +15,9 @@ use counterfoil_proto::v1 as pb;
 
 /// The request data that is needed to build a response and is not in the commands' records.
 #[derive(Debug, Default)]
-pub struct Asked {
+pub struct RequestMeta {
     /// The commands, in order.
-    pub commands: Vec<AskedCommand>,
+    pub commands: Vec<CommandMeta>,
     /// The orders that the commands replace or cancel, in request order.
     pub orders: Vec<NamedOrder>,
     /// The principal that sent the request.
@@ -28,7 +28,7 @@ pub struct Asked {
 
 /// The data about one command that its result needs.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct AskedCommand {
+pub struct CommandMeta {
     /// The command id.
     pub id: Bytes,
     /// The tag of the command's kind.
@@ -39,14 +39,14 @@ pub struct AskedCommand {
 #[derive(Debug, Clone, Copy)]
 pub struct NamedOrder {
     /// The command's index in its request.
-    pub place: usize,
+    pub command_index: usize,
     /// The account that owns the order.
     pub account: AccountId,
     /// The order's id or client order id.
     pub order: OrderRef,
 }
 
-impl Asked {
+impl RequestMeta {
     /// Records a command and adds it to `batch`.
     fn push(&mut self, id: Bytes, command: &Command, batch: &mut Batch) {
         let start = batch.bytes().len();
@@ -59,9 +59,9 @@ impl Asked {
             Body::CancelOrder(cancel) => Some((cancel.account, cancel.order)),
             _ => None,
         };
-        let place = self.commands.len();
-        self.orders.extend(named.map(|(account, order)| NamedOrder { place, account, order }));
-        self.commands.push(AskedCommand { id, kind: command.body.tag() });
+        let command_index = self.commands.len();
+        self.orders.extend(named.map(|(account, order)| NamedOrder { command_index, account, order }));
+        self.commands.push(CommandMeta { id, kind: command.body.tag() });
     }
 }
 
@@ -70,7 +70,7 @@ impl Asked {
 /// # Errors
 /// Returns an error for the first command that is invalid or not allowed, or if the caller is over its rate limit. No
 /// command is executed in that case.
-pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Result<(Batch, Asked), Refusal> {
+pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Result<(Batch, RequestMeta), ApiError> {
     if wire.is_empty() {
         return Err(Invalid::missing("commands").into());
     }
@@ -80,33 +80,33 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
     }
     caller.take(wire.len())?;
     let level = caller.measure().level;
-    let mut asked = Asked { commands: Vec::with_capacity(wire.len()), by: caller.id(), ..Asked::default() };
-    let mut batch = Batch::of(asked.by, wire.len());
+    let mut meta = RequestMeta { commands: Vec::with_capacity(wire.len()), by: caller.id(), ..RequestMeta::default() };
+    let mut batch = Batch::of(meta.by, wire.len());
     let last = wire.len() - 1;
     let mut chained = false;
-    for (place, item) in wire.into_iter().enumerate() {
-        let in_list = |invalid: Invalid| invalid.within_item("commands", place);
+    for (command_index, item) in wire.into_iter().enumerate() {
+        let in_list = |invalid: Invalid| invalid.within_item("commands", command_index);
         let command = command(&item).map_err(in_list)?;
         if chained && command.key().scope != Scope::Transfer {
             let message = "cannot be part of a linked chain: only transfers, posts and voids can";
             return Err(in_list(Invalid::not_allowed("body", message)).into());
         }
         chained = command.linked;
-        if command.linked && place == last {
+        if command.linked && command_index == last {
             let message = "must not be set on the last command: there is no next command to link to";
             return Err(in_list(Invalid::not_allowed("linked", message)).into());
         }
         check(&command, level, caller)?;
-        asked.push(item.id, &command, &mut batch);
+        meta.push(item.id, &command, &mut batch);
     }
-    Ok((batch, asked))
+    Ok((batch, meta))
 }
 
 /// Validates the single command of an `Execute` request.
 ///
 /// # Errors
 /// Same as [`batch`].
-pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, Asked), Refusal> {
+pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, RequestMeta), ApiError> {
     let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
     let command = command(&wire).map_err(|invalid| invalid.within("command"))?;
     if command.linked {
@@ -114,26 +114,26 @@ pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, Aske
     }
     check(&command, caller.measure().level, caller)?;
     caller.take(1)?;
-    let mut asked = Asked { by: caller.id(), ..Asked::default() };
-    let mut batch = Batch::of(asked.by, 1);
-    asked.push(wire.id, &command, &mut batch);
-    Ok((batch, asked))
+    let mut meta = RequestMeta { by: caller.id(), ..RequestMeta::default() };
+    let mut batch = Batch::of(meta.by, 1);
+    meta.push(wire.id, &command, &mut batch);
+    Ok((batch, meta))
 }
 
 /// Refuses commands that must not enter the log. The ledger checks all other permissions when it applies the command.
-fn check(command: &Command, level: u32, caller: &Caller) -> Result<(), Refusal> {
+fn check(command: &Command, level: u32, caller: &Caller) -> Result<(), ApiError> {
     let needed = command.body.since();
     if needed > level {
-        return Err(Refusal::LevelTooLow { needed, level });
+        return Err(ApiError::LevelTooLow { needed, level });
     }
     if matches!(command.body, Body::SetAccess(SetAccess { enabled: true })) && !caller.administers() {
-        return Err(Refusal::NotAllowed(
+        return Err(ApiError::NotAllowed(
             "enable access control, because nobody might be able to disable it: authenticate with a certificate or \
              token of a principal that has the role administrator over everything",
         ));
     }
     if matches!(command.body, Body::AddAuditEntry(_)) && !caller.is_node() {
-        return Err(Refusal::NotAllowed("write audit entries: only nodes can"));
+        return Err(ApiError::NotAllowed("write audit entries: only nodes can"));
     }
     Ok(())
 }
@@ -144,9 +144,9 @@ mod tests {
     use counterfoil_proto::v1::command::Body;
 
     #[test]
-    fn a_batch_names_the_command_and_its_own_limits() {
-        let refused = |commands: Vec<pb::Command>, max| match batch(commands, max, &Caller::anybody()) {
-            Err(Refusal::Invalid(invalid)) => (invalid.field, invalid.reason),
+    fn batch_errors_name_the_offending_field() {
+        let refused = |commands: Vec<pb::Command>, max| match batch(commands, max, &Caller::anonymous()) {
+            Err(ApiError::Invalid(invalid)) => (invalid.field, invalid.reason),
             other => panic!("{other:?}"),
         };
         let id = |number: u8| Bytes::copy_from_slice(&[number; 16]);
@@ -162,13 +162,15 @@ mod tests {
         let dangling = pb::Command { linked: true, ..good() };
         assert_eq!(refused(vec![good(), dangling.clone()], 5), ("commands[1].linked".to_owned(), Reason::NotAllowed));
 
-        let Err(Refusal::Invalid(invalid)) = single(Some(dangling), &Caller::anybody()) else { panic!("not refused") };
+        let Err(ApiError::Invalid(invalid)) = single(Some(dangling), &Caller::anonymous()) else {
+            panic!("not refused")
+        };
         assert_eq!(invalid.field, "command.linked");
-        let Err(Refusal::Invalid(invalid)) = single(None, &Caller::anybody()) else { panic!("not refused") };
+        let Err(ApiError::Invalid(invalid)) = single(None, &Caller::anonymous()) else { panic!("not refused") };
         assert_eq!((invalid.field.as_str(), invalid.reason), ("command", Reason::Missing));
 
-        let (batch, asked) = batch(vec![good(), good()], 5, &Caller::anybody()).expect("valid batch");
-        let transfer = AskedCommand { id: id(7), kind: 10 };
-        assert_eq!((batch.len(), asked.commands), (2, vec![transfer.clone(), transfer]));
+        let (batch, meta) = batch(vec![good(), good()], 5, &Caller::anonymous()).expect("valid batch");
+        let transfer = CommandMeta { id: id(7), kind: 10 };
+        assert_eq!((batch.len(), meta.commands), (2, vec![transfer.clone(), transfer]));
     }
 }

@@ -11,22 +11,22 @@ use counterfoil_proto::v1 as pb;
 use pb::command::Body;
 
 /// Renewals per timeout period, so that one or two may be late.
-const CALLS_IN_TIME: u32 = 3;
+const RENEWALS_PER_TIMEOUT: u32 = 3;
 
 /// The cancel-all timers that one session renews.
 #[derive(Debug, Default)]
-pub struct Calls {
+pub struct CancelTimers {
     /// The timeout in seconds, by account id.
     seconds: BTreeMap<u64, u32>,
     last: Option<Instant>,
 }
 
 /// Returns whether a command requests cancel on disconnect.
-pub fn asks(command: &pb::Command) -> bool {
+pub fn is_requested(command: &pb::Command) -> bool {
     matches!(&command.body, Some(Body::CancelAllAfter(set)) if set.while_connected)
 }
 
-impl Calls {
+impl CancelTimers {
     /// Starts or stops renewals according to the `CancelAllAfter` commands of a request.
     pub fn note(&mut self, commands: &[pb::Command]) {
         for command in commands {
@@ -43,7 +43,7 @@ impl Calls {
     pub async fn due(&self) {
         let shortest = self.seconds.values().min();
         let Some((last, seconds)) = self.last.zip(shortest) else { return std::future::pending().await };
-        let between = Duration::from_secs(u64::from(*seconds)) / CALLS_IN_TIME;
+        let between = Duration::from_secs(u64::from(*seconds)) / RENEWALS_PER_TIMEOUT;
         tokio::time::sleep(between.saturating_sub(last.elapsed())).await;
     }
 

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use tonic::{Code, Request, Response, Status};
 
-use crate::build_info;
 use crate::ChangeLogFilter;
-use crate::auth::audit::saying;
-use crate::errors::Refusal;
+use crate::auth::audit::with_audit_subject;
+use crate::build_info;
+use crate::errors::ApiError;
 use crate::ledger_id::LedgerId;
 use crate::limits::LOG_FILTER_BYTES_MAX;
 use crate::load::Load;
-use crate::metrics::counters::{BOUNDS_US, Became, SESSION};
+use crate::metrics::counters::{BOUNDS_US, CommandOutcome, SESSION};
 use crate::reads::Reads;
 use counterfoil_core::Ledger;
 use counterfoil_core::rules::LEVEL_NEWEST;
@@ -21,7 +21,8 @@ use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::repair::log_repair::RepairStatus;
 use counterfoil_replication::{
-    self as replication, Absent, Life, Measured, Node, NodeId, PeerStatus, Replica, Role, TermLeader, Upgraded,
+    self as replication, LevelChange, MissingNode, Node, NodeId, PeerLiveness, PeerStatus, Replica, ReplicaMetrics,
+    Role, TermLeader,
 };
 use counterfoil_store::identity::ClusterId;
 
@@ -48,9 +49,9 @@ impl Cluster {
         Self { id, ledger, replica, reads, load, log_filter }
     }
 
-    async fn status(&self) -> Result<pb::GetStatusResponse, Refusal> {
-        let look = |ledger: &Ledger| (ledger.time(), ledger.feature_level());
-        let (time, feature_level) = self.reads.look(Consistency::Stale, look).await?.value;
+    async fn status(&self) -> Result<pb::GetStatusResponse, ApiError> {
+        let inspect = |ledger: &Ledger| (ledger.time(), ledger.feature_level());
+        let (time, feature_level) = self.reads.inspect(Consistency::Stale, inspect).await?.value;
         let (applied, digest) = self.replica.digest().await?;
         let status = self.replica.status();
         let index = |index: Option<LogIndex>| index.map_or(0, |index| index.0);
@@ -89,7 +90,7 @@ impl Cluster {
         members(&self.replica.status())
     }
 
-    async fn move_leadership(&self, to: u64) -> Result<pb::TransferLeadershipResponse, Refusal> {
+    async fn move_leadership(&self, to: u64) -> Result<pb::TransferLeadershipResponse, ApiError> {
         let to = (to != 0).then_some(to);
         let leader_id = self.replica.transfer_leadership(to).await?;
         Ok(pb::TransferLeadershipResponse { leader_id })
@@ -118,8 +119,8 @@ fn micros(duration: Duration) -> u64 {
     u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
 }
 
-fn figures(measured: &Measured) -> pb::Figures {
-    let Measured { leaderless, resyncs, log_syncs, .. } = measured;
+fn figures(measured: &ReplicaMetrics) -> pb::Figures {
+    let ReplicaMetrics { leaderless, resyncs, log_syncs, .. } = measured;
     pb::Figures {
         leaderless_count: leaderless.count,
         leaderless_last_ms: millis(leaderless.last),
@@ -137,25 +138,25 @@ fn figures(measured: &Measured) -> pb::Figures {
 }
 
 fn load(load: &Load) -> pb::Load {
-    let tally = &load.tally;
+    let request_counters = &load.request_counters;
     let (mut commands, mut rejections, mut calls, mut failed_calls) = (0, 0, 0, 0);
-    for (_, became, count) in tally.commands() {
+    for (_, became, count) in request_counters.commands() {
         commands += count;
-        rejections += if matches!(became, Became::Rejected(_)) { count } else { 0 };
+        rejections += if matches!(became, CommandOutcome::Rejected(_)) { count } else { 0 };
     }
-    for (_, code, count) in tally.codes() {
+    for (_, code, count) in request_counters.codes() {
         calls += count;
         failed_calls += if is_fault(code) { count } else { 0 };
     }
     let (mut sessions, mut streams) = (0, 0);
-    for (method, open) in tally.streams() {
+    for (method, open) in request_counters.streams() {
         *if method == SESSION { &mut sessions } else { &mut streams } += open;
     }
     let within = |(up_to_us, count)| pb::TimesWithin { up_to_us, count };
     pb::Load {
         commands,
         rejections,
-        command_times: BOUNDS_US.into_iter().chain([0]).zip(tally.waits().buckets).map(within).collect(),
+        command_times: BOUNDS_US.into_iter().chain([0]).zip(request_counters.waits().buckets).map(within).collect(),
         calls,
         failed_calls,
         connections: load.connections.taken() as u64,
@@ -206,11 +207,11 @@ fn term_leader(seen: &TermLeader) -> pb::TermLeader {
     pb::TermLeader { term: term.0, node_id: leader, from_ms, until_ms }
 }
 
-fn absent_node(node_id: NodeId, Absent { node, why }: &Absent) -> pb::AbsentNode {
+fn absent_node(node_id: NodeId, MissingNode { node, why }: &MissingNode) -> pb::AbsentNode {
     pb::AbsentNode { node_id, raft_endpoint: node.raft.clone(), reason: why.to_string() }
 }
 
-fn member(id: NodeId, peer: &PeerStatus, life: Option<&Life>) -> pb::Member {
+fn member(id: NodeId, peer: &PeerStatus, life: Option<&PeerLiveness>) -> pb::Member {
     pb::Member {
         node_id: id,
         client_endpoint: peer.node.client.clone(),
@@ -228,7 +229,7 @@ fn member(id: NodeId, peer: &PeerStatus, life: Option<&Life>) -> pb::Member {
 const ENDPOINT_BYTES_MAX: usize = 300;
 
 /// Validates a member's Raft and client endpoints from a request.
-fn addresses(raft: String, client: String) -> Result<Node, Refusal> {
+fn addresses(raft: String, client: String) -> Result<Node, ApiError> {
     for (field, endpoint) in [("raft_endpoint", &raft), ("client_endpoint", &client)] {
         let good = endpoint.len() <= ENDPOINT_BYTES_MAX
             && endpoint.rsplit_once(':').is_some_and(|(host, port)| {
@@ -257,7 +258,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
     ) -> Result<Response<pb::TransferLeadershipResponse>, Status> {
         let answer = self.move_leadership(request.into_inner().node_id).await?;
         let to = answer.leader_id;
-        Ok(saying(answer, format!("to node {to}")))
+        Ok(with_audit_subject(answer, format!("to node {to}")))
     }
 
     async fn add_member(
@@ -267,8 +268,8 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         let pb::AddMemberRequest { node_id, client_endpoint, raft_endpoint } = request.into_inner();
         let node = addresses(raft_endpoint, client_endpoint)?;
         let what = format!("node {node_id} at {}", node.raft);
-        self.replica.add_member(node_id, node).await.map_err(Refusal::from)?;
-        Ok(saying(pb::AddMemberResponse { members: self.members() }, what))
+        self.replica.add_member(node_id, node).await.map_err(ApiError::from)?;
+        Ok(with_audit_subject(pb::AddMemberResponse { members: self.members() }, what))
     }
 
     async fn promote_member(
@@ -276,8 +277,8 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         request: Request<pb::PromoteMemberRequest>,
     ) -> Result<Response<pb::PromoteMemberResponse>, Status> {
         let id = request.into_inner().node_id;
-        self.replica.promote(id).await.map_err(Refusal::from)?;
-        Ok(saying(pb::PromoteMemberResponse { members: self.members() }, format!("node {id}")))
+        self.replica.promote(id).await.map_err(ApiError::from)?;
+        Ok(with_audit_subject(pb::PromoteMemberResponse { members: self.members() }, format!("node {id}")))
     }
 
     async fn remove_member(
@@ -285,8 +286,8 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         request: Request<pb::RemoveMemberRequest>,
     ) -> Result<Response<pb::RemoveMemberResponse>, Status> {
         let id = request.into_inner().node_id;
-        self.replica.remove(id).await.map_err(Refusal::from)?;
-        Ok(saying(pb::RemoveMemberResponse { members: self.members() }, format!("node {id}")))
+        self.replica.remove(id).await.map_err(ApiError::from)?;
+        Ok(with_audit_subject(pb::RemoveMemberResponse { members: self.members() }, format!("node {id}")))
     }
 
     async fn replace_member(
@@ -294,9 +295,9 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         request: Request<pb::ReplaceMemberRequest>,
     ) -> Result<Response<pb::ReplaceMemberResponse>, Status> {
         let pb::ReplaceMemberRequest { old_node_id, new_node_id } = request.into_inner();
-        self.replica.replace(old_node_id, new_node_id).await.map_err(Refusal::from)?;
+        self.replica.replace(old_node_id, new_node_id).await.map_err(ApiError::from)?;
         let what = format!("node {old_node_id} by node {new_node_id}");
-        Ok(saying(pb::ReplaceMemberResponse { members: self.members() }, what))
+        Ok(with_audit_subject(pb::ReplaceMemberResponse { members: self.members() }, what))
     }
 
     async fn set_member_address(
@@ -306,30 +307,30 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         let pb::SetMemberAddressRequest { node_id, client_endpoint, raft_endpoint } = request.into_inner();
         let node = addresses(raft_endpoint, client_endpoint)?;
         let what = format!("node {node_id} to {}", node.raft);
-        self.replica.set_address(node_id, node).await.map_err(Refusal::from)?;
-        Ok(saying(pb::SetMemberAddressResponse { members: self.members() }, what))
+        self.replica.set_address(node_id, node).await.map_err(ApiError::from)?;
+        Ok(with_audit_subject(pb::SetMemberAddressResponse { members: self.members() }, what))
     }
 
     async fn upgrade_cluster(
         &self,
         _request: Request<pb::UpgradeClusterRequest>,
     ) -> Result<Response<pb::UpgradeClusterResponse>, Status> {
-        let Upgraded { from, to } = self.replica.upgrade().await.map_err(Refusal::from)?;
+        let LevelChange { from, to } = self.replica.upgrade().await.map_err(ApiError::from)?;
         let answer = pb::UpgradeClusterResponse { feature_level: to, previous_feature_level: from };
-        Ok(saying(answer, format!("level {from} to {to}")))
+        Ok(with_audit_subject(answer, format!("level {from} to {to}")))
     }
 
     async fn set_log_filter(
         &self,
         request: Request<pb::SetLogFilterRequest>,
     ) -> Result<Response<pb::SetLogFilterResponse>, Status> {
-        let wrong = |reason| Refusal::from(Invalid::new("filter", Reason::Malformed, reason));
+        let wrong = |reason| ApiError::from(Invalid::new("filter", Reason::Malformed, reason));
         let filter = request.into_inner().filter;
         if filter.len() > LOG_FILTER_BYTES_MAX {
             return Err(wrong(format!("is longer than {LOG_FILTER_BYTES_MAX} bytes")).into());
         }
         let (filter, previous_filter) = (self.log_filter)(&filter).map_err(wrong)?;
         let (node_id, what) = (self.replica.status().node, format!("{previous_filter} to {filter}"));
-        Ok(saying(pb::SetLogFilterResponse { node_id, filter, previous_filter }, what))
+        Ok(with_audit_subject(pb::SetLogFilterResponse { node_id, filter, previous_filter }, what))
     }
 }

@@ -7,15 +7,15 @@ use tonic::{Request, Response, Status, Streaming};
 
 use crate::admission::{Deadline, StreamPermit};
 use crate::auth::authenticate::Caller;
-use crate::batch::{Asked, batch, single};
+use crate::batch::{RequestMeta, batch, single};
 use crate::cancel_on_disconnect;
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::forward::{Client, Forwarder};
 use crate::limits::ServerConfig;
-use crate::results::Answers;
+use crate::results::ResponseBuilder;
 use crate::sequencer::{Batch, Sequencer};
 use crate::session::Session;
-use crate::stream::AnswerStream;
+use crate::stream::ResponseStream;
 use crate::trace::Tracer;
 use counterfoil_proto::convert::Invalid;
 use counterfoil_proto::convert::result::WithResults;
@@ -31,25 +31,29 @@ pub struct Commands {
     /// Traces session requests.
     pub tracer: Tracer,
     /// Builds responses.
-    pub answers: Answers,
+    pub answers: ResponseBuilder,
     /// The server's limits.
     pub config: Arc<ServerConfig>,
 }
 
-type Answered<M> = Result<Response<Encoded<M>>, Status>;
+type RpcResult<M> = Result<Response<Encoded<M>>, Status>;
 
 impl Commands {
-    async fn propose<M: WithResults + Default>(&self, (batch, asked): (Batch, Asked), caller: &Caller) -> Answered<M> {
+    async fn propose<M: WithResults + Default>(
+        &self,
+        (batch, meta): (Batch, RequestMeta),
+        caller: &Caller,
+    ) -> RpcResult<M> {
         let span = caller.span("commit", batch.len());
         let parts = self.sequencer.submit(batch, None)?.await?;
         drop(span);
-        Ok(Response::new(self.answers.answer(M::default(), &parts, asked, caller).await?))
+        Ok(Response::new(self.answers.answer(M::default(), &parts, meta, caller).await?))
     }
 
     // Check leadership before validating: a follower may not know the current feature level yet.
-    async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> Answered<pb::ExecuteResponse> {
+    async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> RpcResult<pb::ExecuteResponse> {
         self.sequencer.check_serving()?;
-        check_calls(message.command.as_slice())?;
+        check_no_cancel_on_disconnect(message.command.as_slice())?;
         self.propose(single(message.command, caller)?, caller).await
     }
 
@@ -57,34 +61,34 @@ impl Commands {
     ///
     /// # Errors
     /// Returns a status if the request is refused or no result arrives in time.
-    pub async fn carry_out(
+    pub async fn execute_on_leader(
         &self,
         message: pb::ExecuteRequest,
         caller: &Caller,
         forwarded: bool,
         time: Duration,
-    ) -> Answered<pb::ExecuteResponse> {
-        let mut tries = self.forwarder.tries(time);
+    ) -> RpcResult<pb::ExecuteResponse> {
+        let mut retries = self.forwarder.retries(time);
         loop {
             let answer = if forwarded || self.forwarder.leads() {
                 self.execute_here(message.clone(), caller).await
             } else {
                 let call = async |mut client: Client, request| client.execute(request).await;
                 self.forwarder
-                    .call(message.clone(), caller, tries.left(), call)
+                    .call(message.clone(), caller, retries.left(), call)
                     .await
                     .map(|answer| answer.map(Encoded::from))
             };
             match answer {
-                Err(refused) if !forwarded => tries.again(refused).await?,
+                Err(refused) if !forwarded => retries.wait_to_retry(refused).await?,
                 answer => return answer,
             }
         }
     }
 
-    async fn submit_here(&self, message: pb::SubmitRequest, caller: &Caller) -> Answered<pb::SubmitResponse> {
+    async fn submit_here(&self, message: pb::SubmitRequest, caller: &Caller) -> RpcResult<pb::SubmitResponse> {
         self.sequencer.check_serving()?;
-        check_calls(&message.commands)?;
+        check_no_cancel_on_disconnect(&message.commands)?;
         self.propose(batch(message.commands, self.config.batch_commands_max, caller)?, caller).await
     }
 
@@ -99,8 +103,8 @@ impl Commands {
 }
 
 /// Refuses cancel-on-disconnect commands outside a session.
-fn check_calls(commands: &[pb::Command]) -> Result<(), Refusal> {
-    if commands.iter().any(cancel_on_disconnect::asks) {
+fn check_no_cancel_on_disconnect(commands: &[pb::Command]) -> Result<(), ApiError> {
+    if commands.iter().any(cancel_on_disconnect::is_requested) {
         return Err(Invalid::not_allowed("cancel_all_after.while_connected", "is allowed only in a session").into());
     }
     Ok(())
@@ -108,17 +112,17 @@ fn check_calls(commands: &[pb::Command]) -> Result<(), Refusal> {
 
 #[tonic::async_trait]
 impl pb::command_service_server::CommandService for Commands {
-    type SessionStream = AnswerStream<Encoded<pb::SessionResponse>>;
+    type SessionStream = ResponseStream<Encoded<pb::SessionResponse>>;
 
-    async fn execute(&self, request: Request<pb::ExecuteRequest>) -> Answered<pb::ExecuteResponse> {
+    async fn execute(&self, request: Request<pb::ExecuteRequest>) -> RpcResult<pb::ExecuteResponse> {
         let (caller, forwarded) = (Caller::of(&request)?, Forwarder::is_forwarded(&request));
         let time = self.time_left(&request);
-        self.carry_out(request.into_inner(), &caller, forwarded, time).await
+        self.execute_on_leader(request.into_inner(), &caller, forwarded, time).await
     }
 
-    async fn submit(&self, request: Request<pb::SubmitRequest>) -> Answered<pb::SubmitResponse> {
+    async fn submit(&self, request: Request<pb::SubmitRequest>) -> RpcResult<pb::SubmitResponse> {
         let caller = Caller::of(&request)?;
-        let (forwards, mut tries) = (self.forwards(&request), self.forwarder.tries(self.time_left(&request)));
+        let (forwards, mut retries) = (self.forwards(&request), self.forwarder.retries(self.time_left(&request)));
         let message = request.into_inner();
         if !forwards {
             // No retry here: copying a large batch is not worth it for the rare leadership transfer during the call.
@@ -130,12 +134,12 @@ impl pb::command_service_server::CommandService for Commands {
             } else {
                 let call = async |mut client: Client, request| client.submit(request).await;
                 self.forwarder
-                    .call(message.clone(), &caller, tries.left(), call)
+                    .call(message.clone(), &caller, retries.left(), call)
                     .await
                     .map(|answer| answer.map(Encoded::from))
             };
             match answer {
-                Err(refused) => tries.again(refused).await?,
+                Err(refused) => retries.wait_to_retry(refused).await?,
                 answer => return answer,
             }
         }
@@ -146,12 +150,12 @@ impl pb::command_service_server::CommandService for Commands {
         request: Request<Streaming<pb::SessionRequest>>,
     ) -> Result<Response<Self::SessionStream>, Status> {
         let caller = Caller::of(&request)?;
-        let place = StreamPermit::of(&request);
+        let permit = StreamPermit::of(&request);
         if self.forwards(&request) {
-            return self.pass_on(request.into_inner(), &caller, place).await;
+            return self.pass_on(request.into_inner(), &caller, permit).await;
         }
         let session = Session::new(request.into_inner(), self.clone(), caller);
-        Ok(Response::new(AnswerStream::new(session.answers(), place)))
+        Ok(Response::new(ResponseStream::new(session.answers(), permit)))
     }
 }
 
@@ -161,13 +165,13 @@ impl Commands {
         &self,
         requests: Streaming<pb::SessionRequest>,
         caller: &Caller,
-        place: Option<StreamPermit>,
-    ) -> Result<Response<AnswerStream<Encoded<pb::SessionResponse>>>, Status> {
+        permit: Option<StreamPermit>,
+    ) -> Result<Response<ResponseStream<Encoded<pb::SessionResponse>>>, Status> {
         use futures::StreamExt;
         // A request that cannot be decoded ends the session on both sides.
         let requests =
             requests.take_while(|request| std::future::ready(request.is_ok())).filter_map(async |it| it.ok());
         let answers = self.forwarder.session(requests, caller).await?.map(|answer| answer.map(Encoded::from));
-        Ok(Response::new(AnswerStream::new(answers, place)))
+        Ok(Response::new(ResponseStream::new(answers, permit)))
     }
 }

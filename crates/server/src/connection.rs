@@ -1,5 +1,5 @@
 //! Accepts client connections up to a limit. Further connections wait until one closes. A connection can be closed from
-//! outside its task through its [`HangUp`].
+//! outside its task through its [`CloseHandle`].
 
 use std::io;
 use std::pin::Pin;
@@ -25,14 +25,14 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 pub struct Connection<S> {
     stream: S,
     link: Link,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
 /// Information about a connection, available in the extensions of every request that arrives on it.
 #[derive(Debug, Clone, Default)]
 pub struct Link {
     /// Closes the connection.
-    pub hang_up: HangUp,
+    pub hang_up: CloseHandle,
     /// The remote peer.
     pub peer: Peer,
 }
@@ -40,16 +40,16 @@ pub struct Link {
 /// A handle that closes a connection. HTTP/2 does not poll a stream while its flow-control window is exhausted, so this
 /// is the only way to drop a client that has stopped reading.
 #[derive(Debug, Clone, Default)]
-pub struct HangUp(Arc<Line>);
+pub struct CloseHandle(Arc<CloseState>);
 
 #[derive(Debug, Default)]
-struct Line {
+struct CloseState {
     cut: AtomicBool,
     /// Wakes the connection's I/O task.
     user: AtomicWaker,
 }
 
-impl HangUp {
+impl CloseHandle {
     /// Closes the connection and aborts everything in flight on it.
     pub fn hang_up(&self) {
         self.0.cut.store(true, Ordering::Release);
@@ -58,14 +58,14 @@ impl HangUp {
 
     /// Returns whether [`Self::hang_up`] was called.
     #[must_use]
-    pub fn was_cut(&self) -> bool {
+    pub fn is_closed_locally(&self) -> bool {
         self.0.cut.load(Ordering::Acquire)
     }
 
     /// Returns an error if the connection was closed. Registers the task to be woken when that happens.
     fn check(&self, context: &Context<'_>) -> io::Result<()> {
         self.0.user.register(context.waker());
-        if self.was_cut() { Err(io::ErrorKind::ConnectionAborted.into()) } else { Ok(()) }
+        if self.is_closed_locally() { Err(io::ErrorKind::ConnectionAborted.into()) } else { Ok(()) }
     }
 }
 
@@ -77,14 +77,14 @@ pub fn incoming<L: Listener>(
     incoming_to(listener, Pool::new(connections_max))
 }
 
-/// Returns a stream of accepted connections, each holding a permit from `places`.
-pub fn incoming_to<L: Listener>(listener: L, places: Pool) -> impl Stream<Item = io::Result<Connection<L::Stream>>> {
-    futures::stream::unfold((listener, places), async |(listener, places)| {
-        let place = places.wait().await?;
+/// Returns a stream of accepted connections, each holding a permit from `permits`.
+pub fn incoming_to<L: Listener>(listener: L, permits: Pool) -> impl Stream<Item = io::Result<Connection<L::Stream>>> {
+    futures::stream::unfold((listener, permits), async |(listener, permits)| {
+        let permit = permits.wait().await?;
         let accepted = match listener.accept().await {
             Ok(stream) => {
-                let link = Link { hang_up: HangUp::default(), peer: L::peer(&stream) };
-                Ok(Connection { stream, link, _place: place })
+                let link = Link { hang_up: CloseHandle::default(), peer: L::peer(&stream) };
+                Ok(Connection { stream, link, _permit: permit })
             }
             Err(error) => {
                 tracing::warn!(%error, "failed to accept a connection");
@@ -92,7 +92,7 @@ pub fn incoming_to<L: Listener>(listener: L, places: Pool) -> impl Stream<Item =
                 Err(error)
             }
         };
-        Some((accepted, (listener, places)))
+        Some((accepted, (listener, permits)))
     })
 }
 

@@ -12,10 +12,10 @@ use counterfoil_core::types::{AccountId, CancelReason, OrderId, Quantity};
 
 /// The number of slots in the cache, which is direct-mapped by order id. Order ids are event sequences, so the slots
 /// cover a few seconds at peak load. They use 24 MiB.
-const PLACES: usize = 1 << 20;
+const SLOTS: usize = 1 << 20;
 
 #[derive(Debug, Clone, Copy, Default)]
-struct Ended {
+struct EndedOrder {
     order: OrderId,
     account: AccountId,
     reason: Option<CancelReason>,
@@ -23,18 +23,18 @@ struct Ended {
 
 /// The most recently ended orders. Cheap to clone.
 #[derive(Debug, Clone)]
-pub struct Endings(Arc<Mutex<Vec<Ended>>>);
+pub struct EndedOrders(Arc<Mutex<Vec<EndedOrder>>>);
 
-impl Default for Endings {
+impl Default for EndedOrders {
     fn default() -> Self {
-        Self(Arc::new(Mutex::new(vec![Ended::default(); PLACES])))
+        Self(Arc::new(Mutex::new(vec![EndedOrder::default(); SLOTS])))
     }
 }
 
-impl Endings {
+impl EndedOrders {
     /// Records the orders that a proposal ended.
     pub fn note(&self, effects: &Effects) {
-        let mut places = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         for (_, body, _) in effects.records().flat_map(|record| record.events()) {
             for execution in body.executions().filter(|execution| execution.open == Quantity(0)) {
                 let reason = match execution.exec {
@@ -42,7 +42,7 @@ impl Endings {
                     _ => None,
                 };
                 let Execution { order, account, .. } = execution;
-                places[order.0 as usize % PLACES] = Ended { order, account, reason };
+                slots[order.0 as usize % SLOTS] = EndedOrder { order, account, reason };
             }
         }
     }
@@ -50,8 +50,8 @@ impl Endings {
     /// Returns how an account's order ended, if it is in the cache.
     #[must_use]
     pub fn find(&self, account: AccountId, order: OrderId) -> Option<OrderSummary> {
-        let ended = self.0.lock().unwrap_or_else(PoisonError::into_inner)[order.0 as usize % PLACES];
-        let is_it = order > OrderId(0) && (ended.order, ended.account) == (order, account);
-        is_it.then(|| OrderSummary::ended(order, ended.reason))
+        let ended = self.0.lock().unwrap_or_else(PoisonError::into_inner)[order.0 as usize % SLOTS];
+        let is_match = order > OrderId(0) && (ended.order, ended.account) == (order, account);
+        is_match.then(|| OrderSummary::ended(order, ended.reason))
     }
 }

@@ -1,6 +1,6 @@
 //! Request errors and their mapping to gRPC statuses.
 //!
-//! A [`Refusal`] applies to a whole request. The ledger's rejection of a command is a result with a code and never
+//! A [`ApiError`] applies to a whole request. The ledger's rejection of a command is a result with a code and never
 //! appears here. After a validation error, no part of the request was executed. After a retryable error (UNAVAILABLE,
 //! DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, ABORTED, INTERNAL), some or all of the commands may have been applied: a
 //! request can span proposals, and a proposal can commit without this node learning of it. A retry with the same ids
@@ -25,7 +25,7 @@ pub const RESUME_METADATA: &str = "resume_from_sequence";
 
 /// An error that applies to a whole request.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Refusal {
+pub enum ApiError {
     /// A field of the request is invalid.
     #[error("{0}")]
     Invalid(#[from] Invalid),
@@ -69,12 +69,12 @@ pub enum Refusal {
         key: String,
     },
     /// The sequence is outside the range of the ledger's events.
-    #[error("{field} is {asked}, but the last event is {last}")]
+    #[error("{field} is {requested}, but the last event is {last}")]
     SequenceOutOfRange {
         /// The request's field.
         field: &'static str,
         /// The requested sequence.
-        asked: Sequence,
+        requested: Sequence,
         /// The sequence of the last event.
         last: Sequence,
     },
@@ -146,7 +146,7 @@ pub enum Refusal {
     Faulty,
 }
 
-impl Refusal {
+impl ApiError {
     /// Returns the gRPC status code.
     #[must_use]
     pub const fn code(&self) -> Code {
@@ -236,8 +236,8 @@ impl Refusal {
     }
 }
 
-impl From<Refusal> for Status {
-    fn from(refusal: Refusal) -> Self {
+impl From<ApiError> for Status {
+    fn from(refusal: ApiError) -> Self {
         let message = shortened(refusal.to_string());
         let mut details = ErrorDetails::with_error_info(refusal.reason(), ERROR_DOMAIN, refusal.metadata());
         if !refusal.field().is_empty() {
@@ -258,17 +258,17 @@ fn shortened(mut message: String) -> String {
     message
 }
 
-/// Converts a transport error to a [`Refusal`]. tonic reports undecodable bytes as `INTERNAL` and an oversized
+/// Converts a transport error to a [`ApiError`]. tonic reports undecodable bytes as `INTERNAL` and an oversized
 /// message as `OUT_OF_RANGE`.
 #[must_use]
-pub fn of_transport(status: &Status) -> Option<Refusal> {
+pub fn of_transport(status: &Status) -> Option<ApiError> {
     let message = status.message();
     match status.code() {
         Code::Internal if message.starts_with("failed to decode Protobuf message") => {
-            Some(Refusal::Undecodable(message.to_owned()))
+            Some(ApiError::Undecodable(message.to_owned()))
         }
         Code::OutOfRange if message.contains("decoded message length too large") => {
-            Some(Refusal::MessageTooLarge(message.to_owned()))
+            Some(ApiError::MessageTooLarge(message.to_owned()))
         }
         _ => None,
     }
@@ -287,22 +287,22 @@ pub fn is_deadline(status: &Status) -> bool {
 
 /// Returns the error for a request that only the leader accepts.
 #[must_use]
-pub fn not_leader(leader: Option<&(NodeId, Node)>) -> Refusal {
+pub fn not_leader(leader: Option<&(NodeId, Node)>) -> ApiError {
     let endpoint = leader.map(|(_, node)| node.client.clone()).filter(|endpoint| !endpoint.is_empty());
-    Refusal::NotLeader { leader: endpoint }
+    ApiError::NotLeader { leader: endpoint }
 }
 
 /// Returns the error for a node that is not accepting commands. A leader that has lost contact with the majority for
 /// too long does not redirect clients to itself.
 #[must_use]
-pub fn not_serving(leader: Option<&(NodeId, Node)>, me: NodeId) -> Refusal {
+pub fn not_serving(leader: Option<&(NodeId, Node)>, me: NodeId) -> ApiError {
     match leader {
-        Some((id, _)) if *id == me => Refusal::NoMajority,
+        Some((id, _)) if *id == me => ApiError::NoMajority,
         leader => not_leader(leader),
     }
 }
 
-impl From<ProposeError> for Refusal {
+impl From<ProposeError> for ApiError {
     fn from(error: ProposeError) -> Self {
         match error {
             ProposeError::NotLeader { leader } => not_leader(leader.as_ref()),
@@ -313,7 +313,7 @@ impl From<ProposeError> for Refusal {
     }
 }
 
-impl From<ReadError> for Refusal {
+impl From<ReadError> for ApiError {
     fn from(error: ReadError) -> Self {
         match error {
             ReadError::NoLeader => Self::NotLeader { leader: None },
@@ -324,7 +324,7 @@ impl From<ReadError> for Refusal {
     }
 }
 
-impl From<MembershipError> for Refusal {
+impl From<MembershipError> for ApiError {
     fn from(error: MembershipError) -> Self {
         match error {
             MembershipError::NotLeader { leader } => not_leader(leader.as_ref()),
@@ -336,7 +336,7 @@ impl From<MembershipError> for Refusal {
     }
 }
 
-impl From<TransferError> for Refusal {
+impl From<TransferError> for ApiError {
     fn from(error: TransferError) -> Self {
         match error {
             TransferError::NotLeader { leader } => not_leader(leader.as_ref()),
@@ -355,7 +355,7 @@ mod tests {
     #[test]
     fn a_bad_request_names_field_and_reason() {
         let invalid = Invalid::new("quantity", Reason::OutOfRange, "must be at least 1");
-        let status = Status::from(Refusal::from(invalid.within("new_order").within_item("commands", 3)));
+        let status = Status::from(ApiError::from(invalid.within("new_order").within_item("commands", 3)));
         assert_eq!(status.code(), Code::InvalidArgument);
         let details = status.get_error_details();
         let info = details.error_info().expect("every status has an ErrorInfo");
@@ -383,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn a_call_that_took_too_long_is_told_from_one_whose_connection_is_gone() {
+    fn timeout_is_distinguished_from_lost_connection() {
         // tonic reports both with the same code.
         let late = Status::from_error(Box::new(TimeoutExpired(())));
         assert_eq!(late.code(), Code::Cancelled);
@@ -394,7 +394,7 @@ mod tests {
     #[test]
     fn a_follower_names_the_leader() {
         let leader = (2, Node::at("b:7000", "b:7001"));
-        let status = Status::from(Refusal::from(ProposeError::NotLeader { leader: Some(leader) }));
+        let status = Status::from(ApiError::from(ProposeError::NotLeader { leader: Some(leader) }));
         assert_eq!(status.code(), Code::Unavailable);
         let details = status.get_error_details();
         let info = details.error_info().expect("every status has an ErrorInfo");
@@ -403,23 +403,23 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_in_name_only_does_not_name_itself() {
+    fn leader_without_quorum_does_not_redirect_to_itself() {
         let leader = (2, Node { client: "b:7001".to_owned(), ..Node::default() });
-        assert_eq!(not_serving(Some(&leader), 2), Refusal::NoMajority);
+        assert_eq!(not_serving(Some(&leader), 2), ApiError::NoMajority);
         assert_eq!(not_serving(Some(&leader), 1).leader(), "b:7001");
-        assert_eq!(not_serving(None, 1), Refusal::NotLeader { leader: None });
+        assert_eq!(not_serving(None, 1), ApiError::NotLeader { leader: None });
     }
 
     #[test]
-    fn what_a_client_sent_is_not_repeated_without_bound() {
-        let status = Status::from(Refusal::NotFound { what: "asset", key: "ü".repeat(5_000) });
+    fn echoed_client_input_is_truncated() {
+        let status = Status::from(ApiError::NotFound { what: "asset", key: "ü".repeat(5_000) });
         assert!(status.message().len() <= MESSAGE_BYTES_MAX + '…'.len_utf8(), "{}", status.message().len());
         assert!(status.details().len() < 2 * MESSAGE_BYTES_MAX);
     }
 
     #[test]
-    fn overload_is_told_at_once_as_such() {
-        let status = Status::from(Refusal::from(ProposeError::Overloaded));
+    fn overload_maps_to_resource_exhausted() {
+        let status = Status::from(ApiError::from(ProposeError::Overloaded));
         assert_eq!(status.code(), Code::ResourceExhausted);
         assert_eq!(status.get_error_details().error_info().map(|info| info.reason.clone()), Some("OVERLOADED".into()));
     }

@@ -2,11 +2,11 @@
 
 use tokio::sync::watch;
 
-use crate::errors::Refusal;
-use crate::history::{History, Reading};
+use crate::errors::ApiError;
+use crate::history::{History, HistoryReader};
 use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
-use counterfoil_replication::Published;
+use counterfoil_replication::AppliedPosition;
 
 /// The maximum number of records read in one step.
 const RECORDS_STEP: usize = 4_096;
@@ -15,7 +15,7 @@ const RECORDS_STEP: usize = 4_096;
 #[derive(Debug)]
 pub struct Feed {
     history: History,
-    published: watch::Receiver<Published>,
+    published: watch::Receiver<AppliedPosition>,
     next: Sequence,
     step_bytes: usize,
 }
@@ -23,7 +23,12 @@ pub struct Feed {
 impl Feed {
     /// Creates a reader that starts at the record containing event `from` and reads `step_bytes` of journal per step.
     #[must_use]
-    pub fn new(history: History, published: watch::Receiver<Published>, from: Sequence, step_bytes: usize) -> Self {
+    pub fn new(
+        history: History,
+        published: watch::Receiver<AppliedPosition>,
+        from: Sequence,
+        step_bytes: usize,
+    ) -> Self {
         Self { history, published, next: from, step_bytes }
     }
 
@@ -31,12 +36,15 @@ impl Feed {
     ///
     /// # Errors
     /// Returns an error if the journal cannot be read or the node is stopping.
-    pub async fn next(&mut self) -> Result<Vec<Record>, Refusal> {
+    pub async fn next(&mut self) -> Result<Vec<Record>, ApiError> {
         loop {
             let from = self.next;
-            self.published.wait_for(|published| published.sequence >= from).await.map_err(|_| Refusal::ShuttingDown)?;
+            self.published
+                .wait_for(|published| published.sequence >= from)
+                .await
+                .map_err(|_| ApiError::ShuttingDown)?;
             let bytes = self.step_bytes;
-            let read = move |reading: &Reading| reading.records(from, RECORDS_STEP, bytes);
+            let read = move |reading: &HistoryReader| reading.records(from, RECORDS_STEP, bytes);
             let records = self.history.read(read).await?;
             if let Some(last) = records.last() {
                 self.next = last.view().last_sequence().plus(1);

@@ -14,7 +14,7 @@ use tonic::{Request, Status};
 use tonic_types::StatusExt as _;
 
 use crate::auth::authenticate::Caller;
-use crate::errors::{Refusal, is_deadline, not_leader};
+use crate::errors::{ApiError, is_deadline, not_leader};
 use crate::limits::ServerConfig;
 use counterfoil_net::Dial;
 use counterfoil_proto::v1 as pb;
@@ -80,7 +80,7 @@ impl Forwarder {
         deadline: Duration,
         call: impl AsyncFnOnce(Client, Request<T>) -> Result<R, Status>,
     ) -> Result<R, Status> {
-        let _place = self.calls.try_acquire().map_err(|_| Refusal::Overloaded("forwarded calls"))?;
+        let _permit = self.calls.try_acquire().map_err(|_| ApiError::Overloaded("forwarded calls"))?;
         let mut leadership = self.leadership.clone();
         let leader = leadership.borrow_and_update().leader.clone();
         let (leader, client) = self.client(leader)?;
@@ -92,7 +92,7 @@ impl Forwarder {
             biased;
             answer = timeout(deadline, call(client, request)) => match answer {
                 Ok(answer) => answer.map_err(explain),
-                Err(_) => Err(Refusal::DeadlineExceeded.into()),
+                Err(_) => Err(ApiError::DeadlineExceeded.into()),
             },
             refusal = changed(&mut leadership, leader) => Err(refusal.into()),
         }
@@ -100,11 +100,11 @@ impl Forwarder {
 
     /// Returns the retry state for one call that may last at most `deadline`.
     #[must_use]
-    pub fn tries(&self, deadline: Duration) -> Tries {
+    pub fn retries(&self, deadline: Duration) -> RetryState {
         let mut leadership = self.leadership.clone();
         leadership.borrow_and_update();
-        let patience = self.config.forward.failover_patience.min(deadline);
-        Tries { started: Instant::now(), deadline, patience, leadership }
+        let retry_timeout = self.config.forward.failover_timeout.min(deadline);
+        RetryState { started: Instant::now(), deadline, retry_timeout, leadership }
     }
 
     /// Proxies a session to the leader. The session ends when the leader changes. Otherwise a hung or partitioned
@@ -128,21 +128,21 @@ impl Forwarder {
             answers = client.session(onward) => answers.map_err(explain)?.into_inner(),
             refusal = changed(&mut leadership, leader) => return Err(refusal.into()),
         };
-        let gone = changed_from(leadership, leader).shared();
-        let why = gone.clone();
-        let answers = answers.map(|answer| answer.map_err(explain)).take_until(gone);
+        let leader_changed = changed_from(leadership, leader).shared();
+        let why = leader_changed.clone();
+        let answers = answers.map(|answer| answer.map_err(explain)).take_until(leader_changed);
         // Append an error only if a leader change ended the stream. Other endings need no extra status.
         let last = async move { why.now_or_never().map(|refusal| Err(Status::from(refusal))) };
         Ok(answers.chain(futures::stream::once(last).filter_map(std::future::ready)))
     }
 
-    fn client(&self, leader: Option<(NodeId, Node)>) -> Result<(NodeId, Client), Refusal> {
+    fn client(&self, leader: Option<(NodeId, Node)>) -> Result<(NodeId, Client), ApiError> {
         let Some((id, node)) = leader.filter(|(_, node)| !node.client.is_empty()) else {
             return Err(not_leader(None));
         };
         if id == self.me {
             // This node is still nominally the leader, but has had no contact with a majority for too long.
-            return Err(Refusal::NoMajority);
+            return Err(ApiError::NoMajority);
         }
         let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((endpoint, client)) = connection.as_ref()
@@ -155,10 +155,10 @@ impl Forwarder {
         Ok((id, client))
     }
 
-    fn connect(&self, endpoint: &str) -> Result<Client, Refusal> {
+    fn connect(&self, endpoint: &str) -> Result<Client, ApiError> {
         let config = &self.config;
         let uri = format!("http://{endpoint}");
-        let endpoint = Endpoint::from_shared(uri).map_err(|error| Refusal::LeaderUnreachable(error.to_string()))?;
+        let endpoint = Endpoint::from_shared(uri).map_err(|error| ApiError::LeaderUnreachable(error.to_string()))?;
         let endpoint = endpoint
             .connect_timeout(config.forward.connect_timeout)
             .http2_keep_alive_interval(config.keepalive_interval)
@@ -176,14 +176,14 @@ impl Forwarder {
 /// The retry state of a call. The call is retried if the leader fails or transfers leadership meanwhile: a new leader
 /// is known soon, and commands are idempotent.
 #[derive(Debug)]
-pub struct Tries {
+pub struct RetryState {
     started: Instant,
     deadline: Duration,
-    patience: Duration,
+    retry_timeout: Duration,
     leadership: watch::Receiver<Leadership>,
 }
 
-impl Tries {
+impl RetryState {
     /// Returns the time available for the next attempt.
     #[must_use]
     pub fn left(&self) -> Duration {
@@ -194,8 +194,8 @@ impl Tries {
     ///
     /// # Errors
     /// Returns `refused` if it does not indicate a leader change, or if the time for retries has run out.
-    pub async fn again(&mut self, refused: Status) -> Result<(), Status> {
-        let left = self.patience.saturating_sub(self.started.elapsed());
+    pub async fn wait_to_retry(&mut self, refused: Status) -> Result<(), Status> {
+        let left = self.retry_timeout.saturating_sub(self.started.elapsed());
         if left.is_zero() || !has_moved(&refused) {
             return Err(refused);
         }
@@ -219,25 +219,25 @@ pub fn mark<T>(request: &mut Request<T>) {
     request.metadata_mut().insert(FORWARDED_METADATA, tonic::metadata::MetadataValue::from_static("1"));
 }
 
-/// Converts a transport error to a [`Refusal`]. The leader's own errors carry details and are returned unchanged.
+/// Converts a transport error to a [`ApiError`]. The leader's own errors carry details and are returned unchanged.
 #[must_use]
 pub fn explain(status: Status) -> Status {
     match status.details().is_empty() {
-        true if is_deadline(&status) => Refusal::DeadlineExceeded.into(),
-        true => Refusal::LeaderUnreachable(status.message().to_owned()).into(),
+        true if is_deadline(&status) => ApiError::DeadlineExceeded.into(),
+        true => ApiError::LeaderUnreachable(status.message().to_owned()).into(),
         false => status,
     }
 }
 
-async fn changed_from(mut leadership: watch::Receiver<Leadership>, from: NodeId) -> Refusal {
+async fn changed_from(mut leadership: watch::Receiver<Leadership>, from: NodeId) -> ApiError {
     changed(&mut leadership, from).await
 }
 
 /// Waits until node `from` is no longer the leader.
-async fn changed(leadership: &mut watch::Receiver<Leadership>, from: NodeId) -> Refusal {
+async fn changed(leadership: &mut watch::Receiver<Leadership>, from: NodeId) -> ApiError {
     let other = |now: &Leadership| now.leader.as_ref().is_none_or(|(id, _)| *id != from);
     match leadership.wait_for(other).await {
         Ok(now) => not_leader(now.leader.as_ref()),
-        Err(_) => Refusal::ShuttingDown,
+        Err(_) => ApiError::ShuttingDown,
     }
 }

@@ -321,8 +321,8 @@ pub fn question(bytes: &[u8]) {
     if let Ok(watch) = pb::WatchRequest::decode(bytes) {
         let _ = filter(watch.filter);
     }
-    if let Ok(asked) = pb::GetCommandResultRequest::decode(bytes) {
-        let _ = (request::command_key(&asked), request::consistency(asked.consistency.as_ref()));
+    if let Ok(req) = pb::GetCommandResultRequest::decode(bytes) {
+        let _ = (request::command_key(&req), request::consistency(req.consistency.as_ref()));
     }
 }
 
@@ -347,7 +347,7 @@ mod tests {
 
     /// Fails if a new kind of command has no seed.
     #[test]
-    fn the_fuzzers_begin_with_a_sound_command_of_each_kind() {
+    fn fuzz_seeds_cover_every_command_kind() {
         let files = FileDescriptorSet::decode(counterfoil_proto::FILE_DESCRIPTOR_SET).expect("valid descriptors");
         let messages = files.file.iter().flat_map(|file| &file.message_type);
         let command_type = messages.into_iter().find(|message| message.name() == "Command").expect("Command exists");

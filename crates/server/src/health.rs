@@ -26,27 +26,27 @@ pub const SERVICES: &[&str] = &[
 pub const LIVENESS: &str = "liveness";
 
 /// The polling interval. Polling is needed because no notification arrives when a leader goes silent.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Keeps the reported health in sync with the node's ability to serve clients. Runs until the replica stops.
 pub async fn report_health(reporter: HealthReporter, replica: Replica) {
     reporter.set_service_status(LIVENESS, ServingStatus::Serving).await;
     let mut leadership = replica.leadership();
-    let mut told = None;
+    let mut reported = None;
     loop {
         let serves = replica.can_serve();
-        if told.replace(serves) != Some(serves) {
-            tell(&reporter, if serves { ServingStatus::Serving } else { ServingStatus::NotServing }).await;
+        if reported.replace(serves) != Some(serves) {
+            report_status(&reporter, if serves { ServingStatus::Serving } else { ServingStatus::NotServing }).await;
         }
-        if let Ok(Err(_)) = timeout(LOOK_EVERY, leadership.changed()).await {
-            tell(&reporter, ServingStatus::NotServing).await;
+        if let Ok(Err(_)) = timeout(POLL_INTERVAL, leadership.changed()).await {
+            report_status(&reporter, ServingStatus::NotServing).await;
             return;
         }
     }
 }
 
 /// Reports the same status for the node and all of its services.
-pub async fn tell(reporter: &HealthReporter, status: ServingStatus) {
+pub async fn report_status(reporter: &HealthReporter, status: ServingStatus) {
     for service in std::iter::once(&"").chain(SERVICES) {
         reporter.set_service_status(*service, status).await;
     }

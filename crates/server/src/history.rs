@@ -9,7 +9,7 @@ use std::sync::Arc;
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use counterfoil_core::Record;
 use counterfoil_core::event::{EventBody, Posting};
 use counterfoil_core::types::{Sequence, Timestamp};
@@ -24,7 +24,7 @@ use counterfoil_store::index::{IndexReader, POSTINGS_APART};
 #[derive(Debug, Clone)]
 pub struct History {
     readers: Readers,
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     faults: FaultCell,
 }
 
@@ -32,41 +32,41 @@ impl History {
     /// Creates a handle that allows at most `reads_max` concurrent reads.
     #[must_use]
     pub fn new(readers: Readers, reads_max: usize, faults: FaultCell) -> Self {
-        Self { readers, places: Arc::new(Semaphore::new(reads_max)), faults }
+        Self { readers, permits: Arc::new(Semaphore::new(reads_max)), faults }
     }
 
     /// Returns a handle to the same history with its own permits, so its reads never wait for those of other handles.
     #[must_use]
-    pub fn apart(&self, reads_max: usize) -> Self {
-        Self { places: Arc::new(Semaphore::new(reads_max)), ..self.clone() }
+    pub fn with_own_permits(&self, reads_max: usize) -> Self {
+        Self { permits: Arc::new(Semaphore::new(reads_max)), ..self.clone() }
     }
 
-    /// Runs `look` on the blocking pool. Dropping the future cancels the read at its next step.
+    /// Runs `inspect` on the blocking pool. Dropping the future cancels the read at its next step.
     ///
     /// # Errors
-    /// Returns the error of `look`, or [`Refusal::Faulty`] after a storage fault, which also stops the node.
+    /// Returns the error of `inspect`, or [`ApiError::Faulty`] after a storage fault, which also stops the node.
     pub async fn read<T: Send + 'static>(
         &self,
-        look: impl FnOnce(&Reading) -> Result<T, ReadFault> + Send + 'static,
-    ) -> Result<T, Refusal> {
-        let asker = CancellationToken::new();
-        let reading = Reading { readers: self.readers.clone(), asker: asker.clone() };
-        let _asker = asker.drop_guard();
-        let place = self.places.clone().acquire_owned().await.map_err(|_| Refusal::ShuttingDown)?;
-        let looked = machine::blocking(move || {
-            let _place = place;
+        inspect: impl FnOnce(&HistoryReader) -> Result<T, ReadFault> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let cancel = CancellationToken::new();
+        let reading = HistoryReader { readers: self.readers.clone(), cancel: cancel.clone() };
+        let _cancel_guard = cancel.drop_guard();
+        let slot = self.permits.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
+        let read_task = machine::blocking(move || {
+            let _permit = slot;
             reading.check()?;
-            look(&reading)
+            inspect(&reading)
         });
-        match looked.await {
+        match read_task.await {
             Ok(Ok(found)) => Ok(found),
             Ok(Err(ReadFault::Refused(refusal))) => Err(refusal),
-            Ok(Err(ReadFault::Abandoned)) => Err(Refusal::DeadlineExceeded),
+            Ok(Err(ReadFault::Abandoned)) => Err(ApiError::DeadlineExceeded),
             Ok(Err(ReadFault::Store(fault))) => {
-                self.faults.report_unread(fault);
-                Err(Refusal::Faulty)
+                self.faults.report_read_error(fault);
+                Err(ApiError::Faulty)
             }
-            Err(_) => Err(Refusal::ShuttingDown),
+            Err(_) => Err(ApiError::ShuttingDown),
         }
     }
 }
@@ -76,7 +76,7 @@ impl History {
 pub enum ReadFault {
     /// The request was refused.
     #[error(transparent)]
-    Refused(#[from] Refusal),
+    Refused(#[from] ApiError),
     /// The caller stopped waiting for the result.
     #[error("the read was cancelled")]
     Abandoned,
@@ -87,18 +87,18 @@ pub enum ReadFault {
 
 /// A history read in progress.
 #[derive(Debug)]
-pub struct Reading {
+pub struct HistoryReader {
     readers: Readers,
-    asker: CancellationToken,
+    cancel: CancellationToken,
 }
 
-impl Reading {
+impl HistoryReader {
     /// Checks for cancellation. A long read must call this at every step.
     ///
     /// # Errors
     /// Returns [`ReadFault::Abandoned`] if the caller has stopped waiting.
     pub fn check(&self) -> Result<(), ReadFault> {
-        if self.asker.is_cancelled() { Err(ReadFault::Abandoned) } else { Ok(()) }
+        if self.cancel.is_cancelled() { Err(ReadFault::Abandoned) } else { Ok(()) }
     }
 
     /// Returns the index.
@@ -135,10 +135,10 @@ impl Reading {
 /// The number of records that a reader caches. Adjacent events often share a record; reading the orders that one
 /// command ended alternates between that command's record and the orders' own; and a balance's postings are found
 /// backwards even when they are listed in ascending order.
-const RECORDS_KEPT: usize = POSTINGS_APART as usize + 4;
+const CACHED_RECORDS_MAX: usize = POSTINGS_APART as usize + 4;
 
 /// The maximum total number of events in the cached small records.
-const EVENTS_KEPT_MAX: usize = 4_000;
+const CACHED_EVENTS_MAX: usize = 4_000;
 
 /// A record with more events than this is large. Only one large record is cached, to bound memory.
 const SMALL_EVENTS_MAX: usize = 1_000;
@@ -146,9 +146,9 @@ const SMALL_EVENTS_MAX: usize = 1_000;
 /// Reads events by sequence, with a small cache of records.
 #[derive(Debug)]
 pub struct EventReader<'a> {
-    reading: &'a Reading,
+    reading: &'a HistoryReader,
     /// The cached records, most recently used first.
-    kept: Vec<Record>,
+    cache: Vec<Record>,
     /// The total number of events in the records read from the journal.
     events: usize,
 }
@@ -156,8 +156,8 @@ pub struct EventReader<'a> {
 impl<'a> EventReader<'a> {
     /// Creates a reader with an empty cache.
     #[must_use]
-    pub fn new(reading: &'a Reading) -> Self {
-        Self { reading, kept: Vec::new(), events: 0 }
+    pub fn new(reading: &'a HistoryReader) -> Self {
+        Self { reading, cache: Vec::new(), events: 0 }
     }
 
     /// Returns the record that contains this event.
@@ -168,26 +168,26 @@ impl<'a> EventReader<'a> {
     pub fn record(&mut self, sequence: Sequence) -> Result<&Record, ReadFault> {
         self.reading.check()?;
         let holds = |record: &Record| record.sequence <= sequence && sequence <= record.view().last_sequence();
-        match self.kept.iter().position(holds) {
-            Some(place) => self.kept[..=place].rotate_right(1),
+        match self.cache.iter().position(holds) {
+            Some(slot) => self.cache[..=slot].rotate_right(1),
             None => {
                 let record = self.reading.readers.journal.record_at(sequence)?;
-                let record = record.ok_or(ReadFault::Refused(Refusal::Faulty))?;
+                let record = record.ok_or(ReadFault::Refused(ApiError::Faulty))?;
                 self.events += record.events.len();
                 if record.events.len() > SMALL_EVENTS_MAX {
-                    self.kept.retain(|known| known.events.len() <= SMALL_EVENTS_MAX);
+                    self.cache.retain(|known| known.events.len() <= SMALL_EVENTS_MAX);
                 }
-                self.kept.insert(0, record);
-                self.kept.truncate(RECORDS_KEPT);
+                self.cache.insert(0, record);
+                self.cache.truncate(CACHED_RECORDS_MAX);
                 let mut events = 0;
-                self.kept.retain(|known| {
+                self.cache.retain(|known| {
                     let small = known.events.len() <= SMALL_EVENTS_MAX;
                     events += if small { known.events.len() } else { 0 };
-                    !small || events <= EVENTS_KEPT_MAX
+                    !small || events <= CACHED_EVENTS_MAX
                 });
             }
         }
-        self.kept.first().ok_or(ReadFault::Refused(Refusal::Faulty))
+        self.cache.first().ok_or(ReadFault::Refused(ApiError::Faulty))
     }
 
     /// Returns the event with this sequence, with its record and its postings.
@@ -196,7 +196,7 @@ impl<'a> EventReader<'a> {
     /// Same as [`Self::record`].
     pub fn event(&mut self, sequence: Sequence) -> Result<(&Record, &EventBody, &[Posting]), ReadFault> {
         let record = self.record(sequence)?;
-        let (body, postings) = record.view().event(sequence).ok_or(ReadFault::Refused(Refusal::Faulty))?;
+        let (body, postings) = record.view().event(sequence).ok_or(ReadFault::Refused(ApiError::Faulty))?;
         Ok((record, body, postings))
     }
 
@@ -221,13 +221,13 @@ mod tests {
     use counterfoil_store::engine::{Engine, EngineOptions};
 
     fn history(reads_max: usize) -> (tempfile::TempDir, History) {
-        let folder = tempfile::tempdir().expect("create a temporary directory");
-        let (engine, _) = Engine::open(folder.path(), EngineOptions::default()).expect("open a new store");
-        (folder, History::new(engine.readers(), reads_max, FaultCell::default()))
+        let dir = tempfile::tempdir().expect("create a temporary directory");
+        let (engine, _) = Engine::open(dir.path(), EngineOptions::default()).expect("open a new store");
+        (dir, History::new(engine.readers(), reads_max, FaultCell::default()))
     }
 
     #[tokio::test]
-    async fn a_read_that_nobody_waits_for_ends_and_gives_its_place_back() {
+    async fn cancelled_read_releases_its_permit() {
         let (_folder, history) = history(1);
         let endless = history.read(|reading| -> Result<(), ReadFault> {
             loop {
@@ -240,19 +240,19 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_pool_that_is_full_holds_up_no_other() {
+    async fn full_pool_does_not_block_another_pool() {
         let (_folder, history) = history(1);
         let (end, ended) = std::sync::mpsc::channel::<()>();
         let busy = tokio::spawn({
             let history = history.clone();
             async move { history.read(move |_| Ok(ended.recv().is_err())).await }
         });
-        while history.places.available_permits() > 0 {
+        while history.permits.available_permits() > 0 {
             tokio::task::yield_now().await;
         }
-        let other = history.apart(1);
-        let apart = tokio::time::timeout(Duration::from_secs(30), other.read(|_| Ok(7)));
-        assert_eq!(apart.await.expect("the other handle has its own permits"), Ok(7));
+        let other = history.with_own_permits(1);
+        let with_own_permits = tokio::time::timeout(Duration::from_secs(30), other.read(|_| Ok(7)));
+        assert_eq!(with_own_permits.await.expect("the other handle has its own permits"), Ok(7));
         drop(end);
         assert_eq!(busy.await.expect("no panic"), Ok(true));
     }

@@ -19,14 +19,14 @@ use counterfoil_store::journal::JournalReader;
 const DIGITS: usize = 32;
 
 /// The retry interval if the first record cannot be read.
-const LOOK_AGAIN: Duration = Duration::from_secs(1);
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The ledger id, which is unknown until the first event exists. Clones share the value.
 #[derive(Debug, Clone, Default)]
-pub struct LedgerId(Arc<Known>);
+pub struct LedgerId(Arc<LedgerIdState>);
 
 #[derive(Debug, Default)]
-struct Known {
+struct LedgerIdState {
     /// The first event exists, whether or not it could be read.
     has_begun: AtomicBool,
     id: OnceLock<HeaderValue>,
@@ -71,7 +71,7 @@ impl LedgerId {
                 let _ = HeaderValue::from_str(&digest[..DIGITS]).map(|id| self.0.id.set(id));
                 return;
             }
-            sleep(LOOK_AGAIN).await;
+            sleep(RETRY_INTERVAL).await;
         }
     }
 }

@@ -73,7 +73,7 @@ use self::load::{DiskSpace, Load};
 use self::market::MarketData;
 use self::query::Queries;
 use self::reads::Reads;
-use self::results::Answers;
+use self::results::ResponseBuilder;
 use self::sequencer::SequencerTask;
 use self::slow_reader::SlowReaderWatchdog;
 use self::trace::Tracer;
@@ -94,7 +94,7 @@ pub struct Parts {
     /// This node's replica.
     pub replica: Replica,
     /// The backup manager, if a backup target is configured.
-    pub keeper: Option<BackupManager>,
+    pub backup_manager: Option<BackupManager>,
     /// The journal and index readers.
     pub readers: Readers,
     /// Receives storage faults.
@@ -151,7 +151,7 @@ impl HealthTask {
 pub struct Server {
     routes: Routes,
     access: AccessLayer,
-    patrol: SlowReaderWatchdog,
+    watchdog: SlowReaderWatchdog,
     reporter: HealthReporter,
     config: Arc<ServerConfig>,
     load: Load,
@@ -175,7 +175,7 @@ impl Service {
     /// # Errors
     /// Returns [`ServeError::Descriptors`] if the protobuf descriptors cannot be read.
     pub fn new(parts: Parts) -> Result<Self, ServeError> {
-        let Parts { cluster, replica, keeper, readers, faults, config, disk, log_filter, tracer } = parts;
+        let Parts { cluster, replica, backup_manager, readers, faults, config, disk, log_filter, tracer } = parts;
         let load = Load::new(&config, disk);
         let config = Arc::new(config);
         let (ledger, journal) = (LedgerId::default(), readers.journal.clone());
@@ -183,11 +183,11 @@ impl Service {
         let history = History::new(readers, config.query_reads_max, faults);
         let reads = Reads::new(&replica, config.read_timeout, config.leader_wait);
         let commands = Commands {
-            answers: Answers::new(
-                history.apart(config.answer_reads_max),
+            answers: ResponseBuilder::new(
+                history.with_own_permits(config.result_reads_max),
                 reads.clone(),
                 handle.endings(),
-                load.tally.clone(),
+                load.request_counters.clone(),
             ),
             sequencer: handle,
             forwarder: Forwarder::new(&replica, config.clone()),
@@ -196,7 +196,7 @@ impl Service {
         };
         let (reporter, health_service) = tonic_health::server::health_reporter();
         // A new reporter starts as `SERVING`. Nothing else holds it yet, so this call completes without waiting.
-        let _ = health::tell(&reporter, tonic_health::ServingStatus::NotServing).now_or_never();
+        let _ = health::report_status(&reporter, tonic_health::ServingStatus::NotServing).now_or_never();
         let mut routes = Routes::new(health_service);
         routes = add_reflection(routes)?;
         let (request_max, response_max) = (config.request_bytes_max, config.response_bytes_max);
@@ -214,7 +214,7 @@ impl Service {
             leadership: replica.leadership(),
             me: replica.status().node,
         };
-        let streamed = history.apart(config.stream_reads_max);
+        let streamed = history.with_own_permits(config.stream_reads_max);
         let access = Access::new(reads.clone(), history.clone());
         let queries = Queries::new(reads.clone(), history);
         let market = MarketData::new(reads.clone(), streamed.clone(), config.clone());
@@ -228,12 +228,13 @@ impl Service {
             Cluster::new((cluster, ledger.clone()), replica.clone(), reads.clone(), (load.clone(), log_filter));
         add!(pb::cluster_service_server::ClusterServiceServer<_>, cluster_service);
         add!(pb::access_service_server::AccessServiceServer<_>, access);
-        add!(pb::backup_service_server::BackupServiceServer<_>, Backups::new(keeper));
-        let (stopping, patrol) = (CancellationToken::new(), SlowReaderWatchdog::default());
-        let (this, asking) = ((cluster, ledger.clone()), (replica.principals(), audit.audit.clone()));
-        let access = AccessLayer::new(this, asking, (&config, load.clone(), tracer), stopping.clone(), patrol.clone());
+        add!(pb::backup_service_server::BackupServiceServer<_>, Backups::new(backup_manager));
+        let (stopping, watchdog) = (CancellationToken::new(), SlowReaderWatchdog::default());
+        let (this, auth_parts) = ((cluster, ledger.clone()), (replica.principals(), audit.audit.clone()));
+        let access =
+            AccessLayer::new(this, auth_parts, (&config, load.clone(), tracer), stopping.clone(), watchdog.clone());
         let server =
-            Server { routes, access, patrol, reporter: reporter.clone(), config, load: load.clone(), stopping };
+            Server { routes, access, watchdog, reporter: reporter.clone(), config, load: load.clone(), stopping };
         let health = HealthTask { reporter, replica, cluster, ledger, journal };
         Ok(Self { sequencer: task, health, audit, server, load })
     }
@@ -267,13 +268,13 @@ impl Server {
     /// # Errors
     /// Returns [`ServeError::Transport`] if the transport fails.
     pub async fn serve<L: Listener>(self, listener: L, shutdown: impl Future<Output = ()>) -> Result<(), ServeError> {
-        let Self { routes, access, patrol, reporter, config, load, stopping } = self;
+        let Self { routes, access, watchdog, reporter, config, load, stopping } = self;
         let incoming = connection::incoming_to(listener, load.connections);
-        let told = stopping.clone();
+        let stop_streams = stopping.clone();
         let signal = async move {
             shutdown.await;
-            health::tell(&reporter, tonic_health::ServingStatus::NotServing).await;
-            told.cancel();
+            health::report_status(&reporter, tonic_health::ServingStatus::NotServing).await;
+            stop_streams.cancel();
         };
         let serving =
             transport(&config).layer(access).add_routes(routes).serve_with_incoming_shutdown(incoming, signal);
@@ -284,7 +285,7 @@ impl Server {
         tokio::select! {
             served = serving => Ok(served?),
             () = grace => Ok(()),
-            () = patrol.walk() => Ok(()),
+            () = watchdog.run_forever() => Ok(()),
         }
     }
 }

@@ -42,7 +42,7 @@ pub struct ServerConfig {
     pub query_reads_max: usize,
     /// The maximum number of concurrent history reads for the results of retried commands. They do not wait for
     /// queries.
-    pub answer_reads_max: usize,
+    pub result_reads_max: usize,
     /// The maximum number of concurrent history reads for streams. They do not wait for queries.
     pub stream_reads_max: usize,
     /// The flow-control window of one stream, in bytes.
@@ -95,7 +95,7 @@ pub struct ForwardConfig {
     /// The maximum number of concurrent forwarded calls. Further calls are refused.
     pub calls_max: usize,
     /// How long a call waits for a new leader after a leader failure or a leadership transfer.
-    pub failover_patience: Duration,
+    pub failover_timeout: Duration,
 }
 
 impl ServerConfig {
@@ -123,7 +123,7 @@ impl Default for ServerConfig {
             slow_reader_timeout: Duration::from_secs(10),
             stream_step_bytes: 256 << 10,
             query_reads_max: 64,
-            answer_reads_max: 32,
+            result_reads_max: 32,
             stream_reads_max: 64,
             stream_window_bytes: 1 << 20,
             connection_window_bytes: 16 << 20,
@@ -154,11 +154,7 @@ impl Default for SequencerConfig {
 
 impl Default for ForwardConfig {
     fn default() -> Self {
-        Self {
-            connect_timeout: Duration::from_millis(500),
-            calls_max: 8_192,
-            failover_patience: Duration::from_secs(1),
-        }
+        Self { connect_timeout: Duration::from_millis(500), calls_max: 8_192, failover_timeout: Duration::from_secs(1) }
     }
 }
 
@@ -170,9 +166,9 @@ pub const STREAM_MESSAGE_ITEMS_MAX: usize = STREAM_MESSAGE_BYTES_MAX / 64;
 /// short. It is a few times the size of the largest record that one command can produce.
 pub const LIST_EVENTS_MAX: usize = 400_000;
 /// The maximum number of open orders scanned in one read of the live state.
-pub const LOOK_ORDERS_MAX: usize = 20_000;
+pub const SCAN_ORDERS_MAX: usize = 20_000;
 /// The maximum number of items scanned in one read of the live state.
-pub const LOOK_ITEMS_MAX: usize = 20_000;
+pub const SCAN_ITEMS_MAX: usize = 20_000;
 /// The default page size of a list.
 pub const PAGE_SIZE_DEFAULT: usize = 100;
 /// The maximum page size of a list.
@@ -227,9 +223,9 @@ pub const BOOK_ORDERS_DEFAULT: usize = 1_000;
 /// The maximum number of orders per side in one response.
 pub const BOOK_ORDERS_MAX: usize = 10_000;
 /// The maximum number of cached one-minute candles, at 72 bytes each: enough for a year with trades in every minute.
-pub const CANDLES_KEPT_MAX: usize = 600_000;
+pub const CACHED_CANDLES_MAX: usize = 600_000;
 /// The minimum interval between messages of a conflated stream, which sends only the latest value.
-pub const NEWS_INTERVAL: Duration = Duration::from_millis(250);
+pub const CONFLATION_INTERVAL: Duration = Duration::from_millis(250);
 /// The maximum length of a log filter, in bytes.
 pub const LOG_FILTER_BYTES_MAX: usize = 1_000;
 /// How long the error for a principal that is over its quota is delayed, so that immediate retries cost little. The

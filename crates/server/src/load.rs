@@ -70,7 +70,7 @@ impl DiskSpace {
 #[derive(Debug, Clone)]
 pub struct Load {
     /// The request counters.
-    pub tally: RequestCounters,
+    pub request_counters: RequestCounters,
     /// Permits for gRPC client connections.
     pub connections: Pool,
     /// Permits for in-flight calls.
@@ -88,7 +88,7 @@ impl Load {
     #[must_use]
     pub fn new(config: &ServerConfig, disk: DiskSpace) -> Self {
         Self {
-            tally: RequestCounters::default(),
+            request_counters: RequestCounters::default(),
             connections: Pool::new(config.connections_max),
             calls: Pool::new(config.calls_max),
             streams: Pool::new(config.streams_max),

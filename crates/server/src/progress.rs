@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::Stream;
 use tonic::Status;
 
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::feed::Feed;
 use crate::limits::STREAM_MESSAGE_BYTES_MAX;
 use crate::reads::Reads;
@@ -36,7 +36,7 @@ pub struct Progress<T, P> {
     feed: Feed,
     pick: P,
     resume: Resume,
-    told: Instant,
+    last_sent: Instant,
     /// Items that were selected but not yet sent.
     picked: VecDeque<Item<T>>,
 }
@@ -50,7 +50,7 @@ where
     pub fn new(feed: Feed, pick: P) -> Self {
         let resume = Resume::default();
         resume.set(feed.position());
-        Self { feed, pick, resume, told: Instant::now(), picked: VecDeque::new() }
+        Self { feed, pick, resume, last_sent: Instant::now(), picked: VecDeque::new() }
     }
 
     /// Returns the response stream and its resume position. `answer` builds each response from the items and the last
@@ -73,14 +73,14 @@ where
         (answers, resume)
     }
 
-    async fn next(&mut self) -> Result<(Vec<T>, Sequence), Refusal> {
+    async fn next(&mut self) -> Result<(Vec<T>, Sequence), ApiError> {
         while self.picked.is_empty() {
-            let is_told = self.feed.position() == self.resume.get();
-            let records = if is_told {
+            let is_reported = self.feed.position() == self.resume.get();
+            let records = if is_reported {
                 self.feed.next().await?
             } else {
                 // Records were scanned without a match. No more may arrive, so time out and report the progress anyway.
-                let rest = PROGRESS_INTERVAL.saturating_sub(self.told.elapsed());
+                let rest = PROGRESS_INTERVAL.saturating_sub(self.last_sent.elapsed());
                 match tokio::time::timeout(rest, self.feed.next()).await {
                     Ok(records) => records?,
                     Err(_) => break,
@@ -89,14 +89,14 @@ where
             for record in records {
                 (self.pick)(&record, &mut self.picked);
             }
-            if self.told.elapsed() >= PROGRESS_INTERVAL {
+            if self.last_sent.elapsed() >= PROGRESS_INTERVAL {
                 break;
             }
         }
         let (items, through) = fill(&mut self.picked);
         // Once the last selected item is sent, the client has seen everything that was scanned.
         let through = through.filter(|_| !self.picked.is_empty()).unwrap_or(Sequence(self.feed.position().0 - 1));
-        self.told = Instant::now();
+        self.last_sent = Instant::now();
         self.resume.set(through.plus(1));
         Ok((items, through))
     }
@@ -115,23 +115,23 @@ fn fill<T>(picked: &mut VecDeque<Item<T>>) -> (Vec<T>, Option<Sequence>) {
     (items, through)
 }
 
-/// Returns the first sequence of a stream requested from `asked`. Zero means after the last event. A lagging node
+/// Returns the first sequence of a stream requested from `requested`. Zero means after the last event. A lagging node
 /// catches up before it decides that the event does not exist.
 ///
 /// # Errors
-/// Returns an error if `asked` is after the next event, or if the node cannot confirm that it is up to date.
-pub async fn first_event(reads: &Reads, asked: Sequence, field: &'static str) -> Result<Sequence, Refusal> {
-    if asked == Sequence(0) {
+/// Returns an error if `requested` is after the next event, or if the node cannot confirm that it is up to date.
+pub async fn first_event(reads: &Reads, requested: Sequence, field: &'static str) -> Result<Sequence, ApiError> {
+    if requested == Sequence(0) {
         return Ok(reads.last().plus(1));
     }
-    if asked.0 > reads.last().0.saturating_add(1) {
-        reads.freshen(Consistency::Linearizable).await?;
+    if requested.0 > reads.last().0.saturating_add(1) {
+        reads.wait_for_consistency(Consistency::Linearizable).await?;
         let last = reads.last();
-        if asked.0 > last.0.saturating_add(1) {
-            return Err(Refusal::SequenceOutOfRange { field, asked, last });
+        if requested.0 > last.0.saturating_add(1) {
+            return Err(ApiError::SequenceOutOfRange { field, requested, last });
         }
     }
-    Ok(asked)
+    Ok(requested)
 }
 
 #[cfg(test)]
@@ -139,7 +139,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_holds_what_fits_and_one_item_at_least() {
+    fn message_is_size_limited_but_holds_at_least_one_item() {
         let item = |through, bytes| Item { value: through, bytes, through: Sequence(through) };
         let half = STREAM_MESSAGE_BYTES_MAX / 2;
         let mut picked = VecDeque::from([item(1, half), item(2, half), item(3, 1), item(4, 3 * half), item(5, 1)]);

@@ -4,19 +4,19 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use counterfoil_core::Ledger;
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::Instant;
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::v1 as pb;
-use counterfoil_replication::{Leadership, Published, ReadError, Replica};
+use counterfoil_replication::{AppliedPosition, Leadership, ReadError, Replica};
 
 /// Read access to this node's live state. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Reads {
     replica: Replica,
-    published: watch::Receiver<Published>,
+    published: watch::Receiver<AppliedPosition>,
     leadership: watch::Receiver<Leadership>,
     timeout: Duration,
     leader_wait: Duration,
@@ -27,7 +27,7 @@ const LEADER_PAUSE: Duration = Duration::from_millis(50);
 
 /// A value read from the live state, with the position at which it was read.
 #[derive(Debug, Clone, Copy)]
-pub struct Seen<T> {
+pub struct StateRead<T> {
     /// The value.
     pub value: T,
     /// The last event that the value reflects.
@@ -48,7 +48,7 @@ impl Reads {
     ///
     /// # Errors
     /// Returns an error if the node does not catch up in time, or if there is no leader.
-    pub async fn freshen(&self, consistency: Consistency) -> Result<(), Refusal> {
+    pub async fn wait_for_consistency(&self, consistency: Consistency) -> Result<(), ApiError> {
         match consistency {
             Consistency::Linearizable => self.barrier().await,
             Consistency::AtLeast(sequence) => {
@@ -60,7 +60,7 @@ impl Reads {
 
     /// Confirms with the leader that this node has applied everything acknowledged so far. If there is no leader, for
     /// example during a failover, waits for one.
-    async fn barrier(&self) -> Result<(), Refusal> {
+    async fn barrier(&self) -> Result<(), ApiError> {
         let until = Instant::now() + self.leader_wait;
         let mut leadership = self.leadership.clone();
         loop {
@@ -74,30 +74,30 @@ impl Reads {
         }
     }
 
-    /// Waits like [`Self::freshen`], then runs `look` on the live state. Keep `look` short, because it blocks the apply
+    /// Waits like [`Self::wait_for_consistency`], then runs `inspect` on the live state. Keep `inspect` short, because it blocks the apply
     /// thread.
     ///
     /// # Errors
-    /// Same as [`Self::freshen`]. Also fails if too many reads are queued.
-    pub async fn look<T: Send + 'static>(
+    /// Same as [`Self::wait_for_consistency`]. Also fails if too many reads are queued.
+    pub async fn inspect<T: Send + 'static>(
         &self,
         consistency: Consistency,
-        look: impl FnOnce(&Ledger) -> T + Send + 'static,
-    ) -> Result<Seen<T>, Refusal> {
-        self.freshen(consistency).await?;
+        inspect: impl FnOnce(&Ledger) -> T + Send + 'static,
+    ) -> Result<StateRead<T>, ApiError> {
+        self.wait_for_consistency(consistency).await?;
         // The sequence comes from the ledger. The log position is the last published one, at or before that sequence.
         let before = *self.published.borrow();
-        let (value, sequence) = self.replica.state().read(move |ledger| (look(ledger), ledger.sequence())).await?;
+        let (value, sequence) = self.replica.state().read(move |ledger| (inspect(ledger), ledger.sequence())).await?;
         let position = pb::Position { term: before.term.0, index: before.index.0, sequence: sequence.0 };
-        Ok(Seen { value, sequence, position })
+        Ok(StateRead { value, sequence, position })
     }
 
     /// Waits until this node has applied the event.
     ///
     /// # Errors
     /// Returns an error if the event is not applied in time.
-    pub async fn reach(&self, sequence: Sequence) -> Result<(), Refusal> {
-        self.freshen(Consistency::AtLeast(sequence)).await
+    pub async fn reach(&self, sequence: Sequence) -> Result<(), ApiError> {
+        self.wait_for_consistency(Consistency::AtLeast(sequence)).await
     }
 
     /// Returns the last event that can be read from the journal.
@@ -108,7 +108,7 @@ impl Reads {
 
     /// Returns a receiver for the published position and its changes.
     #[must_use]
-    pub fn published(&self) -> watch::Receiver<Published> {
+    pub fn published(&self) -> watch::Receiver<AppliedPosition> {
         self.published.clone()
     }
 }

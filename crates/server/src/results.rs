@@ -9,11 +9,11 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use crate::auth::authenticate::Caller;
-use crate::batch::{Asked, AskedCommand, NamedOrder};
-use crate::endings::Endings;
-use crate::errors::Refusal;
-use crate::history::{EventReader, History, Reading};
-use crate::metrics::counters::{Became, RequestCounters};
+use crate::batch::{CommandMeta, NamedOrder, RequestMeta};
+use crate::endings::EndedOrders;
+use crate::errors::ApiError;
+use crate::history::{EventReader, History, HistoryReader};
+use crate::metrics::counters::{CommandOutcome, RequestCounters};
 use crate::query::ending;
 use crate::reads::Reads;
 use crate::sequencer::Part;
@@ -27,18 +27,18 @@ use counterfoil_proto::convert::result::{ResultWriter, WithResults};
 
 /// Builds responses to command requests. Cheap to clone.
 #[derive(Debug, Clone)]
-pub struct Answers {
+pub struct ResponseBuilder {
     history: History,
     reads: Reads,
-    recent: Endings,
-    tally: RequestCounters,
+    recent: EndedOrders,
+    request_counters: RequestCounters,
 }
 
-impl Answers {
-    /// Creates a builder that reads from `history` and the `recent` cache, and counts the results in `tally`.
+impl ResponseBuilder {
+    /// Creates a builder that reads from `history` and the `recent` cache, and counts the results in `request_counters`.
     #[must_use]
-    pub fn new(history: History, reads: Reads, recent: Endings, tally: RequestCounters) -> Self {
-        Self { history, reads, recent, tally }
+    pub fn new(history: History, reads: Reads, recent: EndedOrders, request_counters: RequestCounters) -> Self {
+        Self { history, reads, recent, request_counters }
     }
 
     /// Builds the response to a request: the fields of `head`, plus the result of each command.
@@ -49,28 +49,28 @@ impl Answers {
         &self,
         head: M,
         parts: &[Part],
-        asked: Asked,
+        meta: RequestMeta,
         caller: &Caller,
-    ) -> Result<Encoded<M>, Refusal> {
-        let reads_in_part = caller.reads_in_part();
-        let own = self.with_own_answers(parts, &asked).await?;
+    ) -> Result<Encoded<M>, ApiError> {
+        let needs_redaction = caller.needs_redaction();
+        let own = self.with_original_results(parts, &meta).await?;
         let parts = own.as_deref().unwrap_or(parts);
         let past = past_sequences(parts);
         let past = if past.is_empty() { HashMap::new() } else { self.past_summaries(past).await? };
-        let late = too_late(parts, &past, &asked.orders);
+        let late = too_late(parts, &past, &meta.orders);
         let mut ended = if late.is_empty() { Vec::new() } else { self.endings(late).await? }.into_iter().peekable();
-        let mut results = ResultWriter::new(&head, asked.commands.len());
-        let mut run = self.tally.run(asked.by, asked.commands.len());
-        let mut commands = asked.commands.into_iter().enumerate();
+        let mut results = ResultWriter::new(&head, meta.commands.len());
+        let mut run = self.request_counters.run(meta.by, meta.commands.len());
+        let mut commands = meta.commands.into_iter().enumerate();
         for part in parts {
             let effects = &part.applied.effects;
             for outcome in outcomes(part) {
-                let (place, AskedCommand { id, kind }) = commands.next().unwrap_or_default();
-                let order = ended.next_if(|(late, _)| *late == place).and_then(|(_, order)| order);
+                let (command_index, CommandMeta { id, kind }) = commands.next().unwrap_or_default();
+                let order = ended.next_if(|(late, _)| *late == command_index).and_then(|(_, order)| order);
                 let mut add = |mut summary: Summary, duplicate| {
-                    let refused = summary.rejection.map_or(Became::Accepted, Became::Rejected);
-                    run.add(kind, if duplicate { Became::Duplicate } else { refused });
-                    if reads_in_part {
+                    let refused = summary.rejection.map_or(CommandOutcome::Accepted, CommandOutcome::Rejected);
+                    run.add(kind, if duplicate { CommandOutcome::Duplicate } else { refused });
+                    if needs_redaction {
                         // The sender of a transfer must not learn the recipient's balance without permission.
                         summary.balances.retain(|balance| caller.reads(balance.account));
                     }
@@ -85,10 +85,10 @@ impl Answers {
                     }
                     Outcome::Duplicate { sequence } => match find(effects, sequence) {
                         Some(record) => add(Summary::of(record), true),
-                        None => add(past.get(&sequence).ok_or(Refusal::Faulty)?.clone(), true),
+                        None => add(past.get(&sequence).ok_or(ApiError::Faulty)?.clone(), true),
                     },
                     Outcome::IdReused { sequence } => {
-                        run.add(kind, Became::Rejected(Rejection::IdReused));
+                        run.add(kind, CommandOutcome::Rejected(Rejection::IdReused));
                         results.id_reused(id, sequence);
                     }
                 }
@@ -103,25 +103,29 @@ impl Answers {
     /// The ledger does not know who used an id, so it reports `IdReused` to any sender that is not currently permitted
     /// to send the command. The record does name the sender. The original sender must get the original result, whether
     /// that was a rejection or a success from before the permission was revoked.
-    async fn with_own_answers(&self, parts: &[Part], asked: &Asked) -> Result<Option<Vec<Part>>, Refusal> {
-        let places = parts.iter().enumerate().flat_map(|(at, part)| (0..part.count).map(move |place| (at, place)));
+    async fn with_original_results(&self, parts: &[Part], meta: &RequestMeta) -> Result<Option<Vec<Part>>, ApiError> {
+        let places = parts
+            .iter()
+            .enumerate()
+            .flat_map(|(at, part)| (0..part.count).map(move |command_index| (at, command_index)));
         let mut taken = Vec::new();
-        for (&fingerprint, (at, place)) in asked.fingerprints.iter().zip(places) {
-            if let Outcome::IdReused { sequence } = outcomes(&parts[at])[place] {
-                taken.push((sequence, fingerprint, at, place));
+        for (&fingerprint, (at, command_index)) in meta.fingerprints.iter().zip(places) {
+            if let Outcome::IdReused { sequence } = outcomes(&parts[at])[command_index] {
+                taken.push((sequence, fingerprint, at, command_index));
             }
         }
         taken.sort_unstable();
         let Some(&(last, ..)) = taken.last() else { return Ok(None) };
         self.reads.reach(last).await?;
-        let (by, mut parts) = (asked.by, parts.to_vec());
-        let read = move |reading: &Reading| {
+        let (by, mut parts) = (meta.by, parts.to_vec());
+        let read = move |reading: &HistoryReader| {
             let mut events = EventReader::new(reading);
-            for (sequence, fingerprint, at, place) in taken {
+            for (sequence, fingerprint, at, command_index) in taken {
                 let is_own = |first: Origin| first.by == by && first.fingerprint == fingerprint;
                 if events.record(sequence)?.view().origin.is_some_and(is_own) {
                     let Part { applied, first, .. } = &mut parts[at];
-                    Arc::make_mut(&mut applied.effects).outcomes[*first + place] = Outcome::Duplicate { sequence };
+                    Arc::make_mut(&mut applied.effects).outcomes[*first + command_index] =
+                        Outcome::Duplicate { sequence };
                 }
             }
             Ok(Some(parts))
@@ -131,27 +135,27 @@ impl Answers {
 
     /// Returns the final state of each order that was no longer open, with the index of the command that referred to
     /// it.
-    async fn endings(&self, late: Vec<TooLate>) -> Result<Vec<(usize, Option<OrderSummary>)>, Refusal> {
-        let recent = |late: &TooLate| match late.named.order {
+    async fn endings(&self, late: Vec<LateCommand>) -> Result<Vec<(usize, Option<OrderSummary>)>, ApiError> {
+        let recent = |late: &LateCommand| match late.named.order {
             OrderRef::OrderId(id) => self.recent.find(late.named.account, id),
             OrderRef::ClientOrderId(_) => None,
         };
-        let known: Vec<_> = late.iter().map(|late| (late.named.place, recent(late))).collect();
+        let known: Vec<_> = late.iter().map(|late| (late.named.command_index, recent(late))).collect();
         if known.iter().all(|(_, ending)| ending.is_some()) {
             return Ok(known);
         }
         if let Some(last) = late.iter().map(|late| late.at).max() {
             self.reads.reach(last).await?;
         }
-        let read = move |reading: &Reading| {
+        let read = move |reading: &HistoryReader| {
             let mut events = EventReader::new(reading);
-            let ending = |(late, (place, known)): (TooLate, (usize, Option<OrderSummary>))| {
+            let ending = |(late, (command_index, known)): (LateCommand, (usize, Option<OrderSummary>))| {
                 let NamedOrder { account, order, .. } = late.named;
                 let ending = match known {
                     None => ending(reading, &mut events, account, order, late.at)?,
                     known => known,
                 };
-                Ok((place, ending))
+                Ok((command_index, ending))
             };
             late.into_iter().zip(known).map(ending).collect()
         };
@@ -159,13 +163,13 @@ impl Answers {
     }
 
     /// Reads original results from the journal, keyed by the first sequence of their records.
-    async fn past_summaries(&self, mut past: Vec<Sequence>) -> Result<HashMap<Sequence, Summary>, Refusal> {
+    async fn past_summaries(&self, mut past: Vec<Sequence>) -> Result<HashMap<Sequence, Summary>, ApiError> {
         past.sort_unstable();
         past.dedup();
         if let Some(last) = past.last() {
             self.reads.reach(*last).await?;
         }
-        let read = move |reading: &Reading| {
+        let read = move |reading: &HistoryReader| {
             let mut events = EventReader::new(reading);
             past.into_iter().map(|sequence| Ok((sequence, Summary::of(events.record(sequence)?.view())))).collect()
         };
@@ -175,14 +179,14 @@ impl Answers {
 
 /// A command that was rejected because its order was no longer open.
 #[derive(Debug, Clone, Copy)]
-struct TooLate {
+struct LateCommand {
     named: NamedOrder,
     /// The sequence of the rejection event.
     at: Sequence,
 }
 
 /// Returns the commands that arrived after their orders had ended.
-fn too_late(parts: &[Part], past: &HashMap<Sequence, Summary>, named: &[NamedOrder]) -> Vec<TooLate> {
+fn too_late(parts: &[Part], past: &HashMap<Sequence, Summary>, named: &[NamedOrder]) -> Vec<LateCommand> {
     let refused_at = |effects: &Effects, outcome: &Outcome| {
         let record = match *outcome {
             Outcome::Applied { record } => Some(effects.record(record as usize)),
@@ -201,9 +205,9 @@ fn too_late(parts: &[Part], past: &HashMap<Sequence, Summary>, named: &[NamedOrd
     let (mut late, mut named, mut first) = (Vec::new(), named.iter().peekable(), 0);
     for part in parts {
         let outcomes = outcomes(part);
-        while let Some(named) = named.next_if(|named| named.place < first + outcomes.len()) {
-            let at = refused_at(&part.applied.effects, &outcomes[named.place - first]);
-            late.extend(at.map(|at| TooLate { named: *named, at }));
+        while let Some(named) = named.next_if(|named| named.command_index < first + outcomes.len()) {
+            let at = refused_at(&part.applied.effects, &outcomes[named.command_index - first]);
+            late.extend(at.map(|at| LateCommand { named: *named, at }));
         }
         first += outcomes.len();
     }

@@ -17,19 +17,19 @@ use futures::{FutureExt as _, Stream};
 use tonic::{Code, Status, Streaming};
 
 use crate::auth::authenticate::Caller;
-use crate::batch::{Asked, batch};
-use crate::cancel_on_disconnect::Calls;
+use crate::batch::{RequestMeta, batch};
+use crate::cancel_on_disconnect::CancelTimers;
 use crate::commands::Commands;
-use crate::errors::{Refusal, of_transport};
+use crate::errors::{ApiError, of_transport};
 use crate::limits::{QUOTA_PAUSE, QUOTA_PAUSE_MAX, ServerConfig};
-use crate::sequencer::{Answer, Batch, Lane, Part, Waiting};
+use crate::sequencer::{Batch, Lane, Part, PendingOutcome, RequestOutcome};
 use crate::trace::OpenSpan;
 use counterfoil_machine::Instant;
 use counterfoil_proto::{Encoded, v1 as pb};
 
 /// The number of commands at which coalesced requests are queued without reading further. At this size the queueing
 /// cost per command is small, and the sequencer need not wait for more.
-const GATHERED_COMMANDS: usize = 128;
+const COALESCE_COMMANDS_MAX: usize = 128;
 
 /// The span name of a session request.
 const REQUEST: &str = "/counterfoil.v1.CommandService/Session request";
@@ -51,10 +51,10 @@ pub struct Session {
     entries: VecDeque<Entry>,
     /// The number of commands in `entries`.
     in_flight: usize,
-    gathered: Gathered,
-    calls: Calls,
+    coalesced: CoalescedRequests,
+    calls: CancelTimers,
     /// Batches submitted to the sequencer, oldest first.
-    queued: VecDeque<Queued>,
+    queued: VecDeque<QueuedBatch>,
     /// A large request that is waiting for room.
     held: Option<pb::SessionRequest>,
     /// The number of `entries` that were refused because of a limit.
@@ -74,9 +74,9 @@ pub struct Session {
 #[derive(Debug)]
 struct Entry {
     number: u64,
-    asked: Asked,
+    meta: RequestMeta,
     /// `None` until its commands have their outcomes.
-    answer: Option<Answer>,
+    answer: Option<RequestOutcome>,
     /// The request was refused because of a limit.
     refused: bool,
     /// The request's span, if it is traced.
@@ -85,15 +85,15 @@ struct Entry {
 
 /// The coalesced commands of the latest requests, not yet queued.
 #[derive(Debug, Default)]
-struct Gathered {
+struct CoalescedRequests {
     batch: Batch,
     requests: usize,
 }
 
 /// The commands of several requests, queued as one batch.
 #[derive(Debug)]
-struct Queued {
-    waiting: Waiting,
+struct QueuedBatch {
+    waiting: PendingOutcome,
     requests: usize,
 }
 
@@ -109,8 +109,8 @@ impl Session {
             lane,
             entries: VecDeque::new(),
             in_flight: 0,
-            gathered: Gathered::default(),
-            calls: Calls::default(),
+            coalesced: CoalescedRequests::default(),
+            calls: CancelTimers::default(),
             queued: VecDeque::new(),
             held: None,
             refused: 0,
@@ -133,12 +133,12 @@ impl Session {
     async fn next(&mut self) -> Option<Result<Encoded<pb::SessionResponse>, Status>> {
         loop {
             let is_paused = self.paused_until.is_some();
-            if let Some(Entry { number, asked, answer: Some(answer), refused, span }) =
+            if let Some(Entry { number, meta, answer: Some(answer), refused, span }) =
                 self.entries.pop_front_if(|entry| entry.answer.is_some() && !(entry.refused && is_paused))
             {
                 self.refused -= usize::from(refused);
-                let code = answer.as_ref().err().map_or(Code::Ok, Refusal::code);
-                let response = self.respond(number, asked, answer).await;
+                let code = answer.as_ref().err().map_or(Code::Ok, ApiError::code);
+                let response = self.respond(number, meta, answer).await;
                 if let Some(span) = span {
                     span.end(code);
                 }
@@ -162,7 +162,7 @@ impl Session {
                 request = self.requests.message(), if reads => {
                     self.take(request);
                     while self.reads()
-                        && self.gathered.batch.len() < GATHERED_COMMANDS
+                        && self.coalesced.batch.len() < COALESCE_COMMANDS_MAX
                         && let Some(request) = self.requests.message().now_or_never()
                     {
                         self.take(request);
@@ -198,8 +198,8 @@ impl Session {
             Ok(Some(request)) => match self.admission(request.commands.len()) {
                 Admission::Accepted => self.accept(request),
                 Admission::Held => self.held = Some(request),
-                Admission::Refused => self.refuse(request.request_number, Refusal::Overloaded(IN_FLIGHT)),
-                Admission::Last => self.ended = Some(Err(Refusal::Overloaded(IN_FLIGHT).into())),
+                Admission::Refused => self.refuse(request.request_number, ApiError::Overloaded(IN_FLIGHT)),
+                Admission::Last => self.ended = Some(Err(ApiError::Overloaded(IN_FLIGHT).into())),
             },
             Ok(None) => {
                 self.drained = true;
@@ -213,13 +213,13 @@ impl Session {
     }
 
     /// Refuses a request that exceeds a limit, and closes the session to later requests.
-    fn refuse(&mut self, number: u64, why: Refusal) {
+    fn refuse(&mut self, number: u64, why: ApiError) {
         // Earlier requests are still executed.
         self.queue();
-        let refusal = if std::mem::replace(&mut self.is_closed, true) { Refusal::SessionClosed } else { why };
+        let refusal = if std::mem::replace(&mut self.is_closed, true) { ApiError::SessionClosed } else { why };
         self.refused += 1;
-        let (asked, answer) = (Asked::default(), Some(Err(refusal)));
-        self.entries.push_back(Entry { number, asked, answer, refused: true, span: None });
+        let (meta, answer) = (RequestMeta::default(), Some(Err(refusal)));
+        self.entries.push_back(Entry { number, meta, answer, refused: true, span: None });
     }
 
     /// Renews the session's cancel-on-disconnect timers without waiting for the result, because the next renewal makes
@@ -241,50 +241,55 @@ impl Session {
         let span = self.commands.tracer.request(REQUEST, Some(Code::Cancelled));
         let span = span.map(|span| span.about(request.commands.len()));
         self.calls.note(&request.commands);
-        let (asked, answer) = match batch(request.commands, self.commands.config.batch_commands_max, &self.caller) {
-            Ok((batch, asked)) => {
-                self.gathered.batch.append(batch);
-                self.gathered.requests += 1;
-                (asked, None)
+        let (meta, answer) = match batch(request.commands, self.commands.config.batch_commands_max, &self.caller) {
+            Ok((batch, meta)) => {
+                self.coalesced.batch.append(batch);
+                self.coalesced.requests += 1;
+                (meta, None)
             }
             // The client will retry this request, so later requests must not overtake it.
-            Err(refusal @ Refusal::Overloaded(_)) => {
-                let pause = self.caller.commands_owed().clamp(QUOTA_PAUSE, QUOTA_PAUSE_MAX);
+            Err(refusal @ ApiError::Overloaded(_)) => {
+                let pause = self.caller.command_rate_delay().clamp(QUOTA_PAUSE, QUOTA_PAUSE_MAX);
                 self.paused_until = Some(Instant::now() + pause);
                 return self.refuse(number, refusal);
             }
-            Err(refusal) => (Asked::default(), Some(Err(refusal))),
+            Err(refusal) => (RequestMeta::default(), Some(Err(refusal))),
         };
-        self.in_flight += asked.commands.len();
-        self.entries.push_back(Entry { number, asked, answer, refused: false, span });
+        self.in_flight += meta.commands.len();
+        self.entries.push_back(Entry { number, meta, answer, refused: false, span });
     }
 
     /// Submits the coalesced commands to the sequencer.
     fn queue(&mut self) {
-        let Gathered { batch, requests } = std::mem::take(&mut self.gathered);
+        let CoalescedRequests { batch, requests } = std::mem::take(&mut self.coalesced);
         if requests > 0 {
             let queued = self.commands.sequencer.submit(batch, Some(&self.lane));
-            self.queued.push_back(Queued { waiting: queued.unwrap_or_else(Waiting::refused), requests });
+            self.queued.push_back(QueuedBatch { waiting: queued.unwrap_or_else(PendingOutcome::refused), requests });
         }
     }
 
     /// Distributes the outcome of the oldest queued batch to its requests.
-    fn settle(&mut self, outcome: Answer) {
+    fn settle(&mut self, outcome: RequestOutcome) {
         let requests = self.queued.pop_front().map_or(0, |queued| queued.requests);
         let mut outcome = outcome.map(VecDeque::from);
         for entry in self.entries.iter_mut().filter(|entry| entry.answer.is_none()).take(requests) {
             entry.answer = Some(match &mut outcome {
-                Ok(parts) => Ok(take_parts(parts, entry.asked.commands.len())),
-                Err(refusal) => Err(std::mem::replace(refusal, Refusal::SessionClosed)),
+                Ok(parts) => Ok(take_parts(parts, entry.meta.commands.len())),
+                Err(refusal) => Err(std::mem::replace(refusal, ApiError::SessionClosed)),
             });
         }
     }
 
-    async fn respond(&mut self, number: u64, asked: Asked, answer: Answer) -> Encoded<pb::SessionResponse> {
-        self.in_flight -= asked.commands.len();
+    async fn respond(
+        &mut self,
+        number: u64,
+        meta: RequestMeta,
+        answer: RequestOutcome,
+    ) -> Encoded<pb::SessionResponse> {
+        self.in_flight -= meta.commands.len();
         let head = pb::SessionResponse { request_number: number, ..Default::default() };
         let answer = match answer {
-            Ok(parts) => self.commands.answers.answer(head, &parts, asked, &self.caller).await,
+            Ok(parts) => self.commands.answers.answer(head, &parts, meta, &self.caller).await,
             Err(refusal) => Err(refusal),
         };
         answer.unwrap_or_else(|refusal| {
@@ -337,7 +342,7 @@ impl Load {
 }
 
 /// Waits for the outcome of the oldest queued batch. Never completes if there is none.
-async fn outcome(first: Option<&mut Queued>) -> Answer {
+async fn outcome(first: Option<&mut QueuedBatch>) -> RequestOutcome {
     match first {
         Some(queued) => (&mut queued.waiting).await,
         None => std::future::pending().await,
@@ -367,7 +372,7 @@ fn take_parts(parts: &mut VecDeque<Part>, mut count: usize) -> Vec<Part> {
     taken
 }
 
-fn session_error(refusal: &Refusal) -> pb::SessionError {
+fn session_error(refusal: &ApiError) -> pb::SessionError {
     pb::SessionError {
         status: refusal.code() as i32,
         reason: refusal.reason().to_owned(),
@@ -398,8 +403,7 @@ mod tests {
             is_closed: refused > 0,
             is_paused: false,
         };
-        let become_of =
-            |requests, commands, refused, asked| load(requests, commands, refused).admission(asked, &config);
+        let become_of = |requests, commands, refused, meta| load(requests, commands, refused).admission(meta, &config);
         assert_eq!(become_of(2, 19, 0, 500), Admission::Accepted, "size does not matter while there is room");
         for (requests, commands) in [(3, 3), (1, 20)] {
             assert_eq!(become_of(requests, commands, 0, LARGE_COMMANDS), Admission::Held);
@@ -414,7 +418,7 @@ mod tests {
     }
 
     #[test]
-    fn a_window_full_of_the_smallest_requests_ends_no_connection() {
+    fn full_window_of_small_requests_keeps_the_connection_open() {
         // h2 0.4 charges an unread frame the difference between its size and this size.
         const FRAME_BYTES: usize = 256;
         // The length prefix of each gRPC message.

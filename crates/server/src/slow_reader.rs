@@ -6,11 +6,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use crate::connection::HangUp;
+use crate::connection::CloseHandle;
 use counterfoil_machine::Instant;
 
 /// The interval between scans of the streams.
-const LOOK_INTERVAL: Duration = Duration::from_millis(250);
+const SCAN_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The registry of watched streams. Cheap to clone.
 #[derive(Debug, Clone, Default)]
@@ -20,26 +20,26 @@ pub struct SlowReaderWatchdog(Arc<Mutex<Streams>>);
 #[derive(Debug, Default)]
 struct Streams {
     last: u64,
-    open: BTreeMap<u64, Arc<Gauge>>,
+    open: BTreeMap<u64, Arc<StreamTimer>>,
 }
 
 #[derive(Debug)]
-struct Gauge {
+struct StreamTimer {
     limit: Duration,
     opened: Instant,
     /// When the unread response was sent, in microseconds after `opened`, or [`READ`] if none is unread.
-    lying_since: AtomicU64,
-    hang_up: HangUp,
+    unread_since: AtomicU64,
+    hang_up: CloseHandle,
 }
 
 const READ: u64 = u64::MAX;
 
 /// A guard that keeps a stream registered with the watchdog.
 #[derive(Debug)]
-pub struct Watched {
+pub struct WatchdogGuard {
     number: u64,
-    gauge: Arc<Gauge>,
-    patrol: SlowReaderWatchdog,
+    timer: Arc<StreamTimer>,
+    watchdog: SlowReaderWatchdog,
 }
 
 impl SlowReaderWatchdog {
@@ -50,52 +50,53 @@ impl SlowReaderWatchdog {
 
     /// Registers a stream. Its connection is closed if a response stays unread for longer than `limit`.
     #[must_use]
-    pub fn watch(&self, limit: Duration, hang_up: HangUp) -> Watched {
-        let gauge = Arc::new(Gauge { limit, opened: Instant::now(), lying_since: AtomicU64::new(READ), hang_up });
+    pub fn watch(&self, limit: Duration, hang_up: CloseHandle) -> WatchdogGuard {
+        let timer =
+            Arc::new(StreamTimer { limit, opened: Instant::now(), unread_since: AtomicU64::new(READ), hang_up });
         let mut streams = self.lock();
         streams.last += 1;
         let number = streams.last;
-        streams.open.insert(number, gauge.clone());
-        Watched { number, gauge, patrol: self.clone() }
+        streams.open.insert(number, timer.clone());
+        WatchdogGuard { number, timer, watchdog: self.clone() }
     }
 
     /// Scans the streams periodically. Never returns.
-    pub async fn walk(self) {
+    pub async fn run_forever(self) {
         loop {
-            tokio::time::sleep(LOOK_INTERVAL).await;
-            for gauge in self.lock().open.values().filter(|gauge| gauge.is_left_lying()) {
-                gauge.hang_up.hang_up();
+            tokio::time::sleep(SCAN_INTERVAL).await;
+            for timer in self.lock().open.values().filter(|timer| timer.is_stalled()) {
+                timer.hang_up.hang_up();
             }
         }
     }
 }
 
-impl Gauge {
+impl StreamTimer {
     fn now(&self) -> u64 {
         u64::try_from(self.opened.elapsed().as_micros()).unwrap_or(READ - 1)
     }
 
-    fn is_left_lying(&self) -> bool {
-        let since = self.lying_since.load(Ordering::Relaxed);
+    fn is_stalled(&self) -> bool {
+        let since = self.unread_since.load(Ordering::Relaxed);
         since != READ && Duration::from_micros(self.now().saturating_sub(since)) > self.limit
     }
 }
 
-impl Watched {
+impl WatchdogGuard {
     /// Records that a response was passed to the transport.
     pub fn handed_out(&self) {
-        self.gauge.lying_since.store(self.gauge.now(), Ordering::Relaxed);
+        self.timer.unread_since.store(self.timer.now(), Ordering::Relaxed);
     }
 
     /// Records that the client is ready for the next response.
     pub fn read(&self) {
-        self.gauge.lying_since.store(READ, Ordering::Relaxed);
+        self.timer.unread_since.store(READ, Ordering::Relaxed);
     }
 }
 
-impl Drop for Watched {
+impl Drop for WatchdogGuard {
     fn drop(&mut self) {
-        self.patrol.lock().open.remove(&self.number);
+        self.watchdog.lock().open.remove(&self.number);
     }
 }
 
@@ -104,22 +105,23 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn who_does_not_come_back_is_cut_off_and_who_does_is_not() {
-        let patrol = SlowReaderWatchdog::default();
-        let (gone, reads, waits, ended) = (HangUp::default(), HangUp::default(), HangUp::default(), HangUp::default());
+    async fn only_stalled_readers_are_disconnected() {
+        let watchdog = SlowReaderWatchdog::default();
+        let (stalled, reads, waits, ended) =
+            (CloseHandle::default(), CloseHandle::default(), CloseHandle::default(), CloseHandle::default());
         let limit = Duration::from_millis(20);
-        let watched: Vec<Watched> = [&gone, &reads, &waits].map(|it| patrol.watch(limit, it.clone())).into();
+        let watched: Vec<WatchdogGuard> = [&stalled, &reads, &waits].map(|it| watchdog.watch(limit, it.clone())).into();
         watched[0].handed_out();
         watched[1].handed_out();
         watched[1].read();
-        let over = patrol.watch(limit, ended.clone());
+        let over = watchdog.watch(limit, ended.clone());
         over.handed_out();
         drop(over);
-        let walk = tokio::time::timeout(LOOK_INTERVAL * 3, patrol.clone().walk());
-        assert!(walk.await.is_err(), "the watchdog must keep running");
-        assert!(gone.was_cut());
-        assert!(!reads.was_cut() && !waits.was_cut() && !ended.was_cut());
+        let run_forever = tokio::time::timeout(SCAN_INTERVAL * 3, watchdog.clone().run_forever());
+        assert!(run_forever.await.is_err(), "the watchdog must keep running");
+        assert!(stalled.is_closed_locally());
+        assert!(!reads.is_closed_locally() && !waits.is_closed_locally() && !ended.is_closed_locally());
         drop(watched);
-        assert!(patrol.lock().open.is_empty());
+        assert!(watchdog.lock().open.is_empty());
     }
 }

@@ -12,32 +12,32 @@ use futures::{FutureExt as _, Stream, StreamExt};
 use tonic::Status;
 
 use crate::admission::StreamPermit;
-use crate::errors::Refusal;
-use crate::slow_reader::Watched;
+use crate::errors::ApiError;
+use crate::slow_reader::WatchdogGuard;
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::Instant;
 
 /// A stream of responses.
-pub struct AnswerStream<T> {
+pub struct ResponseStream<T> {
     answers: BoxStream<'static, Result<T, Status>>,
-    patience: Option<Patience>,
-    place: Option<StreamPermit>,
+    read_timeout: Option<ReadTimeout>,
+    permit: Option<StreamPermit>,
 }
 
 /// The slow-reader timeout of a stream.
-struct Patience {
+struct ReadTimeout {
     limit: Duration,
     /// When the last response was sent. `None` once the client has polled for the next one.
     handed_out: Option<Instant>,
     /// The position from which the client can resume. The last response sent does not count as read.
     resume_from: Resume,
     /// Closes the connection of a client that never resumes reading.
-    watched: Option<Watched>,
+    watched: Option<WatchdogGuard>,
 }
 
 /// The multiple of the slow-reader timeout after which the connection is closed. A slow client gets an error first, but
 /// a stalled client cannot receive one.
-const PATIENCE_TIMES: u32 = 2;
+const DISCONNECT_FACTOR: u32 = 2;
 
 /// The position from which a client can resume. The stream's producer updates it.
 #[derive(Debug, Clone, Default)]
@@ -56,36 +56,36 @@ impl Resume {
     }
 }
 
-impl<T> std::fmt::Debug for AnswerStream<T> {
+impl<T> std::fmt::Debug for ResponseStream<T> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("AnswerStream").finish_non_exhaustive()
     }
 }
 
-impl<T> AnswerStream<T> {
+impl<T> ResponseStream<T> {
     /// Creates a stream without a slow-reader timeout. It ends when the service stops or the caller loses the required
     /// permission.
-    pub fn new(answers: impl Stream<Item = Result<T, Status>> + Send + 'static, place: Option<StreamPermit>) -> Self
+    pub fn new(answers: impl Stream<Item = Result<T, Status>> + Send + 'static, permit: Option<StreamPermit>) -> Self
     where
         T: Send + 'static,
     {
-        let answers = match place.clone() {
-            Some(place) => until_ended(answers, place).boxed(),
+        let answers = match permit.clone() {
+            Some(permit) => until_ended(answers, permit).boxed(),
             None => answers.boxed(),
         };
-        Self { answers, patience: None, place }
+        Self { answers, read_timeout: None, permit }
     }
 
     /// Adds a timeout that ends the stream if a response stays unread for longer than `limit`.
     #[must_use]
-    pub fn with_patience(mut self, limit: Duration, resume_from: Resume) -> Self {
-        let watched = self.place.as_ref().map(|place| place.watched(limit.saturating_mul(PATIENCE_TIMES)));
-        self.patience = Some(Patience { limit, handed_out: None, resume_from, watched });
+    pub fn with_read_timeout(mut self, limit: Duration, resume_from: Resume) -> Self {
+        let watched = self.permit.as_ref().map(|permit| permit.watched(limit.saturating_mul(DISCONNECT_FACTOR)));
+        self.read_timeout = Some(ReadTimeout { limit, handed_out: None, resume_from, watched });
         self
     }
 }
 
-impl Patience {
+impl ReadTimeout {
     /// Records that a response was sent (`Some`) or that the client polled again (`None`). Returns the previous value.
     fn set_handed_out(&mut self, now: Option<Instant>) -> Option<Instant> {
         if now.is_none() && self.handed_out.is_none() {
@@ -103,30 +103,30 @@ impl Patience {
 /// Yields `answers` until the permit ends the stream, and then an error with the reason.
 fn until_ended<T: Send + 'static>(
     answers: impl Stream<Item = Result<T, Status>> + Send + 'static,
-    place: StreamPermit,
+    permit: StreamPermit,
 ) -> impl Stream<Item = Result<T, Status>> + Send + 'static {
-    let ended = place.ended().boxed().shared();
+    let ended = permit.ended().boxed().shared();
     let why = ended.clone();
     // Append an error only if the permit ended the stream. Other endings need no extra status.
     let last = async move { why.now_or_never().map(|refusal| Err(Status::from(refusal))) };
     answers.take_until(ended).chain(futures::stream::once(last).filter_map(std::future::ready))
 }
 
-impl<T: Send + 'static> Stream for AnswerStream<T> {
+impl<T: Send + 'static> Stream for ResponseStream<T> {
     type Item = Result<T, Status>;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        if let Some(patience) = &mut self.patience
-            && let Some(then) = patience.set_handed_out(None)
-            && then.elapsed() > patience.limit
+        if let Some(read_timeout) = &mut self.read_timeout
+            && let Some(then) = read_timeout.set_handed_out(None)
+            && then.elapsed() > read_timeout.limit
         {
-            let refusal = Refusal::SlowReader { resume_from: patience.resume_from.get() };
+            let refusal = ApiError::SlowReader { resume_from: read_timeout.resume_from.get() };
             self.answers = Box::pin(futures::stream::empty());
             return Poll::Ready(Some(Err(refusal.into())));
         }
         let answer = ready!(self.answers.as_mut().poll_next(context));
-        if let Some(patience) = &mut self.patience {
-            patience.set_handed_out(Some(Instant::now()));
+        if let Some(read_timeout) = &mut self.read_timeout {
+            read_timeout.set_handed_out(Some(Instant::now()));
         }
         Poll::Ready(answer)
     }
@@ -139,11 +139,11 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_reader_that_comes_back_late_is_ended() {
+    async fn slow_reader_gets_an_error() {
         let resume = Resume::default();
         resume.set(Sequence(7));
         let answers = futures::stream::iter([Ok(1), Ok(2), Ok(3)]);
-        let mut stream = AnswerStream::new(answers, None).with_patience(Duration::from_millis(20), resume);
+        let mut stream = ResponseStream::new(answers, None).with_read_timeout(Duration::from_millis(20), resume);
         assert_eq!(stream.next().await.map(Result::ok), Some(Some(1)));
         assert_eq!(stream.next().await.map(Result::ok), Some(Some(2)));
         tokio::time::sleep(Duration::from_millis(60)).await;
@@ -154,12 +154,12 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn waiting_for_the_next_answer_is_not_slow() {
+    async fn waiting_for_the_next_response_is_not_slow() {
         let answers = futures::stream::unfold(0, |count| async move {
             tokio::time::sleep(Duration::from_millis(30)).await;
             (count < 2).then_some((Ok::<_, Status>(count), count + 1))
         });
-        let stream = AnswerStream::new(answers, None).with_patience(Duration::from_millis(20), Resume::default());
+        let stream = ResponseStream::new(answers, None).with_read_timeout(Duration::from_millis(20), Resume::default());
         assert_eq!(stream.map(Result::unwrap).collect::<Vec<_>>().await, [0, 1]);
     }
 }

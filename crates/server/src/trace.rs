@@ -58,7 +58,7 @@ struct Sampler {
 
 /// The context of an open span, used to start child spans. Cheap to clone.
 #[derive(Debug, Clone)]
-pub struct Within {
+pub struct SpanContext {
     sampler: Arc<Sampler>,
     trace: u128,
     span: u64,
@@ -67,7 +67,7 @@ pub struct Within {
 /// A span that ends when it is dropped.
 #[derive(Debug)]
 pub struct OpenSpan {
-    within: Within,
+    within: SpanContext,
     parent: Option<u64>,
     name: &'static str,
     began: (SystemTime, Instant),
@@ -104,7 +104,7 @@ impl Tracer {
     }
 }
 
-impl Within {
+impl SpanContext {
     /// Starts a child span that covers `commands` commands.
     #[must_use]
     pub fn span(&self, name: &'static str, commands: usize) -> OpenSpan {
@@ -122,13 +122,13 @@ impl Within {
 
 impl OpenSpan {
     fn begin(sampler: &Arc<Sampler>, trace: u128, parent: Option<u64>, name: &'static str, code: Option<Code>) -> Self {
-        let within = Within { sampler: sampler.clone(), trace, span: machine::random().max(1) };
+        let within = SpanContext { sampler: sampler.clone(), trace, span: machine::random().max(1) };
         Self { within, parent, name, began: (machine::time_of_day(), Instant::now()), code, commands: 0 }
     }
 
     /// Returns the context for child spans.
     #[must_use]
-    pub fn within(&self) -> Within {
+    pub fn within(&self) -> SpanContext {
         self.within.clone()
     }
 
@@ -148,7 +148,7 @@ impl OpenSpan {
 impl Drop for OpenSpan {
     fn drop(&mut self) {
         let (began, since) = self.began;
-        let Within { sampler, trace, span: id } = &self.within;
+        let SpanContext { sampler, trace, span: id } = &self.within;
         // The span is dropped if the exporter is lagging or has stopped.
         let _ = sampler.spans.try_send(Span {
             trace: *trace,
@@ -193,7 +193,7 @@ mod tests {
     const SAMPLED: &str = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
     #[test]
-    fn a_parent_is_read_as_the_recommendation_says() {
+    fn traceparent_parsing_follows_the_w3c_spec() {
         let known =
             Parent { trace: 0x0af7_6519_16cd_43dd_8448_eb21_1c80_319c, span: 0xb7ad_6b71_6920_3331, is_sampled: true };
         assert_eq!(parent(SAMPLED), Some(known));
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn one_call_of_so_many_is_traced_and_what_a_client_asks_for() {
+    fn sampled_and_client_requested_calls_are_traced() {
         let (tracer, mut spans) = Tracer::new(3);
         let none = HeaderMap::new();
         let traced: Vec<bool> = (0..6).map(|_| tracer.call(&none, "call").is_some()).collect();

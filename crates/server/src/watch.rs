@@ -5,16 +5,16 @@ use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
 
-use crate::auth::authenticate::Need;
-use crate::auth::authorized::Admitted;
-use crate::errors::Refusal;
+use crate::auth::authenticate::Permission;
+use crate::auth::authorized::Authorized;
+use crate::errors::ApiError;
 use crate::feed::Feed;
 use crate::filter::filter;
 use crate::history::History;
 use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig};
 use crate::progress::{Item, Progress, first_event};
 use crate::reads::Reads;
-use crate::stream::AnswerStream;
+use crate::stream::ResponseStream;
 use counterfoil_core::Record;
 use counterfoil_core::types::{Over, Sequence};
 use counterfoil_proto::convert::event;
@@ -37,16 +37,16 @@ impl Events {
 
     async fn watch(
         &self,
-        mut admitted: Admitted<pb::WatchRequest>,
-    ) -> Result<AnswerStream<pb::WatchResponse>, Refusal> {
-        let filter = filter(admitted.asked.filter.take())?;
-        let from = first_event(&self.reads, Sequence(admitted.asked.from_sequence), "from_sequence").await?;
+        mut call: Authorized<pb::WatchRequest>,
+    ) -> Result<ResponseStream<pb::WatchResponse>, ApiError> {
+        let filter = filter(call.req.filter.take())?;
+        let from = first_event(&self.reads, Sequence(call.req.from_sequence), "from_sequence").await?;
         let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
         // Filtering by an account requires permission to read it. Otherwise the filter would reveal counterparties.
         for account in &filter.accounts {
-            admitted.caller.check(Need::to_read(Over::Account(*account)))?;
+            call.caller.check(Permission::to_read(Over::Account(*account)))?;
         }
-        let caller = admitted.caller.clone();
+        let caller = call.caller.clone();
         let pick = move |record: &Record, items: &mut VecDeque<Item<pb::Record>>| {
             if filter.passes(record) && filter.accounts.iter().all(|account| caller.reads(*account)) {
                 items.extend(parts(record, from));
@@ -54,16 +54,16 @@ impl Events {
         };
         let (answers, resume) = Progress::new(feed, pick)
             .answers(|records, through| pb::WatchResponse { records, through_sequence: through.0 });
-        Ok(admitted.answer(answers).with_patience(self.config.slow_reader_timeout, resume))
+        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 }
 
 #[tonic::async_trait]
 impl pb::event_service_server::EventService for Events {
-    type WatchStream = AnswerStream<pb::WatchResponse>;
+    type WatchStream = ResponseStream<pb::WatchResponse>;
 
     async fn watch(&self, request: Request<pb::WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
-        Ok(Response::new(Events::watch(self, Admitted::of(request)?).await?))
+        Ok(Response::new(Events::watch(self, Authorized::of(request)?).await?))
     }
 }
 

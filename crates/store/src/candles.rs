@@ -68,7 +68,7 @@ impl Candle {
 
 /// The result of looking up a market's trades after a given event.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Behind {
+pub enum CandleLookup {
     /// All applied trades, as one-minute candles. The last candle may still grow; the others are complete.
     Newest(Vec<Candle>),
     /// All trades before the requested end time, as one-minute candles. Later trades exist.
@@ -86,16 +86,16 @@ struct Minutes {
 }
 
 #[derive(Debug)]
-struct Kept {
+struct CandleCache {
     /// No trade up to and including this event was added to the cache.
     since: Sequence,
     markets: BTreeMap<MarketId, Minutes>,
     /// The market of each cached candle, in creation order.
-    begun: VecDeque<MarketId>,
+    creation_order: VecDeque<MarketId>,
     candles_max: usize,
 }
 
-impl Kept {
+impl CandleCache {
     fn note(&mut self, market: MarketId, trade: Candle) {
         let since = self.since;
         let minutes = self.markets.entry(market).or_insert_with(|| Minutes { since, candles: VecDeque::new() });
@@ -103,12 +103,12 @@ impl Kept {
             return;
         }
         minutes.candles.push_back(trade);
-        self.begun.push_back(market);
-        if self.begun.len() > self.candles_max
-            && let Some(minutes) = self.begun.pop_front().and_then(|oldest| self.markets.get_mut(&oldest))
-            && let Some(gone) = minutes.candles.pop_front()
+        self.creation_order.push_back(market);
+        if self.creation_order.len() > self.candles_max
+            && let Some(minutes) = self.creation_order.pop_front().and_then(|oldest| self.markets.get_mut(&oldest))
+            && let Some(evicted) = minutes.candles.pop_front()
         {
-            minutes.since = gone.last;
+            minutes.since = evicted.last;
             // Release the spare capacity of a market that is no longer busy.
             if minutes.candles.len() < minutes.candles.capacity() / 4 {
                 minutes.candles.shrink_to(2 * minutes.candles.len());
@@ -119,41 +119,42 @@ impl Kept {
 
 /// The newest candles of all markets. Cheap to clone.
 #[derive(Debug, Clone)]
-pub struct RecentCandles(Arc<Mutex<Kept>>);
+pub struct RecentCandles(Arc<Mutex<CandleCache>>);
 
 impl RecentCandles {
     /// Creates a cache for the trades that will be applied after the event `since`.
     pub(crate) fn new(since: Sequence) -> Self {
-        let kept = Kept { since, markets: BTreeMap::new(), begun: VecDeque::new(), candles_max: RECENT_MAX };
-        Self(Arc::new(Mutex::new(kept)))
+        let cache =
+            CandleCache { since, markets: BTreeMap::new(), creation_order: VecDeque::new(), candles_max: RECENT_MAX };
+        Self(Arc::new(Mutex::new(cache)))
     }
 
     /// Lowers the cache limit so that a test can reach it.
     #[cfg(any(test, feature = "testing"))]
     pub fn keep(&self, candles_max: usize) {
-        self.kept().candles_max = candles_max;
+        self.cache().candles_max = candles_max;
     }
 
-    fn kept(&self) -> MutexGuard<'_, Kept> {
+    fn cache(&self) -> MutexGuard<'_, CandleCache> {
         // No code panics while holding the lock.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Clears the cache because the events up to `since` bypassed [`Self::note`], which would leave a gap after the
     /// cached candles.
-    pub(crate) fn begin_anew(&self, since: Sequence) {
-        let mut kept = self.kept();
-        *kept = Kept { since, markets: BTreeMap::new(), begun: VecDeque::new(), ..*kept };
+    pub(crate) fn reset_after(&self, since: Sequence) {
+        let mut cache = self.cache();
+        *cache = CandleCache { since, markets: BTreeMap::new(), creation_order: VecDeque::new(), ..*cache };
     }
 
     /// Adds the trades of the next applied effects, whose records must already be in the journal.
     pub(crate) fn note(&self, effects: &Effects) {
-        let mut kept = None;
+        let mut cache = None;
         for record in effects.records() {
             for (sequence, body, _) in record.events() {
                 if let EventBody::Trade(trade) = body {
                     let candle = Candle::of(record.stamp.time, sequence, trade);
-                    kept.get_or_insert_with(|| self.kept()).note(trade.market, candle);
+                    cache.get_or_insert_with(|| self.cache()).note(trade.market, candle);
                 }
             }
         }
@@ -162,17 +163,21 @@ impl RecentCandles {
     /// Returns a market's trades after the event `through` and before the minute `end`. `through` must not fall between
     /// two trades of a cached candle.
     #[must_use]
-    pub fn behind(&self, market: MarketId, through: Sequence, end: Timestamp) -> Behind {
-        let kept = self.kept();
-        let minutes = kept.markets.get(&market);
-        let since = minutes.map_or(kept.since, |minutes| minutes.since);
+    pub fn behind(&self, market: MarketId, through: Sequence, end: Timestamp) -> CandleLookup {
+        let cache = self.cache();
+        let minutes = cache.markets.get(&market);
+        let since = minutes.map_or(cache.since, |minutes| minutes.since);
         if through < since {
-            return Behind::InJournal(since);
+            return CandleLookup::InJournal(since);
         }
-        let Some(Minutes { candles, .. }) = minutes else { return Behind::Newest(Vec::new()) };
+        let Some(Minutes { candles, .. }) = minutes else { return CandleLookup::Newest(Vec::new()) };
         let new = candles.range(candles.partition_point(|candle| candle.last <= through)..);
         let found = new.take_while(|candle| candle.time < end).copied().collect();
-        if candles.back().is_some_and(|last| last.time >= end) { Behind::Ended(found) } else { Behind::Newest(found) }
+        if candles.back().is_some_and(|last| last.time >= end) {
+            CandleLookup::Ended(found)
+        } else {
+            CandleLookup::Newest(found)
+        }
     }
 }
 
@@ -191,28 +196,28 @@ mod tests {
     }
 
     #[test]
-    fn the_oldest_candle_goes_and_its_trades_are_left_to_the_journal() {
+    fn the_oldest_candle_is_evicted() {
         let recent = RecentCandles::new(Sequence(10));
         recent.keep(2);
         for (market, minute, sequence) in [(A, 1, 11), (B, 1, 12), (A, 1, 13), (A, 2, 14)] {
-            recent.kept().note(market, trade(minute, sequence));
+            recent.cache().note(market, trade(minute, sequence));
         }
-        assert_eq!(recent.behind(A, Sequence(10), END), Behind::InJournal(Sequence(13)));
-        assert_eq!(recent.behind(A, Sequence(13), END), Behind::Newest(vec![trade(2, 14)]));
-        assert_eq!(recent.behind(B, Sequence(9), END), Behind::InJournal(Sequence(10)));
-        assert_eq!(recent.behind(B, Sequence(10), END), Behind::Newest(vec![trade(1, 12)]));
-        assert_eq!(recent.behind(MarketId(3), Sequence(10), END), Behind::Newest(Vec::new()));
-        recent.kept().note(A, trade(3, 15));
-        assert_eq!(recent.behind(A, Sequence(13), END), Behind::Ended(vec![trade(2, 14)]));
+        assert_eq!(recent.behind(A, Sequence(10), END), CandleLookup::InJournal(Sequence(13)));
+        assert_eq!(recent.behind(A, Sequence(13), END), CandleLookup::Newest(vec![trade(2, 14)]));
+        assert_eq!(recent.behind(B, Sequence(9), END), CandleLookup::InJournal(Sequence(10)));
+        assert_eq!(recent.behind(B, Sequence(10), END), CandleLookup::Newest(vec![trade(1, 12)]));
+        assert_eq!(recent.behind(MarketId(3), Sequence(10), END), CandleLookup::Newest(Vec::new()));
+        recent.cache().note(A, trade(3, 15));
+        assert_eq!(recent.behind(A, Sequence(13), END), CandleLookup::Ended(vec![trade(2, 14)]));
     }
 
     #[test]
-    fn what_came_with_a_snapshot_is_left_to_the_journal() {
+    fn a_snapshot_install_clears_the_cache() {
         let recent = RecentCandles::new(Sequence(0));
-        recent.kept().note(A, trade(1, 5));
-        recent.begin_anew(Sequence(20));
-        recent.kept().note(A, trade(1, 21));
-        assert_eq!(recent.behind(A, Sequence(5), END), Behind::InJournal(Sequence(20)));
-        assert_eq!(recent.behind(A, Sequence(20), END), Behind::Newest(vec![trade(1, 21)]));
+        recent.cache().note(A, trade(1, 5));
+        recent.reset_after(Sequence(20));
+        recent.cache().note(A, trade(1, 21));
+        assert_eq!(recent.behind(A, Sequence(5), END), CandleLookup::InJournal(Sequence(20)));
+        assert_eq!(recent.behind(A, Sequence(20), END), CandleLookup::Newest(vec![trade(1, 21)]));
     }
 }

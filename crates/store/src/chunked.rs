@@ -252,19 +252,19 @@ impl<S: Source> Chunks<S> {
         }
         let len = u32::from_bytes(len).map_err(|error| self.undecodable(&error))? as usize;
         if len > HEADER_BYTES_MAX {
-            return Err(self.damaged("invalid header length"));
+            return Err(self.corrupt_error("invalid header length"));
         }
         let body = self.take_digested(len)?;
         bytes.extend_from_slice(&body);
         if self.take_digested(4)? != crc32c::crc32c(&bytes).to_le_bytes() {
-            return Err(self.damaged("header checksum mismatch"));
+            return Err(self.corrupt_error("header checksum mismatch"));
         }
         Ok(body)
     }
 
     fn take(&mut self, count: usize) -> Result<Vec<u8>, StoreError> {
         if self.source.len() - self.at < count as u64 {
-            return Err(self.damaged("the file is truncated"));
+            return Err(self.corrupt_error("the file is truncated"));
         }
         let mut bytes = vec![0; count];
         self.source.take(&mut bytes, self.at)?;
@@ -292,14 +292,14 @@ impl<S: Source> Chunks<S> {
 
     /// Creates a corruption error at the current read offset.
     #[must_use]
-    pub fn damaged(&self, reason: &str) -> StoreError {
+    pub fn corrupt_error(&self, reason: &str) -> StoreError {
         StoreError::corrupt(self.source.path(), self.at, reason)
     }
 
     /// Converts a decoding error into a corruption error at the current read offset.
     #[must_use]
     pub fn undecodable(&self, error: &DecodeError) -> StoreError {
-        self.damaged(&error.to_string())
+        self.corrupt_error(&error.to_string())
     }
 
     /// Returns the next chunk, decompressed. Returns `None` at the end, after verifying the whole file's digest.
@@ -308,7 +308,7 @@ impl<S: Source> Chunks<S> {
     /// Returns [`StoreError::Corrupt`] if a check fails, or an I/O error.
     pub fn next(&mut self) -> Result<Option<Vec<u8>>, StoreError> {
         let Some((raw_len, stored)) = self.next_stored()? else { return Ok(None) };
-        unpack(&stored, raw_len).map(Some).map_err(|error| self.damaged(&error.to_string()))
+        unpack(&stored, raw_len).map(Some).map_err(|error| self.corrupt_error(&error.to_string()))
     }
 
     /// Verifies the remaining checksums and the file's digest without decompressing.
@@ -325,7 +325,7 @@ impl<S: Source> Chunks<S> {
         match self.take_digested(1)?[..] {
             [CHUNK] => self.read_chunk().map(Some),
             [END] => self.read_end().map(|()| None),
-            _ => Err(self.damaged("expected a chunk or the end marker")),
+            _ => Err(self.corrupt_error("expected a chunk or the end marker")),
         }
     }
 
@@ -336,11 +336,11 @@ impl<S: Source> Chunks<S> {
         let numbers = field().and_then(|raw| Ok((raw as usize, field()? as usize, field()?)));
         let (raw_len, stored_len, checksum) = numbers.map_err(|error| self.undecodable(&error))?;
         if raw_len > self.chunk_bytes_max || stored_len > 2 * self.chunk_bytes_max {
-            return Err(self.damaged("invalid chunk length"));
+            return Err(self.corrupt_error("invalid chunk length"));
         }
         let stored = self.take_digested(stored_len)?;
         if crc32c::crc32c(&stored) != checksum {
-            return Err(self.damaged("chunk checksum mismatch"));
+            return Err(self.corrupt_error("chunk checksum mismatch"));
         }
         Ok((raw_len, stored))
     }
@@ -349,7 +349,7 @@ impl<S: Source> Chunks<S> {
         let digest = self.take(END_BYTES - 1)?;
         let (digest, magic) = digest.split_at(DIGEST_BYTES);
         if digest != self.hasher.finalize().as_bytes() || magic != self.magic || self.at != self.source.len() {
-            return Err(self.damaged("file digest mismatch"));
+            return Err(self.corrupt_error("file digest mismatch"));
         }
         Ok(())
     }

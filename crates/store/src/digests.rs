@@ -49,7 +49,7 @@ pub struct Schedule {
 
 /// The changed records to hash after a proposal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Looks {
+pub enum HashWork {
     /// All changed records, to take a digest.
     Digest,
     /// This many of the changed records.
@@ -63,14 +63,14 @@ impl Schedule {
     /// Returns the records to hash after a proposal with timestamp `time`, given the number of `changed` records.
     /// Shortly before a digest is due, each proposal hashes a share of them, because hashing all at once would cause a
     /// pause.
-    pub fn behind(&mut self, time: Timestamp, changed: usize) -> Looks {
-        let Some(last) = self.last.replace(time) else { return Looks::Some(0) };
+    pub fn behind(&mut self, time: Timestamp, changed: usize) -> HashWork {
+        let Some(last) = self.last.replace(time) else { return HashWork::Some(0) };
         if last.0 / Self::SPAN != time.0 / Self::SPAN {
-            return Looks::Digest;
+            return HashWork::Digest;
         }
         let left = Self::SPAN - time.0 % Self::SPAN;
         let passed = time.0.saturating_sub(last.0);
-        Looks::Some(if left > Self::SPAN / 4 { 0 } else { (changed as u64 * passed / left) as usize })
+        HashWork::Some(if left > Self::SPAN / 4 { 0 } else { (changed as u64 * passed / left) as usize })
     }
 }
 
@@ -79,14 +79,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_digest_is_due_once_in_a_span_and_little_is_left_for_it() {
+    fn one_digest_per_interval_with_little_hashing_left() {
         let mut schedule = Schedule::default();
         let (mut changed, mut due) = (0, Vec::new());
         for step in 0..4_000_u64 {
             changed += 100;
             match schedule.behind(Timestamp(7 * Schedule::SPAN + step * Schedule::SPAN / 1_000), changed) {
-                Looks::Digest => due.push((step, std::mem::take(&mut changed))),
-                Looks::Some(looks) => changed -= looks,
+                HashWork::Digest => due.push((step, std::mem::take(&mut changed))),
+                HashWork::Some(record_count) => changed -= record_count,
             }
         }
         let steps: Vec<u64> = due.iter().map(|(step, _)| *step).collect();
@@ -98,8 +98,8 @@ mod tests {
     fn a_clock_that_is_set_back_does_no_harm() {
         let mut schedule = Schedule::default();
         let late = Timestamp(2 * Schedule::SPAN - 1);
-        assert_eq!(schedule.behind(late, 9), Looks::Some(0));
-        assert_eq!(schedule.behind(Timestamp(late.0 - 1_000), 9), Looks::Some(0));
-        assert_eq!(schedule.behind(Timestamp(0), 9), Looks::Digest);
+        assert_eq!(schedule.behind(late, 9), HashWork::Some(0));
+        assert_eq!(schedule.behind(Timestamp(late.0 - 1_000), 9), HashWork::Some(0));
+        assert_eq!(schedule.behind(Timestamp(0), 9), HashWork::Digest);
     }
 }

@@ -58,15 +58,15 @@ impl FileSystem for DryRun {
         Ok(Box::new(DryFile { below }))
     }
 
-    fn list(&self, folder: &Path) -> io::Result<Vec<String>> {
-        self.below.list(folder)
+    fn list(&self, directory: &Path) -> io::Result<Vec<String>> {
+        self.below.list(directory)
     }
 
     fn exists(&self, path: &Path) -> io::Result<bool> {
         self.below.exists(path)
     }
 
-    fn create_folder(&self, _path: &Path) -> io::Result<()> {
+    fn create_dir(&self, _path: &Path) -> io::Result<()> {
         Ok(())
     }
 
@@ -78,11 +78,11 @@ impl FileSystem for DryRun {
         Ok(())
     }
 
-    fn remove_folder(&self, _path: &Path) -> io::Result<()> {
+    fn remove_dir_all(&self, _path: &Path) -> io::Result<()> {
         Ok(())
     }
 
-    fn sync_folder(&self, _path: &Path) -> io::Result<()> {
+    fn sync_dir(&self, _path: &Path) -> io::Result<()> {
         Ok(())
     }
 
@@ -90,7 +90,7 @@ impl FileSystem for DryRun {
         Ok(Some(Box::new(())))
     }
 
-    fn free_bytes(&self, folder: &Path) -> io::Result<u64> {
-        self.below.free_bytes(folder)
+    fn free_bytes(&self, directory: &Path) -> io::Result<u64> {
+        self.below.free_bytes(directory)
     }
 }

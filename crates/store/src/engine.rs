@@ -14,7 +14,7 @@ use bytes::Bytes;
 
 use crate::candles::RecentCandles;
 use crate::checkpoint::Checkpoint;
-use crate::digests::{Digests, Looks, Schedule};
+use crate::digests::{Digests, HashWork, Schedule};
 use crate::history::StoredHistory;
 use crate::image::PAGE_BYTES_MAX;
 use crate::index::{FROZEN_TABLES_MAX, IndexReader, IndexWriter};
@@ -23,11 +23,11 @@ use crate::journal::{Journal, JournalReader};
 pub use crate::options::EngineOptions;
 use crate::outgoing::Outgoing;
 use crate::persister::{Job, Persister};
-use crate::recovery::{Folders, Recovered, recover};
+use crate::recovery::{DataDirs, RecoveredStore, recover};
 use crate::snapshot::{ReceivedSnapshot, SnapshotJob, SnapshotMeta, Snapshots, Unverified};
 use crate::state_writer::{self, LastWrite, State, StateWriter};
 use crate::tracker::Tracker;
-use crate::worker_queue::Link;
+use crate::worker_queue::WorkerQueue;
 use crate::{Position, StoreError};
 use counterfoil_core::access::PrincipalEntry;
 use counterfoil_core::command::Proposal;
@@ -71,23 +71,23 @@ pub struct Readers {
 }
 
 /// The number of returned `Effects` buffers retained for reuse.
-const EFFECTS_KEPT: usize = 64;
+const EFFECTS_POOL_SIZE: usize = 64;
 
 /// The size of unwritten journal blocks, in bytes, at which the persister is woken.
 const WRITE_OUT_BYTES: usize = 4 << 20;
 
 /// The maximum number of changed records hashed at once (1-2 ms) before a state write. If more have changed, each
 /// applied entry first hashes a batch of them.
-const LOOKS_MAX: usize = 1 << 13;
+const HASH_BATCH_MAX: usize = 1 << 13;
 
 /// The maximum number of state parts queued for writing. No more are produced at this limit.
 const PARTS_MAX: usize = 4;
 
 /// How long an idle apply thread may wait before it calls [`Engine::idle`].
-const REST: Duration = Duration::from_millis(500);
+const IDLE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The same limit while a state write is in progress.
-const REST_WRITING: Duration = Duration::from_millis(1);
+const IDLE_INTERVAL_WRITING: Duration = Duration::from_millis(1);
 
 /// The ledger and its storage. Owned by the apply thread.
 #[derive(Debug)]
@@ -103,17 +103,17 @@ pub struct Engine {
     digests: Digests,
     schedule: Schedule,
     /// The queue of the thread that writes the journal and the index.
-    persister: Arc<Link<Job>>,
+    persister: Arc<WorkerQueue<Job>>,
     /// The queue of the thread that writes the state.
-    writer: Arc<Link<state_writer::Job>>,
+    writer: Arc<WorkerQueue<state_writer::Job>>,
     last_write: Arc<LastWrite>,
     options: EngineOptions,
-    folders: Folders,
+    dirs: DataDirs,
     /// The start time and the log position of the most recent state write.
-    handed_over: (Instant, Option<Position>),
+    last_state_write: (Instant, Option<Position>),
     outgoing: Option<Outgoing>,
     /// Requested snapshots, each with the minimum log position that it must include.
-    wanted: VecDeque<(Option<Position>, Arc<OnceLock<Unverified>>)>,
+    requested_snapshots: VecDeque<(Option<Position>, Arc<OnceLock<Unverified>>)>,
     effects: VecDeque<Arc<Effects>>,
     failed: Option<StoreError>,
 }
@@ -125,19 +125,19 @@ impl Engine {
     /// # Errors
     /// Returns an error if I/O fails, or if corrupt data cannot be rebuilt from the rest of the directory.
     pub fn open(dir: &Path, options: EngineOptions) -> Result<(Self, Persister), StoreError> {
-        let folders = Folders::of(dir);
-        let Recovered { ledger, tracker, checkpoint, store, journal, index, files, snapshots, lock } =
-            recover(&folders, &options)?;
-        let silence_max = options.persister_silence_max;
+        let dirs = DataDirs::of(dir);
+        let RecoveredStore { ledger, tracker, checkpoint, store, journal, index, files, snapshots, lock } =
+            recover(&dirs, &options)?;
+        let stall_timeout = options.persister_stall_timeout;
         let persister = Persister {
-            link: Arc::new(Link::new(folders.index.clone(), silence_max)),
+            link: Arc::new(WorkerQueue::new(dirs.index.clone(), stall_timeout)),
             index: files,
             journal: journal.flusher(),
             state: StateWriter {
-                link: Arc::new(Link::new(folders.state.clone(), silence_max)),
+                link: Arc::new(WorkerQueue::new(dirs.state.clone(), stall_timeout)),
                 last: Arc::default(),
                 disk: options.disk.clone(),
-                folder: folders.state.clone(),
+                directory: dirs.state.clone(),
                 journal: journal.flusher(),
                 snapshots: snapshots.clone(),
                 stored: store.is_some().then(|| State {
@@ -146,7 +146,7 @@ impl Engine {
                     runs: index.runs(),
                 }),
                 store,
-                coming: Default::default(),
+                pending_write: Default::default(),
                 _lock: lock,
             },
         };
@@ -166,11 +166,11 @@ impl Engine {
             writer: Arc::clone(&persister.state.link),
             last_write: Arc::clone(&persister.state.last),
             options,
-            folders,
-            handed_over: (Instant::now(), checkpoint.position),
+            dirs,
+            last_state_write: (Instant::now(), checkpoint.position),
             outgoing: None,
-            wanted: VecDeque::new(),
-            effects: VecDeque::with_capacity(EFFECTS_KEPT),
+            requested_snapshots: VecDeque::new(),
+            effects: VecDeque::with_capacity(EFFECTS_POOL_SIZE),
             failed: None,
         };
         if fresh {
@@ -199,7 +199,7 @@ impl Engine {
     pub fn apply(&mut self, position: Position, payload: Payload<'_>) -> Result<Arc<Effects>, StoreError> {
         self.check()?;
         let result = self.try_apply(position, payload);
-        self.keep_fault(result)
+        self.latch_error(result)
     }
 
     fn try_apply(&mut self, position: Position, payload: Payload<'_>) -> Result<Arc<Effects>, StoreError> {
@@ -214,13 +214,13 @@ impl Engine {
             Payload::Blank => {}
             Payload::Commands(bytes) => {
                 let time = self.apply_proposal(position, bytes, target)?;
-                self.look(position.index, time);
+                self.hash_changes(position.index, time);
             }
             Payload::Membership(bytes) => self.membership = Some((position, Bytes::copy_from_slice(bytes))),
         }
         self.position = Some(position);
-        self.keep_up()?;
-        if self.effects.len() >= EFFECTS_KEPT {
+        self.dispatch_writes()?;
+        if self.effects.len() >= EFFECTS_POOL_SIZE {
             self.effects.pop_front();
         }
         self.effects.push_back(Arc::clone(&effects));
@@ -230,7 +230,7 @@ impl Engine {
     /// Returns an empty buffer. Reuses the most recent unreferenced one, which is the most likely to be in CPU cache.
     fn take_effects(&mut self) -> Arc<Effects> {
         let unused = self.effects.iter_mut().rposition(|effects| Arc::get_mut(effects).is_some());
-        let mut taken = unused.and_then(|place| self.effects.remove(place)).unwrap_or_default();
+        let mut taken = unused.and_then(|pool_index| self.effects.remove(pool_index)).unwrap_or_default();
         Arc::make_mut(&mut taken).clear();
         taken
     }
@@ -270,19 +270,19 @@ impl Engine {
         Ok(proposal.time)
     }
 
-    fn look(&mut self, index: LogIndex, time: Timestamp) {
+    fn hash_changes(&mut self, index: LogIndex, time: Timestamp) {
         match self.schedule.behind(time, self.ledger.change_count()) {
-            Looks::Digest => {
+            HashWork::Digest => {
                 let digest = self.digest();
                 self.digests.note(index, digest);
             }
-            Looks::Some(looks) => self.tracker.follow_some(&mut self.ledger, looks),
+            HashWork::Some(record_count) => self.tracker.follow_some(&mut self.ledger, record_count),
         }
     }
 
     /// Passes any due work to the writer threads and applies backpressure.
-    fn keep_up(&mut self) -> Result<(), StoreError> {
-        self.bring_out_state();
+    fn dispatch_writes(&mut self) -> Result<(), StoreError> {
+        self.advance_state_write();
         self.bound_backlog()
     }
 
@@ -300,12 +300,12 @@ impl Engine {
     }
 
     /// Queues the next part of the state write in progress, or starts a new state write if one is due.
-    fn bring_out_state(&mut self) {
+    fn advance_state_write(&mut self) {
         if self.outgoing.is_some() {
-            self.hand_over_part();
+            self.queue_next_part();
         } else if self.is_write_due() {
-            if self.ledger.change_count() > LOOKS_MAX {
-                self.tracker.follow_some(&mut self.ledger, LOOKS_MAX);
+            if self.ledger.change_count() > HASH_BATCH_MAX {
+                self.tracker.follow_some(&mut self.ledger, HASH_BATCH_MAX);
             } else {
                 self.begin_write(false);
             }
@@ -313,9 +313,9 @@ impl Engine {
     }
 
     fn is_write_due(&self) -> bool {
-        let elapsed = self.handed_over.0.elapsed();
-        self.handed_over.1 != self.position
-            && (!self.wanted.is_empty()
+        let elapsed = self.last_state_write.0.elapsed();
+        self.last_state_write.1 != self.position
+            && (!self.requested_snapshots.is_empty()
                 || elapsed >= self.options.sync_interval
                     && self.writer.is_idle()
                     && elapsed >= self.options.pause_after(self.last_write.took()))
@@ -330,24 +330,26 @@ impl Engine {
         let pages = if whole { self.tracker.take_all() } else { self.tracker.take_changed() };
         let state = State { checkpoint: self.checkpoint(), pages: self.tracker.page_count(), runs: self.index.runs() };
         self.outgoing = Some(Outgoing::begin(&mut self.ledger, whole, pages, state));
-        self.handed_over = (Instant::now(), self.position);
-        self.hand_over_part();
+        self.last_state_write = (Instant::now(), self.position);
+        self.queue_next_part();
     }
 
-    fn hand_over_part(&mut self) {
+    fn queue_next_part(&mut self) {
         let Some(outgoing) = self.outgoing.as_mut().filter(|_| self.writer.waiting() < PARTS_MAX) else { return };
         let part = outgoing.next(&mut self.ledger);
         let was_last = part.state.is_some();
         self.writer.push(state_writer::Job::Part(part));
         if was_last {
             self.outgoing = None;
-            self.hand_over_wanted();
+            self.queue_requested_snapshots();
         }
     }
 
     /// Queues the requested snapshots for which the most recently queued state is new enough.
-    fn hand_over_wanted(&mut self) {
-        while let Some((_, copy)) = self.wanted.pop_front_if(|(position, _)| *position <= self.handed_over.1) {
+    fn queue_requested_snapshots(&mut self) {
+        while let Some((_, copy)) =
+            self.requested_snapshots.pop_front_if(|(position, _)| *position <= self.last_state_write.1)
+        {
             self.writer.push(state_writer::Job::Copy(copy));
         }
     }
@@ -356,7 +358,7 @@ impl Engine {
     fn finish_write(&mut self) -> Result<(), StoreError> {
         while self.outgoing.is_some() {
             self.writer.wait_until(|| self.writer.waiting() < PARTS_MAX)?;
-            self.hand_over_part();
+            self.queue_next_part();
         }
         Ok(())
     }
@@ -383,7 +385,7 @@ impl Engine {
 
     /// Latches an error. After a failure the in-memory state may be ahead of the reported results, so it must not be
     /// used again.
-    fn keep_fault<T>(&mut self, result: Result<T, StoreError>) -> Result<T, StoreError> {
+    fn latch_error<T>(&mut self, result: Result<T, StoreError>) -> Result<T, StoreError> {
         if let Err(error) = &result {
             self.failed = Some(error.clone());
         }
@@ -393,9 +395,9 @@ impl Engine {
     /// Returns how long an idle apply thread may wait before it calls [`Self::idle`].
     #[must_use]
     pub fn rest(&self) -> Duration {
-        let is_writing = self.outgoing.is_some() || !self.wanted.is_empty();
-        let is_behind = self.ledger.change_count() > LOOKS_MAX && self.is_write_due();
-        if is_writing || is_behind { REST_WRITING } else { REST }
+        let is_writing = self.outgoing.is_some() || !self.requested_snapshots.is_empty();
+        let is_behind = self.ledger.change_count() > HASH_BATCH_MAX && self.is_write_due();
+        if is_writing || is_behind { IDLE_INTERVAL_WRITING } else { IDLE_INTERVAL }
     }
 
     /// Starts due writes and checks for failed writer threads. Call this while there is nothing to apply.
@@ -404,9 +406,9 @@ impl Engine {
     /// Same as [`Engine::apply`].
     pub fn idle(&mut self) -> Result<(), StoreError> {
         self.check()?;
-        self.tracker.follow_some(&mut self.ledger, LOOKS_MAX);
-        let result = self.keep_up();
-        self.keep_fault(result)
+        self.tracker.follow_some(&mut self.ledger, HASH_BATCH_MAX);
+        let result = self.dispatch_writes();
+        self.latch_error(result)
     }
 
     /// Writes everything and stops the writer threads. This is not required for safety, but makes the next startup
@@ -418,7 +420,7 @@ impl Engine {
         self.check()?;
         self.writer.begin_closing();
         self.finish_write()?;
-        if self.handed_over.1 != self.position {
+        if self.last_state_write.1 != self.position {
             self.begin_write(false);
             self.finish_write()?;
         }
@@ -475,10 +477,10 @@ impl Engine {
     #[must_use]
     pub fn begin_snapshot(&mut self) -> SnapshotJob {
         let job = SnapshotJob::new(&self.snapshots, &self.writer);
-        self.wanted.push_back((self.position, job.written()));
+        self.requested_snapshots.push_back((self.position, job.written()));
         if self.outgoing.is_none() {
-            self.hand_over_wanted();
-            self.bring_out_state();
+            self.queue_requested_snapshots();
+            self.advance_state_write();
         }
         job
     }
@@ -507,7 +509,7 @@ impl Engine {
             return Err(StoreError::Malformed { reason: "the snapshot is not newer than the state".to_owned() });
         }
         let result = self.try_install(received);
-        self.keep_fault(result)
+        self.latch_error(result)
     }
 
     fn try_install(&mut self, received: ReceivedSnapshot) -> Result<(), StoreError> {
@@ -519,12 +521,12 @@ impl Engine {
         received.for_each_record(|record| self.append_received(&record))?;
         let (have, need) = (self.journal.last_sequence(), checkpoint.sequence);
         if have != need {
-            return Err(StoreError::JournalShort { path: self.folders.journal.clone(), have, need });
+            return Err(StoreError::JournalShort { path: self.dirs.journal.clone(), have, need });
         }
         self.journal.flusher().sync(need)?;
         // Commit point: once renamed, the snapshot is newer than the stored state, so startup will use it.
         let (checkpoint, ledger, tracker) = received.adopt(&self.snapshots)?;
-        self.candles.begin_anew(need);
+        self.candles.reset_after(need);
         self.ledger = ledger;
         self.tracker = tracker;
         self.position = checkpoint.position;

@@ -225,7 +225,7 @@ impl StoreError {
 
     /// Returns whether the error indicates corrupt or missing data, as opposed to a failure of the process or device.
     #[must_use]
-    pub fn is_damage(&self) -> bool {
+    pub fn is_corruption(&self) -> bool {
         match self {
             Self::Corrupt { .. } | Self::Missing { .. } => true,
             Self::Io { source, .. } => matches!(

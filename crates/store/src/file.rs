@@ -55,24 +55,24 @@ pub trait FileSystem: Send + Sync + fmt::Debug {
     /// Opens a file.
     fn open(&self, path: &Path, access: Access) -> io::Result<Box<dyn RawFile>>;
     /// Returns the names of a directory's entries.
-    fn list(&self, folder: &Path) -> io::Result<Vec<String>>;
+    fn list(&self, directory: &Path) -> io::Result<Vec<String>>;
     /// Returns whether the file or directory exists.
     fn exists(&self, path: &Path) -> io::Result<bool>;
     /// Creates one directory. Its parent must exist.
-    fn create_folder(&self, path: &Path) -> io::Result<()>;
+    fn create_dir(&self, path: &Path) -> io::Result<()>;
     /// Renames a file or directory, replacing any file at `to`.
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
     /// Removes a file.
     fn remove_file(&self, path: &Path) -> io::Result<()>;
     /// Removes a directory recursively.
-    fn remove_folder(&self, path: &Path) -> io::Result<()>;
+    fn remove_dir_all(&self, path: &Path) -> io::Result<()>;
     /// Fsyncs a directory, making its entries durable.
-    fn sync_folder(&self, path: &Path) -> io::Result<()>;
+    fn sync_dir(&self, path: &Path) -> io::Result<()>;
     /// Locks a file exclusively, creating it if needed. Returns `None` if it is already locked. Dropping the guard
     /// releases the lock.
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Send + Sync>>>;
     /// Returns the free space, in bytes, of the file system that contains the directory.
-    fn free_bytes(&self, folder: &Path) -> io::Result<u64>;
+    fn free_bytes(&self, directory: &Path) -> io::Result<u64>;
 }
 
 /// The store's handle to a file system. Cheap to clone.
@@ -101,19 +101,19 @@ pub struct File {
 }
 
 /// An exclusive lock on a directory, released on drop.
-pub struct FolderLock {
+pub struct DirLock {
     path: PathBuf,
     _held: Box<dyn Send + Sync>,
 }
 
-impl fmt::Debug for FolderLock {
+impl fmt::Debug for DirLock {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "FolderLock({})", self.path.display())
     }
 }
 
 /// The number of `EIO` errors in one read at which the data is treated as lost. Network storage can fail transiently.
-const REFUSALS_MAX: u32 = 3;
+const READ_FAILURES_MAX: u32 = 3;
 
 /// The name of the lock file in a locked directory.
 pub(crate) const LOCK_FILE: &str = "LOCK";
@@ -133,7 +133,7 @@ impl Disk {
         Self { system }
     }
 
-    /// Opens a file. A newly created file is durable only after both [`File::sync`] and [`Disk::sync_folder`].
+    /// Opens a file. A newly created file is durable only after both [`File::sync`] and [`Disk::sync_dir`].
     pub fn open(&self, path: &Path, access: Access) -> Result<File, StoreError> {
         let what = if access == Access::Create { "create" } else { "open" };
         let raw = self.system.open(path, access).map_err(|error| StoreError::io(what, path, error))?;
@@ -141,8 +141,8 @@ impl Disk {
     }
 
     /// Returns the names of a directory's entries, sorted.
-    pub fn list(&self, folder: &Path) -> Result<Vec<String>, StoreError> {
-        let mut names = self.system.list(folder).map_err(|error| StoreError::io("list", folder, error))?;
+    pub fn list(&self, directory: &Path) -> Result<Vec<String>, StoreError> {
+        let mut names = self.system.list(directory).map_err(|error| StoreError::io("list", directory, error))?;
         names.sort_unstable();
         Ok(names)
     }
@@ -153,41 +153,41 @@ impl Disk {
     }
 
     /// Durably creates a directory and its missing parents. Does nothing if the directory exists.
-    pub fn create_folder(&self, path: &Path) -> Result<(), StoreError> {
+    pub fn create_dir(&self, path: &Path) -> Result<(), StoreError> {
         if self.exists(path)? {
             return Ok(());
         }
         let parent = parent_of(path);
-        self.create_folder(&parent)?;
-        match self.system.create_folder(path) {
+        self.create_dir(&parent)?;
+        match self.system.create_dir(path) {
             Err(error) if error.kind() != io::ErrorKind::AlreadyExists => {
                 return Err(StoreError::io("create", path, error));
             }
             _ => {}
         }
-        self.sync_folder(&parent)
+        self.sync_dir(&parent)
     }
 
     /// Renames a file or directory and fsyncs the parent of `to`. If `from` has a different parent, the caller must
     /// fsync that one.
     pub fn rename(&self, from: &Path, to: &Path) -> Result<(), StoreError> {
         self.system.rename(from, to).map_err(|error| StoreError::io("rename", from, error))?;
-        self.sync_folder(&parent_of(to))
+        self.sync_dir(&parent_of(to))
     }
 
-    /// Removes a file. The removal is durable after [`Disk::sync_folder`].
+    /// Removes a file. The removal is durable after [`Disk::sync_dir`].
     pub fn remove_file(&self, path: &Path) -> Result<(), StoreError> {
         self.system.remove_file(path).map_err(|error| StoreError::io("remove", path, error))
     }
 
-    /// Removes a directory recursively. The removal is durable after [`Disk::sync_folder`] on its parent.
-    pub fn remove_folder(&self, path: &Path) -> Result<(), StoreError> {
-        self.system.remove_folder(path).map_err(|error| StoreError::io("remove", path, error))
+    /// Removes a directory recursively. The removal is durable after [`Disk::sync_dir`] on its parent.
+    pub fn remove_dir_all(&self, path: &Path) -> Result<(), StoreError> {
+        self.system.remove_dir_all(path).map_err(|error| StoreError::io("remove", path, error))
     }
 
     /// Fsyncs a directory, making its entries durable.
-    pub fn sync_folder(&self, path: &Path) -> Result<(), StoreError> {
-        self.system.sync_folder(path).map_err(|error| StoreError::io("sync", path, error))
+    pub fn sync_dir(&self, path: &Path) -> Result<(), StoreError> {
+        self.system.sync_dir(path).map_err(|error| StoreError::io("sync", path, error))
     }
 
     /// Locks a directory exclusively and fsyncs it. The fsync covers entries that a previous process created but did
@@ -195,12 +195,12 @@ impl Disk {
     ///
     /// # Errors
     /// Returns [`StoreError::Locked`] if the directory is already locked.
-    pub fn lock_folder(&self, folder: &Path) -> Result<FolderLock, StoreError> {
-        let path = folder.join(LOCK_FILE);
+    pub fn lock_dir(&self, directory: &Path) -> Result<DirLock, StoreError> {
+        let path = directory.join(LOCK_FILE);
         match self.system.lock(&path) {
             Ok(Some(held)) => {
-                self.sync_folder(folder)?;
-                Ok(FolderLock { path, _held: held })
+                self.sync_dir(directory)?;
+                Ok(DirLock { path, _held: held })
             }
             Ok(None) => Err(StoreError::Locked { path }),
             Err(error) => Err(StoreError::io("lock", &path, error)),
@@ -208,8 +208,8 @@ impl Disk {
     }
 
     /// Returns the free space, in bytes, of the file system that contains the directory.
-    pub fn free_bytes(&self, folder: &Path) -> Result<u64, StoreError> {
-        self.system.free_bytes(folder).map_err(|error| StoreError::io("measure the free space of", folder, error))
+    pub fn free_bytes(&self, directory: &Path) -> Result<u64, StoreError> {
+        self.system.free_bytes(directory).map_err(|error| StoreError::io("measure the free space of", directory, error))
     }
 
     /// Atomically and durably replaces a small file. After a crash it has either the old or the new content.
@@ -244,15 +244,15 @@ impl File {
     /// Returns [`StoreError::Corrupt`] if the read repeatedly fails with `EIO`. Unreadable data is as lost as corrupt
     /// data, and is repaired in the same way.
     pub fn read_at(&self, buf: &mut [u8], offset: u64) -> Result<usize, StoreError> {
-        let (mut done, mut refusals) = (0, 0);
+        let (mut done, mut read_failures) = (0, 0);
         while done < buf.len() {
             match self.raw.read_at(&mut buf[done..], offset + done as u64) {
                 Ok(0) => break,
                 Ok(count) => done += count,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
                 Err(error) if is_unreadable(&error) => {
-                    refusals += 1;
-                    if refusals == REFUSALS_MAX {
+                    read_failures += 1;
+                    if read_failures == READ_FAILURES_MAX {
                         return Err(StoreError::corrupt(&self.path, offset + done as u64, error.to_string()));
                     }
                 }
@@ -374,15 +374,15 @@ impl FileSystem for RealFileSystem {
         Ok(Box::new(options.open(path)?))
     }
 
-    fn list(&self, folder: &Path) -> io::Result<Vec<String>> {
-        fs::read_dir(folder)?.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned())).collect()
+    fn list(&self, directory: &Path) -> io::Result<Vec<String>> {
+        fs::read_dir(directory)?.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned())).collect()
     }
 
     fn exists(&self, path: &Path) -> io::Result<bool> {
         path.try_exists()
     }
 
-    fn create_folder(&self, path: &Path) -> io::Result<()> {
+    fn create_dir(&self, path: &Path) -> io::Result<()> {
         fs::create_dir(path)
     }
 
@@ -394,11 +394,11 @@ impl FileSystem for RealFileSystem {
         fs::remove_file(path)
     }
 
-    fn remove_folder(&self, path: &Path) -> io::Result<()> {
+    fn remove_dir_all(&self, path: &Path) -> io::Result<()> {
         fs::remove_dir_all(path)
     }
 
-    fn sync_folder(&self, path: &Path) -> io::Result<()> {
+    fn sync_dir(&self, path: &Path) -> io::Result<()> {
         fs::File::open(path)?.sync_all()
     }
 
@@ -406,8 +406,8 @@ impl FileSystem for RealFileSystem {
         Ok(LockedFile::open(path)?.map(|locked| Box::new(locked) as _))
     }
 
-    fn free_bytes(&self, folder: &Path) -> io::Result<u64> {
-        let facts = nix::sys::statvfs::statvfs(folder)?;
+    fn free_bytes(&self, directory: &Path) -> io::Result<u64> {
+        let facts = nix::sys::statvfs::statvfs(directory)?;
         Ok(facts.blocks_available() as u64 * facts.fragment_size() as u64)
     }
 }
@@ -438,7 +438,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lock_ends_though_a_new_process_still_has_the_file() {
+    fn a_lock_is_released_even_if_a_child_shares_the_descriptor() {
         let dir = tempfile::tempdir().expect("temp dir");
         let path = dir.path().join(LOCK_FILE);
         let locked = LockedFile::open(&path).expect("opened").expect("free");
@@ -453,26 +453,26 @@ mod tests {
     fn a_replaced_file_reads_back_and_leaves_nothing_else() {
         let dir = tempfile::tempdir().expect("temp dir");
         let disk = Disk::real();
-        let folder = dir.path().join("a/b");
-        disk.create_folder(&folder).expect("created");
-        disk.create_folder(&folder).expect("exists");
-        let path = folder.join("NAME");
+        let directory = dir.path().join("a/b");
+        disk.create_dir(&directory).expect("created");
+        disk.create_dir(&directory).expect("exists");
+        let path = directory.join("NAME");
         assert!(disk.read_file(&path).expect("read").is_none());
         disk.replace_file(&path, b"one").expect("written");
         disk.replace_file(&path, b"two").expect("written");
         assert_eq!(disk.read_file(&path).expect("read").as_deref(), Some(&b"two"[..]));
-        assert_eq!(disk.list(&folder).expect("listed"), ["NAME"]);
-        assert!(disk.free_bytes(&folder).expect("measured") > 0);
+        assert_eq!(disk.list(&directory).expect("listed"), ["NAME"]);
+        assert!(disk.free_bytes(&directory).expect("measured") > 0);
     }
 
     #[test]
-    fn a_folder_is_locked_once_also_within_a_process() {
+    fn a_directory_lock_is_exclusive_within_a_process() {
         let dir = tempfile::tempdir().expect("temp dir");
         let disk = Disk::real();
-        let lock = disk.lock_folder(dir.path()).expect("locked");
-        assert!(matches!(disk.lock_folder(dir.path()), Err(StoreError::Locked { .. })));
+        let lock = disk.lock_dir(dir.path()).expect("locked");
+        assert!(matches!(disk.lock_dir(dir.path()), Err(StoreError::Locked { .. })));
         drop(lock);
-        disk.lock_folder(dir.path()).expect("free again");
+        disk.lock_dir(dir.path()).expect("free again");
     }
 
     #[test]

@@ -1,20 +1,20 @@
 //! The history that the ledger queries while it applies a proposal: the index, backed by the journal.
 
-use crate::index::{HistoryKey, Past};
+use crate::index::{HistoryKey, IndexGuard};
 use crate::journal::Journal;
 use counterfoil_core::command::{CommandKey, Scope};
 use counterfoil_core::event::Reversible;
 use counterfoil_core::types::{AccountId, CommandId};
-use counterfoil_core::{History, Used};
+use counterfoil_core::{History, HistoryEntry};
 
 /// The index and the journal. Both end at the same record, the last one before the proposal's commands.
 pub struct StoredHistory<'a, 'j> {
-    pub index: Past<'a>,
+    pub index: IndexGuard<'a>,
     pub journal: &'j Journal,
 }
 
 impl History for StoredHistory<'_, '_> {
-    fn find(&self, key: &CommandKey) -> Option<Used> {
+    fn find(&self, key: &CommandKey) -> Option<HistoryEntry> {
         self.index.find(key)
     }
 
@@ -22,7 +22,7 @@ impl History for StoredHistory<'_, '_> {
         self.index.prefetch(key);
     }
 
-    fn remember(&mut self, key: CommandKey, used: Used) {
+    fn remember(&mut self, key: CommandKey, used: HistoryEntry) {
         self.index.remember(key, used);
     }
 

@@ -9,7 +9,7 @@
 use std::path::Path;
 
 use crate::StoreError;
-use crate::file::{Disk, FolderLock};
+use crate::file::{DirLock, Disk};
 use counterfoil_core::codec::{Decode, Encode, newtype, record};
 use counterfoil_machine as machine;
 
@@ -47,22 +47,22 @@ record! {
 
 /// A data directory, locked against other processes until dropped.
 #[derive(Debug)]
-pub struct DataFolder {
-    /// The owner, or `None` if the directory has never been used. See [`DataFolder::claim`].
+pub struct DataDir {
+    /// The owner, or `None` if the directory has never been used. See [`DataDir::claim`].
     pub identity: Option<Identity>,
     path: std::path::PathBuf,
     disk: Disk,
-    _lock: FolderLock,
+    _lock: DirLock,
 }
 
-impl DataFolder {
+impl DataDir {
     /// Opens and locks a data directory, creating it if it does not exist.
     ///
     /// # Errors
     /// Returns [`StoreError::Locked`], [`StoreError::NewerFormat`], [`StoreError::Corrupt`] or an I/O error.
     pub fn open(disk: &Disk, path: &Path) -> Result<Self, StoreError> {
-        disk.create_folder(path)?;
-        let lock = disk.lock_folder(path)?;
+        disk.create_dir(path)?;
+        let lock = disk.lock_dir(path)?;
         let identity = read(disk, path)?;
         Ok(Self { identity, path: path.to_owned(), disk: disk.clone(), _lock: lock })
     }
@@ -89,7 +89,7 @@ impl DataFolder {
     /// created. If the directory already has an identity, only checks it.
     ///
     /// # Errors
-    /// Same as [`DataFolder::check`], or an I/O error.
+    /// Same as [`DataDir::check`], or an I/O error.
     pub fn claim(&mut self, cluster: ClusterId, node: NodeId, disk: DiskId) -> Result<Identity, StoreError> {
         self.check(cluster, node)?;
         if let Some(identity) = self.identity {
@@ -131,8 +131,8 @@ impl DataFolder {
 ///
 /// # Errors
 /// Returns [`StoreError::NewerFormat`], [`StoreError::Corrupt`] or an I/O error.
-pub fn read(disk: &Disk, folder: &Path) -> Result<Option<Identity>, StoreError> {
-    let path = folder.join(FILE_NAME);
+pub fn read(disk: &Disk, directory: &Path) -> Result<Option<Identity>, StoreError> {
+    let path = directory.join(FILE_NAME);
     match disk.read_file(&path)? {
         None => Ok(None),
         Some(bytes) => decode(&path, &bytes).map(Some),
@@ -191,15 +191,15 @@ mod tests {
     const CLUSTER: ClusterId = ClusterId(7);
     const NODE: NodeId = NodeId(2);
 
-    fn claimed(folder: &Path) -> Identity {
-        let mut data = DataFolder::open(&Disk::real(), folder).expect("opens");
+    fn claimed(directory: &Path) -> Identity {
+        let mut data = DataDir::open(&Disk::real(), directory).expect("opens");
         data.claim(CLUSTER, NODE, DiskId::random()).expect("claimed")
     }
 
     #[test]
-    fn a_folder_keeps_its_identity() {
+    fn a_directory_keeps_its_identity() {
         let dir = tempfile::tempdir().expect("temp dir");
-        let fresh = DataFolder::open(&Disk::real(), dir.path()).expect("opens");
+        let fresh = DataDir::open(&Disk::real(), dir.path()).expect("opens");
         assert_eq!(fresh.identity, None);
         drop(fresh);
         let identity = claimed(dir.path());
@@ -208,10 +208,10 @@ mod tests {
     }
 
     #[test]
-    fn a_strangers_folder_is_refused() {
+    fn a_foreign_directory_is_rejected() {
         let dir = tempfile::tempdir().expect("temp dir");
         claimed(dir.path());
-        let mut data = DataFolder::open(&Disk::real(), dir.path()).expect("opens");
+        let mut data = DataDir::open(&Disk::real(), dir.path()).expect("opens");
         for (cluster, node, what) in [(ClusterId(8), NODE, "cluster"), (CLUSTER, NodeId(3), "node")] {
             match data.claim(cluster, node, DiskId(1)) {
                 Err(StoreError::WrongIdentity { what: found, .. }) => assert_eq!(found, what),
@@ -221,15 +221,15 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_is_opened_by_one_only() {
+    fn a_directory_is_opened_exclusively() {
         let dir = tempfile::tempdir().expect("temp dir");
-        let data = DataFolder::open(&Disk::real(), dir.path()).expect("opens");
-        assert!(matches!(DataFolder::open(&Disk::real(), dir.path()), Err(StoreError::Locked { .. })));
+        let data = DataDir::open(&Disk::real(), dir.path()).expect("opens");
+        assert!(matches!(DataDir::open(&Disk::real(), dir.path()), Err(StoreError::Locked { .. })));
         drop(data);
     }
 
     #[test]
-    fn every_flipped_bit_and_every_cut_is_found() {
+    fn every_bit_flip_and_truncation_is_detected() {
         let bytes = encode(&Identity { cluster: CLUSTER, node: NODE, disk: DiskId(3) });
         let path = Path::new("IDENTITY");
         for bit in 0..bytes.len() * 8 {
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn a_newer_format_is_refused() {
+    fn a_newer_format_is_rejected() {
         let mut bytes = encode(&Identity { cluster: CLUSTER, node: NODE, disk: DiskId(3) });
         bytes.truncate(bytes.len() - 4);
         bytes[MAGIC.len()] = 2;

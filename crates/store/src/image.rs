@@ -169,7 +169,7 @@ fn checksum(header: &[u8], slots: &[u8]) -> u32 {
 /// An array with one element per table.
 pub(crate) type PerTable<T> = [T; Table::ALL.len()];
 
-pub(crate) fn place_of(table: Table) -> usize {
+pub(crate) fn table_index(table: Table) -> usize {
     usize::from(table.number()) - 1
 }
 
@@ -188,7 +188,7 @@ impl PageSums {
     /// # Errors
     /// Returns [`PageError::OutOfOrder`] if it is not the next page of its table.
     pub fn add(&mut self, page: &Page) -> Result<(), PageError> {
-        let count = &mut self.pages[place_of(page.key.table)];
+        let count = &mut self.pages[table_index(page.key.table)];
         if page.key.page != *count {
             return Err(PageError::OutOfOrder(page.key));
         }
@@ -228,7 +228,7 @@ impl Image {
     /// Returns [`PageError::OutOfOrder`] if it is not the next page of its table.
     pub fn load(&mut self, page: Page) -> Result<(), PageError> {
         self.tracker.load(&page)?;
-        self.pages[place_of(page.key.table)].push(page);
+        self.pages[table_index(page.key.table)].push(page);
         Ok(())
     }
 
@@ -263,7 +263,7 @@ impl Image {
 
 /// Builds a page of synthetic records, each containing its slot number. Every third slot is empty.
 #[cfg(test)]
-pub(crate) fn made_up(table: Table, page: u32, seed: u8) -> Page {
+pub(crate) fn synthetic_page(table: Table, page: u32, seed: u8) -> Page {
     Page::made(PageKey { table, page }, |key, out| {
         let start = out.len();
         out.resize(start + table.record_len(), 0);
@@ -281,7 +281,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_page_is_too_large_for_a_plain_value() {
+    fn every_page_fits_an_inline_sled_value() {
         for table in Table::ALL {
             assert!(page_len(*table) <= PAGE_BYTES_MAX, "{table:?}");
             assert!(slots_per_page(*table) > 0, "{table:?}");
@@ -291,7 +291,8 @@ mod tests {
     #[test]
     fn a_page_reads_back_and_every_flipped_bit_is_found() {
         let mut image = Image::default();
-        for page in [(Table::Pending, 0), (Table::Account, 0), (Table::Pending, 1)].map(|(t, page)| made_up(t, page, 7))
+        for page in
+            [(Table::Pending, 0), (Table::Account, 0), (Table::Pending, 1)].map(|(t, page)| synthetic_page(t, page, 7))
         {
             let mut bytes = Vec::new();
             page.encode(&mut bytes);
@@ -307,7 +308,7 @@ mod tests {
         }
         let mut sums = PageSums::default();
         image.pages().for_each(|page| sums.add(page).expect("the next page"));
-        assert!(sums.add(&made_up(Table::Account, 2, 7)).is_err(), "a gap must be rejected");
+        assert!(sums.add(&synthetic_page(Table::Account, 2, 7)).is_err(), "a gap must be rejected");
         assert_eq!((sums.page_count(), sums.sums()), (3, image.sums()));
         assert_eq!(sums.sums().1, image.records().count() as u64);
         assert!(image.records().map(|(key, _)| key).is_sorted_by(|one, next| one < next));

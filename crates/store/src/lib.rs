@@ -65,10 +65,10 @@ pub const TRIAL: &str = "trial";
 /// # Errors
 /// Returns an error if I/O fails.
 pub fn remove_unfinished(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
-    let recovery::Folders { state, snapshots, .. } = recovery::Folders::of(dir);
+    let recovery::DataDirs { state, snapshots, .. } = recovery::DataDirs::of(dir);
     let trial = dir.join(TRIAL);
     if disk.exists(&trial)? {
-        disk.remove_folder(&trial)?;
+        disk.remove_dir_all(&trial)?;
     }
     snapshot::remove_unfinished(disk, &snapshots)?;
     state::remove_unfinished(disk, &state)

@@ -29,7 +29,7 @@ pub struct EngineOptions {
     /// The size of unwritten journal blocks at which the apply thread blocks.
     pub journal_backlog_bytes_max: usize,
     /// How long a writer thread may spend on one step before it is considered hung.
-    pub persister_silence_max: Duration,
+    pub persister_stall_timeout: Duration,
     /// The number of entries at which the index memtable is flushed to a file.
     pub index_table_entries: usize,
     /// The size of the journal's read cache.
@@ -46,7 +46,7 @@ impl Default for EngineOptions {
             sync_pause: 8,
             dirty_bytes_max: 64 << 20,
             journal_backlog_bytes_max: 64 << 20,
-            persister_silence_max: Duration::from_secs(60),
+            persister_stall_timeout: Duration::from_secs(60),
             index_table_entries: MEMTABLE_ENTRIES,
             journal_cache_bytes: 8 << 20,
         }

@@ -1,6 +1,6 @@
 //! Background persistence of applied entries: one thread writes the journal and the index, another the state.
 //!
-//! The engine sends jobs to each thread through a [`Link`]. The queues stay short, because the engine blocks when too
+//! The engine sends jobs to each thread through a [`WorkerQueue`]. The queues stay short, because the engine blocks when too
 //! much is unwritten. Writing a large state can be slow, but applying the log does not wait for it.
 
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use crate::StoreError;
 use crate::index::{IndexFiles, Memtable};
 use crate::journal::JournalFlusher;
 use crate::state_writer::StateWriter;
-use crate::worker_queue::{Ending, Link, Next};
+use crate::worker_queue::{ExitGuard, Next, WorkerQueue};
 use counterfoil_machine::{self as machine, Instant};
 
 /// The number of index entries merged per step, which takes a few milliseconds.
@@ -18,10 +18,10 @@ const MERGE_ENTRIES: usize = 20_000;
 
 /// After each step, merging pauses for this multiple of the step's duration to free the CPU. A merge is not urgent, and
 /// would otherwise delay proposals on all nodes at the same time.
-const MERGE_REST: u32 = 2;
+const MERGE_PAUSE_FACTOR: u32 = 2;
 
 /// The maximum pause, so that one slow disk operation does not stall a merge.
-const MERGE_REST_MAX: Duration = Duration::from_millis(100);
+const MERGE_PAUSE_MAX: Duration = Duration::from_millis(100);
 
 /// A write job for the journal or the index.
 #[derive(Debug)]
@@ -35,7 +35,7 @@ pub(crate) enum Job {
 /// The state and main loop of the persister thread, which also spawns the state writer thread.
 #[derive(Debug)]
 pub struct Persister {
-    pub(crate) link: Arc<Link<Job>>,
+    pub(crate) link: Arc<WorkerQueue<Job>>,
     pub(crate) index: IndexFiles,
     pub(crate) journal: JournalFlusher,
     pub(crate) state: StateWriter,
@@ -48,16 +48,16 @@ impl Persister {
     /// Returns the first failure, which the engine's next call also returns. The node must stop.
     pub fn run(self) -> Result<(), StoreError> {
         // Dropped after the files, so that the directory can be reopened as soon as the exit is signalled.
-        let _ending = Ending(Arc::clone(&self.link));
+        let _ending = ExitGuard(Arc::clone(&self.link));
         let Self { link, mut index, journal, state } = self;
-        let (state_link, folder) = (Arc::clone(&state.link), state.folder.clone());
-        let closing = Closing(Arc::clone(&link));
+        let (state_link, directory) = (Arc::clone(&state.link), state.directory.clone());
+        let closing = CloseOnDrop(Arc::clone(&link));
         let write_state = move || {
             let _closing = closing;
             state.run();
         };
         machine::spawn("state", write_state)
-            .map_err(|error| StoreError::io("start the writer thread for", &folder, error))
+            .map_err(|error| StoreError::io("start the writer thread for", &directory, error))
             .inspect_err(|error| link.note_fault(error))?;
         let result = work(&link, &mut index, &journal, true).inspect_err(|error| link.note_fault(error));
         // Join the state writer, so that a caller waiting for this thread can reopen the directory. Record its error,
@@ -76,16 +76,21 @@ impl Persister {
 
 /// A guard held by the state writer thread. When that thread exits, normally or on failure, the guard also stops the
 /// persister thread, which the node monitors.
-struct Closing(Arc<Link<Job>>);
+struct CloseOnDrop(Arc<WorkerQueue<Job>>);
 
-impl Drop for Closing {
+impl Drop for CloseOnDrop {
     fn drop(&mut self) {
         self.0.close();
     }
 }
 
 /// Runs jobs and merges until the queue is closed or, if `wait` is false, until there is nothing left to do.
-fn work(link: &Link<Job>, index: &mut IndexFiles, journal: &JournalFlusher, wait: bool) -> Result<(), StoreError> {
+fn work(
+    link: &WorkerQueue<Job>,
+    index: &mut IndexFiles,
+    journal: &JournalFlusher,
+    wait: bool,
+) -> Result<(), StoreError> {
     let (mut merging, mut merge_at) = (true, Instant::now());
     loop {
         let until = if merging || !wait { Some(merge_at) } else { None };
@@ -96,11 +101,11 @@ fn work(link: &Link<Job>, index: &mut IndexFiles, journal: &JournalFlusher, wait
             }
             Next::Job(Job::Blocks) => journal.write_out()?,
             Next::Nothing if merging => {
-                let begun = Instant::now();
+                let started = Instant::now();
                 merging = index.merge_step(MERGE_ENTRIES)?;
                 merge_at = Instant::now();
                 if wait && !index.is_behind() {
-                    merge_at += (begun.elapsed() * MERGE_REST).min(MERGE_REST_MAX);
+                    merge_at += (started.elapsed() * MERGE_PAUSE_FACTOR).min(MERGE_PAUSE_MAX);
                 }
             }
             Next::Nothing | Next::End => return Ok(()),

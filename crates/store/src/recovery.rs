@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use crate::checkpoint::Checkpoint;
 use crate::engine::EngineOptions;
-use crate::file::FolderLock;
+use crate::file::DirLock;
 use crate::image::Image;
 use crate::index::{IndexFiles, IndexWriter, RunName, open_runs, salvage};
 use crate::journal::{Journal, JournalOptions};
@@ -29,7 +29,7 @@ const REBUILD_BYTES: usize = 4 << 20;
 
 /// The engine's subdirectories of the data directory.
 #[derive(Debug, Clone)]
-pub struct Folders {
+pub struct DataDirs {
     /// The state databases.
     pub state: PathBuf,
     /// The journal.
@@ -40,7 +40,7 @@ pub struct Folders {
     pub snapshots: PathBuf,
 }
 
-impl Folders {
+impl DataDirs {
     /// Returns the subdirectories of the data directory `dir`.
     #[must_use]
     pub fn of(dir: &Path) -> Self {
@@ -55,7 +55,7 @@ impl Folders {
 
 /// The recovered components, all at the same log position.
 #[derive(Debug)]
-pub(crate) struct Recovered {
+pub(crate) struct RecoveredStore {
     pub ledger: Ledger,
     pub tracker: Tracker,
     pub checkpoint: Checkpoint,
@@ -66,7 +66,7 @@ pub(crate) struct Recovered {
     pub files: IndexFiles,
     pub snapshots: Snapshots,
     /// Held as long as the database may be written.
-    pub lock: FolderLock,
+    pub lock: DirLock,
 }
 
 /// A candidate state to recover from.
@@ -80,34 +80,34 @@ struct Base {
 }
 
 /// Recovers the state, journal and index to one common position.
-pub(crate) fn recover(folders: &Folders, options: &EngineOptions) -> Result<Recovered, StoreError> {
+pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<RecoveredStore, StoreError> {
     let disk = &options.disk;
-    disk.create_folder(&folders.state)?;
-    disk.create_folder(&folders.index)?;
+    disk.create_dir(&dirs.state)?;
+    disk.create_dir(&dirs.index)?;
     // Lock before any verification, so that a database in use by another process is not mistaken for a corrupt one.
-    let lock = disk.lock_folder(&folders.state)?;
-    let snapshots = Snapshots::open(disk, &folders.snapshots, options.cluster)?;
-    let (base, journal) = choose(folders, options, &snapshots)?;
+    let lock = disk.lock_dir(&dirs.state)?;
+    let snapshots = Snapshots::open(disk, &dirs.snapshots, options.cluster)?;
+    let (base, journal) = choose(dirs, options, &snapshots)?;
     let Base { ledger, image, checkpoint, stored } = base;
-    let ledger = ledger.map_or_else(|| restore(&image, &folders.snapshots), Ok)?;
+    let ledger = ledger.map_or_else(|| restore(&image, &dirs.snapshots), Ok)?;
     if ledger.sequence() != checkpoint.sequence {
         let reason = format!(
             "the ledger is at sequence {}, but its checkpoint is at {}",
             ledger.sequence(),
             checkpoint.sequence
         );
-        return Err(StoreError::corrupt(&folders.state, 0, reason));
+        return Err(StoreError::corrupt(&dirs.state, 0, reason));
     }
     let (store, names) = stored.map_or((None, None), |(store, names)| (Some(store), Some(names)));
     // Free the pages before rebuilding the index, which can be slow and needs memory too.
     let tracker = image.into_tracker();
-    let (index, files) = bring_index(folders, options, names.as_deref(), &journal, checkpoint.sequence)?;
-    Ok(Recovered { ledger, tracker, checkpoint, store, journal, index, files, snapshots, lock })
+    let (index, files) = recover_index(dirs, options, names.as_deref(), &journal, checkpoint.sequence)?;
+    Ok(RecoveredStore { ledger, tracker, checkpoint, store, journal, index, files, snapshots, lock })
 }
 
 /// Returns the newest intact state that the journal reaches, and the journal truncated to that state.
-fn choose(folders: &Folders, options: &EngineOptions, snapshots: &Snapshots) -> Result<(Base, Journal), StoreError> {
-    let state = from_state(folders, options)?;
+fn choose(dirs: &DataDirs, options: &EngineOptions, snapshots: &Snapshots) -> Result<(Base, Journal), StoreError> {
+    let state = from_state(dirs, options)?;
     let snapshot = match &state {
         None => from_snapshot(snapshots, |_| true)?,
         Some(state) => {
@@ -125,10 +125,10 @@ fn choose(folders: &Folders, options: &EngineOptions, snapshots: &Snapshots) -> 
         if !within_log(base.checkpoint.position, options.log_purged) {
             continue;
         }
-        match open_journal(folders, options, base.checkpoint.sequence) {
+        match open_journal(dirs, options, base.checkpoint.sequence) {
             Ok(journal) => {
                 if base.stored.is_none() {
-                    abandon_state(folders, options)?;
+                    abandon_state(dirs, options)?;
                 }
                 return Ok((base, journal));
             }
@@ -139,13 +139,13 @@ fn choose(folders: &Folders, options: &EngineOptions, snapshots: &Snapshots) -> 
             Err(error) => return Err(error),
         }
     }
-    abandon_state(folders, options)?;
-    start_older(folders, options, snapshots, shortage)
+    abandon_state(dirs, options)?;
+    start_older(dirs, options, snapshots, shortage)
 }
 
 /// Falls back to an older snapshot that the journal still reaches, or to the start of the log.
 fn start_older(
-    folders: &Folders,
+    dirs: &DataDirs,
     options: &EngineOptions,
     snapshots: &Snapshots,
     shortage: Option<StoreError>,
@@ -157,7 +157,7 @@ fn start_older(
         };
         let Some(base) = from_snapshot(snapshots, fits)? else { break };
         below = base.checkpoint.sequence;
-        match open_journal(folders, options, base.checkpoint.sequence) {
+        match open_journal(dirs, options, base.checkpoint.sequence) {
             Ok(journal) => return Ok((base, journal)),
             Err(StoreError::JournalShort { .. } | StoreError::Corrupt { .. }) => {}
             Err(error) => return Err(error),
@@ -166,10 +166,10 @@ fn start_older(
     if options.log_purged.is_some() {
         let reason =
             shortage.map_or_else(|| "there is no intact state or snapshot".to_owned(), |error| error.to_string());
-        return Err(StoreError::Unrecoverable { path: folders.state.clone(), reason });
+        return Err(StoreError::Unrecoverable { path: dirs.state.clone(), reason });
     }
     let base = Base { ledger: None, image: Image::default(), checkpoint: Checkpoint::default(), stored: None };
-    Ok((base, open_journal(folders, options, Sequence(0))?))
+    Ok((base, open_journal(dirs, options, Sequence(0))?))
 }
 
 /// Returns whether the log still has every entry after `position`.
@@ -177,18 +177,18 @@ fn within_log(position: Option<Position>, purged: Option<Position>) -> bool {
     position.map(|position| position.index) >= purged.map(|purged| purged.index)
 }
 
-fn from_state(folders: &Folders, options: &EngineOptions) -> Result<Option<Base>, StoreError> {
-    let opened = StateStore::open(&options.disk, &folders.state).and_then(|opened| {
+fn from_state(dirs: &DataDirs, options: &EngineOptions) -> Result<Option<Base>, StoreError> {
+    let opened = StateStore::open(&options.disk, &dirs.state).and_then(|opened| {
         let Some(opened) = opened else { return Ok(None) };
-        let ledger = restore(&opened.image, &folders.state)?;
-        let state::Opened { store, image, checkpoint, runs } = opened;
+        let ledger = restore(&opened.image, &dirs.state)?;
+        let state::OpenedState { store, image, checkpoint, runs } = opened;
         Ok(Some(Base { ledger: Some(ledger), image, checkpoint, stored: Some((store, runs)) }))
     });
     match opened {
         Ok(base) => Ok(base),
-        Err(error) if !error.is_damage() => Err(error),
+        Err(error) if !error.is_corruption() => Err(error),
         Err(error) => {
-            let aside = state::set_aside(&options.disk, &folders.state)?;
+            let aside = state::quarantine(&options.disk, &dirs.state)?;
             let aside = aside.map_or_else(String::new, |path| path.display().to_string());
             tracing::error!(%error, aside, "quarantined a corrupt state database; rebuilding it");
             Ok(None)
@@ -202,21 +202,21 @@ fn from_snapshot(snapshots: &Snapshots, fits: impl Fn(&Checkpoint) -> bool) -> R
 }
 
 /// Quarantines a database that is intact but was not chosen for recovery.
-fn abandon_state(folders: &Folders, options: &EngineOptions) -> Result<(), StoreError> {
-    if let Some(aside) = state::set_aside(&options.disk, &folders.state)? {
+fn abandon_state(dirs: &DataDirs, options: &EngineOptions) -> Result<(), StoreError> {
+    if let Some(aside) = state::quarantine(&options.disk, &dirs.state)? {
         tracing::error!(aside = %aside.display(), "quarantined a stale or unusable state database; rebuilding it");
     }
     Ok(())
 }
 
-fn open_journal(folders: &Folders, options: &EngineOptions, keep: Sequence) -> Result<Journal, StoreError> {
+fn open_journal(dirs: &DataDirs, options: &EngineOptions, keep: Sequence) -> Result<Journal, StoreError> {
     let journal = JournalOptions { cache_bytes: options.journal_cache_bytes, disk: options.disk.clone() };
-    Journal::open(&folders.journal, journal, keep)
+    Journal::open(&dirs.journal, journal, keep)
 }
 
 /// Opens the index and brings it up to `sequence` by indexing the journal records after the last run on disk.
-fn bring_index(
-    folders: &Folders,
+fn recover_index(
+    dirs: &DataDirs,
     options: &EngineOptions,
     names: Option<&[RunName]>,
     journal: &Journal,
@@ -224,8 +224,8 @@ fn bring_index(
 ) -> Result<(IndexWriter, IndexFiles), StoreError> {
     let disk = &options.disk;
     let fits = |names: &&[RunName]| names.last().is_none_or(|last| last.last <= sequence);
-    let stored = match names.filter(fits).map(|names| open_runs(disk, &folders.index, names)) {
-        Some(Err(error)) if !error.is_damage() => return Err(error),
+    let stored = match names.filter(fits).map(|names| open_runs(disk, &dirs.index, names)) {
+        Some(Err(error)) if !error.is_corruption() => return Err(error),
         Some(Err(error)) => {
             tracing::error!(%error, "the index is corrupt; rebuilding it from the journal");
             None
@@ -233,14 +233,14 @@ fn bring_index(
         stored => stored.transpose()?,
     };
     let is_rebuilt = stored.is_none();
-    let runs = stored.map_or_else(|| salvage(disk, &folders.index, sequence), Ok)?;
+    let runs = stored.map_or_else(|| salvage(disk, &dirs.index, sequence), Ok)?;
     let mut index = IndexWriter::new(runs, options.index_table_entries);
-    let mut files = IndexFiles::new(disk, &folders.index, &index);
+    let mut files = IndexFiles::new(disk, &dirs.index, &index);
     let reader = journal.reader();
     while index.last() < sequence {
         let records = reader.read(index.last().plus(1), REBUILD_RECORDS, REBUILD_BYTES)?;
         if records.is_empty() {
-            return Err(StoreError::JournalShort { path: folders.journal.clone(), have: index.last(), need: sequence });
+            return Err(StoreError::JournalShort { path: dirs.journal.clone(), have: index.last(), need: sequence });
         }
         for record in &records {
             if let Some(full) = index.note_record(record.view()) {

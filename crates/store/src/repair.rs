@@ -20,7 +20,7 @@ use chrono::DateTime;
 
 use crate::file::{Disk, LOCK_FILE};
 use crate::log::Log;
-use crate::recovery::Folders;
+use crate::recovery::DataDirs;
 use crate::{Position, StoreError, state};
 use counterfoil_core::codec::{Decode, DecodeError, Encode, Input, Output, numbered, record};
 use counterfoil_core::types::{LogIndex, Term};
@@ -32,7 +32,7 @@ const MAGIC: [u8; 8] = *b"CFOILREP";
 const FORMAT_VERSION: u32 = 1;
 
 /// The name prefix of quarantine directories.
-const ASIDE: &str = "damaged-";
+const QUARANTINE_PREFIX: &str = "damaged-";
 
 /// The maximum stored length of a cause, in bytes.
 const CAUSE_BYTES_MAX: usize = 1 << 10;
@@ -188,10 +188,10 @@ pub fn read(disk: &Disk, dir: &Path) -> Result<RepairHistory, StoreError> {
     }
 }
 
-fn write(disk: &Disk, dir: &Path, book: &RepairHistory) -> Result<(), StoreError> {
+fn write(disk: &Disk, dir: &Path, history: &RepairHistory) -> Result<(), StoreError> {
     let mut bytes = MAGIC.to_vec();
     FORMAT_VERSION.encode(&mut bytes);
-    book.encode(&mut bytes);
+    history.encode(&mut bytes);
     crc32c::crc32c(&bytes).encode(&mut bytes);
     disk.replace_file(&dir.join(FILE_NAME), &bytes)
 }
@@ -219,58 +219,58 @@ fn decode(path: &Path, bytes: &[u8]) -> Result<RepairHistory, StoreError> {
 pub fn begin(
     disk: &Disk,
     dir: &Path,
-    mut book: RepairHistory,
+    mut history: RepairHistory,
     damage: &Damage,
     now_ms: u64,
     segment_bytes: u64,
 ) -> Result<RepairHistory, StoreError> {
-    let again = book.mark.is_some();
+    let again = history.mark.is_some();
     let mut cause = damage.cause.clone();
     cause.truncate(cause.floor_char_boundary(CAUSE_BYTES_MAX));
     // If a repair is already in progress, keep its case, which is the one the operator should examine. Clear `last`:
     // the node may since have acknowledged an unknown number of entries beyond the original log.
-    let (case, last) = match book.mark.take() {
+    let (case, last) = match history.mark.take() {
         Some(mark) => (mark.case, None),
         None => {
-            let aside = aside_name(book.count + 1, now_ms).into_bytes();
+            let aside = quarantine_dir_name(history.count + 1, now_ms).into_bytes();
             (Case { begun_ms: now_ms, cause: cause.into_bytes(), aside }, damage.last)
         }
     };
     if !again {
         expect_room(disk, dir, damage.scope)?;
-        if let Some(before) = &book.last {
-            remove_folder(disk, dir, &dir.join(before.case.aside()))?;
+        if let Some(before) = &history.last {
+            remove_dir_all(disk, dir, &dir.join(before.case.aside()))?;
         }
     }
     let mark = Mark { stage: Stage::Moving, scope: damage.scope, case, vote: damage.vote.to_vec(), last, again };
-    book.mark = Some(mark);
-    write(disk, dir, &book)?;
-    carry_on(disk, dir, book, segment_bytes)
+    history.mark = Some(mark);
+    write(disk, dir, &history)?;
+    resume_repair(disk, dir, history, segment_bytes)
 }
 
 /// Completes the remaining steps of a started repair, up to the point where the node can run.
 ///
 /// # Errors
 /// Returns an error if I/O fails.
-pub fn carry_on(
+pub fn resume_repair(
     disk: &Disk,
     dir: &Path,
-    mut book: RepairHistory,
+    mut history: RepairHistory,
     segment_bytes: u64,
 ) -> Result<RepairHistory, StoreError> {
-    if let Some(mark) = book.mark.as_mut().filter(|mark| mark.stage == Stage::Moving) {
-        set_aside(disk, dir, mark)?;
+    if let Some(mark) = history.mark.as_mut().filter(|mark| mark.stage == Stage::Moving) {
+        quarantine(disk, dir, mark)?;
         mark.stage = Stage::Creating;
-        write(disk, dir, &book)?;
+        write(disk, dir, &history)?;
     }
-    if let Some(mark) = book.mark.as_mut().filter(|mark| mark.stage == Stage::Creating) {
+    if let Some(mark) = history.mark.as_mut().filter(|mark| mark.stage == Stage::Creating) {
         let log = dir.join(LOG);
         remove_files(disk, &log)?;
         Log::create_with_vote(disk, &log, segment_bytes, &mark.vote)?;
         mark.stage = Stage::Following;
-        write(disk, dir, &book)?;
+        write(disk, dir, &history)?;
     }
-    Ok(book)
+    Ok(history)
 }
 
 /// Records that the repair is complete, which allows the node to vote again.
@@ -280,16 +280,16 @@ pub fn carry_on(
 pub fn finish(
     disk: &Disk,
     dir: &Path,
-    mut book: RepairHistory,
-    came: Came,
+    mut history: RepairHistory,
+    came: RepairTraffic,
     now_ms: u64,
 ) -> Result<RepairHistory, StoreError> {
-    let Some(mark) = book.mark.take() else { return Ok(book) };
-    let Came { from, entries, bytes } = came;
-    book.last = Some(Repaired { case: mark.case, ended_ms: now_ms, from, entries, bytes });
-    book.count += 1;
-    write(disk, dir, &book)?;
-    Ok(book)
+    let Some(mark) = history.mark.take() else { return Ok(history) };
+    let RepairTraffic { from, entries, bytes } = came;
+    history.last = Some(Repaired { case: mark.case, ended_ms: now_ms, from, entries, bytes });
+    history.count += 1;
+    write(disk, dir, &history)?;
+    Ok(history)
 }
 
 /// Deletes the repair history, including any repair in progress. Used when the directory becomes a new cluster.
@@ -300,14 +300,14 @@ pub fn abandon(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let path = dir.join(FILE_NAME);
     if disk.exists(&path)? {
         disk.remove_file(&path)?;
-        disk.sync_folder(dir)?;
+        disk.sync_dir(dir)?;
     }
     Ok(())
 }
 
 /// The data that a node received during a repair.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Came {
+pub struct RepairTraffic {
     /// The leader that sent the last of the data.
     pub from: u64,
     /// The number of log entries.
@@ -318,34 +318,34 @@ pub struct Came {
 
 const LOG: &str = "log";
 
-fn aside_name(number: u64, now_ms: u64) -> String {
+fn quarantine_dir_name(number: u64, now_ms: u64) -> String {
     let time = i64::try_from(now_ms).ok().and_then(DateTime::from_timestamp_millis).unwrap_or_default();
     // The number keeps names unique when two repairs have the same timestamp.
-    format!("{ASIDE}{}-{number}", time.format("%Y%m%dT%H%M%SZ"))
+    format!("{QUARANTINE_PREFIX}{}-{number}", time.format("%Y%m%dT%H%M%SZ"))
 }
 
 /// Returns the directories whose files are quarantined. Data that can be rebuilt is excluded.
-fn folders(dir: &Path, scope: Scope) -> Vec<(&'static str, PathBuf)> {
-    let Folders { journal, snapshots, .. } = Folders::of(dir);
-    let mut folders = vec![(LOG, dir.join(LOG))];
+fn dirs(dir: &Path, scope: Scope) -> Vec<(&'static str, PathBuf)> {
+    let DataDirs { journal, snapshots, .. } = DataDirs::of(dir);
+    let mut dirs = vec![(LOG, dir.join(LOG))];
     if scope == Scope::Everything {
-        folders.extend([("journal", journal), ("snapshots", snapshots)]);
+        dirs.extend([("journal", journal), ("snapshots", snapshots)]);
     }
-    folders
+    dirs
 }
 
 /// Returns whether a file is worth keeping, that is, not a lock file, a spare segment or an unfinished file.
-fn is_kept(name: &str) -> bool {
+fn is_worth_keeping(name: &str) -> bool {
     name != LOCK_FILE && !name.ends_with(".spare") && !name.ends_with(".unfinished")
 }
 
 /// Checks that the disk has room for a second copy of the files to be quarantined.
 fn expect_room(disk: &Disk, dir: &Path, scope: Scope) -> Result<(), StoreError> {
     let mut bytes = 0;
-    for (_, folder) in folders(dir, scope) {
-        if disk.exists(&folder)? {
-            for name in disk.list(&folder)?.iter().filter(|name| is_kept(name)) {
-                bytes += disk.open(&folder.join(name), crate::file::Access::Read)?.len()?;
+    for (_, directory) in dirs(dir, scope) {
+        if disk.exists(&directory)? {
+            for name in disk.list(&directory)?.iter().filter(|name| is_worth_keeping(name)) {
+                bytes += disk.open(&directory.join(name), crate::file::Access::Read)?.len()?;
             }
         }
     }
@@ -355,20 +355,20 @@ fn expect_room(disk: &Disk, dir: &Path, scope: Scope) -> Result<(), StoreError> 
     Ok(())
 }
 
-fn set_aside(disk: &Disk, dir: &Path, mark: &Mark) -> Result<(), StoreError> {
+fn quarantine(disk: &Disk, dir: &Path, mark: &Mark) -> Result<(), StoreError> {
     let aside = dir.join(mark.case.aside());
-    for (name, folder) in folders(dir, mark.scope) {
+    for (name, directory) in dirs(dir, mark.scope) {
         if mark.again {
-            remove_files(disk, &folder)?;
+            remove_files(disk, &directory)?;
         } else {
-            move_files(disk, &folder, &aside.join(name))?;
+            move_files(disk, &directory, &aside.join(name))?;
         }
     }
     if mark.scope == Scope::Everything {
-        let Folders { state, index, .. } = Folders::of(dir);
+        let DataDirs { state, index, .. } = DataDirs::of(dir);
         // The database is renamed within the state directory, because the store does not move sled's files one by one.
         if disk.exists(&state)? {
-            state::set_aside(disk, &state)?;
+            state::quarantine(disk, &state)?;
         }
         remove_files(disk, &index)?;
     }
@@ -380,31 +380,31 @@ fn move_files(disk: &Disk, from: &Path, to: &Path) -> Result<(), StoreError> {
     if !disk.exists(from)? {
         return Ok(());
     }
-    disk.create_folder(to)?;
+    disk.create_dir(to)?;
     for name in disk.list(from)? {
-        if is_kept(&name) {
+        if is_worth_keeping(&name) {
             disk.rename(&from.join(&name), &to.join(&name))?;
         } else if name != LOCK_FILE {
             disk.remove_file(&from.join(&name))?;
         }
     }
-    disk.sync_folder(from)
+    disk.sync_dir(from)
 }
 
-fn remove_files(disk: &Disk, folder: &Path) -> Result<(), StoreError> {
-    if !disk.exists(folder)? {
+fn remove_files(disk: &Disk, directory: &Path) -> Result<(), StoreError> {
+    if !disk.exists(directory)? {
         return Ok(());
     }
-    for name in disk.list(folder)?.iter().filter(|name| *name != LOCK_FILE) {
-        disk.remove_file(&folder.join(name))?;
+    for name in disk.list(directory)?.iter().filter(|name| *name != LOCK_FILE) {
+        disk.remove_file(&directory.join(name))?;
     }
-    disk.sync_folder(folder)
+    disk.sync_dir(directory)
 }
 
-fn remove_folder(disk: &Disk, dir: &Path, folder: &Path) -> Result<(), StoreError> {
-    if disk.exists(folder)? {
-        disk.remove_folder(folder)?;
-        disk.sync_folder(dir)?;
+fn remove_dir_all(disk: &Disk, dir: &Path, directory: &Path) -> Result<(), StoreError> {
+    if disk.exists(directory)? {
+        disk.remove_dir_all(directory)?;
+        disk.sync_dir(dir)?;
     }
     Ok(())
 }
@@ -425,7 +425,7 @@ mod tests {
     }
 
     /// Creates a data directory with one file of each kind, except the state, which needs a real disk.
-    fn folder() -> SimDisk {
+    fn directory() -> SimDisk {
         let sim = SimDisk::default();
         for file in ["log/1.log", "log/1.spare", "journal/0.journal", "snapshots/1.snapshot", "index/1.run"] {
             sim.put(&Path::new(DIR).join(file), file.as_bytes());
@@ -435,11 +435,11 @@ mod tests {
 
     fn start(sim: &SimDisk, scope: Scope) -> Result<RepairHistory, StoreError> {
         let disk = sim.disk();
-        let book = read(&disk, Path::new(DIR))?;
-        if book.mark.is_some() {
-            return carry_on(&disk, Path::new(DIR), book, SEGMENT_BYTES_MIN);
+        let history = read(&disk, Path::new(DIR))?;
+        if history.mark.is_some() {
+            return resume_repair(&disk, Path::new(DIR), history, SEGMENT_BYTES_MIN);
         }
-        begin(&disk, Path::new(DIR), book, &damage(scope), NOW_MS, SEGMENT_BYTES_MIN)
+        begin(&disk, Path::new(DIR), history, &damage(scope), NOW_MS, SEGMENT_BYTES_MIN)
     }
 
     fn vote_in_log(sim: &SimDisk) -> Option<Bytes> {
@@ -451,10 +451,10 @@ mod tests {
     }
 
     #[test]
-    fn what_is_damaged_is_set_aside_and_the_vote_kept() {
-        let sim = folder();
-        let book = start(&sim, Scope::Log).expect("started");
-        let mark = book.mark.clone().expect("under repair");
+    fn corrupt_files_are_quarantined_and_the_vote_is_kept() {
+        let sim = directory();
+        let history = start(&sim, Scope::Log).expect("started");
+        let mark = history.mark.clone().expect("under repair");
         assert_eq!((mark.stage, mark.case.aside().as_str()), (Stage::Following, "damaged-20260102T030405Z-1"));
         let aside = Path::new(DIR).join(mark.case.aside());
         assert_eq!(sim.content(&aside.join("log/1.log")).as_deref(), Some(&b"log/1.log"[..]));
@@ -462,8 +462,8 @@ mod tests {
         assert!(sim.content(Path::new("/data/journal/0.journal")).is_some(), "the intact journal stays in place");
         assert_eq!(vote_in_log(&sim).as_deref(), Some(&b"vote"[..]));
 
-        let came = Came { from: 3, entries: 7, bytes: 900 };
-        let done = finish(&sim.disk(), Path::new(DIR), book, came, NOW_MS + 500).expect("recorded");
+        let came = RepairTraffic { from: 3, entries: 7, bytes: 900 };
+        let done = finish(&sim.disk(), Path::new(DIR), history, came, NOW_MS + 500).expect("recorded");
         assert_eq!(read(&sim.disk(), Path::new(DIR)).expect("readable"), done);
         assert_eq!((done.count, done.mark.is_none()), (1, true));
         let next = start(&sim, Scope::Everything).expect("started");
@@ -475,17 +475,18 @@ mod tests {
     }
 
     #[test]
-    fn damage_during_a_repair_keeps_what_was_set_aside_first() {
-        let sim = folder();
+    fn corruption_during_a_repair_keeps_the_first_quarantine() {
+        let sim = directory();
         let known = Some(Position { term: Term(3), index: LogIndex(40) });
         let before = Damage { last: known, ..damage(Scope::Log) };
-        let book = begin(&sim.disk(), Path::new(DIR), RepairHistory::new(), &before, NOW_MS, SEGMENT_BYTES_MIN)
+        let history = begin(&sim.disk(), Path::new(DIR), RepairHistory::new(), &before, NOW_MS, SEGMENT_BYTES_MIN)
             .expect("started");
-        let first = book.mark.clone().expect("under repair");
+        let first = history.mark.clone().expect("under repair");
         assert_eq!(first.last, known);
         let again = Damage { last: known, ..damage(Scope::Everything) };
-        let book = begin(&sim.disk(), Path::new(DIR), book, &again, NOW_MS + 9, SEGMENT_BYTES_MIN).expect("started");
-        let mark = book.mark.expect("under repair");
+        let history =
+            begin(&sim.disk(), Path::new(DIR), history, &again, NOW_MS + 9, SEGMENT_BYTES_MIN).expect("started");
+        let mark = history.mark.expect("under repair");
         assert_eq!((&mark.case, mark.last), (&first.case, None), "later entries may have been acknowledged");
         let aside = Path::new(DIR).join(mark.case.aside());
         assert_eq!(sim.content(&aside.join("log/1.log")).as_deref(), Some(&b"log/1.log"[..]));
@@ -494,14 +495,14 @@ mod tests {
     }
 
     #[test]
-    fn a_repair_that_is_cut_off_anywhere_goes_on_and_loses_nothing() {
-        let whole = folder();
+    fn an_interrupted_repair_resumes_and_loses_nothing() {
+        let whole = directory();
         start(&whole, Scope::Everything).expect("started");
         let steps = whole.operations();
         let mut unfinished = 0;
         for step in 0..steps {
             for seed in 0..4 {
-                let sim = folder();
+                let sim = directory();
                 sim.fail_after(step, std::io::ErrorKind::Other);
                 unfinished += u64::from(start(&sim, Scope::Everything).is_err());
                 sim.power_cut(&mut Rng::new(step * 31 + seed));
@@ -518,8 +519,8 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_without_room_for_another_copy_is_left_as_it_is() {
-        let sim = folder();
+    fn a_repair_without_disk_space_changes_nothing() {
+        let sim = directory();
         sim.limit(Some(80));
         assert!(matches!(start(&sim, Scope::Everything), Err(StoreError::Full { .. })));
         assert!(sim.content(Path::new("/data/log/1.log")).is_some());
@@ -527,8 +528,8 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_mark_is_found() {
-        let sim = folder();
+    fn a_corrupt_marker_is_detected() {
+        let sim = directory();
         start(&sim, Scope::Log).expect("started");
         let path = Path::new(DIR).join(FILE_NAME);
         let good = sim.content(&path).expect("written");

@@ -298,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_reads_back_only_where_and_when_it_was_written() {
+    fn a_record_decodes_only_at_its_offset_and_generation() {
         for len in [0, 1, 7, 8, 100] {
             let payload = vec![7; len];
             let mut bytes = Vec::new();
@@ -313,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn every_flipped_bit_and_every_cut_is_found() {
+    fn every_bit_flip_and_truncation_is_detected() {
         let mut bytes = Vec::new();
         encode_record(&mut bytes, 5, 128, &sample(b"thirteen byte"));
         for bit in 0..bytes.len() * 8 {
@@ -336,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn leftovers_are_found_behind_a_hole() {
+    fn leftovers_are_found_after_a_hole() {
         let mut bytes = vec![0; 4096];
         let mut record = Vec::new();
         encode_record(&mut record, 5, 1024, &sample(b"later"));

@@ -109,7 +109,7 @@ mod tests {
     const FILE: RawFd = -7;
 
     #[test]
-    fn who_comes_during_a_sync_shares_the_next_one_and_its_error() {
+    fn callers_during_a_sync_share_the_next_sync_and_its_error() {
         let (begin, begun) = mpsc::channel();
         let (end, ends) = mpsc::channel::<Result<(), Errno>>();
         let ends = Mutex::new(ends);

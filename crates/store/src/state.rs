@@ -6,16 +6,16 @@
 //! [`sled_sync`](crate::sled_sync)), a checksum in every page, and a count and digest over all records. The caller can
 //! rebuild the database from a snapshot and the log.
 //!
-//! A rewritten database replaces the previous one (see [`folder`]).
+//! A rewritten database replaces the previous one (see [`directory`]).
 
-mod folder;
+mod directory;
 
 use std::ops::Deref;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
-use folder::{CURRENT, OPENING, current, database_path, next_number, note_attempt, remove_others};
-pub use folder::{copy_current, remove_unfinished, set_aside};
+use directory::{CURRENT, OPENING, current, database_path, next_number, note_attempt, remove_others};
+pub use directory::{copy_current, quarantine, remove_unfinished};
 
 use crate::checkpoint::Checkpoint;
 use crate::file::{Access, is_unreadable};
@@ -66,7 +66,7 @@ impl Meta {
 
 /// An opened database and the state loaded from it.
 #[derive(Debug)]
-pub struct Opened {
+pub struct OpenedState {
     /// The database.
     pub store: StateStore,
     /// Every page.
@@ -82,7 +82,7 @@ pub struct Opened {
 pub struct StateStore {
     disk: Disk,
     /// The state directory. `number` identifies the database within it.
-    folder: PathBuf,
+    directory: PathBuf,
     number: u64,
     database: PathBuf,
     db: Database,
@@ -116,20 +116,20 @@ impl StateStore {
     /// # Errors
     /// Returns an error for any problem with the database, including a panic in sled. The caller quarantines a corrupt
     /// database.
-    pub fn open(disk: &Disk, folder: &Path) -> Result<Option<Opened>, StoreError> {
-        let Some(number) = current(disk, folder)? else { return Ok(None) };
-        let database = database_path(folder, number);
+    pub fn open(disk: &Disk, directory: &Path) -> Result<Option<OpenedState>, StoreError> {
+        let Some(number) = current(disk, directory)? else { return Ok(None) };
+        let database = database_path(directory, number);
         if !disk.exists(&database)? {
             return Err(StoreError::Missing { path: database, reason: "the CURRENT file refers to it" });
         }
-        note_attempt(disk, folder, number)?;
-        let opened = guarded(&database, || Self::open_database(disk, folder, number)?.load())?;
-        disk.remove_file(&folder.join(OPENING))?;
-        remove_others(disk, folder, number)?;
+        note_attempt(disk, directory, number)?;
+        let opened = guarded(&database, || Self::open_database(disk, directory, number)?.load())?;
+        disk.remove_file(&directory.join(OPENING))?;
+        remove_others(disk, directory, number)?;
         Ok(Some(opened))
     }
 
-    fn load(self) -> Result<Opened, StoreError> {
+    fn load(self) -> Result<OpenedState, StoreError> {
         let damaged = |reason: String| StoreError::corrupt(&self.database, 0, reason);
         let mut meta_bytes = Vec::new();
         for part in self.db.scan_prefix([META_PREFIX]).values() {
@@ -143,7 +143,7 @@ impl StateStore {
         let Meta { checkpoint, runs, .. } = meta;
         checkpoint.check(image.sums()).map_err(damaged)?;
         check_override(&self)?;
-        Ok(Opened { store: self, image, checkpoint, runs })
+        Ok(OpenedState { store: self, image, checkpoint, runs })
     }
 
     /// Returns all pages, ordered by table.
@@ -166,20 +166,20 @@ impl StateStore {
     ///
     /// # Errors
     /// Returns an error if I/O or sled fails.
-    pub fn create(disk: &Disk, folder: &Path) -> Result<Self, StoreError> {
-        disk.create_folder(folder)?;
-        let number = next_number(disk, folder)?;
-        guarded(&database_path(folder, number), || {
-            let store = Self::open_database(disk, folder, number)?;
+    pub fn create(disk: &Disk, directory: &Path) -> Result<Self, StoreError> {
+        disk.create_dir(directory)?;
+        let number = next_number(disk, directory)?;
+        guarded(&database_path(directory, number), || {
+            let store = Self::open_database(disk, directory, number)?;
             check_override(&store)?;
             Ok(store)
         })
     }
 
-    fn open_database(disk: &Disk, folder: &Path, number: u64) -> Result<Self, StoreError> {
-        let database = database_path(folder, number);
+    fn open_database(disk: &Disk, directory: &Path, number: u64) -> Result<Self, StoreError> {
+        let database = database_path(directory, number);
         let db = Database(Some(open_sled(disk, &database)?));
-        Ok(Self { disk: disk.clone(), folder: folder.to_owned(), number, database, db })
+        Ok(Self { disk: disk.clone(), directory: directory.to_owned(), number, database, db })
     }
 
     /// Writes some of a state's pages to a new database. [`Self::commit`] writes the last pages and the meta record,
@@ -206,8 +206,8 @@ impl StateStore {
             return Err(self.broken("the page count read back differs from the count written"));
         }
         checkpoint.check(read.sums()).map_err(|reason| self.broken(&reason))?;
-        self.disk.replace_file(&self.folder.join(CURRENT), format!("{}\n", self.number).as_bytes())?;
-        remove_others(&self.disk, &self.folder, self.number)
+        self.disk.replace_file(&self.directory.join(CURRENT), format!("{}\n", self.number).as_bytes())?;
+        remove_others(&self.disk, &self.directory, self.number)
     }
 
     /// Atomically writes changed pages and their checkpoint. They are durable on return.
@@ -254,7 +254,7 @@ impl StateStore {
                 self.disk.open(&self.database.join(name), Access::Read)?.sync()?;
             }
         }
-        self.disk.sync_folder(&self.database)
+        self.disk.sync_dir(&self.database)
     }
 
     /// Returns whether sled's file has grown so far beyond the live data that the database should be rewritten.
@@ -301,9 +301,9 @@ fn open_sled(disk: &Disk, database: &Path) -> Result<sled::Db, StoreError> {
         sled::Error::Io(error) if !is_unreadable(&error) => StoreError::io("open", database, error),
         other => StoreError::corrupt(database, 0, other.to_string()),
     })?;
-    disk.sync_folder(database)?;
+    disk.sync_dir(database)?;
     if let Some(parent) = database.parent() {
-        disk.sync_folder(parent)?;
+        disk.sync_dir(parent)?;
     }
     Ok(db)
 }
@@ -375,10 +375,10 @@ pub(crate) fn decode_meta(bytes: &[u8]) -> Result<Meta, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::folder::OPEN_ATTEMPTS_MAX;
+    use super::directory::OPEN_ATTEMPTS_MAX;
     use super::*;
     use crate::Position;
-    use crate::image::made_up;
+    use crate::image::synthetic_page;
     use crate::tests::wait_for_databases;
     use counterfoil_core::Table;
     use counterfoil_core::types::{LogIndex, Sequence, Term};
@@ -393,9 +393,9 @@ mod tests {
         }
     }
 
-    fn reopen(folder: &Path) -> Result<Option<Opened>, StoreError> {
-        wait_for_databases(folder);
-        StateStore::open(&Disk::real(), folder)
+    fn reopen(directory: &Path) -> Result<Option<OpenedState>, StoreError> {
+        wait_for_databases(directory);
+        StateStore::open(&Disk::real(), directory)
     }
 
     fn image_of(pages: &[Page]) -> Image {
@@ -405,8 +405,8 @@ mod tests {
     }
 
     /// Writes a whole state, in two parts.
-    fn create(folder: &Path, pages: &[Page], checkpoint: &Checkpoint) -> StateStore {
-        let store = StateStore::create(&Disk::real(), folder).expect("created");
+    fn create(directory: &Path, pages: &[Page], checkpoint: &Checkpoint) -> StateStore {
+        let store = StateStore::create(&Disk::real(), directory).expect("created");
         let (first, last) = pages.split_at(pages.len() / 2);
         store.fill(first).expect("written");
         store.commit(last.to_vec(), checkpoint, &[]).expect("written");
@@ -415,12 +415,12 @@ mod tests {
     }
 
     /// Creates a state directory with two commits of different content, and closes the database.
-    fn written(folder: &Path) -> (Vec<Page>, Checkpoint) {
-        let mut pages: Vec<Page> = (0..40).map(|page| made_up(Table::Balance, page, 7)).collect();
+    fn written(directory: &Path) -> (Vec<Page>, Checkpoint) {
+        let mut pages: Vec<Page> = (0..40).map(|page| synthetic_page(Table::Balance, page, 7)).collect();
         let first = checkpoint(&image_of(&pages), 10);
-        let store = create(folder, &pages, &first);
-        let changed = [3, 17, 39].map(|page| made_up(Table::Balance, page, 99));
-        let new = (0..8).map(|page| made_up(Table::Order, page, 5));
+        let store = create(directory, &pages, &first);
+        let changed = [3, 17, 39].map(|page| synthetic_page(Table::Balance, page, 99));
+        let new = (0..8).map(|page| synthetic_page(Table::Order, page, 5));
         changed.iter().for_each(|page| pages[page.key.page as usize] = page.clone());
         let committed: Vec<Page> = changed.iter().cloned().chain(new.clone()).collect();
         pages.extend(new);
@@ -442,7 +442,7 @@ mod tests {
     }
 
     #[test]
-    fn every_start_sees_how_sled_syncs() {
+    fn every_startup_checks_the_sync_override() {
         let dir = tempfile::tempdir().expect("temp dir");
         written(dir.path());
         for _ in 0..3 {
@@ -454,7 +454,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rewritten_state_takes_the_place_of_the_old_one() {
+    fn a_rewritten_database_replaces_the_old_one() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (pages, checkpoint) = written(dir.path());
         let opened = reopen(dir.path()).expect("intact").expect("exists");
@@ -466,7 +466,7 @@ mod tests {
     }
 
     #[test]
-    fn damage_is_an_error_or_an_older_state_and_never_a_wrong_one() {
+    fn corruption_never_yields_a_wrong_state() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (_, newest) = written(dir.path());
         let file = dir.path().join("000001/db");
@@ -487,7 +487,7 @@ mod tests {
             match reopen(copy.path()) {
                 Err(_) | Ok(None) => errors += 1,
                 Ok(Some(opened)) => {
-                    let Opened { image, checkpoint, .. } = &opened;
+                    let OpenedState { image, checkpoint, .. } = &opened;
                     checkpoint.check(image.sums()).expect("the loaded state matches its checkpoint");
                     if opened.checkpoint == newest { unharmed += 1 } else { older += 1 }
                 }
@@ -506,26 +506,26 @@ mod tests {
     }
 
     #[test]
-    fn opens_that_never_ended_condemn_a_database() {
+    fn repeated_interrupted_opens_mark_a_database_corrupt() {
         let dir = tempfile::tempdir().expect("temp dir");
         written(dir.path());
         for _ in 0..OPEN_ATTEMPTS_MAX {
             note_attempt(&Disk::real(), dir.path(), 1).expect("counted");
         }
         assert!(matches!(reopen(dir.path()), Err(StoreError::Corrupt { .. })));
-        let aside = set_aside(&Disk::real(), dir.path()).expect("moved").expect("a database existed");
+        let aside = quarantine(&Disk::real(), dir.path()).expect("moved").expect("a database existed");
         assert!(aside.ends_with("damaged-1"));
         assert!(reopen(dir.path()).expect("readable").is_none());
     }
 
     #[test]
-    fn a_current_file_that_names_nothing_costs_no_database() {
+    fn a_corrupt_current_file_deletes_no_database() {
         let dir = tempfile::tempdir().expect("temp dir");
         written(dir.path());
         std::fs::write(dir.path().join(CURRENT), "none").expect("written");
         remove_unfinished(&Disk::real(), dir.path()).expect("nothing to remove");
         assert!(matches!(reopen(dir.path()), Err(StoreError::Corrupt { .. })));
-        let aside = set_aside(&Disk::real(), dir.path()).expect("moved").expect("a database existed");
+        let aside = quarantine(&Disk::real(), dir.path()).expect("moved").expect("a database existed");
         assert!(aside.ends_with("damaged-1"));
         assert!(aside.join("db").exists(), "the database must be kept for inspection");
         assert!(reopen(dir.path()).expect("readable").is_none());

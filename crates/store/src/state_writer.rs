@@ -9,13 +9,13 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use crate::checkpoint::Checkpoint;
-use crate::file::FolderLock;
+use crate::file::DirLock;
 use crate::image::Page;
 use crate::index::{RunName, Runs};
 use crate::journal::JournalFlusher;
 use crate::snapshot::{Snapshots, Unverified};
 use crate::state::StateStore;
-use crate::worker_queue::{Ending, Link, Next};
+use crate::worker_queue::{ExitGuard, Next, WorkerQueue};
 use crate::{Disk, StoreError};
 use counterfoil_machine::Instant;
 
@@ -71,24 +71,24 @@ impl LastWrite {
 /// The state and main loop of the state writer thread.
 #[derive(Debug)]
 pub(crate) struct StateWriter {
-    pub link: Arc<Link<Job>>,
+    pub link: Arc<WorkerQueue<Job>>,
     pub last: Arc<LastWrite>,
     pub disk: Disk,
     /// The state directory.
-    pub folder: PathBuf,
+    pub directory: PathBuf,
     pub journal: JournalFlusher,
     pub snapshots: Snapshots,
     pub store: Option<StateStore>,
     /// The state on disk. Holding it keeps the files of its index runs alive until the next state is durable.
     pub stored: Option<State>,
-    pub coming: Coming,
+    pub pending_write: PendingWrite,
     /// The lock on the state directory. Declared last so that it is released after the database closes.
-    pub _lock: FolderLock,
+    pub _lock: DirLock,
 }
 
 /// A state write whose last part has not yet arrived.
 #[derive(Debug, Default)]
-pub(crate) struct Coming {
+pub(crate) struct PendingWrite {
     /// The new database, for a full write.
     fresh: Option<StateStore>,
     /// The changed pages, buffered so that the stored state is updated in one atomic batch.
@@ -99,7 +99,7 @@ pub(crate) struct Coming {
 impl StateWriter {
     /// Runs the engine's jobs until the engine is closed or dropped.
     pub fn run(mut self) {
-        let ending = Ending(Arc::clone(&self.link));
+        let ending = ExitGuard(Arc::clone(&self.link));
         // The error is reported through the link.
         let _ = self.work(true);
         // Close the database before signalling the exit, after which the directory may be reopened.
@@ -126,22 +126,22 @@ impl StateWriter {
     }
 
     fn add(&mut self, part: Part) -> Result<(), StoreError> {
-        let begun = Instant::now();
-        if part.whole && self.coming.fresh.is_none() {
+        let started = Instant::now();
+        if part.whole && self.pending_write.fresh.is_none() {
             // Close the old database first: sled's threads must stop using its files before they are deleted.
             drop(self.store.take());
-            self.coming.fresh = Some(StateStore::create(&self.disk, &self.folder)?);
+            self.pending_write.fresh = Some(StateStore::create(&self.disk, &self.directory)?);
         }
-        self.coming.pages.extend(part.pages);
+        self.pending_write.pages.extend(part.pages);
         let is_last = part.state.is_some();
         if let Some(state) = part.state {
             self.finish(state)?;
-        } else if let Some(fresh) = &self.coming.fresh {
-            fresh.fill(&std::mem::take(&mut self.coming.pages))?;
+        } else if let Some(fresh) = &self.pending_write.fresh {
+            fresh.fill(&std::mem::take(&mut self.pending_write.pages))?;
         }
-        self.coming.took += begun.elapsed();
+        self.pending_write.took += started.elapsed();
         if is_last {
-            let took = std::mem::take(&mut self.coming.took);
+            let took = std::mem::take(&mut self.pending_write.took);
             self.last.took_us.store(took.as_micros() as u64, Ordering::Relaxed);
         }
         Ok(())
@@ -151,8 +151,8 @@ impl StateWriter {
         let State { checkpoint, pages, runs } = &state;
         self.journal.sync(checkpoint.sequence)?;
         let runs: Vec<RunName> = runs.iter().map(|run| run.name()).collect();
-        let last_pages = std::mem::take(&mut self.coming.pages);
-        let store = match self.coming.fresh.take() {
+        let last_pages = std::mem::take(&mut self.pending_write.pages);
+        let store = match self.pending_write.fresh.take() {
             Some(fresh) => {
                 fresh.commit(last_pages, checkpoint, &runs)?;
                 fresh.make_current(*pages, checkpoint, || self.link.note_progress())?;

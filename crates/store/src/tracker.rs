@@ -4,7 +4,7 @@
 //! commands costs no more than a record changed once. The tracker stores each record's contribution to the digest, so
 //! it does not need the record's previous bytes. Pages are built from the ledger when they are written.
 
-use crate::image::{Page, PageError, PageKey, PerTable, place_of, slots_per_page};
+use crate::image::{Page, PageError, PageKey, PerTable, slots_per_page, table_index};
 use crate::injected_bugs::is_lost;
 use counterfoil_core::digest::RecordDigest;
 use counterfoil_core::injected_bugs::{self, Bug};
@@ -13,7 +13,7 @@ use counterfoil_core::{Ledger, RecordKey, StateDigest, Table};
 /// Tracks the changes of one ledger.
 #[derive(Debug, Default)]
 pub struct Tracker {
-    tables: PerTable<Tracked>,
+    tables: PerTable<TrackedTable>,
     /// The dirty pages.
     changed: Vec<PageKey>,
     digest: StateDigest,
@@ -26,14 +26,14 @@ pub struct Tracker {
 
 /// The tracking state of one table, sized in whole pages.
 #[derive(Debug, Default)]
-struct Tracked {
+struct TrackedTable {
     /// The digest of each slot's record.
     digests: Vec<RecordDigest>,
     /// The dirty flag of each page.
     changed: Vec<bool>,
 }
 
-impl Tracked {
+impl TrackedTable {
     /// Adds a page and returns its number.
     fn add_page(&mut self, table: Table) -> u32 {
         self.changed.push(false);
@@ -48,7 +48,7 @@ impl Tracker {
     /// # Errors
     /// Returns [`PageError::OutOfOrder`] if it is not the next page of its table.
     pub fn load(&mut self, page: &Page) -> Result<(), PageError> {
-        let tracked = &mut self.tables[place_of(page.key.table)];
+        let tracked = &mut self.tables[table_index(page.key.table)];
         if page.key.page as usize != tracked.changed.len() {
             return Err(PageError::OutOfOrder(page.key));
         }
@@ -84,14 +84,14 @@ impl Tracker {
 
     /// Adds pages until `key` fits. New pages are marked dirty even if empty, so that the stored pages have no gaps.
     fn make_room(&mut self, key: RecordKey) {
-        while key.slot as usize >= self.tables[place_of(key.table)].digests.len() {
-            let page = self.tables[place_of(key.table)].add_page(key.table);
+        while key.slot as usize >= self.tables[table_index(key.table)].digests.len() {
+            let page = self.tables[table_index(key.table)].add_page(key.table);
             self.mark(PageKey { table: key.table, page });
         }
     }
 
     fn mark(&mut self, page: PageKey) {
-        let is_marked = &mut self.tables[place_of(page.table)].changed[page.page as usize];
+        let is_marked = &mut self.tables[table_index(page.table)].changed[page.page as usize];
         if !std::mem::replace(is_marked, true) {
             self.changed.push(page);
         }
@@ -101,7 +101,7 @@ impl Tracker {
     fn note(&mut self, key: RecordKey, record: &[u8]) -> bool {
         let is_there = record[0] != 0;
         let after = if is_there { RecordDigest::of(key.table.number(), record) } else { RecordDigest::NONE };
-        let known = &mut self.tables[place_of(key.table)].digests[key.slot as usize];
+        let known = &mut self.tables[table_index(key.table)].digests[key.slot as usize];
         let before = std::mem::replace(known, after);
         if before == after {
             return false;
@@ -134,7 +134,7 @@ impl Tracker {
         let mut changed = std::mem::take(&mut self.changed);
         changed.sort_unstable();
         for page in &changed {
-            self.tables[place_of(page.table)].changed[page.page as usize] = false;
+            self.tables[table_index(page.table)].changed[page.page as usize] = false;
         }
         changed
     }
@@ -143,7 +143,7 @@ impl Tracker {
     pub fn take_all(&mut self) -> Vec<PageKey> {
         self.take_changed();
         let pages = |table: &Table| {
-            let (table, count) = (*table, self.tables[place_of(*table)].changed.len() as u32);
+            let (table, count) = (*table, self.tables[table_index(*table)].changed.len() as u32);
             (0..count).map(move |page| PageKey { table, page })
         };
         Table::ALL.iter().flat_map(pages).collect()
@@ -161,19 +161,19 @@ mod tests {
     use counterfoil_core::command::{CommandKey, Proposal};
     use counterfoil_core::event::Effects;
     use counterfoil_core::types::Stamp;
-    use counterfoil_core::{Decode as _, History, Used};
+    use counterfoil_core::{Decode as _, History, HistoryEntry};
 
     struct NothingUsed;
 
     impl History for NothingUsed {
-        fn find(&self, _: &CommandKey) -> Option<Used> {
+        fn find(&self, _: &CommandKey) -> Option<HistoryEntry> {
             None
         }
-        fn remember(&mut self, _: CommandKey, _: Used) {}
+        fn remember(&mut self, _: CommandKey, _: HistoryEntry) {}
     }
 
     #[test]
-    fn what_is_written_bit_by_bit_is_the_whole_state() {
+    fn incremental_writes_add_up_to_the_whole_state() {
         let (mut ledger, mut tracker) = (Ledger::new(), Tracker::default());
         let mut stored = BTreeMap::new();
         for index in 1..2_000 {
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_that_is_as_it_was_is_not_written() {
+    fn an_unchanged_record_is_not_written() {
         let key = |slot| RecordKey { table: Table::Order, slot };
         let (empty, order) = ([0; Table::Order.record_len()], [1; Table::Order.record_len()]);
         let mut tracker = Tracker::default();

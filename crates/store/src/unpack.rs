@@ -27,7 +27,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_short_and_a_long_piece_come_back() {
+    fn short_and_long_chunks_round_trip() {
         for len in [0, 1, 1_000, ROOM_BYTES, ROOM_BYTES + 1, 9 << 20] {
             let raw: Vec<u8> = (0..len).map(|at| (at / 7) as u8).collect();
             let stored = zstd::bulk::compress(&raw, 1).expect("packed");
@@ -36,7 +36,7 @@ mod tests {
     }
 
     #[test]
-    fn a_length_that_lies_makes_no_room() {
+    fn a_false_length_causes_no_large_allocation() {
         let stored = zstd::bulk::compress(b"little", 1).expect("packed");
         let raw = unpack(&stored, 256 << 20).expect("unpacked");
         assert_eq!(raw, b"little");

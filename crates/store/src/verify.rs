@@ -6,13 +6,13 @@
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
-use crate::backup::restore::refuse_unfinished;
+use crate::backup::restore::ensure_no_unfinished_restore;
 use crate::dry_run::dry_run;
 use crate::identity::{self, Identity};
 use crate::index::{Memtable, Run, RunName};
 use crate::journal::{Journal, JournalOptions, JournalReader, verify_journal};
 use crate::log::{Log, LogOptions};
-use crate::recovery::Folders;
+use crate::recovery::DataDirs;
 use crate::repair;
 use crate::snapshot::{self, restore};
 use crate::state::{self, StateStore};
@@ -141,72 +141,72 @@ impl VerifyReport {
 /// # Errors
 /// Returns [`StoreError::Locked`] if the node is running, [`StoreError::Missing`] if the directory does not exist or is
 /// not a data directory, and [`StoreError::Unfinished`] if a restore into it was interrupted.
-pub fn verify_folder(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreError> {
+pub fn verify_data_dir(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreError> {
     if !disk.exists(dir)? {
         return Err(StoreError::Missing { path: dir.to_owned(), reason: "there is no directory to verify" });
     }
-    refuse_unfinished(disk, dir)?;
+    ensure_no_unfinished_restore(disk, dir)?;
     // Check that this is a data directory before writing anything to it, even the lock file.
-    let folders = Folders::of(dir);
+    let dirs = DataDirs::of(dir);
     let path = dir.join(identity::FILE_NAME);
     let mut any = false;
-    for part in [&path, &dir.join("log"), &folders.journal, &folders.state] {
+    for part in [&path, &dir.join("log"), &dirs.journal, &dirs.state] {
         any |= disk.exists(part)?;
     }
     if !any {
         return Err(StoreError::Missing { path, reason: "this is not a node's data directory" });
     }
-    let _lock = disk.lock_folder(dir)?;
+    let _lock = disk.lock_dir(dir)?;
     let dry = dry_run(disk);
     let mut report = VerifyReport::default();
     let identity = report.take(dir, identity::read(disk, dir)).flatten();
     report.cluster = identity.map(|identity| format!("{:032x}", identity.cluster.0));
     report.node = identity.map(|identity| identity.node.0);
-    let book = report.take(dir, repair::read(disk, dir));
-    if let Some(mark) = book.and_then(|book| book.mark) {
+    let history = report.take(dir, repair::read(disk, dir));
+    if let Some(mark) = history.and_then(|history| history.mark) {
         report.add(dir, format!("the node is under repair: {}", mark.case.cause()));
     }
 
     let purged = check_log(&mut report, &dry, &dir.join("log"), identity);
-    let newest = check_snapshots(&mut report, &dry, &folders.snapshots, identity);
+    let newest = check_snapshots(&mut report, &dry, &dirs.snapshots, identity);
     if purged.is_some() && newest.map(|position| position.index) < purged.map(|position| position.index) {
-        report.add(&folders.snapshots, "no intact snapshot covers the purged part of the log");
+        report.add(&dirs.snapshots, "no intact snapshot covers the purged part of the log");
     }
-    let state = check_state(&mut report, disk, &folders.state);
+    let state = check_state(&mut report, disk, &dirs.state);
     // Startup uses the newer of the stored state and the snapshots. A snapshot is newer if it was installed just before
     // shutdown.
     let snapshots = report.snapshots.iter().map(|snapshot| Sequence(snapshot.sequence)).max();
     let needed = state.as_ref().map(|(ledger, _)| ledger.sequence()).max(snapshots);
-    let Some(journal) = check_journal(&mut report, &dry, &folders.journal, needed) else { return Ok(report) };
+    let Some(journal) = check_journal(&mut report, &dry, &dirs.journal, needed) else { return Ok(report) };
     let (ledger, names) = state.unwrap_or_default();
     let (have, need) = (journal.last().unwrap_or_default(), ledger.sequence());
     if have < need {
-        report.add(&folders.journal, format!("the journal ends at event {have}, but the state is at {need}"));
+        report.add(&dirs.journal, format!("the journal ends at event {have}, but the state is at {need}"));
     }
     let indexed = names.last().map_or(Sequence(0), |name| name.last);
-    let folded = fold(&mut report, &journal, &folders.journal, ledger.sequence(), indexed);
+    let totals = fold(&mut report, &journal, &dirs.journal, ledger.sequence(), indexed);
     if report.state.is_some() {
-        compare_balances(&mut report, &folders.state, &ledger, &folded);
+        compare_balances(&mut report, &dirs.state, &ledger, &totals);
     }
-    check_index(&mut report, &dry, &folders.index, &names, &folded);
+    check_index(&mut report, &dry, &dirs.index, &names, &totals);
     Ok(report)
 }
 
 /// Reads every log entry. Returns the last purged position.
-fn check_log(report: &mut VerifyReport, dry: &Disk, folder: &Path, identity: Option<Identity>) -> Option<Position> {
-    if identity.is_none() && !dry.exists(folder).unwrap_or(true) {
+fn check_log(report: &mut VerifyReport, dry: &Disk, directory: &Path, identity: Option<Identity>) -> Option<Position> {
+    if identity.is_none() && !dry.exists(directory).unwrap_or(true) {
         return None;
     }
     let options = LogOptions { create: false, disk: dry.clone(), ..LogOptions::default() };
-    let (log, _writer) = report.take(folder, Log::open(folder, options))?;
+    let (log, _writer) = report.take(directory, Log::open(directory, options))?;
     let bounds = log.bounds();
     let mut entries = 0;
     let mut next = LogIndex(bounds.purged.map_or(0, |purged| purged.index.0 + 1));
     let end = LogIndex(bounds.last.map_or(0, |last| last.index.0 + 1));
     while next < end {
-        let Some(read) = report.take(folder, log.read(next, end, BYTES)) else { break };
+        let Some(read) = report.take(directory, log.read(next, end, BYTES)) else { break };
         let Some(last) = read.last() else {
-            report.add(folder, format!("entry {next} is missing"));
+            report.add(directory, format!("entry {next} is missing"));
             break;
         };
         entries += read.len() as u64;
@@ -225,13 +225,13 @@ fn check_log(report: &mut VerifyReport, dry: &Disk, folder: &Path, identity: Opt
 fn check_journal(
     report: &mut VerifyReport,
     dry: &Disk,
-    folder: &Path,
+    directory: &Path,
     needed: Option<Sequence>,
 ) -> Option<JournalReader> {
-    if !dry.exists(folder).unwrap_or(true) {
+    if !dry.exists(directory).unwrap_or(true) {
         return None;
     }
-    if let Some(found) = report.take(folder, verify_journal(dry, folder, needed)) {
+    if let Some(found) = report.take(directory, verify_journal(dry, directory, needed)) {
         report.journal = Some(JournalFacts {
             records: found.records,
             last_sequence: found.last.0,
@@ -240,20 +240,20 @@ fn check_journal(
         });
     }
     let options = JournalOptions { disk: dry.clone(), ..JournalOptions::default() };
-    report.take(folder, Journal::open_whole(folder, options)).map(|journal| journal.reader())
+    report.take(directory, Journal::open_intact_prefix(directory, options)).map(|journal| journal.reader())
 }
 
 /// Verifies every snapshot. Returns the position of the newest intact one.
 fn check_snapshots(
     report: &mut VerifyReport,
     dry: &Disk,
-    folder: &Path,
+    directory: &Path,
     identity: Option<Identity>,
 ) -> Option<Position> {
-    if !dry.exists(folder).unwrap_or(true) {
+    if !dry.exists(directory).unwrap_or(true) {
         return None;
     }
-    let files = report.take(folder, snapshot::list(dry, folder)).unwrap_or_default();
+    let files = report.take(directory, snapshot::list(dry, directory)).unwrap_or_default();
     let mut newest = None;
     for (position, path) in files {
         let Some(contents) = report.take(&path, snapshot::file::read(dry, &path)) else { continue };
@@ -299,38 +299,41 @@ fn check_ledger(report: &mut VerifyReport, file: &Path, ledger: &Ledger, sequenc
 }
 
 /// Verifies a copy of the state database. Returns its ledger and the index runs that it references.
-fn check_state(report: &mut VerifyReport, disk: &Disk, folder: &Path) -> Option<(Ledger, Vec<RunName>)> {
-    if !disk.exists(folder).unwrap_or(true) {
+fn check_state(report: &mut VerifyReport, disk: &Disk, directory: &Path) -> Option<(Ledger, Vec<RunName>)> {
+    if !disk.exists(directory).unwrap_or(true) {
         return None;
     }
     // Use a unique directory, because two verifications may run at once.
     let scratch =
         tempfile::tempdir().map_err(|error| StoreError::io("create a directory in", &std::env::temp_dir(), error));
-    let scratch = report.take(folder, scratch)?;
+    let scratch = report.take(directory, scratch)?;
     let copy = scratch.path();
-    let opened = state::copy_current(disk, folder, copy)
+    let opened = state::copy_current(disk, directory, copy)
         .and_then(|there| if there { StateStore::open(disk, copy) } else { Ok(None) });
     let found = opened.map(|opened| {
         opened.map(|state::Opened { store, image, checkpoint, runs }| {
             drop(store);
-            (restore(&image, folder), checkpoint, runs)
+            (restore(&image, directory), checkpoint, runs)
         })
     });
     let found = found.map_err(|error| match error {
         // Report the original path, not that of the temporary copy.
-        StoreError::Corrupt { offset, reason, .. } => StoreError::Corrupt { path: folder.to_owned(), offset, reason },
+        StoreError::Corrupt { offset, reason, .. } => {
+            StoreError::Corrupt { path: directory.to_owned(), offset, reason }
+        }
         other => other,
     });
-    let (ledger, checkpoint, runs) = report.take(folder, found)??;
-    let ledger = report.take(folder, ledger)?;
-    check_ledger(report, folder, &ledger, checkpoint.sequence);
-    report.state = Some(facts(folder, checkpoint.position, checkpoint.sequence, checkpoint.digest, checkpoint.records));
+    let (ledger, checkpoint, runs) = report.take(directory, found)??;
+    let ledger = report.take(directory, ledger)?;
+    check_ledger(report, directory, &ledger, checkpoint.sequence);
+    report.state =
+        Some(facts(directory, checkpoint.position, checkpoint.sequence, checkpoint.digest, checkpoint.records));
     Some((ledger, runs))
 }
 
 /// Totals computed from the journal.
 #[derive(Default)]
-struct Folded {
+struct JournalTotals {
     balances: HashMap<(AccountId, AssetId), (Amount, Amount)>,
     /// The number of index entries expected for the records that the runs cover.
     entries: u64,
@@ -341,52 +344,55 @@ struct Folded {
 fn fold(
     report: &mut VerifyReport,
     journal: &JournalReader,
-    folder: &Path,
+    directory: &Path,
     upto: Sequence,
     indexed: Sequence,
-) -> Folded {
-    let mut folded = Folded::default();
+) -> JournalTotals {
+    let mut totals = JournalTotals::default();
     let mut next = Sequence(1);
     while next <= upto {
-        let Some(records) = report.take(folder, journal.read(next, RECORDS, BYTES)) else { break };
+        let Some(records) = report.take(directory, journal.read(next, RECORDS, BYTES)) else { break };
         let Some(last) = records.last() else { break };
         next = last.view().last_sequence().plus(1);
         let mut entries = Memtable::new(Sequence(records[0].sequence.0 - 1));
         for record in records.iter().filter(|record| record.sequence <= upto) {
-            fold_record(report, folder, record, &mut folded);
+            fold_record(report, directory, record, &mut totals);
             if record.sequence <= indexed {
                 entries.note(std::iter::once(record.view()));
             }
         }
-        folded.entries += entries.len() as u64;
-        folded.commands += entries.command_count() as u64;
+        totals.entries += entries.len() as u64;
+        totals.commands += entries.command_count() as u64;
     }
-    folded
+    totals
 }
 
-fn fold_record(report: &mut VerifyReport, folder: &Path, record: &Record, folded: &mut Folded) {
+fn fold_record(report: &mut VerifyReport, directory: &Path, record: &Record, totals: &mut JournalTotals) {
     for (sequence, _, postings) in record.view().events() {
         let mut sums = HashMap::<AssetId, i128>::new();
         for posting in postings {
             *sums.entry(posting.asset).or_default() += i128::from(posting.amount.0);
-            let balance = folded.balances.entry((posting.account, posting.asset)).or_default();
+            let balance = totals.balances.entry((posting.account, posting.asset)).or_default();
             let posted = balance.0.0.checked_add(posting.amount.0);
             let reserved = balance.1.0.checked_add(posting.hold.0);
             if (posted, reserved) != (Some(posting.posted.0), Some(posting.reserved.0)) {
                 let (account, asset) = (posting.account, posting.asset);
-                report.add(folder, format!("event {sequence}: the balance after a posting to account {account}, asset {asset} is not the previous balance plus the posting"));
+                report.add(directory, format!("event {sequence}: the balance after a posting to account {account}, asset {asset} is not the previous balance plus the posting"));
             }
             *balance = (posting.posted, posting.reserved);
         }
         if let Some((asset, sum)) = sums.into_iter().find(|(_, sum)| *sum != 0) {
-            report.add(folder, format!("event {sequence}: the postings of asset {asset} sum to {sum} instead of zero"));
+            report.add(
+                directory,
+                format!("event {sequence}: the postings of asset {asset} sum to {sum} instead of zero"),
+            );
         }
     }
 }
 
 /// Checks that every balance in the ledger equals the sum of its postings in the journal, and vice versa.
-fn compare_balances(report: &mut VerifyReport, file: &Path, ledger: &Ledger, folded: &Folded) {
-    for ((account, asset), (posted, reserved)) in &folded.balances {
+fn compare_balances(report: &mut VerifyReport, file: &Path, ledger: &Ledger, totals: &JournalTotals) {
+    for ((account, asset), (posted, reserved)) in &totals.balances {
         let balance = ledger.balance(*account, *asset);
         let found = balance.map_or((Amount(0), Amount(0)), |balance| (balance.posted, balance.reserved));
         if found != (*posted, *reserved) {
@@ -403,7 +409,7 @@ fn compare_balances(report: &mut VerifyReport, file: &Path, ledger: &Ledger, fol
         for account in &accounts {
             for balance in ledger.balances(*account) {
                 let none = (balance.posted, balance.reserved) == (Amount(0), Amount(0));
-                if !none && !folded.balances.contains_key(&(balance.account, balance.asset)) {
+                if !none && !totals.balances.contains_key(&(balance.account, balance.asset)) {
                     report.add(
                         file,
                         format!("account {account}, asset {}: non-zero balance without postings", balance.asset),
@@ -415,29 +421,29 @@ fn compare_balances(report: &mut VerifyReport, file: &Path, ledger: &Ledger, fol
 }
 
 /// Verifies every run that the state references, and compares the entry counts with those expected from the journal.
-fn check_index(report: &mut VerifyReport, dry: &Disk, folder: &Path, names: &[RunName], folded: &Folded) {
+fn check_index(report: &mut VerifyReport, dry: &Disk, directory: &Path, names: &[RunName], totals: &JournalTotals) {
     let mut facts = IndexFacts { runs: 0, entries: 0, commands: 0 };
     let mut after = Sequence(0);
     for name in names {
-        let path = folder.join(name.file_name());
+        let path = directory.join(name.file_name());
         if name.first != after.plus(1) {
             report.add(&path, format!("the run does not start right after event {after}"));
         }
         after = name.last;
-        let run = Run::open(dry, folder, *name).and_then(|run| run.verify().map(|()| run));
+        let run = Run::open(dry, directory, *name).and_then(|run| run.verify().map(|()| run));
         let Some(run) = report.take(&path, run) else { continue };
         facts.runs += 1;
         facts.entries += run.entry_count();
         facts.commands += run.command_count();
     }
     let whole = facts.runs == names.len() as u64;
-    if whole && (facts.entries, facts.commands) != (folded.entries, folded.commands) {
+    if whole && (facts.entries, facts.commands) != (totals.entries, totals.commands) {
         let IndexFacts { entries, commands, .. } = facts;
         let reason = format!(
             "the index has {entries} entries and {commands} commands, but the journal implies {} and {}",
-            folded.entries, folded.commands
+            totals.entries, totals.commands
         );
-        report.add(folder, reason);
+        report.add(directory, reason);
     }
     report.index = Some(facts);
 }

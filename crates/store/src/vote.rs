@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_without_the_vote_in_the_file_has_lost_it() {
+    fn a_log_older_than_the_vote_file_is_corrupt() {
         let disk = SimDisk::default().disk();
         open(&disk, Some(4)).expect("written");
         for log in [None, Some(3)] {
@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn one_damaged_page_leaves_the_vote_and_two_are_found() {
+    fn one_corrupt_page_is_tolerated_and_two_are_detected() {
         let sim = SimDisk::default();
         let disk = sim.disk();
         open(&disk, Some(4)).expect("written");

@@ -22,11 +22,11 @@ struct State<J> {
 
 /// The state shared by the engine and one writer thread.
 #[derive(Debug)]
-pub struct Link<J> {
+pub struct WorkerQueue<J> {
     state: Mutex<State<J>>,
     changed: Signal,
-    folder: PathBuf,
-    silence_max: Duration,
+    directory: PathBuf,
+    stall_timeout: Duration,
 }
 
 /// The next action for the thread.
@@ -40,10 +40,10 @@ pub enum Next<J> {
     End,
 }
 
-impl<J> Link<J> {
-    /// Creates the queue for a thread that writes to `folder`. The thread is considered hung if it is busy but makes no
-    /// progress for `silence_max`.
-    pub fn new(folder: PathBuf, silence_max: Duration) -> Self {
+impl<J> WorkerQueue<J> {
+    /// Creates the queue for a thread that writes to `directory`. The thread is considered hung if it is busy but makes no
+    /// progress for `stall_timeout`.
+    pub fn new(directory: PathBuf, stall_timeout: Duration) -> Self {
         let state = State {
             jobs: VecDeque::new(),
             working: false,
@@ -53,7 +53,7 @@ impl<J> Link<J> {
             ended: false,
             fault: None,
         };
-        Self { state: Mutex::new(state), changed: Signal::default(), folder, silence_max }
+        Self { state: Mutex::new(state), changed: Signal::default(), directory, stall_timeout }
     }
 
     fn lock(&self) -> MutexGuard<'_, State<J>> {
@@ -103,8 +103,8 @@ impl<J> Link<J> {
             return Err(StoreError::Closed);
         }
         match state.moved {
-            Some(moved) if busy && moved.elapsed() > self.silence_max => {
-                Err(StoreError::Hung { path: self.folder.clone(), seconds: self.silence_max.as_secs() })
+            Some(moved) if busy && moved.elapsed() > self.stall_timeout => {
+                Err(StoreError::Hung { path: self.directory.clone(), seconds: self.stall_timeout.as_secs() })
             }
             _ => Ok(()),
         }
@@ -197,9 +197,9 @@ impl<J> Link<J> {
 }
 
 /// A guard that the thread holds for its lifetime. Signals the thread's exit on drop, including after a panic.
-pub struct Ending<J>(pub Arc<Link<J>>);
+pub struct ExitGuard<J>(pub Arc<WorkerQueue<J>>);
 
-impl<J> Drop for Ending<J> {
+impl<J> Drop for ExitGuard<J> {
     fn drop(&mut self) {
         let mut state = self.0.lock();
         state.ended = true;
@@ -207,7 +207,7 @@ impl<J> Drop for Ending<J> {
         if std::thread::panicking() && state.fault.is_none() {
             // sled panics on some disk errors.
             let panicked = std::io::Error::other("the writer thread panicked");
-            state.fault = Some(StoreError::io("write to", &self.0.folder, panicked));
+            state.fault = Some(StoreError::io("write to", &self.0.directory, panicked));
         }
         drop(state);
         self.0.changed.notify();

@@ -22,11 +22,11 @@ use counterfoil_store::{Position, StoreError};
 
 const KILLS_DEFAULT: u64 = 40;
 const KILLS_VARIABLE: &str = "COUNTERFOIL_KILLS";
-const FOLDER_VARIABLE: &str = "COUNTERFOIL_CRASH_FOLDER";
+const DIR_VARIABLE: &str = "COUNTERFOIL_CRASH_FOLDER";
 const KEEP_VARIABLE: &str = "COUNTERFOIL_CRASH_KEEP";
 const TERM_VARIABLE: &str = "COUNTERFOIL_CRASH_TERM";
 /// A child that has not been killed after this time exits, so that no process is leaked.
-const CHILD_LIFE: Duration = Duration::from_secs(20);
+const CHILD_TIMEOUT: Duration = Duration::from_secs(20);
 /// The number of most recent events compared after a kill. After every 50th kill, all events are compared.
 const EVENTS_COMPARED: u64 = 20_000;
 
@@ -69,7 +69,7 @@ fn record(sequence: u64) -> Record {
 }
 
 /// Writes and flushes one line to the parent, reporting data that was acknowledged or is about to be removed.
-fn tell(line: &str) {
+fn report(line: &str) {
     let mut out = std::io::stdout().lock();
     let written = out.write_all(format!("\n@{line}\n").as_bytes()).and_then(|()| out.flush());
     if written.is_err() {
@@ -84,17 +84,17 @@ fn variable(name: &str) -> u64 {
 /// The process to kill. Does nothing in a normal test run.
 #[test]
 fn child() {
-    let Ok(folder) = std::env::var(FOLDER_VARIABLE) else { return };
-    let folder = std::path::PathBuf::from(folder);
-    let journal_folder = folder.join("journal");
-    std::thread::spawn(move || write_journal(&journal_folder, Sequence(variable(KEEP_VARIABLE))));
-    std::thread::spawn(move || write_log(&folder.join("log"), variable(TERM_VARIABLE)));
-    std::thread::sleep(CHILD_LIFE);
+    let Ok(directory) = std::env::var(DIR_VARIABLE) else { return };
+    let directory = std::path::PathBuf::from(directory);
+    let journal_dir = directory.join("journal");
+    std::thread::spawn(move || write_journal(&journal_dir, Sequence(variable(KEEP_VARIABLE))));
+    std::thread::spawn(move || write_log(&directory.join("log"), variable(TERM_VARIABLE)));
+    std::thread::sleep(CHILD_TIMEOUT);
     std::process::exit(0);
 }
 
-fn write_journal(folder: &Path, keep: Sequence) {
-    let mut journal = Journal::open(folder, JournalOptions::default(), keep).expect("the journal opens");
+fn write_journal(directory: &Path, keep: Sequence) {
+    let mut journal = Journal::open(directory, JournalOptions::default(), keep).expect("the journal opens");
     let mut random = seeded_by_clock();
     let flusher = journal.flusher();
     loop {
@@ -105,63 +105,63 @@ fn write_journal(folder: &Path, keep: Sequence) {
             flusher.write_out().expect("written");
         } else {
             let synced = flusher.sync(journal.last_sequence()).expect("synced");
-            tell(&format!("journal {synced}"));
+            report(&format!("journal {synced}"));
         }
     }
 }
 
-fn write_log(folder: &Path, life: u64) {
-    let (log, writer) = Log::open(folder, log_options()).expect("the log opens");
+fn write_log(directory: &Path, life: u64) {
+    let (log, writer) = Log::open(directory, log_options()).expect("the log opens");
     std::thread::spawn(move || writer.run().expect("the log runs"));
     let mut random = seeded_by_clock();
     let mut next = log.bounds().last.map_or(0, |last| last.index.0 + 1);
     let mut term = life * 1000;
     let mut vote = log.vote().map_or(0, number);
-    let (answer, answers) = mpsc::channel();
+    let (completion, completions) = mpsc::channel();
     loop {
-        let mut asked = 0;
+        let mut submitted = 0;
         for _ in 0..=random.below(12) {
-            asked += 1;
+            submitted += 1;
             if random.below(10) == 0 {
                 vote += 1;
                 log.save_vote(
                     Bytes::copy_from_slice(&vote.to_le_bytes()),
-                    acknowledge(&answer, format!("vote {vote}")),
+                    acknowledge(&completion, format!("vote {vote}")),
                 );
                 continue;
             }
             let end = next + 1 + random.below(6);
             let line = format!("entries {next} {end} {term}");
-            log.append((next..end).map(|index| entry(term, index)).collect(), acknowledge(&answer, line));
+            log.append((next..end).map(|index| entry(term, index)).collect(), acknowledge(&completion, line));
             next = end;
         }
-        for _ in 0..asked {
-            answers.recv().expect("every callback runs");
+        for _ in 0..submitted {
+            completions.recv().expect("every callback runs");
         }
         if random.below(8) == 0 {
-            give_up_some(&log, &mut random, &mut next, &mut term, acknowledge(&answer, "given up".to_owned()));
-            answers.recv().expect("every callback runs");
+            truncate_or_purge(&log, &mut random, &mut next, &mut term, acknowledge(&completion, "given up".to_owned()));
+            completions.recv().expect("every callback runs");
         }
     }
 }
 
-fn acknowledge(answer: &mpsc::Sender<()>, line: String) -> Done {
-    let answer = answer.clone();
+fn acknowledge(completion: &mpsc::Sender<()>, line: String) -> Done {
+    let completion = completion.clone();
     Box::new(move |result: Result<(), StoreError>| {
         result.expect("no error");
-        tell(&line);
-        let _ = answer.send(());
+        report(&line);
+        let _ = completion.send(());
     })
 }
 
 /// Truncates or purges the log. Reports this first, because the entries may disappear at any time after the call.
-fn give_up_some(log: &Log, random: &mut Rng, next: &mut u64, term: &mut u64, done: Done) {
+fn truncate_or_purge(log: &Log, random: &mut Rng, next: &mut u64, term: &mut u64, done: Done) {
     let first = log.bounds().purged.map_or(0, |purged| purged.index.0 + 1);
     let held = *next - first;
     if random.below(2) == 0 && held > 20 {
         let last = *next - 1 - random.below(10);
         let position = log.position_of(LogIndex(last)).expect("no error");
-        tell(&format!("truncate {last}"));
+        report(&format!("truncate {last}"));
         *next = last + 1;
         *term += 1;
         return log.truncate_after(position, done);
@@ -169,7 +169,7 @@ fn give_up_some(log: &Log, random: &mut Rng, next: &mut u64, term: &mut u64, don
     let upto = first + held / 2;
     match log.position_of(LogIndex(upto)).expect("no error") {
         Some(position) => {
-            tell(&format!("purge {upto}"));
+            report(&format!("purge {upto}"));
             log.purge_to(position, done);
         }
         None => done(Ok(())),
@@ -182,7 +182,7 @@ fn number(bytes: Bytes) -> u64 {
 
 /// The data that the child has acknowledged as durable.
 #[derive(Debug, Default)]
-struct Promised {
+struct DurableProgress {
     terms: BTreeMap<u64, u64>,
     purged_max: Option<u64>,
     vote: u64,
@@ -190,8 +190,8 @@ struct Promised {
     lines: u64,
 }
 
-impl Promised {
-    fn hear(&mut self, line: &str) {
+impl DurableProgress {
+    fn record_line(&mut self, line: &str) {
         let mut words = line.split(' ');
         let what = words.next().unwrap_or_default();
         let numbers: Vec<u64> = words.filter_map(|word| word.parse().ok()).collect();
@@ -210,8 +210,8 @@ impl Promised {
         }
     }
 
-    fn check_log(&self, folder: &Path) {
-        let (log, _writer) = Log::open(folder, log_options()).expect("the log opens");
+    fn check_log(&self, directory: &Path) {
+        let (log, _writer) = Log::open(directory, log_options()).expect("the log opens");
         assert!(log.vote().map_or(0, number) >= self.vote, "the vote is lost");
         let bounds = log.bounds();
         assert!(bounds.purged.map(|purged| purged.index.0) <= self.purged_max, "{bounds:?}");
@@ -229,9 +229,9 @@ impl Promised {
         }
     }
 
-    fn check_journal(&self, folder: &Path, whole: bool) {
+    fn check_journal(&self, directory: &Path, whole: bool) {
         let keep = Sequence(self.journal);
-        let journal = Journal::open(folder, JournalOptions::default(), keep).expect("the journal opens");
+        let journal = Journal::open(directory, JournalOptions::default(), keep).expect("the journal opens");
         assert_eq!(journal.last_sequence(), keep);
         let from = if whole { 1 } else { keep.0.saturating_sub(EVENTS_COMPARED).max(1) };
         let reader = journal.reader();
@@ -248,26 +248,26 @@ impl Promised {
 #[test]
 fn a_killed_process_loses_nothing_it_acknowledged() {
     let kills = std::env::var(KILLS_VARIABLE).map_or(KILLS_DEFAULT, |kills| kills.parse().expect("a number"));
-    let folder = tempfile::tempdir().expect("temp dir");
+    let directory = tempfile::tempdir().expect("temp dir");
     let mut random = seeded_by_clock();
-    let mut promised = Promised::default();
+    let mut promised = DurableProgress::default();
     let mut quiet = 0;
     for kill in 1..=kills {
         let before = promised.lines;
-        live_and_die(folder.path(), kill, &mut promised, Duration::from_millis(random.below(120)));
+        run_and_kill(directory.path(), kill, &mut promised, Duration::from_millis(random.below(120)));
         quiet += u64::from(promised.lines == before);
-        promised.check_log(&folder.path().join("log"));
-        promised.check_journal(&folder.path().join("journal"), kill % 50 == 0 || kill == kills);
+        promised.check_log(&directory.path().join("log"));
+        promised.check_journal(&directory.path().join("journal"), kill % 50 == 0 || kill == kills);
     }
     assert!(quiet * 2 < kills, "{quiet} of {kills} were killed before they did anything");
     println!("{kills} kills, {} acknowledgements, {} events", promised.lines, promised.journal);
 }
 
 /// Runs the child, and kills it `delay` after its first line of output.
-fn live_and_die(folder: &Path, life: u64, promised: &mut Promised, delay: Duration) {
+fn run_and_kill(directory: &Path, life: u64, promised: &mut DurableProgress, delay: Duration) {
     let mut child = Command::new(std::env::current_exe().expect("test binary"))
         .args(["--exact", "child", "--nocapture", "--test-threads", "1"])
-        .env(FOLDER_VARIABLE, folder)
+        .env(DIR_VARIABLE, directory)
         .env(KEEP_VARIABLE, promised.journal.to_string())
         .env(TERM_VARIABLE, life.to_string())
         .stdout(Stdio::piped())
@@ -284,7 +284,7 @@ fn live_and_die(folder: &Path, life: u64, promised: &mut Promised, delay: Durati
     });
     for line in lines.map_while(Result::ok) {
         if let Some(line) = line.strip_prefix('@') {
-            promised.hear(line);
+            promised.record_line(line);
         }
     }
     let status = killer.join().expect("no panic");

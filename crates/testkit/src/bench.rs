@@ -24,7 +24,7 @@ pub struct Bench {
     /// The running digest of `pages`.
     pub digest: StateDigest,
     /// The key of every state record that has ever changed.
-    pub places: BTreeSet<RecordKey>,
+    pub changed_keys: BTreeSet<RecordKey>,
     /// Every journal record produced.
     pub records: Vec<Record>,
     /// Every proposal applied.
@@ -49,7 +49,7 @@ impl Bench {
             bench.digest.replace(RecordDigest::NONE, RecordDigest::of(table.number(), bytes));
         }
         bench.pages = other.pages.clone();
-        bench.places = other.pages.keys().copied().collect();
+        bench.changed_keys = other.pages.keys().copied().collect();
         bench
     }
 
@@ -91,7 +91,7 @@ impl Bench {
     fn store_changes(&mut self) {
         self.changes.clear();
         self.ledger.take_changes(&mut self.changes, usize::MAX);
-        self.places.extend(&self.changes);
+        self.changed_keys.extend(&self.changes);
         let (ledger, pages, digest) = (&self.ledger, &mut self.pages, &mut self.digest);
         // A record that a chain changed and rolled back is marked, but its bytes are unchanged.
         self.changes.retain(|key| {
@@ -115,7 +115,7 @@ impl Bench {
     /// Asserts that the stored state equals the ledger's, which means that every change was marked.
     pub fn check_every_change_was_marked(&self) {
         let empty = |key: &RecordKey| vec![0; key.table.record_len()];
-        for key in &self.places {
+        for key in &self.changed_keys {
             let stored = self.pages.get(key).cloned().unwrap_or_else(|| empty(key));
             assert_eq!(encoded(&self.ledger, *key), stored, "{key:?} changed but was not marked");
         }

@@ -34,8 +34,8 @@ enum Act {
 /// shape of the book.
 pub const ALL: [fn(usize) -> Case; 20] = [
     |count| transfers(ACCOUNTS, count),
-    |count| guarded_transfers(10, count),
-    |count| guarded_transfers(100_000, count),
+    |count| transfers_with_access_control(10, count),
+    |count| transfers_with_access_control(100_000, count),
     |count| transfers(1_000_000, count),
     |count| orders(1, 0, count),
     |count| orders(1, 100_000, count),
@@ -71,7 +71,7 @@ fn transfers(accounts: u64, count: usize) -> Case {
 }
 
 /// Transfers by `principals` callers, with access control enabled.
-fn guarded_transfers(principals: u32, count: usize) -> Case {
+fn transfers_with_access_control(principals: u32, count: usize) -> Case {
     let mut rng = Rng::new(1);
     let mut maker = Driver::default();
     let proposals = (0..count).map(|_| {
@@ -83,7 +83,7 @@ fn guarded_transfers(principals: u32, count: usize) -> Case {
         group: "transfers with access control",
         name: format!("{principals} principals"),
         proposals: proposals.collect(),
-        driver: Box::new(move || Driver::guarded(ACCOUNTS, principals)),
+        driver: Box::new(move || Driver::with_access_control(ACCOUNTS, principals)),
     }
 }
 

@@ -11,7 +11,7 @@ use counterfoil_core::types::{
     AccountId, Amount, AssetId, AssetKind, Code, CommandId, FeeRate, LogIndex, MarketId, OrderId, Over, Phase, Price,
     PrincipalId, PrincipalName, Quantity, Role, Side, Stamp, Term, TimeInForce, Timestamp,
 };
-use counterfoil_core::{History, Ledger, RecordKey, Used};
+use counterfoil_core::{History, HistoryEntry, Ledger, RecordKey};
 
 use counterfoil_rng::Rng;
 
@@ -29,10 +29,10 @@ const MID: u64 = 100_000;
 pub struct Fresh;
 
 impl History for Fresh {
-    fn find(&self, _: &CommandKey) -> Option<Used> {
+    fn find(&self, _: &CommandKey) -> Option<HistoryEntry> {
         None
     }
-    fn remember(&mut self, _: CommandKey, _: Used) {}
+    fn remember(&mut self, _: CommandKey, _: HistoryEntry) {}
 }
 
 /// A ledger with the buffers and counters needed to apply proposals.
@@ -57,7 +57,7 @@ impl Driver {
     }
 
     /// Creates a ledger with access control enabled, an administrator and `principals` traders.
-    pub fn guarded(accounts: u64, principals: u32) -> Self {
+    pub fn with_access_control(accounts: u64, principals: u32) -> Self {
         let mut driver = Self::new(accounts, 0);
         let grant = |name: &str, role, over| {
             let principal = PrincipalName::new(name).expect("a name");
@@ -185,7 +185,7 @@ pub struct OrderFlow {
     accounts: u64,
     markets: u32,
     open: Vec<(OrderId, AccountId)>,
-    places: HashMap<OrderId, usize>,
+    indexes: HashMap<OrderId, usize>,
 }
 
 impl OrderFlow {
@@ -196,7 +196,7 @@ impl OrderFlow {
 
     /// Creates a flow for this many accounts and markets.
     pub fn new(seed: u64, accounts: u64, markets: u32) -> Self {
-        Self { rng: Rng::new(seed), accounts, markets, open: Vec::new(), places: HashMap::new() }
+        Self { rng: Rng::new(seed), accounts, markets, open: Vec::new(), indexes: HashMap::new() }
     }
 
     /// Generates proposals and applies them to `driver`, so that cancels refer to open orders.
@@ -227,8 +227,8 @@ impl OrderFlow {
         match self.rng.below(100) {
             0..45 => self.passive(),
             45..90 if !self.open.is_empty() => {
-                let place = self.rng.below(self.open.len() as u64) as usize;
-                let (order, account) = self.take(place);
+                let slot = self.rng.below(self.open.len() as u64) as usize;
+                let (order, account) = self.take(slot);
                 Body::CancelOrder(CancelOrder { account, order: OrderRef::OrderId(order) })
             }
             _ => {
@@ -253,24 +253,24 @@ impl OrderFlow {
 
     fn learn(&mut self, effects: &Effects) {
         for (order, account) in accepted(effects) {
-            self.places.insert(order, self.open.len());
+            self.indexes.insert(order, self.open.len());
             self.open.push((order, account));
         }
         for (_, body, _) in effects.records().flat_map(|record| record.events()) {
             if let EventBody::Trade(trade) = body
                 && trade.maker_open == Quantity(0)
-                && let Some(&place) = self.places.get(&trade.maker)
+                && let Some(&slot) = self.indexes.get(&trade.maker)
             {
-                self.take(place);
+                self.take(slot);
             }
         }
     }
 
-    fn take(&mut self, place: usize) -> (OrderId, AccountId) {
-        let taken = self.open.swap_remove(place);
-        self.places.remove(&taken.0);
-        if let Some((moved, _)) = self.open.get(place) {
-            self.places.insert(*moved, place);
+    fn take(&mut self, slot: usize) -> (OrderId, AccountId) {
+        let taken = self.open.swap_remove(slot);
+        self.indexes.remove(&taken.0);
+        if let Some((moved, _)) = self.open.get(slot) {
+            self.indexes.insert(*moved, slot);
         }
         taken
     }

@@ -27,14 +27,14 @@ pub use production::{OpenOrder, Production};
 
 /// A balance.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Held {
+pub struct FoldBalance {
     /// The settled amount.
     pub posted: i64,
     /// The reserved amount.
     pub reserved: i64,
 }
 
-impl Held {
+impl FoldBalance {
     /// Returns the unreserved amount.
     pub fn available(&self) -> i128 {
         i128::from(self.posted) - i128::from(self.reserved)
@@ -137,7 +137,7 @@ pub struct Fold {
     /// Markets, with their phase and last price.
     pub markets: BTreeMap<MarketId, (CreateMarket, Phase, Option<Price>)>,
     /// Balances.
-    pub balances: BTreeMap<(AccountId, AssetId), Held>,
+    pub balances: BTreeMap<(AccountId, AssetId), FoldBalance>,
     /// Every order ever accepted.
     pub orders: BTreeMap<OrderId, Order>,
     /// The ids of the open orders.
@@ -202,9 +202,9 @@ impl Fold {
                 self.note_taken(postings);
             }
         }
-        self.expect_all_told();
-        self.expect_all_orders_told();
-        self.expect_all_deliveries_told();
+        self.assert_lots_reported();
+        self.assert_orders_reported();
+        self.assert_deliveries_reported();
     }
 
     /// Checks a timed phase change, which must be due to the schedule or to the end of an auction.
@@ -280,8 +280,9 @@ impl Fold {
                 self.accounts.get_mut(&set.account).expect("known").state = set.state;
                 expect(postings, &[]);
                 if set.state == AccountState::Closed {
-                    let empty =
-                        |(key, held): (&(AccountId, AssetId), &Held)| key.0 != set.account || *held == Held::default();
+                    let empty = |(key, held): (&(AccountId, AssetId), &FoldBalance)| {
+                        key.0 != set.account || *held == FoldBalance::default()
+                    };
                     assert!(self.balances.iter().all(empty), "a closed account must be empty");
                 }
             }

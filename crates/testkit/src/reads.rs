@@ -88,11 +88,11 @@ fn check_account(ledger: &Ledger, fold: &Fold, account: AccountId) {
 
 /// Compares item details, stock policies and capacities with the fold.
 pub fn check_master_data(ledger: &Ledger, fold: &Fold) {
-    let said = &fold.master_data;
-    assert!(ledger.items().all(|item| ledger.item_details(item.asset) == said.details.get(&item.asset)));
-    assert!(ledger.stock_policies(..).eq(&said.policies));
+    let details_set = &fold.master_data;
+    assert!(ledger.items().all(|item| ledger.item_details(item.asset) == details_set.details.get(&item.asset)));
+    assert!(ledger.stock_policies(..).eq(&details_set.policies));
     for plant in ledger.plants() {
-        let own = said.capacities.iter().filter(|(key, _)| key.plant == plant.id);
+        let own = details_set.capacities.iter().filter(|(key, _)| key.plant == plant.id);
         assert!(ledger.work_centres(plant.id).eq(own.map(|(key, capacity)| (key.name, capacity))));
     }
 }

@@ -15,7 +15,7 @@ use counterfoil_core::types::{Day, OrderId, Sequence, Timestamp};
 
 use crate::bench::Bench;
 use crate::coverage::Coverage;
-use crate::fold::{Fold, Held};
+use crate::fold::{Fold, FoldBalance};
 use crate::generate::Generator;
 use counterfoil_rng::Rng;
 
@@ -29,9 +29,9 @@ pub struct Session {
     /// Audits the records.
     pub fold: Fold,
     /// Counts the events and outcomes.
-    pub tally: Coverage,
+    pub counters: Coverage,
     /// The result of each command, in order.
-    pub answers: Vec<Answer>,
+    pub results: Vec<ResultPosition>,
     /// Whether every proposal is audited.
     is_audited: bool,
     time: Timestamp,
@@ -39,7 +39,7 @@ pub struct Session {
 
 /// The result of a command, as a journal position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Answer {
+pub enum ResultPosition {
     /// The command's record starts at this sequence.
     At(u64),
     /// The command has no record: its id belongs to the command at this sequence.
@@ -54,16 +54,16 @@ impl Session {
 
     /// Like [`Self::new`], with the given generator.
     pub fn with(generator: Generator) -> Self {
-        let (mut bench, mut fold, tally) = (Bench::new(), Fold::default(), Coverage::default());
+        let (mut bench, mut fold, counters) = (Bench::new(), Fold::default(), Coverage::default());
         if generator.swarm.fractions {
             bench.raise(LEVEL_NEWEST);
             fold.level = LEVEL_NEWEST;
         }
         let time = Timestamp(0);
-        let mut session = Self { generator, bench, fold, tally, answers: Vec::new(), is_audited: true, time };
+        let mut session = Self { generator, bench, fold, counters, results: Vec::new(), is_audited: true, time };
         let commands = session.generator.preamble();
         session.propose(session.generator.now, commands);
-        assert!(session.tally.0.keys().all(|name| !name.starts_with("Rejected")), "{:?}", session.tally);
+        assert!(session.counters.0.keys().all(|name| !name.starts_with("Rejected")), "{:?}", session.counters);
         session
     }
 
@@ -110,22 +110,22 @@ impl Session {
         let (outcomes, first) = self.bench.propose(time, commands.clone());
         self.time = self.time.max(time);
         let records = self.bench.records[first..].to_vec();
-        let mut answered = BTreeMap::new();
+        let mut command_of_record = BTreeMap::new();
         for (command, outcome) in commands.iter().zip(&outcomes) {
-            self.tally.outcome(outcome);
-            self.answers.push(match outcome {
+            self.counters.outcome(outcome);
+            self.results.push(match outcome {
                 Outcome::Applied { record } => {
-                    assert_eq!(answered.insert(*record as usize, command), None, "one record per command");
-                    Answer::At(records[*record as usize].sequence.0)
+                    assert_eq!(command_of_record.insert(*record as usize, command), None, "one record per command");
+                    ResultPosition::At(records[*record as usize].sequence.0)
                 }
-                Outcome::Duplicate { sequence } => Answer::At(sequence.0),
-                Outcome::IdReused { sequence } => Answer::Taken(sequence.0),
+                Outcome::Duplicate { sequence } => ResultPosition::At(sequence.0),
+                Outcome::IdReused { sequence } => ResultPosition::Taken(sequence.0),
             });
         }
         for (place, record) in records.iter().enumerate() {
             assert_eq!(record.stamp.time, self.time, "time never runs backwards");
-            self.tally.record(record);
-            self.fold.add(record, answered.get(&place).copied());
+            self.counters.record(record);
+            self.fold.add(record, command_of_record.get(&place).copied());
             self.fold.check_limits();
         }
         assert_eq!(self.bench.ledger.sequence().0, self.fold.sequence);
@@ -259,7 +259,7 @@ impl Session {
 
     fn check_balance(&self, row: &records::Balance) {
         let held = self.fold.balances.get(&(row.account, row.asset)).copied().unwrap_or_default();
-        assert_eq!(held, Held { posted: row.posted.0, reserved: row.reserved.0 }, "{row:?}");
+        assert_eq!(held, FoldBalance { posted: row.posted.0, reserved: row.reserved.0 }, "{row:?}");
         let terms = self.fold.accounts[&row.account].terms.get(&row.asset).copied().unwrap_or((0, false));
         assert_eq!((row.credit_limit.0, row.allowed), terms, "{row:?}");
     }
@@ -346,7 +346,7 @@ impl Session {
         let balances: Vec<records::Balance> = self.bench.rows(Table::Balance);
         balances.iter().for_each(|row| self.check_balance(row));
         let missing = |key| !balances.iter().any(|row| (row.account, row.asset) == key);
-        let lost = self.fold.balances.iter().find(|(key, held)| **held != Held::default() && missing(**key));
+        let lost = self.fold.balances.iter().find(|(key, held)| **held != FoldBalance::default() && missing(**key));
         assert_eq!(lost, None, "every balance is stored");
         let mut pending: Vec<_> = self.bench.rows::<records::Pending>(Table::Pending);
         pending.sort_by_key(|row| row.id);

@@ -12,7 +12,7 @@ use counterfoil_chaos::{ChaosError, Options, Outcome, OwnOptions, Pace, TargetOp
 
 use super::CliError;
 use super::args::{ConfigSource, Output};
-use super::process::Ending;
+use super::process::ShutdownSignal;
 use live::Live;
 
 /// The number of runtime threads for the clients and any proxies.
@@ -230,9 +230,9 @@ pub fn run(args: &Args) -> Result<(), CliError> {
 }
 
 async fn chaos(options: &Options) -> Result<Outcome, CliError> {
-    let mut ending = Ending::listen()?;
+    let mut shutdown_signal = ShutdownSignal::listen()?;
     let live = Live::start();
-    let outcome = counterfoil_chaos::run(options, ending.told(), Arc::new(live.clone())).await;
+    let outcome = counterfoil_chaos::run(options, shutdown_signal.recv(), Arc::new(live.clone())).await;
     live.finish();
     Ok(outcome?)
 }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
-use super::event::Things;
+use super::event::EventFormatter;
 use super::pages::PageArgs;
 use super::watch::print_record;
 use super::{Context, Key, print, words};
@@ -143,17 +143,17 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let client = context.client.clone();
             let fetch = async |page| client.list_principals(api::ListPrincipalsRequest { page: Some(page) }).await;
             context
-                .print_pages(&page, fetch, async |context, answer| print_all(context, &answer.principals).await)
+                .print_pages(&page, fetch, async |context, response| print_all(context, &response.principals).await)
                 .await
         }
         Verb::Audit { page } => {
             let client = context.client.clone();
             let fetch = async |page| client.list_audit_trail(api::ListAuditTrailRequest { page: Some(page) }).await;
-            let mut things = Things::default();
+            let mut formatter = EventFormatter::default();
             context
-                .print_pages(&page, fetch, async |context, answer| {
-                    for record in &answer.records {
-                        print_record(context, &mut things, record).await?;
+                .print_pages(&page, fetch, async |context, response| {
+                    for record in &response.records {
+                        print_record(context, &mut formatter, record).await?;
                     }
                     Ok(())
                 })
@@ -163,7 +163,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Revoke { right, key } => set(context, right, key, false).await,
         Verb::Suspend { name, key } => {
             let result = context.execute_for_result(key, suspend(name.clone(), true)).await?;
-            say_what_is_left(context, &name, &result).await
+            report_suspension(context, &name, &result).await
         }
         Verb::Resume { name, key } => context.execute(key, suspend(name, false)).await,
         Verb::Token { name, expires_in } => token(context, name, expires_in).await,
@@ -184,23 +184,23 @@ async fn set(context: &mut Context, right: Right, key: Key, granted: bool) -> Re
 }
 
 /// Reports the effect of a suspension. One command cancels a bounded number of orders, so some may remain open.
-async fn say_what_is_left(context: &Context, name: &str, result: &api::CommandResult) -> Result<(), CliError> {
+async fn report_suspension(context: &Context, name: &str, result: &api::CommandResult) -> Result<(), CliError> {
     if !context.client.get_caller(api::GetCallerRequest {}).await?.enabled {
         let reason = "access control is disabled, so this has no effect until you run `ctl access enable`";
         return Err(CliError::Check(format!("{name} is suspended, but {reason}")));
     }
     let sequence = result.position.map_or(0, |position| position.sequence);
     let events = context.client.record_events(sequence).await?;
-    let told = events.into_iter().find_map(|event| match event.body {
-        Some(api::event::Body::PrincipalSuspended(told)) => Some(told),
+    let output = events.into_iter().find_map(|event| match event.body {
+        Some(api::event::Body::PrincipalSuspended(output)) => Some(output),
         _ => None,
     });
-    match told {
-        Some(told) if told.left > 0 => Err(CliError::Check(format!(
+    match output {
+        Some(output) if output.left > 0 => Err(CliError::Check(format!(
             "{name} is suspended, but {} order(s) remain open: repeat the command to cancel them",
-            told.left
+            output.left
         ))),
-        Some(told) if !context.prints_json() => print(&format!("{} open order(s) cancelled", told.cancelled)),
+        Some(output) if !context.prints_json() => print(&format!("{} open order(s) cancelled", output.cancelled)),
         _ => Ok(()),
     }
 }
@@ -219,7 +219,7 @@ async fn token(context: &mut Context, principal: String, expires_in: Option<u64>
     let command = api::Command { id: id_to_bytes(id), linked: false, body: Some(Body::AddToken(add)) };
     let result = context.client.execute(command).await?;
     if result.rejection != 0 {
-        return Err(super::rejection::error(&context.told_rejection(&result).await, result.rejection, None));
+        return Err(super::rejection::error(&context.rejection_summary(&result).await, result.rejection, None));
     }
     print(&format!("{TOKEN_PREFIX}{}_{secret}", id_to_hex(&id_to_bytes(id))))
 }
@@ -230,13 +230,13 @@ async fn whoami(context: &mut Context) -> Result<(), CliError> {
         return Ok(());
     }
     let name = if caller.principal.is_empty() { "anonymous".to_owned() } else { caller.principal.clone() };
-    let may = match (caller.enabled, caller.suspended) {
+    let permissions = match (caller.enabled, caller.suspended) {
         (false, _) => "full access (access control is disabled)".to_owned(),
         (true, true) => "none (suspended)".to_owned(),
         (true, false) if caller.rights.is_empty() => "none".to_owned(),
-        (true, false) => context.told_rights(&caller.rights).await,
+        (true, false) => context.format_rights(&caller.rights).await,
     };
-    print(&list([("principal", name), ("permissions", may)]))
+    print(&list([("principal", name), ("permissions", permissions)]))
 }
 
 async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Result<(), CliError> {
@@ -248,7 +248,7 @@ async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Resu
             id_to_hex(&token.token_id) + &until
         };
         let tokens: Vec<String> = it.tokens.iter().map(token).collect();
-        let (rights, suspended) = (context.told_rights(&it.rights).await, words::yes(it.suspended));
+        let (rights, suspended) = (context.format_rights(&it.rights).await, words::yes(it.suspended));
         rows.push(vec![it.principal_id.to_string(), it.name.clone(), suspended, rights, tokens.join("\n")]);
     }
     let columns = [
@@ -263,16 +263,16 @@ async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Resu
 
 impl Context {
     /// Formats permissions, one per line.
-    async fn told_rights(&mut self, rights: &[api::Right]) -> String {
-        let mut told = Vec::new();
+    async fn format_rights(&mut self, rights: &[api::Right]) -> String {
+        let mut output = Vec::new();
         for right in rights {
-            told.push(self.told_right(right).await);
+            output.push(self.format_right(right).await);
         }
-        told.join("\n")
+        output.join("\n")
     }
 
     /// Formats a permission as its role and scope. The text also appears in CSV output, so it must not change.
-    pub async fn told_right(&mut self, right: &api::Right) -> String {
+    pub async fn format_right(&mut self, right: &api::Right) -> String {
         use api::right::Over;
         let over = match right.over {
             Some(Over::AccountId(id)) => format!("account {id}"),
@@ -291,10 +291,10 @@ impl Context {
     }
 
     /// Formats a rejection code, with the missing permission if there is one.
-    pub async fn told_rejection(&mut self, result: &api::CommandResult) -> String {
+    pub async fn rejection_summary(&mut self, result: &api::CommandResult) -> String {
         let reason = words::rejection(result.rejection);
         match &result.right_missing {
-            Some(right) => format!("{reason}: requires the role {}", self.told_right(right).await),
+            Some(right) => format!("{reason}: requires the role {}", self.format_right(right).await),
             None => reason,
         }
     }

@@ -2,7 +2,7 @@
 
 use super::pages::PageArgs;
 use super::values::parse;
-use super::{Context, Fresh, Key, print, words};
+use super::{ConsistencyArgs, Context, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
 use crate::client::{api, id_from_hex, id_to_bytes, id_to_hex};
@@ -31,14 +31,14 @@ pub enum Verb {
         /// Account id
         account: u64,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List accounts
     List {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// Freeze an account: block all debits and credits, and cancel its orders
     Freeze {
@@ -110,7 +110,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let (client, consistency) = (context.client.clone(), fresh.consistency());
             let fetch =
                 async |page| client.list_accounts(api::ListAccountsRequest { page: Some(page), consistency }).await;
-            context.print_pages(&page, fetch, async |context, answer| print_accounts(context, &answer.accounts)).await
+            context
+                .print_pages(&page, fetch, async |context, response| print_accounts(context, &response.accounts))
+                .await
         }
         Verb::Freeze { account, key } => set_state(context, key, account, api::AccountState::Frozen).await,
         Verb::Unfreeze { account, key } => set_state(context, key, account, api::AccountState::Active).await,
@@ -153,16 +155,16 @@ async fn set_state(context: &mut Context, key: Key, account_id: u64, state: api:
     context.execute(key, api::command::Body::SetAccountState(state)).await
 }
 
-async fn get(context: &mut Context, account_id: u64, fresh: Fresh) -> Result<(), CliError> {
+async fn get(context: &mut Context, account_id: u64, fresh: ConsistencyArgs) -> Result<(), CliError> {
     let request = api::GetAccountRequest { account_id, consistency: fresh.consistency() };
-    let answer = context.client.get_account(request).await?;
-    if context.printed_json(&answer)? {
+    let response = context.client.get_account(request).await?;
+    if context.printed_json(&response)? {
         return Ok(());
     }
-    print_accounts(context, answer.account.as_slice())?;
-    context.print_balances(&answer.balances).await?;
+    print_accounts(context, response.account.as_slice())?;
+    context.print_balances(&response.balances).await?;
     let mut rows = Vec::new();
-    for hold in &answer.holds {
+    for hold in &response.holds {
         let asset = context.names.asset_by_id(hold.asset_id).await?;
         let holder = match &hold.holder {
             Some(api::hold::Holder::OrderId(order)) => format!("order {order}"),
@@ -175,11 +177,11 @@ async fn get(context: &mut Context, account_id: u64, fresh: Fresh) -> Result<(),
     if !rows.is_empty() {
         print(&table(&[Column::Text("asset"), Column::Number("held"), Column::Text("by")], rows))?;
     }
-    if answer.holds_truncated {
+    if response.holds_truncated {
         print("… and more")?;
     }
     let mut rows = Vec::new();
-    for set in &answer.trading_limits {
+    for set in &response.trading_limits {
         let (asset, limits) = (context.names.asset_by_id(set.asset_id).await?, set.limits.unwrap_or_default());
         let limit = |limit: u64| if limit == 0 { String::new() } else { amount(limit, asset.scale) };
         let limits = [limits.order_max, limits.open_max, limits.position_max].map(limit);

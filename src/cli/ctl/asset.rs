@@ -3,7 +3,7 @@
 use super::options::is_typed;
 use super::pages::PageArgs;
 use super::words::{self, AssetKind};
-use super::{Context, Fresh, Key};
+use super::{ConsistencyArgs, Context, Key};
 use crate::cli::CliError;
 use crate::cli::table::Column;
 use crate::client::api;
@@ -32,14 +32,14 @@ pub enum Verb {
         /// Asset code or id
         asset: String,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List assets
     List {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -58,13 +58,13 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             Ok(())
         }
         Verb::Get { asset, fresh } => {
-            let answer = context.names.get_asset(&asset, fresh.consistency()).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_assets(context, answer.asset.as_slice()) }
+            let response = context.names.get_asset(&asset, fresh.consistency()).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_assets(context, response.asset.as_slice()) }
         }
         Verb::List { page, fresh } => {
             let (client, consistency) = (context.client.clone(), fresh.consistency());
             let fetch = async |page| client.list_assets(api::ListAssetsRequest { page: Some(page), consistency }).await;
-            context.print_pages(&page, fetch, async |context, answer| print_assets(context, &answer.assets)).await
+            context.print_pages(&page, fetch, async |context, response| print_assets(context, &response.assets)).await
         }
     }
 }

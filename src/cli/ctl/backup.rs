@@ -65,25 +65,25 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     let client = context.client.clone();
     match verb {
         Verb::Status => {
-            let answer = client.get_backup_status(api::GetBackupStatusRequest {}).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_status(&answer) }
+            let response = client.get_backup_status(api::GetBackupStatusRequest {}).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_status(&response) }
         }
         Verb::List => {
-            let answer = client.list_backups(api::ListBackupsRequest {}).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_list(&answer) }
+            let response = client.list_backups(api::ListBackupsRequest {}).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_list(&response) }
         }
         Verb::Run { kind, wait } => {
-            let answer = client.run_backup(api::RunBackupRequest { kind: kind.to_wire() }).await?;
+            let response = client.run_backup(api::RunBackupRequest { kind: kind.to_wire() }).await?;
             let Some(seconds) = wait else {
-                let done = context.printed_json(&answer)?;
+                let done = context.printed_json(&response)?;
                 return if done {
                     Ok(())
                 } else {
-                    print(&format!("node {} started backup {}", answer.node_id, answer.backup_id))
+                    print(&format!("node {} started backup {}", response.node_id, response.backup_id))
                 };
             };
-            let made = wait_for(context, seconds, (&answer.backup_id, &[]), |backups| {
-                find(backups, &answer.backup_id).filter(|backup| backup.check.is_some())
+            let made = wait_for(context, seconds, (&response.backup_id, &[]), |backups| {
+                find(backups, &response.backup_id).filter(|backup| backup.check.is_some())
             });
             finish(context, made.await?)
         }
@@ -92,10 +92,14 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let checked_before = old.and_then(|old| old.check).map_or(0, |check| check.at_ms);
             let failed_before = client.get_backup_status(api::GetBackupStatusRequest {}).await?.failures;
             let request = api::CheckBackupRequest { backup_id: backup.clone(), trial };
-            let answer = client.check_backup(request).await?;
+            let response = client.check_backup(request).await?;
             let Some(seconds) = wait else {
-                let done = context.printed_json(&answer)?;
-                return if done { Ok(()) } else { print(&format!("node {} is verifying the backup", answer.node_id)) };
+                let done = context.printed_json(&response)?;
+                return if done {
+                    Ok(())
+                } else {
+                    print(&format!("node {} is verifying the backup", response.node_id))
+                };
             };
             let checked = wait_for(context, seconds, (&backup, &failed_before), |backups| {
                 let found = find(backups, &backup)?;
@@ -120,8 +124,8 @@ async fn wait_for(
 ) -> Result<api::Backup, CliError> {
     let deadline = tokio::time::Instant::now() + Duration::from_secs(seconds);
     loop {
-        let answer = context.client.list_backups(api::ListBackupsRequest {}).await?;
-        if let Some(backup) = wanted(&answer.backups) {
+        let response = context.client.list_backups(api::ListBackupsRequest {}).await?;
+        if let Some(backup) = wanted(&response.backups) {
             return Ok(backup);
         }
         let status = context.client.get_backup_status(api::GetBackupStatusRequest {}).await?;
@@ -146,9 +150,9 @@ fn finish(context: &Context, backup: api::Backup) -> Result<(), CliError> {
     if problem.is_empty() { Ok(()) } else { Err(CliError::Check(format!("{}: {problem}", backup.backup_id))) }
 }
 
-fn print_list(answer: &api::ListBackupsResponse) -> Result<(), CliError> {
-    print(&backups(&answer.backups))?;
-    answer.problems.iter().try_for_each(|problem| print(problem))
+fn print_list(response: &api::ListBackupsResponse) -> Result<(), CliError> {
+    print(&backups(&response.backups))?;
+    response.problems.iter().try_for_each(|problem| print(problem))
 }
 
 fn backups(backups: &[api::Backup]) -> String {
@@ -186,24 +190,28 @@ fn backups(backups: &[api::Backup]) -> String {
     table(&columns, rows)
 }
 
-fn print_status(answer: &api::GetBackupStatusResponse) -> Result<(), CliError> {
-    if answer.target.is_empty() {
+fn print_status(response: &api::GetBackupStatusResponse) -> Result<(), CliError> {
+    if response.target.is_empty() {
         return print("this node has no backup target");
     }
     let none = |text: &str| if text.is_empty() { "none".to_owned() } else { text.to_owned() };
     let mut facts = vec![
-        ("target", answer.target.clone()),
-        ("backups", answer.backups.to_string()),
-        ("newest good", none(&answer.newest_good_id)),
+        ("target", response.target.clone()),
+        ("backups", response.backups.to_string()),
+        ("newest good", none(&response.newest_good_id)),
     ];
-    if !answer.newest_good_id.is_empty() {
-        facts.push(("started", format!("{:?} ago", Duration::from_millis(answer.newest_good_age_ms))));
+    if !response.newest_good_id.is_empty() {
+        facts.push(("started", format!("{:?} ago", Duration::from_millis(response.newest_good_age_ms))));
     }
-    facts.push(("alarm", none(&answer.alarm)));
+    facts.push(("alarm", none(&response.alarm)));
     facts.push((
         "in progress",
-        if answer.work.is_empty() { "no".to_owned() } else { format!("{}, {} bytes", answer.work, answer.work_bytes) },
+        if response.work.is_empty() {
+            "no".to_owned()
+        } else {
+            format!("{}, {} bytes", response.work, response.work_bytes)
+        },
     ));
-    facts.push(("last problem", none(&answer.last_problem)));
+    facts.push(("last problem", none(&response.last_problem)));
     print(&list(facts))
 }

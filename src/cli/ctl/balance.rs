@@ -2,7 +2,7 @@
 
 use super::pages::PageArgs;
 use super::posting::moment;
-use super::{Context, Fresh};
+use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
 use crate::client::api;
 
@@ -27,7 +27,7 @@ pub enum Verb {
         #[arg(long, value_name = "TOKEN")]
         page_token: Option<String>,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -43,8 +43,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         client.list_balances(request).await
     };
     let page = PageArgs::new(limit.unwrap_or(0), false, page_token.unwrap_or_default());
-    let show = async |context: &mut Context, answer: &api::ListBalancesResponse| {
-        context.print_balances(&answer.balances).await
+    let show = async |context: &mut Context, response: &api::ListBalancesResponse| {
+        context.print_balances(&response.balances).await
     };
     context.print_pages(&page, fetch, show).await
 }

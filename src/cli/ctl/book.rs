@@ -1,6 +1,6 @@
 //! `ctl book`: shows a market's order book.
 
-use super::{Context, Fresh, print};
+use super::{ConsistencyArgs, Context, print};
 use crate::cli::CliError;
 use crate::cli::table::{Column, table};
 use crate::client::api;
@@ -24,7 +24,7 @@ pub struct Args {
     #[arg(long)]
     watch: bool,
     #[command(flatten)]
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 }
 
 pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
@@ -61,26 +61,26 @@ async fn show(
 ) -> Result<u64, CliError> {
     let market_id = market.market.market_id;
     // Fetch one extra entry to detect whether the output is truncated.
-    let looks_further = !context.prints_json() && (1..DEPTH_MAX).contains(&args.depth);
-    let depth = args.depth + u32::from(looks_further);
+    let fetches_extra = !context.prints_json() && (1..DEPTH_MAX).contains(&args.depth);
+    let depth = args.depth + u32::from(fetches_extra);
     let (is_cut, position) = if args.by_order {
         let request = api::GetOrderBookRequest { market_id, limit: depth, consistency };
-        let mut answer = context.client.get_order_book(request).await?;
-        if context.printed_json(&answer)? {
-            return Ok(sequence_of(answer.position));
+        let mut response = context.client.get_order_book(request).await?;
+        if context.printed_json(&response)? {
+            return Ok(sequence_of(response.position));
         }
-        let is_cut = looks_further && (cut(&mut answer.bids, args.depth) | cut(&mut answer.asks, args.depth));
-        print(&by_order(market, &answer))?;
-        (is_cut, answer.position)
+        let is_cut = fetches_extra && (cut(&mut response.bids, args.depth) | cut(&mut response.asks, args.depth));
+        print(&by_order(market, &response))?;
+        (is_cut, response.position)
     } else {
         let request = api::GetBookRequest { market_id, depth, consistency };
-        let mut answer = context.client.get_book(request).await?;
-        if context.printed_json(&answer)? {
-            return Ok(sequence_of(answer.position));
+        let mut response = context.client.get_book(request).await?;
+        if context.printed_json(&response)? {
+            return Ok(sequence_of(response.position));
         }
-        let is_cut = looks_further && (cut(&mut answer.bids, args.depth) | cut(&mut answer.asks, args.depth));
-        print(&by_price(market, &answer))?;
-        (is_cut, answer.position)
+        let is_cut = fetches_extra && (cut(&mut response.bids, args.depth) | cut(&mut response.asks, args.depth));
+        print(&by_price(market, &response))?;
+        (is_cut, response.position)
     };
     if is_cut {
         print("… and more: increase --depth to see them")?;
@@ -101,9 +101,9 @@ fn by_price(market: &Market, book: &api::GetBookResponse) -> String {
         Some(level) => [level.order_count.to_string(), market.quantity(level.quantity), market.price(level.price)],
         None => Default::default(),
     };
-    let rows = (0..book.bids.len().max(book.asks.len())).map(|place| {
-        let [bid_orders, bid_quantity, bid_price] = level(book.bids.get(place));
-        let [ask_orders, ask_quantity, ask_price] = level(book.asks.get(place));
+    let rows = (0..book.bids.len().max(book.asks.len())).map(|index| {
+        let [bid_orders, bid_quantity, bid_price] = level(book.bids.get(index));
+        let [ask_orders, ask_quantity, ask_price] = level(book.asks.get(index));
         vec![bid_orders, bid_quantity, bid_price, ask_price, ask_quantity, ask_orders]
     });
     let columns = [

@@ -2,7 +2,7 @@
 
 use super::pages::PageArgs;
 use super::posting::Period;
-use super::{Context, Fresh, print, words};
+use super::{ConsistencyArgs, Context, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, time};
 use crate::client::api;
@@ -49,7 +49,7 @@ pub struct Args {
     #[command(flatten)]
     page: PageArgs,
     #[command(flatten)]
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 }
 
 /// Formats a candle's volume-weighted average price.
@@ -65,15 +65,15 @@ pub async fn list(context: &mut Context, args: Args) -> Result<(), CliError> {
     let (from_time, until_time) = args.period.bounds();
     let (market_id, interval_seconds) = (market.market.market_id, args.interval as u32);
     if args.watch {
-        let show = async |context: &mut Context, answer: api::StreamCandlesResponse| {
-            print_candles(context, &market, &answer.candles)
+        let show = async |context: &mut Context, response: api::StreamCandlesResponse| {
+            print_candles(context, &market, &response.candles)
         };
         return context.print_feed(api::StreamCandlesRequest { market_id, interval_seconds, from_time }, show).await;
     }
-    let asked = api::ListCandlesRequest { market_id, interval_seconds, from_time, until_time, page: None, consistency };
-    let fetch = async |page| client.list_candles(api::ListCandlesRequest { page: Some(page), ..asked.clone() }).await;
-    let show = async |context: &mut Context, answer: &api::ListCandlesResponse| {
-        print_candles(context, &market, &answer.candles)
+    let query = api::ListCandlesRequest { market_id, interval_seconds, from_time, until_time, page: None, consistency };
+    let fetch = async |page| client.list_candles(api::ListCandlesRequest { page: Some(page), ..query.clone() }).await;
+    let show = async |context: &mut Context, response: &api::ListCandlesResponse| {
+        print_candles(context, &market, &response.candles)
     };
     context.print_pages(&args.page, fetch, show).await
 }
@@ -97,22 +97,22 @@ fn print_candles(context: &mut Context, market: &Market, candles: &[api::Candle]
     context.print_table(&columns, candles.iter().map(row))
 }
 
-pub async fn statistics(context: &mut Context, market: &str, fresh: Fresh) -> Result<(), CliError> {
+pub async fn statistics(context: &mut Context, market: &str, fresh: ConsistencyArgs) -> Result<(), CliError> {
     let market = context.names.market(market).await?;
-    let asked = api::GetStatisticsRequest { market_id: market.market.market_id, consistency: fresh.consistency() };
-    let answer = context.client.get_statistics(asked).await?;
-    if context.printed_json(&answer)? {
+    let query = api::GetStatisticsRequest { market_id: market.market.market_id, consistency: fresh.consistency() };
+    let response = context.client.get_statistics(query).await?;
+    if context.printed_json(&response)? {
         return Ok(());
     }
-    print(&statistics_of(&market, &answer.statistics.unwrap_or_default()))
+    print(&statistics_of(&market, &response.statistics.unwrap_or_default()))
 }
 
 pub async fn watch_statistics(context: &mut Context, market: &str) -> Result<(), CliError> {
-    context.refuse_spreadsheet()?;
+    context.require_non_spreadsheet()?;
     let market = context.names.market(market).await?;
-    let show = async |_: &mut Context, answer: api::StreamStatisticsResponse| {
-        let text = statistics_of(&market, &answer.statistics.unwrap_or_default());
-        print(&format!("{} at sequence {}\n{text}\n", market.market.symbol, answer.through_sequence))
+    let show = async |_: &mut Context, response: api::StreamStatisticsResponse| {
+        let text = statistics_of(&market, &response.statistics.unwrap_or_default());
+        print(&format!("{} at sequence {}\n{text}\n", market.market.symbol, response.through_sequence))
     };
     context.print_feed(api::StreamStatisticsRequest { market_id: market.market.market_id }, show).await
 }

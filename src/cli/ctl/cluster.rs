@@ -113,14 +113,14 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     let client = context.client.clone();
     match verb {
         Verb::Status { alive } => {
-            let answer = client.get_status(api::GetStatusRequest {}).await?;
-            if !context.printed_json(&answer)? {
-                print_status(&answer)?;
+            let response = client.get_status(api::GetStatusRequest {}).await?;
+            if !context.printed_json(&response)? {
+                print_status(&response)?;
             }
-            if answer.leader_id != 0 || alive {
+            if response.leader_id != 0 || alive {
                 return Ok(());
             }
-            let node = answer.node_id;
+            let node = response.node_id;
             Err(CliError::Check(format!(
                 "node {node} cannot serve requests: it knows of no leader in contact with a majority"
             )))
@@ -134,8 +134,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Promote { node, catch_up } => promoted(context, node, catch_up).await,
         Verb::Remove { node } => {
-            let answer = client.remove_member(api::RemoveMemberRequest { node_id: node }).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_members(&answer.members) }
+            let response = client.remove_member(api::RemoveMemberRequest { node_id: node }).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_members(&response.members) }
         }
         Verb::Replace { old, new, client: for_clients, raft, catch_up } => {
             let at = match for_clients.zip(raft) {
@@ -144,39 +144,39 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             };
             client.add_member(add(new, at)).await?;
             let request = api::ReplaceMemberRequest { old_node_id: old, new_node_id: new };
-            let answer = when_in_sync(catch_up, async || client.replace_member(request).await).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_members(&answer.members) }
+            let response = when_in_sync(catch_up, async || client.replace_member(request).await).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_members(&response.members) }
         }
         Verb::SetAddress { node, at } => {
             let Addresses { client_endpoint, raft_endpoint } = at;
             let request = api::SetMemberAddressRequest { node_id: node, client_endpoint, raft_endpoint };
-            let answer = client.set_member_address(request).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_members(&answer.members) }
+            let response = client.set_member_address(request).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_members(&response.members) }
         }
         Verb::LogFilter { filter } => {
-            let answer = client.set_log_filter(api::SetLogFilterRequest { filter }).await?;
-            if context.printed_json(&answer)? {
+            let response = client.set_log_filter(api::SetLogFilterRequest { filter }).await?;
+            if context.printed_json(&response)? {
                 return Ok(());
             }
-            let api::SetLogFilterResponse { node_id, filter, previous_filter: before } = answer;
+            let api::SetLogFilterResponse { node_id, filter, previous_filter: before } = response;
             print(&format!("node {node_id} now uses log filter {filter} (was {before})"))
         }
         Verb::Upgrade => {
-            let answer = client.upgrade_cluster(api::UpgradeClusterRequest {}).await?;
-            if context.printed_json(&answer)? {
+            let response = client.upgrade_cluster(api::UpgradeClusterRequest {}).await?;
+            if context.printed_json(&response)? {
                 return Ok(());
             }
-            let api::UpgradeClusterResponse { feature_level: now, previous_feature_level: before } = answer;
+            let api::UpgradeClusterResponse { feature_level: now, previous_feature_level: before } = response;
             let was = if now == before { "unchanged".to_owned() } else { format!("was {before}") };
             print(&format!("the cluster is at feature level {now} ({was})"))
         }
         Verb::Transfer { node } => {
             let request = api::TransferLeadershipRequest { node_id: node };
-            let answer = client.transfer_leadership(request).await?;
-            if context.printed_json(&answer)? {
+            let response = client.transfer_leadership(request).await?;
+            if context.printed_json(&response)? {
                 return Ok(());
             }
-            print(&format!("node {} is the leader", answer.leader_id))
+            print(&format!("node {} is the leader", response.leader_id))
         }
     }
 }
@@ -202,20 +202,20 @@ async fn addresses_of(context: &Context, old: u64, new: u64) -> Result<Addresses
 async fn promoted(context: &Context, node: u64, catch_up: CatchUp) -> Result<(), CliError> {
     let client = context.client.clone();
     let request = api::PromoteMemberRequest { node_id: node };
-    let answer = when_in_sync(catch_up, async || client.promote_member(request).await).await?;
-    if context.printed_json(&answer)? { Ok(()) } else { print_members(&answer.members) }
+    let response = when_in_sync(catch_up, async || client.promote_member(request).await).await?;
+    if context.printed_json(&response)? { Ok(()) } else { print_members(&response.members) }
 }
 
 /// Retries a request while it fails because the node has not caught up, and prints the node's progress.
-async fn when_in_sync<T>(catch_up: CatchUp, ask: impl AsyncFn() -> Result<T, ClientError>) -> Result<T, CliError> {
+async fn when_in_sync<T>(catch_up: CatchUp, send: impl AsyncFn() -> Result<T, ClientError>) -> Result<T, CliError> {
     let deadline = Instant::now() + Duration::from_secs(catch_up.seconds);
     loop {
-        match ask().await {
+        match send().await {
             Err(ClientError::Refused(refusal)) if refusal.reason == NOT_IN_SYNC && Instant::now() < deadline => {
                 eprintln!("{}", refusal.message);
                 tokio::time::sleep(SYNC_POLL).await;
             }
-            answer => return Ok(answer?),
+            response => return Ok(response?),
         }
     }
 }

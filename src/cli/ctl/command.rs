@@ -1,7 +1,7 @@
 //! `ctl command`: looks up the result of an earlier command.
 
 use super::words::CommandScope;
-use super::{Context, Fresh};
+use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
 use crate::client::{api, id_to_bytes};
 use crate::core::types::CommandId;
@@ -20,7 +20,7 @@ pub enum Verb {
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         account: u64,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -32,8 +32,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         id: id_to_bytes(command),
         consistency: fresh.consistency(),
     };
-    let answer = context.client.get_command_result(request).await?;
-    match answer.result {
+    let response = context.client.get_command_result(request).await?;
+    match response.result {
         Some(result) => context.print_result(&result).await,
         None => Ok(()),
     }

@@ -26,9 +26,9 @@ pub struct Disassemble {
     key: Key,
 }
 
-pub async fn run(context: &mut Context, asked: Disassemble) -> Result<(), CliError> {
-    let (location_id, component_id, quantity) = asked.goods.read(context).await?;
-    let mut recovered = match asked.as_made_on {
+pub async fn run(context: &mut Context, args: Disassemble) -> Result<(), CliError> {
+    let (location_id, component_id, quantity) = args.goods.read(context).await?;
+    let mut recovered = match args.as_made_on {
         Some(day) => {
             bom::components(&context.client, component_id, quantity, day).await.map_err(|error| match error {
                 BomError::Client(error) => CliError::Client(error),
@@ -37,11 +37,11 @@ pub async fn run(context: &mut Context, asked: Disassemble) -> Result<(), CliErr
         }
         None => Vec::new(),
     };
-    for text in &asked.recovered {
+    for text in &args.recovered {
         recovered.push(material(context, "--recovered", text).await?);
     }
-    let product = Some(api::Material { component_id, quantity, lot: asked.lot });
+    let product = Some(api::Material { component_id, quantity, lot: args.lot });
     context
-        .execute(asked.key, api::command::Body::Disassemble(api::Disassemble { location_id, product, recovered }))
+        .execute(args.key, api::command::Body::Disassemble(api::Disassemble { location_id, product, recovered }))
         .await
 }

@@ -92,7 +92,7 @@ fn unit(field: &str) -> Option<Unit> {
 
 /// A cache of the assets, markets and plants that events have referred to, by id.
 #[derive(Debug, Default)]
-pub struct Things {
+pub struct EventFormatter {
     assets: HashMap<u32, api::Asset>,
     markets: HashMap<u32, Market>,
     plants: HashMap<u32, String>,
@@ -104,27 +104,27 @@ fn id(value: Option<&Value>) -> Option<u32> {
     value.and_then(Value::as_u64).and_then(|id| u32::try_from(id).ok()).filter(|&id| id > 0)
 }
 
-impl Things {
+impl EventFormatter {
     /// Returns an event's name and its formatted fields.
     pub async fn describe(&mut self, context: &mut Context, event: &Value) -> (String, String) {
         let fields = event.as_object().into_iter().flatten();
         let body = fields.clone().find(|(key, _)| !["sequence", "postings"].contains(&key.as_str()));
         let Some((name, body)) = body else { return Default::default() };
-        self.learn(context, event).await;
+        self.fetch_referenced(context, event).await;
         // The event that ends a pending transfer does not name the asset, so take it from the first posting.
         let posting = event["postings"].as_array().and_then(|postings| postings.first());
         let asset = posting.and_then(|posting| id(posting.get("asset_id")));
-        let about = About { asset: asset.and_then(|id| self.assets.get(&id)), ..About::default() };
-        let said = match body {
+        let about = FormatContext { asset: asset.and_then(|id| self.assets.get(&id)), ..FormatContext::default() };
+        let rendered = match body {
             Value::Object(fields) => self.object(about, fields, CREATIONS.contains(&name.as_str())),
             body => self.value(about, name, body),
         };
-        (name.replace('_', " "), said)
+        (name.replace('_', " "), rendered)
     }
 
     /// Fetches the entities that the event refers to and that are not cached. An entity whose lookup fails is shown by
     /// id.
-    async fn learn(&mut self, context: &mut Context, event: &Value) {
+    async fn fetch_referenced(&mut self, context: &mut Context, event: &Value) {
         let mut open = vec![event];
         while let Some(value) = open.pop() {
             open.extend(value.as_array().into_iter().flatten());
@@ -146,7 +146,7 @@ impl Things {
                 let is_described = field == "asset_id" && event.get("item_described").is_some();
                 if (field == "product_id" || is_described) && !self.currencies.contains_key(&id) {
                     let request = api::GetItemRequest { asset_id: id, consistency: None };
-                    let item = context.client.get_item(request).await.ok().and_then(|answer| answer.item);
+                    let item = context.client.get_item(request).await.ok().and_then(|response| response.item);
                     let currency = item.map_or(0, |item| item.currency_asset_id);
                     self.assets.extend(context.names.asset_by_id(currency).await.map(|asset| (currency, asset)));
                     self.currencies.insert(id, currency);
@@ -156,16 +156,16 @@ impl Things {
     }
 
     /// Formats an object as `key value` pairs, omitting empty and zero values.
-    fn object(&self, above: About, fields: &Fields, is_new: bool) -> String {
+    fn object(&self, above: FormatContext, fields: &Fields, is_new: bool) -> String {
         let about = self.about(above, fields);
-        let says_something = |value: &Value| match value {
+        let is_set = |value: &Value| match value {
             Value::Null | Value::Bool(false) => false,
             Value::String(text) => !text.is_empty(),
             Value::Array(values) => !values.is_empty(),
             Value::Number(number) => number.as_u64() != Some(0),
             _ => true,
         };
-        let said = fields.iter().filter(|(_, value)| says_something(value)).map(|(field, value)| {
+        let rendered = fields.iter().filter(|(_, value)| is_set(value)).map(|(field, value)| {
             let is_own_id = is_new && ["asset_id", "market_id", "plant_id"].contains(&field.as_str());
             // These fields are rates in a market definition, but amounts in a trade.
             let is_rate = is_new && ["maker_fee", "taker_fee"].contains(&field.as_str());
@@ -178,15 +178,15 @@ impl Things {
                 _ => format!("{} {text}", field.replace('_', " ")),
             }
         });
-        said.collect::<Vec<_>>().join(", ")
+        rendered.collect::<Vec<_>>().join(", ")
     }
 
-    fn value(&self, about: About, field: &str, value: &Value) -> String {
+    fn value(&self, about: FormatContext, field: &str, value: &Value) -> String {
         match value {
             Value::Object(fields) => self.object(about, fields, false),
             Value::Array(values) => {
-                let said = values.iter().map(|value| self.value(about, field, value));
-                format!("[{}]", said.collect::<Vec<_>>().join("; "))
+                let rendered = values.iter().map(|value| self.value(about, field, value));
+                format!("[{}]", rendered.collect::<Vec<_>>().join("; "))
             }
             Value::String(text) => text.clone(),
             Value::Number(number) => {
@@ -197,7 +197,7 @@ impl Things {
         }
     }
 
-    fn number(&self, about: About, field: &str, number: i128) -> Option<String> {
+    fn number(&self, about: FormatContext, field: &str, number: i128) -> Option<String> {
         let id = || u32::try_from(number).ok();
         let of = |asset: &api::Asset| amount(number, asset.scale);
         let base = about.market.map(|market| &market.base);
@@ -223,16 +223,16 @@ impl Things {
     }
 
     /// Determines the market, asset and currency that apply to an object's numbers.
-    fn about<'a>(&'a self, above: About<'a>, fields: &Fields) -> About<'a> {
+    fn about<'a>(&'a self, above: FormatContext<'a>, fields: &Fields) -> FormatContext<'a> {
         let subject = |fields: &Fields| SUBJECTS.iter().find_map(|field| id(fields.get(*field)));
-        let beside = |field: &str| fields.get(field).and_then(Value::as_object).and_then(subject);
+        let sibling = |field: &str| fields.get(field).and_then(Value::as_object).and_then(subject);
         let own = subject(fields);
-        let subject = own.or_else(|| NEIGHBOURS.iter().find_map(|field| beside(field)));
+        let subject = own.or_else(|| NEIGHBOURS.iter().find_map(|field| sibling(field)));
         // Material costs are in the currency of the product that consumes the materials.
-        let product = own.or_else(|| beside("work_order"));
+        let product = own.or_else(|| sibling("work_order"));
         let currency = id(fields.get("currency_asset_id"));
         let currency = currency.or_else(|| product.and_then(|id| self.currencies.get(&id).copied()));
-        About {
+        FormatContext {
             market: id(fields.get("market_id")).and_then(|id| self.markets.get(&id)).or(above.market),
             asset: subject.and_then(|id| self.assets.get(&id)).or(above.asset),
             above: above.asset,
@@ -243,7 +243,7 @@ impl Things {
 
 /// The market, assets and currency that determine how numbers are formatted.
 #[derive(Debug, Clone, Copy, Default)]
-struct About<'a> {
+struct FormatContext<'a> {
     market: Option<&'a Market>,
     asset: Option<&'a api::Asset>,
     above: Option<&'a api::Asset>,
@@ -259,12 +259,12 @@ mod tests {
     use super::*;
     use crate::cli::json::{descriptor, to_json};
 
-    fn things() -> Things {
+    fn formatter() -> EventFormatter {
         let asset = |asset_id, code: &str, scale| api::Asset { asset_id, code: code.to_owned(), scale, kind: 0 };
         let (usd, aapl) = (asset(1, "USD", 2), asset(2, "AAPL", 0));
         let market = api::Market { market_id: 5, symbol: "AAPL/USD".to_owned(), ..api::Market::default() };
         let assets = [usd.clone(), aapl.clone(), asset(7, "GLUE", 1)];
-        Things {
+        EventFormatter {
             assets: assets.map(|asset| (asset.asset_id, asset)).into(),
             markets: [(5, Market { market, base: aapl, quote: usd })].into(),
             plants: [(3, "WORKS".to_owned())].into(),
@@ -272,12 +272,12 @@ mod tests {
         }
     }
 
-    fn said<M: prost::Message>(message: &M) -> String {
-        things().value(About::default(), "", &to_json(message))
+    fn rendered<M: prost::Message>(message: &M) -> String {
+        formatter().value(FormatContext::default(), "", &to_json(message))
     }
 
     #[test]
-    fn numbers_have_the_places_of_what_they_count() {
+    fn numbers_use_the_scale_of_their_asset() {
         let order = api::NewOrder {
             account_id: 1_001,
             market_id: 5,
@@ -286,9 +286,9 @@ mod tests {
             pricing: Some(api::new_order::Pricing::LimitPrice(18_730)),
             ..api::NewOrder::default()
         };
-        assert_eq!(said(&order), "account id 1001, limit price 187.30, market AAPL/USD, quantity 4, side BUY");
+        assert_eq!(rendered(&order), "account id 1001, limit price 187.30, market AAPL/USD, quantity 4, side BUY");
         let transfer = api::Transfer { asset_id: 7, amount: 25, pending: true, ..api::Transfer::default() };
-        assert_eq!(said(&transfer), "amount 2.5, asset GLUE, pending");
+        assert_eq!(rendered(&transfer), "amount 2.5, asset GLUE, pending");
         let issued = api::MaterialsIssued {
             work_order: Some(api::WorkOrder {
                 plant_id: 3,
@@ -301,23 +301,23 @@ mod tests {
         };
         let order = "cost 9.50 USD, plant WORKS, product AAPL, quantity 10";
         let materials = "[component GLUE, cost 9.50 USD, quantity 1.5]";
-        assert_eq!(said(&issued), format!("materials {materials}, work order ({order})"));
+        assert_eq!(rendered(&issued), format!("materials {materials}, work order ({order})"));
     }
 
     #[test]
-    fn what_an_order_lost_of_a_component_is_counted_as_the_component() {
+    fn a_lost_reservation_uses_the_scale_of_the_component() {
         let lost = api::ReservationLost {
             work_order: Some(api::WorkOrder { product_id: 2, quantity: 10, ..Default::default() }),
             line: Some(api::Requirement { component_id: 7, required: 40, cost: 950, ..Default::default() }),
             lost: 15,
         };
         let line = "component GLUE, cost 9.50 USD, required 4.0";
-        assert_eq!(said(&lost), format!("line ({line}), lost 1.5, work order (product AAPL, quantity 10)"));
+        assert_eq!(rendered(&lost), format!("line ({line}), lost 1.5, work order (product AAPL, quantity 10)"));
     }
 
     /// Every numeric event field must have a unit, so that a newly added field is not printed as a raw integer.
     #[test]
-    fn every_number_of_an_event_is_known_by_its_field() {
+    fn every_numeric_event_field_has_a_unit() {
         let (mut open, mut seen): (Vec<MessageDescriptor>, _) = (vec![descriptor("Event")], BTreeSet::new());
         while let Some(message) = open.pop() {
             for field in message.fields().filter(|field| field.name() != "postings") {

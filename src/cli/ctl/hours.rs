@@ -6,7 +6,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc, Weekday};
 use chrono_tz::Tz;
 
-use super::{Context, Fresh, Key, print, words};
+use super::{ConsistencyArgs, Context, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, time};
 use crate::client::api;
@@ -46,7 +46,7 @@ pub struct Args {
     #[command(flatten)]
     key: Key,
     #[command(flatten)]
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 }
 
 fn zone(text: &str) -> Result<Tz, String> {
@@ -103,12 +103,12 @@ fn changes(
     })
 }
 
-async fn show(context: &mut Context, market: &str, fresh: Fresh) -> Result<(), CliError> {
-    let answer = context.names.get_market(market, fresh.consistency()).await?;
-    if context.printed_json(&answer)? {
+async fn show(context: &mut Context, market: &str, fresh: ConsistencyArgs) -> Result<(), CliError> {
+    let response = context.names.get_market(market, fresh.consistency()).await?;
+    if context.printed_json(&response)? {
         return Ok(());
     }
-    let schedule = answer.market.unwrap_or_default().schedule;
+    let schedule = response.market.unwrap_or_default().schedule;
     if schedule.is_empty() {
         return print("the market has no schedule: its phase changes only manually");
     }
@@ -139,7 +139,7 @@ mod tests {
 
     /// Daylight saving time starts in Berlin on 2027-03-28.
     #[test]
-    fn hours_are_those_of_the_place_and_holidays_have_none() {
+    fn hours_use_the_time_zone_and_skip_holidays() {
         let line = "--open 09:00 --close 17:30 --closing-auction 5 --zone Europe/Berlin --until 2027-03-30 --holiday 2027-03-30";
         let expected = [
             ("2027-03-26 16:25", "auction"),
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_is_refused_with_its_cause() {
+    fn invalid_hours_fail_with_their_cause() {
         for (line, cause) in [
             ("--open 09:00 --close 08:00", "close after it opens"),
             ("--holiday 2027-12-24", "--open"),

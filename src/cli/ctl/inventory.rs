@@ -2,7 +2,7 @@
 
 use super::pages::PageArgs;
 use super::values::{above_zero, in_units};
-use super::{Context, Fresh, Key, disassembly, lots, policies, print, stock_value, words};
+use super::{ConsistencyArgs, Context, Key, disassembly, lots, policies, print, stock_value, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table, time};
 use crate::client::{api, dates, id_to_hex};
@@ -17,7 +17,7 @@ pub enum Verb {
     /// Disassemble products and return their components to stock
     Disassemble(disassembly::Disassemble),
     /// Show the value of a plant's stock and the causes of its changes
-    Value(stock_value::Ask),
+    Value(stock_value::StockValueArgs),
     /// Receive goods into stock
     Receive {
         #[command(flatten)]
@@ -49,7 +49,7 @@ pub enum Verb {
     /// Adjust stock by a known difference
     Adjust {
         #[command(flatten)]
-        place: Place,
+        place: ItemLocation,
         /// Quantity to add, or to remove if negative, such as -2.5
         #[arg(long, allow_hyphen_values = true)]
         by: String,
@@ -63,7 +63,7 @@ pub enum Verb {
     /// Record a physical count and post the difference
     Count {
         #[command(flatten)]
-        place: Place,
+        place: ItemLocation,
         /// Counted quantity; refers to one lot if --lot is given
         #[arg(long)]
         counted: String,
@@ -110,7 +110,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List the items that are at or below their reorder point
     Reorder {
@@ -119,7 +119,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List an item's lots at a location, or the accounts that hold a lot
     #[command(group = clap::ArgGroup::new("of").required(true))]
@@ -136,7 +136,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// Trace a lot forward to the products made from it, through work orders, transfers and trades
     Trace {
@@ -150,7 +150,7 @@ pub enum Verb {
         #[arg(long)]
         backward: bool,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -158,7 +158,7 @@ pub enum Verb {
 #[derive(Debug, clap::Args)]
 pub struct Goods {
     #[command(flatten)]
-    place: Place,
+    place: ItemLocation,
     /// Quantity, optionally with one of the item's units, such as 12, 3box or 250g
     #[arg(long)]
     quantity: String,
@@ -166,7 +166,7 @@ pub struct Goods {
 
 /// An item at a location.
 #[derive(Debug, clap::Args)]
-pub struct Place {
+pub struct ItemLocation {
     /// Account id of the location that holds the goods
     #[arg(long)]
     location: u64,
@@ -191,7 +191,7 @@ pub struct Reason {
     reason: String,
 }
 
-impl Place {
+impl ItemLocation {
     async fn asset(&self, context: &mut Context) -> Result<api::Asset, CliError> {
         Ok(context.names.asset(&self.asset).await?)
     }
@@ -210,11 +210,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Lot(verb) => lots::run(context, verb).await,
         Verb::Policy(verb) => policies::run(context, verb).await,
         Verb::Disassemble(it) => disassembly::run(context, it).await,
-        Verb::Value(ask) => stock_value::show(context, ask).await,
+        Verb::Value(args) => stock_value::show(context, args).await,
         Verb::Receive { goods, from, lot, expires, key } => {
             let (location_id, asset_id, quantity) = goods.read(context).await?;
             if let Some(day) = expires {
-                lots::say(context, asset_id, lot.clone(), api::set_lot::Change::ExpiresDay(day)).await?;
+                lots::set_lot_now(context, asset_id, lot.clone(), api::set_lot::Change::ExpiresDay(day)).await?;
             }
             let from_account_id = from;
             let body = Body::ReceiveStock(api::ReceiveStock { location_id, asset_id, quantity, from_account_id, lot });
@@ -260,7 +260,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let fetch = async |page| {
                 client.list_reorder(api::ListReorderRequest { plant_id, page: Some(page), consistency }).await
             };
-            context.print_pages(&page, fetch, async |context, answer| print_low(context, &answer.stock).await).await
+            context.print_pages(&page, fetch, async |context, response| print_low(context, &response.stock).await).await
         }
         Verb::Lots { asset, location, lot, page, fresh } => {
             list_lots(context, &asset, location, lot.unwrap_or_default(), &page, fresh).await
@@ -282,7 +282,7 @@ async fn on_hand(
     asset: Option<&str>,
     location_id: u64,
     page: &PageArgs,
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 ) -> Result<(), CliError> {
     let plant_id = context.names.plant(plant).await?.plant_id;
     let asset_id = match asset {
@@ -294,7 +294,7 @@ async fn on_hand(
         let page = Some(page);
         client.list_stock(api::ListStockRequest { plant_id, asset_id, location_id, page, consistency }).await
     };
-    context.print_pages(page, fetch, async |context, answer| print_stock(context, &answer.stock).await).await
+    context.print_pages(page, fetch, async |context, response| print_stock(context, &response.stock).await).await
 }
 
 /// Prints each item's total stock, followed by its stock at each location.
@@ -366,7 +366,7 @@ async fn list_lots(
     location: Option<u64>,
     lot: String,
     page: &PageArgs,
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 ) -> Result<(), CliError> {
     use api::list_lots_request::Of;
     let asset = context.names.asset(asset).await?;
@@ -383,12 +383,12 @@ async fn list_lots(
         Column::Number("since event"),
         Column::Text("state"),
     ];
-    let show = async |context: &mut Context, answer: &api::ListLotsResponse| {
+    let show = async |context: &mut Context, response: &api::ListLotsResponse| {
         let state = |lot: &api::Lot| lots::state(lot.expires_day, lot.expired, lot.quarantined);
         // Most lots have no expiry date or quarantine, so the column appears only when needed.
-        let is_any = answer.lots.iter().any(|lot| !state(lot).is_empty());
+        let is_any = response.lots.iter().any(|lot| !state(lot).is_empty());
         let columns = if is_any { &columns[..] } else { &columns[..4] };
-        let rows = answer.lots.iter().map(|lot| {
+        let rows = response.lots.iter().map(|lot| {
             let quantity = amount(lot.quantity, asset.scale);
             vec![lot.lot.clone(), lot.account_id.to_string(), quantity, lot.since_sequence.to_string(), state(lot)]
         });
@@ -397,16 +397,22 @@ async fn list_lots(
     context.print_pages(page, fetch, show).await
 }
 
-async fn trace(context: &mut Context, asset: &str, lot: String, backward: bool, fresh: Fresh) -> Result<(), CliError> {
+async fn trace(
+    context: &mut Context,
+    asset: &str,
+    lot: String,
+    backward: bool,
+    fresh: ConsistencyArgs,
+) -> Result<(), CliError> {
     let asset_id = context.names.asset(asset).await?.asset_id;
     let direction = if backward { api::TraceDirection::Backward } else { api::TraceDirection::Forward };
     let (direction, consistency) = (direction.into(), fresh.consistency());
-    let answer = context.client.trace_lot(api::TraceLotRequest { asset_id, lot, direction, consistency }).await?;
-    if context.printed_json(&answer)? {
+    let response = context.client.trace_lot(api::TraceLotRequest { asset_id, lot, direction, consistency }).await?;
+    if context.printed_json(&response)? {
         return Ok(());
     }
     let mut rows = Vec::new();
-    for lot in &answer.lots {
+    for lot in &response.lots {
         let asset = context.names.asset_by_id(lot.asset_id).await?;
         let found_by =
             if lot.by_work_order_id == 0 { String::new() } else { format!("order {}", lot.by_work_order_id) };
@@ -433,7 +439,7 @@ async fn trace(context: &mut Context, asset: &str, lot: String, backward: bool, 
         Column::Text("time"),
     ];
     print(&table(&columns, rows))?;
-    if answer.truncated { print("… and more") } else { Ok(()) }
+    if response.truncated { print("… and more") } else { Ok(()) }
 }
 
 fn cause(moved: &api::TracedMove) -> String {
@@ -452,7 +458,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_difference_has_a_sign_and_is_not_nothing() {
+    fn a_difference_is_signed_and_non_zero() {
         let units = api::Units { stock_unit: "kg".to_owned(), conversions: Vec::new() };
         let difference = |text| difference(text, &api::Asset { scale: 1, ..api::Asset::default() }, &units);
         assert_eq!(["-2.5", "3", "-200g"].map(|text| difference(text).ok()), [Some(-25), Some(30), Some(-2)]);

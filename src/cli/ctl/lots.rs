@@ -1,7 +1,7 @@
 //! The lot subcommands of `ctl inventory`: expiry, quarantine and recall.
 
 use super::pages::PageArgs;
-use super::{Context, Fresh, Key, print, words};
+use super::{ConsistencyArgs, Context, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table, time};
 use crate::client::{api, dates, id_to_bytes, random_id};
@@ -52,7 +52,7 @@ pub enum Verb {
         #[arg(long, value_name = "REASON")]
         quarantine: Option<String>,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List a plant's lots that expire soon, have expired or are quarantined
     Expiring {
@@ -64,7 +64,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -109,14 +109,16 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 let page = Some(page);
                 client.list_expiring_lots(api::ListExpiringLotsRequest { plant_id, by_day, page, consistency }).await
             };
-            context.print_pages(&page, fetch, async |context, answer| print_expiring(context, &answer.lots).await).await
+            context
+                .print_pages(&page, fetch, async |context, response| print_expiring(context, &response.lots).await)
+                .await
         }
     }
 }
 
 /// Applies a change to a lot as a separate command, for example before its goods are received. The command has a random
 /// id, so retrying the receipt applies the change again.
-pub async fn say(context: &Context, asset_id: u32, lot: String, change: Change) -> Result<(), CliError> {
+pub async fn set_lot_now(context: &Context, asset_id: u32, lot: String, change: Change) -> Result<(), CliError> {
     let body = Body::SetLot(api::SetLot { asset_id, lot, change: Some(change) });
     let command = api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) };
     match context.client.execute(command).await?.rejection {
@@ -154,21 +156,26 @@ async fn print_expiring(context: &mut Context, lots: &[api::StockedLot]) -> Resu
     context.print_table(&columns, rows)
 }
 
-async fn recall(context: &mut Context, lot: LotArgs, quarantine: Option<String>, fresh: Fresh) -> Result<(), CliError> {
+async fn recall(
+    context: &mut Context,
+    lot: LotArgs,
+    quarantine: Option<String>,
+    fresh: ConsistencyArgs,
+) -> Result<(), CliError> {
     let asset_id = context.names.asset(&lot.asset).await?.asset_id;
     let request = api::GetRecallRequest { asset_id, lot: lot.lot, consistency: fresh.consistency() };
-    let mut answer = context.client.get_recall(request.clone()).await?;
+    let mut response = context.client.get_recall(request.clone()).await?;
     if let Some(reason) = quarantine {
-        for terms in answer.lots.iter().filter_map(|lot| lot.terms.as_ref()).filter(|terms| !terms.quarantined) {
-            say(context, terms.asset_id, terms.lot.clone(), Change::Quarantine(reason.clone())).await?;
+        for terms in response.lots.iter().filter_map(|lot| lot.terms.as_ref()).filter(|terms| !terms.quarantined) {
+            set_lot_now(context, terms.asset_id, terms.lot.clone(), Change::Quarantine(reason.clone())).await?;
         }
-        answer = context.client.get_recall(request).await?;
+        response = context.client.get_recall(request).await?;
     }
-    if context.printed_json(&answer)? {
+    if context.printed_json(&response)? {
         return Ok(());
     }
     let mut rows = Vec::new();
-    for lot in &answer.lots {
+    for lot in &response.lots {
         let terms = lot.terms.clone().unwrap_or_default();
         let asset = context.names.asset_by_id(terms.asset_id).await?;
         let by = if lot.by_work_order_id == 0 { String::new() } else { format!("order {}", lot.by_work_order_id) };
@@ -195,7 +202,7 @@ async fn recall(context: &mut Context, lot: LotArgs, quarantine: Option<String>,
         Column::Text("since"),
     ];
     print(&table(&columns, rows))?;
-    if answer.truncated { print("… and more") } else { Ok(()) }
+    if response.truncated { print("… and more") } else { Ok(()) }
 }
 
 const fn place(place: api::LotPlace) -> &'static str {
@@ -213,7 +220,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_state_of_a_lot_is_said_in_a_few_words() {
+    fn formats_expiry_and_quarantine() {
         assert_eq!(state(None, false, false), "");
         assert_eq!(state(Some(15_512), false, false), "until 2012-06-21");
         assert_eq!(state(Some(15_512), true, true), "expired 2012-06-21, in quarantine");

@@ -3,7 +3,7 @@
 use super::pages::PageArgs;
 use super::values::positive;
 use super::words::{self, Phase};
-use super::{Context, Fresh, Key, candles, hours, print};
+use super::{ConsistencyArgs, Context, Key, candles, hours, print};
 use crate::cli::CliError;
 use crate::cli::table::{Column, list};
 use crate::client::api;
@@ -22,14 +22,14 @@ pub enum Verb {
         /// Market symbol or id
         market: String,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List markets
     List {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// Show a market's candles: open, high, low, close and volume per interval
     Candles(candles::Args),
@@ -41,7 +41,7 @@ pub enum Verb {
         #[arg(long)]
         watch: bool,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// Set or show the trading hours, which change the market's phase automatically
     Hours(Box<hours::Args>),
@@ -124,16 +124,16 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create(create) => create_market(context, *create).await,
         Verb::Get { market, fresh } => {
-            let answer = context.names.get_market(&market, fresh.consistency()).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_markets(context, answer.market).await }
+            let response = context.names.get_market(&market, fresh.consistency()).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_markets(context, response.market).await }
         }
         Verb::List { page, fresh } => {
             let (client, consistency) = (context.client.clone(), fresh.consistency());
             let fetch =
                 async |page| client.list_markets(api::ListMarketsRequest { page: Some(page), consistency }).await;
             context
-                .print_pages(&page, fetch, async |context, answer| {
-                    print_markets(context, answer.markets.iter().cloned()).await
+                .print_pages(&page, fetch, async |context, response| {
+                    print_markets(context, response.markets.iter().cloned()).await
                 })
                 .await
         }
@@ -167,11 +167,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 }
 
 async fn show_bands(context: &mut Context, market: &str) -> Result<(), CliError> {
-    let answer = context.names.get_market(market, None).await?;
-    if context.printed_json(&answer)? {
+    let response = context.names.get_market(market, None).await?;
+    if context.printed_json(&response)? {
         return Ok(());
     }
-    let market = context.names.with_assets(answer.market.unwrap_or_default()).await?;
+    let market = context.names.with_assets(response.market.unwrap_or_default()).await?;
     let Some(bands) = market.market.bands else { return print("the market has no price bands") };
     let from = |price| if price == 0 { "no price yet".to_owned() } else { market.price(price) };
     let band = |band: u32, reference| match band {

@@ -84,13 +84,13 @@ pub struct Args {
 
 /// The consistency option shared by all reads.
 #[derive(Debug, Clone, Copy, clap::Args)]
-struct Fresh {
+struct ConsistencyArgs {
     /// Read consistency: linearizable, stale, or a sequence number that the node must have applied
     #[arg(long, value_parser = level, default_value = "linearizable")]
     consistency: api::consistency::Level,
 }
 
-impl Fresh {
+impl ConsistencyArgs {
     fn consistency(self) -> Option<api::Consistency> {
         Some(api::Consistency { level: Some(self.consistency) })
     }
@@ -225,7 +225,7 @@ impl Context {
     }
 
     /// Returns a usage error if the output format is CSV or XLSX. Called for output that is not a list.
-    fn refuse_spreadsheet(&self) -> Result<(), CliError> {
+    fn require_non_spreadsheet(&self) -> Result<(), CliError> {
         if self.is_for_spreadsheet() {
             let reason = "csv and xlsx are supported only for lists; use json instead".to_owned();
             return Err(CliError::Usage { option: "--output", reason });
@@ -235,7 +235,7 @@ impl Context {
 
     /// Prints a message as JSON if that format is selected. Returns false if the caller must print a table instead.
     fn printed_json<M: Message>(&self, message: &M) -> Result<bool, CliError> {
-        self.refuse_spreadsheet()?;
+        self.require_non_spreadsheet()?;
         if self.prints_json() {
             writeln!(std::io::stdout().lock(), "{:#}", self.to_json(message))?;
         }

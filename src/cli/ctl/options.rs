@@ -49,7 +49,7 @@ const ENDINGS: [&str; 6] = ["_account_id", "_location_id", "_asset_id", "_ids", 
 pub fn named(error: CliError) -> CliError {
     match error {
         CliError::Client(ClientError::Refused(refusal)) if !refusal.field.is_empty() => {
-            let message = Invoked::by(std::env::args()).message(&refusal);
+            let message = Invocation::by(std::env::args()).message(&refusal);
             CliError::Client(ClientError::Refused(Refusal { field: String::new(), message, ..refusal }))
         }
         error => error,
@@ -66,12 +66,12 @@ fn is_among(typed: &[String], option: &str) -> bool {
 }
 
 /// The command-line arguments and the subcommand that they invoke.
-struct Invoked {
+struct Invocation {
     typed: Vec<String>,
     command: clap::Command,
 }
 
-impl Invoked {
+impl Invocation {
     fn by(arguments: impl Iterator<Item = String>) -> Self {
         let typed: Vec<String> = arguments.collect();
         let mut command = Cli::command();
@@ -135,7 +135,7 @@ mod tests {
 
     use super::*;
 
-    fn told(command: &str, field: &str, what: &str) -> String {
+    fn message_for(command: &str, field: &str, what: &str) -> String {
         let refusal = Refusal {
             code: Code::InvalidArgument,
             reason: "OUT_OF_RANGE".to_owned(),
@@ -143,11 +143,11 @@ mod tests {
             message: format!("{field} {what}"),
             leader: None,
         };
-        Invoked::by(command.split(' ').map(str::to_owned)).message(&refusal)
+        Invocation::by(command.split(' ').map(str::to_owned)).message(&refusal)
     }
 
     #[test]
-    fn a_field_is_called_as_its_option() {
+    fn a_field_name_is_replaced_by_its_option() {
         for (command, field, option) in [
             ("order place", "command.new_order.expires_at", "--expires-at"),
             ("order place --expires-in 60", "command.new_order.expires_at", "--expires-in"),
@@ -167,23 +167,23 @@ mod tests {
             ("production plan add", "command.set_plan_lines.plan_id", "PLAN"),
             ("inventory move", "command.move_stock.to_location_id", "--to"),
         ] {
-            assert_eq!(told(&format!("counterfoil ctl {command}"), field, "is odd"), format!("{option} is odd"));
+            assert_eq!(message_for(&format!("counterfoil ctl {command}"), field, "is odd"), format!("{option} is odd"));
         }
     }
 
     #[test]
-    fn what_was_typed_and_is_nothing_on_the_wire_is_not_called_missing() {
+    fn an_explicit_zero_is_not_reported_as_missing() {
         let field = "command.create_account.account_id";
-        let said = |line| told(line, field, "is required");
-        assert_eq!(said("counterfoil ctl account create"), "--account-id is required");
-        assert_eq!(said("counterfoil ctl account create --account-id 0"), "--account-id must not be 0 or empty");
+        let rendered = |line| message_for(line, field, "is required");
+        assert_eq!(rendered("counterfoil ctl account create"), "--account-id is required");
+        assert_eq!(rendered("counterfoil ctl account create --account-id 0"), "--account-id must not be 0 or empty");
     }
 
     #[test]
-    fn fields_that_are_mentioned_are_options_too_and_the_unknown_stays() {
+    fn fields_in_the_message_are_replaced_unless_unknown() {
         let create = "counterfoil ctl production work-order create";
-        let said = told(create, "command.create_work_order.due_day", "must not be before start_day");
-        assert_eq!(said, "--due must not be before --start");
-        assert_eq!(told("counterfoil ctl asset list", "command.linked", "is odd"), "command.linked is odd");
+        let rendered = message_for(create, "command.create_work_order.due_day", "must not be before start_day");
+        assert_eq!(rendered, "--due must not be before --start");
+        assert_eq!(message_for("counterfoil ctl asset list", "command.linked", "is odd"), "command.linked is odd");
     }
 }

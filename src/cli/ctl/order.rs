@@ -5,7 +5,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use super::pages::PageArgs;
 use super::values::{parse, positive};
 use super::words::{self, SelfTradePrevention, Side, TimeInForce};
-use super::{Context, Fresh, Key, print, trade};
+use super::{ConsistencyArgs, Context, Key, print, trade};
 use crate::cli::CliError;
 use crate::cli::table::Column;
 use crate::client::{api, dates, id_from_hex, id_to_bytes, id_to_hex};
@@ -71,7 +71,7 @@ pub enum Verb {
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         account: u64,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List the orders of an account or a market
     List {
@@ -90,7 +90,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -261,7 +261,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             };
             let fetch =
                 async |page| client.list_orders(api::ListOrdersRequest { page: Some(page), ..request.clone() }).await;
-            context.print_pages(&page, fetch, async |context, answer| print_orders(context, &answer.orders).await).await
+            context
+                .print_pages(&page, fetch, async |context, response| print_orders(context, &response.orders).await)
+                .await
         }
     }
 }
@@ -338,8 +340,8 @@ async fn replace(
 /// Returns the quantity set by an earlier replace command with this key, if there was one. A retry must send the same
 /// quantity, even if the order has changed since.
 async fn quantity_before(context: &Context, key: Key, order: &api::Order) -> Result<Option<u64>, CliError> {
-    let answered = context.answer_to(key, api::CommandScope::Trading, order.account_id).await?;
-    let Some(position) = answered.filter(|result| result.rejection == 0).and_then(|result| result.position) else {
+    let earlier = context.earlier_result_in_scope(key, api::CommandScope::Trading, order.account_id).await?;
+    let Some(position) = earlier.filter(|result| result.rejection == 0).and_then(|result| result.position) else {
         return Ok(None);
     };
     let events = context.client.record_events(position.sequence).await?;
@@ -351,18 +353,23 @@ async fn quantity_before(context: &Context, key: Key, order: &api::Order) -> Res
     }))
 }
 
-async fn get(context: &mut Context, account_id: u64, order: api::OrderReference, fresh: Fresh) -> Result<(), CliError> {
+async fn get(
+    context: &mut Context,
+    account_id: u64,
+    order: api::OrderReference,
+    fresh: ConsistencyArgs,
+) -> Result<(), CliError> {
     let request = api::GetOrderRequest { account_id, order: Some(order), consistency: fresh.consistency() };
-    let answer = context.client.get_order(request).await?;
-    if context.printed_json(&answer)? {
+    let response = context.client.get_order(request).await?;
+    if context.printed_json(&response)? {
         return Ok(());
     }
-    print_orders(context, answer.order.as_slice()).await?;
-    if !answer.fills.is_empty() {
-        trade::print_trades(context, &answer.fills).await?;
+    print_orders(context, response.order.as_slice()).await?;
+    if !response.fills.is_empty() {
+        trade::print_trades(context, &response.fills).await?;
     }
-    let shown: u64 = answer.fills.iter().map(|fill| fill.quantity).sum();
-    if answer.order.is_some_and(|order| order.filled > shown) {
+    let shown: u64 = response.fills.iter().map(|fill| fill.quantity).sum();
+    if response.order.is_some_and(|order| order.filled > shown) {
         return print("… and more: `ctl trade list` shows all fills");
     }
     Ok(())

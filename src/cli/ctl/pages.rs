@@ -97,15 +97,15 @@ impl Context {
         self.sheet = Some(Sheet::default());
         loop {
             let size = u32::try_from(limit - count).unwrap_or(PAGE_SIZE).min(PAGE_SIZE);
-            let answer = fetch(api::Page { size, token, descending: args.newest_first }).await?;
+            let response = fetch(api::Page { size, token, descending: args.newest_first }).await?;
             let before = count;
-            count += answer.count().min(limit - count);
-            token = answer.next().to_owned();
+            count += response.count().min(limit - count);
+            token = response.next().to_owned();
             let is_last = token.is_empty() || count == limit;
             if self.prints_json() {
-                print_json(self.to_json(&answer), &self.json_name(R::ENTRIES), is_first, before == 0, is_last)?;
+                print_json(self.to_json(&response), &self.json_name(R::ENTRIES), is_first, before == 0, is_last)?;
             } else {
-                show(self, &answer).await?;
+                show(self, &response).await?;
             }
             if is_last {
                 break;
@@ -190,8 +190,8 @@ fn print_json(mut json: Value, name: &str, is_first: bool, is_empty: bool, is_la
     if is_first {
         write!(out, "{{\n  \"{name}\": [")?;
     }
-    for (place, entry) in entries.as_ref().and_then(Value::as_array).into_iter().flatten().enumerate() {
-        let comma = if is_empty && place == 0 { "" } else { "," };
+    for (index, entry) in entries.as_ref().and_then(Value::as_array).into_iter().flatten().enumerate() {
+        let comma = if is_empty && index == 0 { "" } else { "," };
         write!(out, "{comma}\n    {}", indented(entry, "    "))?;
     }
     if is_last {

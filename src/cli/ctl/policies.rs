@@ -1,7 +1,7 @@
 //! `ctl inventory keep`, `policies` and `replenish`: stock policies and the replenishment that they require.
 
 use super::pages::PageArgs;
-use super::{Context, Fresh, Key};
+use super::{ConsistencyArgs, Context, Key};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
 use crate::client::api;
@@ -55,14 +55,14 @@ pub struct List {
     #[command(flatten)]
     page: PageArgs,
     #[command(flatten)]
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Keep(keep) => set(context, keep).await,
-        Verb::Policies(asked) => list(context, asked, false).await,
-        Verb::Replenish(asked) => list(context, asked, true).await,
+        Verb::Policies(args) => list(context, args, false).await,
+        Verb::Replenish(args) => list(context, args, true).await,
     }
 }
 
@@ -82,9 +82,9 @@ async fn set(context: &mut Context, keep: Keep) -> Result<(), CliError> {
     context.execute(keep.key, api::command::Body::SetStockPolicy(set)).await
 }
 
-async fn list(context: &mut Context, asked: List, to_replenish: bool) -> Result<(), CliError> {
-    let plant_id = context.names.plant(&asked.plant).await?.plant_id;
-    let (client, consistency) = (context.client.clone(), asked.fresh.consistency());
+async fn list(context: &mut Context, args: List, to_replenish: bool) -> Result<(), CliError> {
+    let plant_id = context.names.plant(&args.plant).await?.plant_id;
+    let (client, consistency) = (context.client.clone(), args.fresh.consistency());
     let fetch = async |page| {
         client
             .list_stock_policies(api::ListStockPoliciesRequest {
@@ -95,7 +95,7 @@ async fn list(context: &mut Context, asked: List, to_replenish: bool) -> Result<
             })
             .await
     };
-    context.print_pages(&asked.page, fetch, async |context, answer| print(context, &answer.policies).await).await
+    context.print_pages(&args.page, fetch, async |context, response| print(context, &response.policies).await).await
 }
 
 async fn print(context: &mut Context, policies: &[api::KeptStock]) -> Result<(), CliError> {

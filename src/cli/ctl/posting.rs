@@ -3,7 +3,7 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use super::pages::PageArgs;
-use super::{Context, Fresh};
+use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, time};
 use crate::client::{api, dates, id_to_hex};
@@ -27,7 +27,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -72,20 +72,20 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         client.list_postings(request).await
     };
     let mut opens_at = period.from.filter(|_| statement);
-    let show = async |context: &mut Context, answer: &api::ListPostingsResponse| {
+    let show = async |context: &mut Context, response: &api::ListPostingsResponse| {
         let balances = api::ListBalancesRequest { account_id: account, consistency, ..Default::default() };
         let mut rows = Vec::new();
         if let Some(at_time) = opens_at.take() {
             rows = balance_rows(context, "opening", api::ListBalancesRequest { at_time, ..balances.clone() }, asset_id)
                 .await?;
         }
-        rows.extend(posting_rows(context, &answer.postings).await?);
-        if statement && answer.next_page_token.is_empty() {
+        rows.extend(posting_rows(context, &response.postings).await?);
+        if statement && response.next_page_token.is_empty() {
             // If the period has not ended, read the closing balances at the same sequence number as the postings.
             let closing = match period.to.filter(|to| UNIX_EPOCH + Duration::from_nanos(*to) < SystemTime::now()) {
                 Some(at_time) => api::ListBalancesRequest { at_time, ..balances },
                 None => {
-                    api::ListBalancesRequest { at_sequence: answer.position.unwrap_or_default().sequence, ..balances }
+                    api::ListBalancesRequest { at_sequence: response.position.unwrap_or_default().sequence, ..balances }
                 }
             };
             rows.extend(balance_rows(context, "closing", closing, asset_id).await?);
@@ -111,11 +111,11 @@ fn with(accounts: &[u64]) -> String {
 async fn balance_rows(
     context: &mut Context,
     name: &str,
-    asked: api::ListBalancesRequest,
+    query: api::ListBalancesRequest,
     asset_id: u32,
 ) -> Result<Vec<Vec<String>>, CliError> {
     let mut rows = Vec::new();
-    let balances = context.client.list_balances(asked).await?.balances;
+    let balances = context.client.list_balances(query).await?.balances;
     for balance in balances.iter().filter(|balance| asset_id == 0 || balance.asset_id == asset_id) {
         let asset = context.names.asset_by_id(balance.asset_id).await?;
         let [posted, reserved] = [balance.posted, balance.reserved].map(|number| amount(number, asset.scale));

@@ -8,7 +8,7 @@ use crate::client::{ClientError, api, id_to_bytes, id_to_hex, random_id};
 use crate::core::types::CommandId;
 
 /// The maximum number of missing materials named in an error. A work order can be short of hundreds.
-const LACKING_TOLD: usize = 5;
+const SHORTAGES_SHOWN: usize = 5;
 
 /// Returns the item that a production command refers to, so that a rejection can name it.
 fn item_of(body: &api::command::Body) -> Option<u32> {
@@ -109,9 +109,9 @@ impl Context {
         self.print_result(result).await?;
         match (result.rejection, &result.order) {
             (0, _) => Ok(()),
-            (_, None) if result.lacking.is_empty() => Err(CliError::Rejected(self.told_rejection(result).await)),
+            (_, None) if result.lacking.is_empty() => Err(CliError::Rejected(self.rejection_summary(result).await)),
             (reason, None) => {
-                let lacking = self.told_lacking(&result.lacking).await?;
+                let lacking = self.format_shortages(&result.lacking).await?;
                 Err(CliError::Rejected(format!("{}: {lacking} missing", words::rejection(reason))))
             }
             (reason, Some(order)) => {
@@ -123,12 +123,12 @@ impl Context {
 
     /// Returns the stored result of the production command with this key, or `None` if there is no key or no such
     /// command. The result may belong to a different command that used the same id, so check that before printing it.
-    pub async fn answered_before(&self, key: Key) -> Result<Option<api::CommandResult>, CliError> {
-        self.answer_to(key, api::CommandScope::Production, 0).await
+    pub async fn earlier_production_result(&self, key: Key) -> Result<Option<api::CommandResult>, CliError> {
+        self.earlier_result_in_scope(key, api::CommandScope::Production, 0).await
     }
 
-    /// Like [`Self::answered_before`], for any scope. `account_id` applies to the trading scope.
-    pub async fn answer_to(
+    /// Like [`Self::earlier_production_result`], for any scope. `account_id` applies to the trading scope.
+    pub async fn earlier_result_in_scope(
         &self,
         key: Key,
         scope: api::CommandScope,
@@ -192,13 +192,13 @@ impl Context {
         }
         print(&list(rows))?;
         if !result.lacking.is_empty() {
-            self.print_lacking(&result.lacking).await?;
+            self.print_shortages(&result.lacking).await?;
         }
-        if result.balances.is_empty() { Ok(()) } else { self.print_left(&result.balances).await }
+        if result.balances.is_empty() { Ok(()) } else { self.print_balances_after(&result.balances).await }
     }
 
     /// Prints the material shortages reported in a command's result.
-    async fn print_lacking(&mut self, lacking: &[api::MaterialShortage]) -> Result<(), CliError> {
+    async fn print_shortages(&mut self, lacking: &[api::MaterialShortage]) -> Result<(), CliError> {
         let mut rows = Vec::new();
         for shortage in lacking {
             let component = self.names.asset_by_id(shortage.component_id).await?;
@@ -209,20 +209,20 @@ impl Context {
     }
 
     /// Formats material shortages on one line, such as `3 BOLT, 0.5 GLUE`.
-    async fn told_lacking(&mut self, lacking: &[api::MaterialShortage]) -> Result<String, CliError> {
-        let mut told = Vec::new();
-        for shortage in lacking.iter().take(LACKING_TOLD) {
+    async fn format_shortages(&mut self, lacking: &[api::MaterialShortage]) -> Result<String, CliError> {
+        let mut parts = Vec::new();
+        for shortage in lacking.iter().take(SHORTAGES_SHOWN) {
             let component = self.names.asset_by_id(shortage.component_id).await?;
-            told.push(format!("{} {}", amount(shortage.short, component.scale), component.code));
+            parts.push(format!("{} {}", amount(shortage.short, component.scale), component.code));
         }
-        if lacking.len() > LACKING_TOLD {
-            told.push(format!("{} more", lacking.len() - LACKING_TOLD));
+        if lacking.len() > SHORTAGES_SHOWN {
+            parts.push(format!("{} more", lacking.len() - SHORTAGES_SHOWN));
         }
-        Ok(told.join(", "))
+        Ok(parts.join(", "))
     }
 
     /// Prints the balances after a command.
-    async fn print_left(&mut self, balances: &[api::BalanceLeft]) -> Result<(), CliError> {
+    async fn print_balances_after(&mut self, balances: &[api::BalanceLeft]) -> Result<(), CliError> {
         let mut rows = Vec::new();
         for balance in balances {
             let asset = self.names.asset_by_id(balance.asset_id).await?;

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use super::posting::Period;
-use super::{Context, Fresh};
+use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
 use crate::client::{api, dates};
 use api::StockCause;
 
 #[derive(Debug, clap::Args)]
-pub struct Ask {
+pub struct StockValueArgs {
     /// Plant name or id
     plant: String,
     #[command(flatten)]
@@ -22,41 +22,41 @@ pub struct Ask {
     #[arg(long)]
     by_day: bool,
     #[command(flatten)]
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 }
 
-pub async fn show(context: &mut Context, ask: Ask) -> Result<(), CliError> {
-    let plant_id = context.names.plant(&ask.plant).await?.plant_id;
-    let (from_time, until_time) = ask.period.bounds();
+pub async fn show(context: &mut Context, args: StockValueArgs) -> Result<(), CliError> {
+    let plant_id = context.names.plant(&args.plant).await?.plant_id;
+    let (from_time, until_time) = args.period.bounds();
     let mut request = api::ListStockValueRequest {
         plant_id,
         from_time,
         until_time,
         page: Some(api::Page::default()),
-        consistency: ask.fresh.consistency(),
-        moving_average: ask.moving_average,
-        by_day: ask.by_day,
+        consistency: args.fresh.consistency(),
+        moving_average: args.moving_average,
+        by_day: args.by_day,
     };
-    let mut answer = context.client.list_stock_value(request.clone()).await?;
-    while !answer.next_page_token.is_empty() {
-        request.page = Some(api::Page { token: answer.next_page_token, ..Default::default() });
+    let mut response = context.client.list_stock_value(request.clone()).await?;
+    while !response.next_page_token.is_empty() {
+        request.page = Some(api::Page { token: response.next_page_token, ..Default::default() });
         let next = context.client.list_stock_value(request.clone()).await?;
-        answer.values.extend(next.values);
-        (answer.next_page_token, answer.position) = (next.next_page_token, next.position);
+        response.values.extend(next.values);
+        (response.next_page_token, response.position) = (next.next_page_token, next.position);
     }
-    if context.printed_list_json(&answer)? {
+    if context.printed_list_json(&response)? {
         return Ok(());
     }
 
     let (mut rows, mut sums) = (Vec::new(), BTreeMap::<u32, BTreeMap<Line, i128>>::new());
-    for it in &answer.values {
+    for it in &response.values {
         let item = context.names.asset_by_id(it.item_id).await?;
         let of_currency = sums.entry(it.currency_asset_id).or_default();
         let (mut shown, mut before) = (Vec::new(), 0);
-        for (line, quantity, value) in lines(it, ask.by_day) {
+        for (line, quantity, value) in lines(it, args.by_day) {
             // An item keeps its value on days without a change, so daily totals are accumulated from the changes.
             *of_currency.entry(line).or_default() += i128::from(value) - before;
-            before = if ask.by_day { value.into() } else { 0 };
+            before = if args.by_day { value.into() } else { 0 };
             shown.push((line, amount(quantity, item.scale), value.into()));
         }
         rows.extend(rows_of(context, item.code, it.currency_asset_id, shown).await?);
@@ -64,12 +64,12 @@ pub async fn show(context: &mut Context, ask: Ask) -> Result<(), CliError> {
     for (currency, lines) in sums {
         let mut sum = 0;
         let shown = lines.into_iter().map(|(line, value)| {
-            sum = value + if ask.by_day { sum } else { 0 };
+            sum = value + if args.by_day { sum } else { 0 };
             (line, String::new(), sum)
         });
         rows.extend(rows_of(context, "in all".to_owned(), currency, shown.collect()).await?);
     }
-    let line = Column::Text(if ask.by_day { "day" } else { "why" });
+    let line = Column::Text(if args.by_day { "day" } else { "why" });
     let columns =
         [Column::Text("item"), line, Column::Number("quantity"), Column::Number("value"), Column::Text("currency")];
     context.print_table(&columns[..if context.is_for_spreadsheet() { 5 } else { 4 }], rows)

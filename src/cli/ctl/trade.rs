@@ -1,7 +1,7 @@
 //! `ctl trade`: lists and streams trades.
 
 use super::pages::PageArgs;
-use super::{Context, Fresh, words};
+use super::{ConsistencyArgs, Context, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, time};
 use crate::client::api;
@@ -19,7 +19,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// Stream a market's trades until interrupted
     Watch {
@@ -40,13 +40,13 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 }
 
 async fn watch(context: &mut Context, market: &str, from: u64) -> Result<(), CliError> {
-    let answer = context.names.get_market(market, None).await?;
+    let response = context.names.get_market(market, None).await?;
     // Choose the start here. If the node chose it, a disconnect before the first message would lose trades.
-    let next = answer.position.map_or(0, |position| position.sequence) + 1;
-    let market_id = answer.market.unwrap_or_default().market_id;
+    let next = response.position.map_or(0, |position| position.sequence) + 1;
+    let market_id = response.market.unwrap_or_default().market_id;
     let request = api::StreamTradesRequest { market_id, from_sequence: if from == 0 { next } else { from } };
-    let show = async |context: &mut Context, answer: api::StreamTradesResponse| {
-        if answer.trades.is_empty() { Ok(()) } else { print_trades(context, &answer.trades).await }
+    let show = async |context: &mut Context, response: api::StreamTradesResponse| {
+        if response.trades.is_empty() { Ok(()) } else { print_trades(context, &response.trades).await }
     };
     context.print_feed(request, show).await
 }
@@ -56,7 +56,7 @@ async fn list(
     account: u64,
     market: Option<&str>,
     page: &PageArgs,
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 ) -> Result<(), CliError> {
     let market_id = context.market_id(market).await?;
     let (client, consistency) = (context.client.clone(), fresh.consistency());
@@ -64,7 +64,7 @@ async fn list(
         let request = api::ListTradesRequest { account_id: account, market_id, page: Some(page), consistency };
         client.list_trades(request).await
     };
-    context.print_pages(page, fetch, async |context, answer| print_trades(context, &answer.trades).await).await
+    context.print_pages(page, fetch, async |context, response| print_trades(context, &response.trades).await).await
 }
 
 /// Prints trades as a table.

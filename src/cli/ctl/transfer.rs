@@ -5,7 +5,7 @@ use super::order::Expiry;
 use super::pages::PageArgs;
 use super::posting::Period;
 use super::values::positive;
-use super::{Context, Fresh, Key, print, words};
+use super::{ConsistencyArgs, Context, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list, time};
 use crate::client::{api, id_to_bytes, id_to_hex};
@@ -64,7 +64,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// Show a transfer
     Get {
@@ -72,7 +72,7 @@ pub enum Verb {
         #[arg(value_parser = super::command_id)]
         transfer: CommandId,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -144,7 +144,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 None => 0,
             };
             let (from_time, until_time) = period.bounds();
-            let asked = api::ListTransfersRequest {
+            let query = api::ListTransfersRequest {
                 account_id: account,
                 asset_id,
                 page: None,
@@ -156,13 +156,13 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             };
             let client = context.client.clone();
             let fetch = async |page| {
-                client.list_transfers(api::ListTransfersRequest { page: Some(page), ..asked.clone() }).await
+                client.list_transfers(api::ListTransfersRequest { page: Some(page), ..query.clone() }).await
             };
-            context.print_pages(&page, fetch, async |context, answer| print_transfers(context, answer).await).await
+            context.print_pages(&page, fetch, async |context, response| print_transfers(context, response).await).await
         }
         Verb::Get { transfer, fresh } => {
-            let answer = get(context, transfer, fresh.consistency()).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_transfer(context, &answer).await }
+            let response = get(context, transfer, fresh.consistency()).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_transfer(context, &response).await }
         }
     }
 }
@@ -196,9 +196,9 @@ async fn get(
     Ok(context.client.get_transfer(request).await?)
 }
 
-async fn print_transfers(context: &mut Context, answer: &api::ListTransfersResponse) -> Result<(), CliError> {
+async fn print_transfers(context: &mut Context, response: &api::ListTransfersResponse) -> Result<(), CliError> {
     let mut rows = Vec::new();
-    for (entry, transfer) in answer.transfers.iter().filter_map(|entry| Some((entry, entry.transfer.as_ref()?))) {
+    for (entry, transfer) in response.transfers.iter().filter_map(|entry| Some((entry, entry.transfer.as_ref()?))) {
         let asset = context.names.asset_by_id(transfer.asset_id).await?;
         rows.push(vec![
             time(entry.time),
@@ -226,33 +226,33 @@ async fn print_transfers(context: &mut Context, answer: &api::ListTransfersRespo
     context.print_table(&columns, rows)
 }
 
-async fn print_transfer(context: &mut Context, answer: &api::GetTransferResponse) -> Result<(), CliError> {
+async fn print_transfer(context: &mut Context, response: &api::GetTransferResponse) -> Result<(), CliError> {
     let mut rows = vec![
-        ("transfer", id_to_hex(&answer.transfer_id)),
-        ("state", words::transfer_state(answer.state)),
-        ("sequence", answer.sequence.to_string()),
-        ("time", time(answer.time)),
+        ("transfer", id_to_hex(&response.transfer_id)),
+        ("state", words::transfer_state(response.state)),
+        ("sequence", response.sequence.to_string()),
+        ("time", time(response.time)),
     ];
-    if answer.rejection != 0 {
-        rows.push(("rejection", words::rejection(answer.rejection)));
+    if response.rejection != 0 {
+        rows.push(("rejection", words::rejection(response.rejection)));
     }
-    if let Some(transfer) = &answer.transfer {
+    if let Some(transfer) = &response.transfer {
         let asset = context.names.asset_by_id(transfer.asset_id).await?;
         rows.push(("debit", transfer.debit_account_id.to_string()));
         rows.push(("credit", transfer.credit_account_id.to_string()));
         rows.push(("amount", format!("{} {}", amount(transfer.amount, asset.scale), asset.code)));
         if transfer.pending {
             rows.push(("expires", time(transfer.expires_at)));
-            rows.push(("posted", format!("{} {}", amount(answer.posted_amount, asset.scale), asset.code)));
+            rows.push(("posted", format!("{} {}", amount(response.posted_amount, asset.scale), asset.code)));
         }
-        if !answer.original_id.is_empty() {
-            rows.push(("reverses", id_to_hex(&answer.original_id)));
+        if !response.original_id.is_empty() {
+            rows.push(("reverses", id_to_hex(&response.original_id)));
         }
-        if answer.reversed_amount != 0 {
-            rows.push(("reversed", format!("{} {}", amount(answer.reversed_amount, asset.scale), asset.code)));
+        if response.reversed_amount != 0 {
+            rows.push(("reversed", format!("{} {}", amount(response.reversed_amount, asset.scale), asset.code)));
         }
-        if answer.ended_sequence != 0 {
-            rows.push(("ended", format!("{}, sequence {}", time(answer.ended_at), answer.ended_sequence)));
+        if response.ended_sequence != 0 {
+            rows.push(("ended", format!("{}, sequence {}", time(response.ended_at), response.ended_sequence)));
         }
     }
     print(&list(rows))

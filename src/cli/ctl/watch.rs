@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::event::Things;
+use super::event::EventFormatter;
 use super::{Context, print};
 use crate::cli::CliError;
 use crate::cli::json::to_json;
@@ -37,7 +37,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         filter.asset_ids.push(context.names.asset(asset).await?.asset_id);
     }
     let mut watch = context.client.watch(args.from, Some(filter));
-    let mut things = Things::default();
+    let mut formatter = EventFormatter::default();
     loop {
         let response = watch.next().await?;
         for record in &response.records {
@@ -49,7 +49,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
                 // Print one line per record, so that programs can parse the output as a stream.
                 print(&context.to_json(record).to_string())?;
             } else {
-                print_record(context, &mut things, record).await?;
+                print_record(context, &mut formatter, record).await?;
             }
         }
         if args.to.is_some_and(|to| response.through_sequence >= to) {
@@ -58,15 +58,19 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     }
 }
 
-pub async fn print_record(context: &mut Context, things: &mut Things, record: &api::Record) -> Result<(), CliError> {
+pub async fn print_record(
+    context: &mut Context,
+    formatter: &mut EventFormatter,
+    record: &api::Record,
+) -> Result<(), CliError> {
     let command = if record.command_id.is_empty() { "time".to_owned() } else { id_to_hex(&record.command_id) };
     let by = context.names.principal_name(record.principal_id).await;
     let by = if by.is_empty() { by } else { format!("  by {by}") };
     let mut text = format!("{}  {command}{by}", time(record.time));
     for event in &record.events {
-        let (name, said) = things.describe(context, &to_json(event)).await;
+        let (name, details) = formatter.describe(context, &to_json(event)).await;
         // Writing to a string cannot fail.
-        let _ = write!(text, "\n  {:>8}  {name:<18} {said}", event.sequence);
+        let _ = write!(text, "\n  {:>8}  {name:<18} {details}", event.sequence);
     }
     print(&text)
 }

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 
 use counterfoil_devcluster::{AdminFiles, ClusterError, Layout, Nodes, demo, wait_until_ready};
 
-use super::process::Ending;
+use super::process::ShutdownSignal;
 use super::{CliError, block_on};
 
 #[derive(Debug, Clone, clap::Args)]
@@ -50,7 +50,7 @@ pub fn run(args: Args) -> Result<(), CliError> {
 }
 
 async fn dev(args: Args) -> Result<(), CliError> {
-    let mut ending = Ending::listen()?;
+    let mut shutdown_signal = ShutdownSignal::listen()?;
     let layout =
         Layout { dir: args.dir.clone(), nodes: args.nodes, client_port: args.port, secure: args.secure, console: true };
     layout.prepare()?;
@@ -60,7 +60,7 @@ async fn dev(args: Args) -> Result<(), CliError> {
         // Supervise the nodes from the start, so that a crash during startup is noticed.
         supervised = nodes.supervise() => supervised.map_err(CliError::from),
         ready = prepare_and_wait(&args, &layout, console.as_deref()) => ready,
-        () = ending.told() => Ok(()),
+        () = shutdown_signal.recv() => Ok(()),
     };
     nodes.stop().await;
     result

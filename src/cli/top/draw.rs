@@ -24,7 +24,7 @@ const COMMIT_WIDTH: u16 = 7;
 const CELL_MAX: u16 = 40;
 
 /// The maximum number of lines for health findings. If there are more findings, the last line counts the rest.
-const CONCERNS_MAX: usize = 6;
+const FINDINGS_MAX: usize = 6;
 
 const DIM: Style = Style::new().add_modifier(Modifier::DIM);
 const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
@@ -105,13 +105,13 @@ fn cut(cell: &str, width: u16, is_number: bool) -> String {
 
 /// Sizes each market column to its longest cell. The symbol column grows only into the space that the others leave.
 fn market_columns(rows: &[[String; MARKETS.len()]], width: u16) -> [Column; MARKETS.len()] {
-    let longest = |place: usize| {
-        let longest = rows.iter().map(|row| row[place].chars().count()).max().unwrap_or(0);
+    let longest = |index: usize| {
+        let longest = rows.iter().map(|row| row[index].chars().count()).max().unwrap_or(0);
         u16::try_from(longest).unwrap_or(u16::MAX).min(CELL_MAX)
     };
     let mut columns = MARKETS;
-    for (place, column) in columns.iter_mut().enumerate().skip(1) {
-        column.width = column.width.max(longest(place));
+    for (index, column) in columns.iter_mut().enumerate().skip(1) {
+        column.width = column.width.max(longest(index));
     }
     let shown = columns.iter().skip(1).filter(|column| width >= column.shown_from);
     let room = width.saturating_sub(shown.map(|column| column.width + 1).sum());
@@ -159,22 +159,24 @@ impl Sheet<'_> {
 }
 
 fn node(node: &Node) -> [String; NODES.len()] {
-    let of = |tell: &dyn Fn(&super::picture::Told) -> String| node.told.as_ref().map_or_else(String::new, tell);
+    let of = |format_cell: &dyn Fn(&super::picture::NodeMetrics) -> String| {
+        node.metrics.as_ref().map_or_else(String::new, format_cell)
+    };
     [
         node.id.to_string(),
         node.role.to_owned(),
-        of(&|told| told.term.to_string()),
-        of(&|told| thousands(told.behind as f64)),
+        of(&|metrics| metrics.term.to_string()),
+        of(&|metrics| thousands(metrics.lag as f64)),
         node.silence.map(duration).unwrap_or_default(),
-        of(&|told| told.calls.map(thousands).unwrap_or_default()),
-        of(&|told| told.sessions.to_string()),
-        of(&|told| told.streams.to_string()),
-        of(&|told| told.connections.to_string()),
-        of(&|told| told.sync.map(duration).unwrap_or_default()),
-        of(&|told| told.disk_free.map(bytes).unwrap_or_default()),
-        of(&|told| told.version.clone()),
-        of(&|told| told.commit.chars().take(usize::from(COMMIT_WIDTH)).collect()),
-        of(&|told| told.feature_level_max.to_string()),
+        of(&|metrics| metrics.calls.map(thousands).unwrap_or_default()),
+        of(&|metrics| metrics.sessions.to_string()),
+        of(&|metrics| metrics.streams.to_string()),
+        of(&|metrics| metrics.connections.to_string()),
+        of(&|metrics| metrics.sync.map(duration).unwrap_or_default()),
+        of(&|metrics| metrics.disk_free.map(bytes).unwrap_or_default()),
+        of(&|metrics| metrics.version.clone()),
+        of(&|metrics| metrics.commit.chars().take(usize::from(COMMIT_WIDTH)).collect()),
+        of(&|metrics| metrics.feature_level_max.to_string()),
         node.endpoint.clone(),
     ]
 }
@@ -182,8 +184,8 @@ fn node(node: &Node) -> [String; NODES.len()] {
 fn market(market: &Market) -> [String; MARKETS.len()] {
     // Outside continuous trading, the phase is more informative than the price change.
     let change = if market.phase.is_empty() { &market.change } else { &market.phase };
-    let Market { symbol, bid, ask, last, low, high, volume, trades, .. } = market;
-    [symbol, bid, ask, last, change, low, high, volume, trades].map(String::clone)
+    let Market { symbol, bid, query, last, low, high, volume, trades, .. } = market;
+    [symbol, bid, query, last, change, low, high, volume, trades].map(String::clone)
 }
 
 fn head(picture: &Picture, sheet: &mut Sheet) {
@@ -195,27 +197,27 @@ fn head(picture: &Picture, sheet: &mut Sheet) {
     let area = sheet.left;
     sheet.line(Line::from(vec![Span::styled("Counterfoil", BOLD), Span::raw("  "), Span::raw(leads)]));
     clock.right_aligned().render(Rect { height: area.height.min(1), ..area }, sheet.buffer);
-    let Some(flow) = &picture.flow else { return sheet.line(Line::styled("…", DIM)) };
-    let mut words = vec![Span::styled(thousands(flow.commands), BOLD), Span::raw(" commands/s")];
-    if flow.commands > 0.0 {
-        words.push(Span::raw(format!(", {:.1}% rejected", flow.refused * 100.0)));
+    let Some(throughput) = &picture.throughput else { return sheet.line(Line::styled("…", DIM)) };
+    let mut words = vec![Span::styled(thousands(throughput.commands), BOLD), Span::raw(" commands/s")];
+    if throughput.commands > 0.0 {
+        words.push(Span::raw(format!(", {:.1}% rejected", throughput.rejected * 100.0)));
     }
-    if let (Some(half), Some(most)) = (flow.half, flow.most) {
-        words.push(Span::raw(format!("   p50 {}, p99 {}", duration(half), duration(most))));
+    if let (Some(p50), Some(p99)) = (throughput.p50, throughput.p99) {
+        words.push(Span::raw(format!("   p50 {}, p99 {}", duration(p50), duration(p99))));
     }
-    if flow.queue >= 0.01 {
-        words.push(Span::raw(format!("   queue {:.0}%", flow.queue * 100.0)));
+    if throughput.queue >= 0.01 {
+        words.push(Span::raw(format!("   queue {:.0}%", throughput.queue * 100.0)));
     }
     sheet.line(Line::from(words));
 }
 
-fn concerns(picture: &Picture, sheet: &mut Sheet) {
-    if picture.concerns.is_empty() {
+fn health_findings(picture: &Picture, sheet: &mut Sheet) {
+    if picture.health_findings.is_empty() {
         return sheet.line(Line::styled("● healthy", Style::new().fg(Color::Green)));
     }
-    let all = picture.concerns.len();
-    let shown = if all > CONCERNS_MAX { CONCERNS_MAX - 1 } else { all };
-    for Finding { severity, message } in &picture.concerns[..shown] {
+    let all = picture.health_findings.len();
+    let shown = if all > FINDINGS_MAX { FINDINGS_MAX - 1 } else { all };
+    for Finding { severity, message } in &picture.health_findings[..shown] {
         let symbol = if *severity == Severity::Critical { "✖" } else { "▲" };
         sheet.line(Line::styled(format!("{symbol} {message}"), color(*severity)));
     }
@@ -226,14 +228,14 @@ fn concerns(picture: &Picture, sheet: &mut Sheet) {
 
 /// Returns the number of lines needed to draw the whole dashboard.
 pub fn height(picture: &Picture) -> usize {
-    8 + picture.concerns.len().clamp(1, CONCERNS_MAX) + picture.nodes.len() + picture.markets.len()
+    8 + picture.health_findings.len().clamp(1, FINDINGS_MAX) + picture.nodes.len() + picture.markets.len()
 }
 
 /// Draws the dashboard, with the market list scrolled to index `first`. Returns the number of market rows that fit.
 pub fn draw(picture: &Picture, first: usize, keys: &str, area: Rect, buffer: &mut Buffer) -> usize {
     let mut sheet = Sheet { left: area, buffer };
     head(picture, &mut sheet);
-    concerns(picture, &mut sheet);
+    health_findings(picture, &mut sheet);
     if !picture.nodes.is_empty() {
         sheet.line(Line::default());
         sheet.headings(&NODES);
@@ -263,11 +265,11 @@ pub fn draw(picture: &Picture, first: usize, keys: &str, area: Rect, buffer: &mu
     let last = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
     Line::styled(keys, DIM).render(last, sheet.buffer);
     let (shown, beyond) = (room.min(all - first), picture.markets_more);
-    let mut place = String::new();
+    let mut index = String::new();
     if shown < all || beyond > 0 {
-        place = format!("markets {} to {} of {}", first + 1, first + shown, all + beyond);
+        index = format!("markets {} to {} of {}", first + 1, first + shown, all + beyond);
     }
-    Line::styled(place, DIM).right_aligned().render(last, sheet.buffer);
+    Line::styled(index, DIM).right_aligned().render(last, sheet.buffer);
     room
 }
 

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use futures::future::join_all;
 
-use super::picture::{Answer, Answers, Market, Picture};
+use super::picture::{Market, Picture, StatusSample, StatusSamples};
 use crate::cli::CliError;
 use crate::cli::args::Connection;
 use crate::cli::table::word;
@@ -28,37 +28,37 @@ fn plain(endpoint: &str) -> String {
 }
 
 /// Polls a cluster and keeps the previous responses for computing rates.
-pub struct Gatherer {
+pub struct Poller {
     nodes: Nodes,
-    books: Books,
-    before: Answers,
+    market_poller: MarketPoller,
+    before: StatusSamples,
 }
 
-impl Gatherer {
+impl Poller {
     pub fn new(connection: Connection, symbols: Vec<String>) -> Result<Self, CliError> {
         let given: Vec<String> = connection.endpoints()?.iter().map(|endpoint| plain(endpoint)).collect();
-        let books = Books::new(&connection, &given, symbols)?;
+        let market_poller = MarketPoller::new(&connection, &given, symbols)?;
         let learned = BTreeSet::new();
         let nodes = Nodes { connection, given, learned, clients: BTreeMap::new(), began: Instant::now() };
-        Ok(Self { nodes, books, before: Answers::new() })
+        Ok(Self { nodes, market_poller, before: StatusSamples::new() })
     }
 
     /// Returns an error if a requested market does not exist.
     pub async fn check_symbols(&mut self) -> Result<(), CliError> {
-        for symbol in &self.books.symbols {
-            self.books.names.market(symbol).await?;
+        for symbol in &self.market_poller.symbols {
+            self.market_poller.names.market(symbol).await?;
         }
         Ok(())
     }
 
     /// Polls the cluster once. A node that does not respond is marked in the result and is not an error.
-    pub async fn look(&mut self) -> Result<Picture, CliError> {
-        let (now, alarm) = tokio::join!(self.nodes.ask_all(), self.books.look());
+    pub async fn poll(&mut self) -> Result<Picture, CliError> {
+        let (now, alarm) = tokio::join!(self.nodes.query_all(), self.market_poller.poll());
         let now = now?;
         let mut picture = Picture::of(&now, &self.before, &alarm.unwrap_or_default());
         picture.time = machine::unix_ms() * 1_000_000;
-        (picture.markets, picture.markets_more) = self.books.markets.clone();
-        self.books.ask_also(&self.nodes, &now)?;
+        (picture.markets, picture.markets_more) = self.market_poller.markets.clone();
+        self.market_poller.add_members(&self.nodes, &now)?;
         self.before = now;
         Ok(picture)
     }
@@ -76,20 +76,20 @@ struct Nodes {
 }
 
 /// Returns each member's advertised client endpoint.
-fn members(answers: &Answers) -> BTreeMap<u64, String> {
-    let members = answers.values().flat_map(|answer| &answer.status.members);
+fn members(samples: &StatusSamples) -> BTreeMap<u64, String> {
+    let members = samples.values().flat_map(|sample| &sample.status.members);
     members.map(|member| (member.node_id, plain(&member.client_endpoint))).collect()
 }
 
 impl Nodes {
-    async fn ask_all(&mut self) -> Result<Answers, CliError> {
+    async fn query_all(&mut self) -> Result<StatusSamples, CliError> {
         let endpoints: Vec<String> = self.given.iter().chain(&self.learned).cloned().collect();
-        let mut now = self.ask(&endpoints).await?;
+        let mut now = self.query(&endpoints).await?;
         let members = members(&now);
         let silent = members.iter().filter(|(id, _)| !now.contains_key(id)).map(|(_, endpoint)| endpoint.clone());
         let new: Vec<String> = silent.filter(|endpoint| !endpoints.contains(endpoint)).collect();
         if !new.is_empty() {
-            now.extend(self.ask(&new).await?);
+            now.extend(self.query(&new).await?);
             self.learned.extend(new);
         }
         if !members.is_empty() {
@@ -98,7 +98,7 @@ impl Nodes {
         Ok(now)
     }
 
-    async fn ask(&mut self, endpoints: &[String]) -> Result<Answers, CliError> {
+    async fn query(&mut self, endpoints: &[String]) -> Result<StatusSamples, CliError> {
         for endpoint in endpoints {
             if !self.clients.contains_key(endpoint) {
                 let options = ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT };
@@ -106,17 +106,17 @@ impl Nodes {
                 self.clients.insert(endpoint.clone(), client);
             }
         }
-        let ask = async |endpoint: &String| {
-            let answer = self.clients.get(endpoint)?.get_status(api::GetStatusRequest {}).await;
-            let status = answer.ok()?;
-            Some((status.node_id, Answer { at: self.began.elapsed(), status }))
+        let query = async |endpoint: &String| {
+            let sample = self.clients.get(endpoint)?.get_status(api::GetStatusRequest {}).await;
+            let status = sample.ok()?;
+            Some((status.node_id, StatusSample { at: self.began.elapsed(), status }))
         };
-        Ok(join_all(endpoints.iter().map(ask)).await.into_iter().flatten().collect())
+        Ok(join_all(endpoints.iter().map(query)).await.into_iter().flatten().collect())
     }
 }
 
 /// Polls the data that any node can serve: markets and the backup status.
-struct Books {
+struct MarketPoller {
     client: Client,
     /// The endpoints that the client was created with.
     endpoints: BTreeSet<String>,
@@ -127,7 +127,7 @@ struct Books {
     markets: (Vec<Market>, usize),
 }
 
-impl Books {
+impl MarketPoller {
     fn new(connection: &Connection, endpoints: &[String], symbols: Vec<String>) -> Result<Self, CliError> {
         let client = connection.client_of(endpoints, ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT / 3 })?;
         let names = Names::new(client.clone());
@@ -136,7 +136,7 @@ impl Books {
     }
 
     /// Adds newly discovered members to the client, in case the node that the user specified fails.
-    fn ask_also(&mut self, nodes: &Nodes, now: &Answers) -> Result<(), CliError> {
+    fn add_members(&mut self, nodes: &Nodes, now: &StatusSamples) -> Result<(), CliError> {
         let all: BTreeSet<String> = nodes.given.iter().cloned().chain(members(now).into_values()).collect();
         if !all.is_subset(&self.endpoints) {
             // Try the given endpoints first.
@@ -149,17 +149,17 @@ impl Books {
 
     /// Refreshes the markets and returns the backup alarm. Returns `None` if the backup status cannot be read, for
     /// example without permission.
-    async fn look(&mut self) -> Option<String> {
+    async fn poll(&mut self) -> Option<String> {
         let client = self.client.clone();
         let (markets, status) =
-            tokio::join!(self.look_at_markets(), client.get_backup_status(api::GetBackupStatusRequest {}));
+            tokio::join!(self.poll_markets(), client.get_backup_status(api::GetBackupStatusRequest {}));
         if let Ok(markets) = markets {
             self.markets = markets;
         }
         status.ok().map(|status| status.alarm)
     }
 
-    async fn look_at_markets(&mut self) -> Result<(Vec<Market>, usize), CliError> {
+    async fn poll_markets(&mut self) -> Result<(Vec<Market>, usize), CliError> {
         let mut markets = Vec::new();
         let mut more = 0;
         if self.symbols.is_empty() {
@@ -174,12 +174,12 @@ impl Books {
                 markets.push(self.names.market(symbol).await?);
             }
         }
-        let ask = async |market: &names::Market| {
+        let query = async |market: &names::Market| {
             let request = api::GetStatisticsRequest { market_id: market.market.market_id, consistency: STALE };
-            let answer = self.client.get_statistics(request).await?;
-            Ok::<_, CliError>(line(market, &answer.statistics.unwrap_or_default()))
+            let sample = self.client.get_statistics(request).await?;
+            Ok::<_, CliError>(line(market, &sample.statistics.unwrap_or_default()))
         };
-        let lines = join_all(markets.iter().map(ask)).await.into_iter().collect::<Result<Vec<_>, _>>()?;
+        let lines = join_all(markets.iter().map(query)).await.into_iter().collect::<Result<Vec<_>, _>>()?;
         Ok((lines, more))
     }
 }
@@ -194,7 +194,7 @@ fn line(market: &names::Market, statistics: &api::MarketStatistics) -> Market {
         symbol: market.market.symbol.clone(),
         phase: if phase == "continuous" { String::new() } else { phase },
         bid: best(&statistics.best_bid),
-        ask: best(&statistics.best_ask),
+        query: best(&statistics.best_ask),
         last: price(statistics.last_price),
         change: if before > 0.0 { format!("{:+.2}%", (last / before - 1.0) * 100.0) } else { String::new() },
         volume: if day.trades == 0 { String::new() } else { market.quantity(day.quantity) },

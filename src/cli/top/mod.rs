@@ -14,10 +14,10 @@ use ratatui::layout::Rect;
 use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval, sleep};
 
-use self::gather::Gatherer;
+use self::gather::Poller;
 use self::picture::Picture;
 use super::args::Connection;
-use super::process::Ending;
+use super::process::ShutdownSignal;
 use super::{CliError, block_on};
 
 /// The capacity of the queue of key presses.
@@ -52,17 +52,17 @@ fn seconds(text: &str) -> Result<f64, String> {
 pub fn run(args: Args) -> Result<(), CliError> {
     let every = Duration::from_secs_f64(args.every);
     block_on(async {
-        let mut gatherer = Gatherer::new(args.connection, args.market)?;
-        gatherer.check_symbols().await?;
-        if std::io::stdout().is_terminal() { watch(gatherer, every).await } else { print(gatherer, every).await }
+        let mut poller = Poller::new(args.connection, args.market)?;
+        poller.check_symbols().await?;
+        if std::io::stdout().is_terminal() { watch(poller, every).await } else { print(poller, every).await }
     })
 }
 
 /// Prints the dashboard once. Polls twice, because rates require two samples.
-async fn print(mut gatherer: Gatherer, every: Duration) -> Result<(), CliError> {
-    gatherer.look().await?;
+async fn print(mut poller: Poller, every: Duration) -> Result<(), CliError> {
+    poller.poll().await?;
     sleep(every).await;
-    let picture = gatherer.look().await?;
+    let picture = poller.poll().await?;
     if picture.nodes.is_empty() {
         return Err(CliError::Check("no node is responding".to_owned()));
     }
@@ -97,7 +97,7 @@ impl Drop for Screen {
 
 /// The action for a terminal event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Act {
+enum Action {
     Quit,
     /// Scrolls the market list by this many rows. Negative is up.
     Move(isize),
@@ -106,30 +106,30 @@ enum Act {
     Redraw,
 }
 
-fn act(event: &Event) -> Option<Act> {
+fn action(event: &Event) -> Option<Action> {
     let Event::Key(KeyEvent { code, modifiers, kind: KeyEventKind::Press | KeyEventKind::Repeat, .. }) = event else {
-        return matches!(event, Event::Resize(..)).then_some(Act::Redraw);
+        return matches!(event, Event::Resize(..)).then_some(Action::Redraw);
     };
     match code {
-        KeyCode::Char('c') if modifiers.contains(KeyModifiers::CONTROL) => Some(Act::Quit),
-        KeyCode::Char('q' | 'Q') | KeyCode::Esc => Some(Act::Quit),
-        KeyCode::Down | KeyCode::Char('j') => Some(Act::Move(1)),
-        KeyCode::Up | KeyCode::Char('k') => Some(Act::Move(-1)),
-        KeyCode::PageDown | KeyCode::Char(' ') => Some(Act::Page(1)),
-        KeyCode::PageUp => Some(Act::Page(-1)),
-        KeyCode::Home => Some(Act::Move(isize::MIN)),
-        KeyCode::End => Some(Act::Move(isize::MAX)),
+        KeyCode::Char('c') if modifiers.contains(KeyModifiers::CONTROL) => Some(Action::Quit),
+        KeyCode::Char('q' | 'Q') | KeyCode::Esc => Some(Action::Quit),
+        KeyCode::Down | KeyCode::Char('j') => Some(Action::Move(1)),
+        KeyCode::Up | KeyCode::Char('k') => Some(Action::Move(-1)),
+        KeyCode::PageDown | KeyCode::Char(' ') => Some(Action::Page(1)),
+        KeyCode::PageUp => Some(Action::Page(-1)),
+        KeyCode::Home => Some(Action::Move(isize::MIN)),
+        KeyCode::End => Some(Action::Move(isize::MAX)),
         _ => None,
     }
 }
 
 /// Starts a thread that reads key presses and returns their receiver. The thread is not joined; it ends with the
 /// process.
-fn keys() -> mpsc::Receiver<Act> {
+fn keys() -> mpsc::Receiver<Action> {
     let (sender, keys) = mpsc::channel(WAITING_MAX);
     std::thread::spawn(move || {
         while let Ok(event) = event::read() {
-            if act(&event).is_some_and(|act| sender.blocking_send(act).is_err()) {
+            if action(&event).is_some_and(|action| sender.blocking_send(action).is_err()) {
                 return;
             }
         }
@@ -137,22 +137,22 @@ fn keys() -> mpsc::Receiver<Act> {
     keys
 }
 
-async fn watch(mut gatherer: Gatherer, every: Duration) -> Result<(), CliError> {
-    let mut ending = Ending::listen()?;
+async fn watch(mut poller: Poller, every: Duration) -> Result<(), CliError> {
+    let mut shutdown_signal = ShutdownSignal::listen()?;
     let mut screen = Screen::open()?;
     let (sender, mut pictures) = mpsc::channel(1);
-    let looking = async move {
+    let polling = async move {
         let mut tick = interval(every);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tick.tick().await;
             // An unresponsive node delays the next refresh, but never the handling of keys.
-            if sender.send(gatherer.look().await).await.is_err() {
+            if sender.send(poller.poll().await).await.is_err() {
                 return;
             }
         }
     };
-    tokio::pin!(looking);
+    tokio::pin!(polling);
     let (mut keys, mut picture, mut first, mut room) = (keys(), Picture::default(), 0_usize, 1_usize);
     loop {
         screen.0.draw(|frame| {
@@ -161,15 +161,15 @@ async fn watch(mut gatherer: Gatherer, every: Duration) -> Result<(), CliError> 
         })?;
         let last = picture.markets.len().saturating_sub(room);
         tokio::select! {
-            Some(look) = pictures.recv() => picture = look?,
-            act = keys.recv() => match act {
-                Some(Act::Quit) | None => return Ok(()),
-                Some(Act::Move(by)) => first = first.saturating_add_signed(by).min(last),
-                Some(Act::Page(by)) => first = first.saturating_add_signed(by * room as isize).min(last),
-                Some(Act::Redraw) => {}
+            Some(poll) = pictures.recv() => picture = poll?,
+            action = keys.recv() => match action {
+                Some(Action::Quit) | None => return Ok(()),
+                Some(Action::Move(by)) => first = first.saturating_add_signed(by).min(last),
+                Some(Action::Page(by)) => first = first.saturating_add_signed(by * room as isize).min(last),
+                Some(Action::Redraw) => {}
             },
-            () = ending.told() => return Ok(()),
-            () = &mut looking => return Ok(()),
+            () = shutdown_signal.recv() => return Ok(()),
+            () = &mut polling => return Ok(()),
         }
     }
 }

@@ -8,14 +8,14 @@ use crate::client::health::{self, Finding, Observation, Severity};
 
 /// A node's status response and the time at which it was received.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Answer {
+pub struct StatusSample {
     /// The time since an origin shared by all responses.
     pub at: Duration,
     pub status: api::GetStatusResponse,
 }
 
 /// The responses from one poll, by node id.
-pub type Answers = BTreeMap<u64, Answer>;
+pub type StatusSamples = BTreeMap<u64, StatusSample>;
 
 /// A row of the node table.
 #[derive(Debug, Clone, PartialEq)]
@@ -27,14 +27,14 @@ pub struct Node {
     pub role: &'static str,
     pub endpoint: String,
     /// The node's metrics, or `None` if it did not respond.
-    pub told: Option<Told>,
+    pub metrics: Option<NodeMetrics>,
     /// The time since the last contact with the node, as reported by the leader or else by the most up-to-date node.
     pub silence: Option<Duration>,
 }
 
 /// The metrics that a node reports about itself.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Told {
+pub struct NodeMetrics {
     pub term: u64,
     pub version: String,
     /// The commit that the node was built from. Empty if the node does not report one.
@@ -42,7 +42,7 @@ pub struct Told {
     /// The highest feature level that the node supports.
     pub feature_level_max: u32,
     /// The number of entries in the cluster's longest log that this node has not applied.
-    pub behind: u64,
+    pub lag: u64,
     /// Calls per second. `None` until there are two responses.
     pub calls: Option<f64>,
     pub sessions: u64,
@@ -55,13 +55,13 @@ pub struct Told {
 
 /// The cluster's throughput and latency.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Flow {
+pub struct Throughput {
     /// Commands per second. The next field is the fraction that the ledger rejected.
     pub commands: f64,
-    pub refused: f64,
+    pub rejected: f64,
     /// The p50 command latency. The next field is the p99.
-    pub half: Option<Duration>,
-    pub most: Option<Duration>,
+    pub p50: Option<Duration>,
+    pub p99: Option<Duration>,
     /// The fraction of the leader's command queue that is in use.
     pub queue: f64,
 }
@@ -72,7 +72,7 @@ pub struct Market {
     pub symbol: String,
     pub phase: String,
     pub bid: String,
-    pub ask: String,
+    pub query: String,
     pub last: String,
     /// The change from the previous close, in percent.
     pub change: String,
@@ -90,9 +90,9 @@ pub struct Picture {
     /// The time of the poll, in nanoseconds since the Unix epoch.
     pub time: u64,
     /// Health findings, most severe first.
-    pub concerns: Vec<Finding>,
+    pub health_findings: Vec<Finding>,
     /// `None` until there have been two polls.
-    pub flow: Option<Flow>,
+    pub throughput: Option<Throughput>,
     pub nodes: Vec<Node>,
     pub markets: Vec<Market>,
     /// The number of markets omitted because of the limit on markets.
@@ -100,7 +100,7 @@ pub struct Picture {
 }
 
 /// Returns a counter's increase per second between two responses. A counter that was reset by a restart gives 0.
-fn rate(now: &Answer, before: &Answer, count: impl Fn(&api::Load) -> u64) -> Option<f64> {
+fn rate(now: &StatusSample, before: &StatusSample, count: impl Fn(&api::Load) -> u64) -> Option<f64> {
     let seconds = now.at.checked_sub(before.at)?.as_secs_f64();
     let (new, old) = (count(now.status.load.as_ref()?), count(before.status.load.as_ref()?));
     (seconds > 0.0).then(|| new.saturating_sub(old) as f64 / seconds)
@@ -124,12 +124,13 @@ fn within(times: &[api::TimesWithin], part: f64) -> Option<Duration> {
     None
 }
 
-fn flow(now: &Answers, before: &Answers) -> Option<Flow> {
-    let pairs = || now.iter().filter_map(|(id, answer)| Some((answer, before.get(id)?)));
+fn throughput(now: &StatusSamples, before: &StatusSamples) -> Option<Throughput> {
+    let pairs = || now.iter().filter_map(|(id, sample)| Some((sample, before.get(id)?)));
     // Sum over all nodes: after a leader change, two nodes may have executed commands in the interval.
     let all = |count: fn(&api::Load) -> u64| pairs().filter_map(|(now, before)| rate(now, before, count)).sum::<f64>();
     let mut times: BTreeMap<u64, u64> = BTreeMap::new();
-    let of = |answer: &Answer| answer.status.load.as_ref().map(|load| load.command_times.clone()).unwrap_or_default();
+    let of =
+        |sample: &StatusSample| sample.status.load.as_ref().map(|load| load.command_times.clone()).unwrap_or_default();
     for (new, old) in pairs() {
         for (new, old) in of(new).iter().zip(of(old)) {
             // Sort the overflow bucket last.
@@ -140,15 +141,15 @@ fn flow(now: &Answers, before: &Answers) -> Option<Flow> {
     let bound = |bound| if bound == u64::MAX { 0 } else { bound };
     let times: Vec<_> =
         times.into_iter().map(|(up_to, count)| api::TimesWithin { up_to_us: bound(up_to), count }).collect();
-    let loads = now.values().filter_map(|answer| answer.status.load.as_ref());
+    let loads = now.values().filter_map(|sample| sample.status.load.as_ref());
     let queue = loads.map(health::queue_usage);
     let commands = all(|load| load.commands);
     pairs().next()?;
-    Some(Flow {
+    Some(Throughput {
         commands,
-        refused: if commands > 0.0 { all(|load| load.rejections) / commands } else { 0.0 },
-        half: within(&times, 0.5),
-        most: within(&times, 0.99),
+        rejected: if commands > 0.0 { all(|load| load.rejections) / commands } else { 0.0 },
+        p50: within(&times, 0.5),
+        p99: within(&times, 0.99),
         queue: queue.fold(0.0, f64::max),
     })
 }
@@ -167,35 +168,36 @@ fn role(status: &api::GetStatusResponse) -> &'static str {
 }
 
 /// Returns the status with the most reliable membership: the leader's, or else that of the most up-to-date node.
-fn best(now: &Answers) -> Option<&api::GetStatusResponse> {
+fn most_reliable(now: &StatusSamples) -> Option<&api::GetStatusResponse> {
     let rank =
         |status: &&api::GetStatusResponse| (status.role() == api::NodeRole::Leader, status.term, status.applied_index);
-    now.values().map(|answer| &answer.status).max_by_key(rank)
+    now.values().map(|sample| &sample.status).max_by_key(rank)
 }
 
 impl Picture {
     /// Builds the node rows, rates and findings from the current and previous responses.
-    pub fn of(now: &Answers, before: &Answers, backup_alarm: &str) -> Self {
-        let Some(best) = best(now) else {
+    pub fn of(now: &StatusSamples, before: &StatusSamples, backup_alarm: &str) -> Self {
+        let Some(most_reliable) = most_reliable(now) else {
             let finding = Finding { severity: Severity::Critical, message: "no node is responding".to_owned() };
-            return Self { concerns: vec![finding], ..Self::default() };
+            return Self { health_findings: vec![finding], ..Self::default() };
         };
-        let longest = now.values().map(|answer| answer.status.last_log_index).max().unwrap_or_default();
+        let longest = now.values().map(|sample| sample.status.last_log_index).max().unwrap_or_default();
         let node = |member: &api::Member| {
             let id = member.node_id;
-            let told = now.get(&id).map(|answer| {
-                let (status, load) = (&answer.status, answer.status.load.clone().unwrap_or_default());
-                let syncs = |answer: &Answer| answer.status.figures.map(|it| (it.log_syncs, it.log_sync_total_us));
-                let sync = before.get(&id).and_then(syncs).zip(syncs(answer)).and_then(|(old, new)| {
+            let metrics = now.get(&id).map(|sample| {
+                let (status, load) = (&sample.status, sample.status.load.clone().unwrap_or_default());
+                let syncs =
+                    |sample: &StatusSample| sample.status.figures.map(|it| (it.log_syncs, it.log_sync_total_us));
+                let sync = before.get(&id).and_then(syncs).zip(syncs(sample)).and_then(|(old, new)| {
                     new.1.checked_sub(old.1)?.checked_div(new.0.checked_sub(old.0)?).map(Duration::from_micros)
                 });
-                Told {
+                NodeMetrics {
                     term: status.term,
                     version: status.version.clone(),
                     commit: status.commit.clone(),
                     feature_level_max: status.feature_level_known,
-                    behind: longest.saturating_sub(status.applied_index),
-                    calls: before.get(&id).and_then(|before| rate(answer, before, |load| load.calls)),
+                    lag: longest.saturating_sub(status.applied_index),
+                    calls: before.get(&id).and_then(|before| rate(sample, before, |load| load.calls)),
                     sessions: load.sessions,
                     streams: load.streams,
                     connections: load.connections,
@@ -203,7 +205,7 @@ impl Picture {
                     sync,
                 }
             });
-            let status = now.get(&id).map(|answer| &answer.status);
+            let status = now.get(&id).map(|sample| &sample.status);
             Node {
                 id,
                 severity: match status {
@@ -213,19 +215,19 @@ impl Picture {
                 },
                 role: status.map_or("no reply", role),
                 endpoint: member.client_endpoint.clone(),
-                told,
+                metrics,
                 silence: member.silence_ms.map(Duration::from_millis),
             }
         };
-        let mut observation = Observation::new(best, now.values().map(|answer| &answer.status));
+        let mut observation = Observation::new(most_reliable, now.values().map(|sample| &sample.status));
         observation.all_queried = true;
-        observation.previous = before.values().map(|answer| &answer.status).collect();
+        observation.previous = before.values().map(|sample| &sample.status).collect();
         observation.backup_alarm = backup_alarm;
         Self {
-            leader: (best.leader_id != 0).then_some((best.leader_id, best.term)),
-            concerns: observation.findings(),
-            flow: flow(now, before),
-            nodes: best.members.iter().map(node).collect(),
+            leader: (most_reliable.leader_id != 0).then_some((most_reliable.leader_id, most_reliable.term)),
+            health_findings: observation.findings(),
+            throughput: throughput(now, before),
+            nodes: most_reliable.members.iter().map(node).collect(),
             ..Self::default()
         }
     }

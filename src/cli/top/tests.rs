@@ -5,12 +5,12 @@ use std::time::Duration;
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 
-use super::super::picture::{Answer, Answers};
+use super::super::picture::{StatusSample, StatusSamples};
 use super::*;
 use crate::client::api;
 
 /// Returns the responses of a three-node cluster led by node 1, after `seconds` at 1,000 commands per second.
-fn answers(seconds: u64) -> Answers {
+fn samples(seconds: u64) -> StatusSamples {
     let member = |node_id| api::Member {
         node_id,
         client_endpoint: format!("10.0.0.{node_id}:7400"),
@@ -18,7 +18,7 @@ fn answers(seconds: u64) -> Answers {
         silence_ms: (node_id != 1).then_some(40),
         ..api::Member::default()
     };
-    let answer = |node_id| {
+    let sample = |node_id| {
         let leads = node_id == 1;
         let within = |up_to_us, count| api::TimesWithin { up_to_us, count };
         let load = api::Load {
@@ -47,16 +47,16 @@ fn answers(seconds: u64) -> Answers {
             load: Some(load),
             ..api::GetStatusResponse::default()
         };
-        (node_id, Answer { at: Duration::from_secs(seconds), status })
+        (node_id, StatusSample { at: Duration::from_secs(seconds), status })
     };
-    (1..=3).map(answer).collect()
+    (1..=3).map(sample).collect()
 }
 
 fn with_markets(picture: Picture, count: usize) -> Picture {
     let market = |number| Market {
         symbol: format!("M{number}/USD"),
         bid: "187.20".to_owned(),
-        ask: "187.30".to_owned(),
+        query: "187.30".to_owned(),
         last: "187.23".to_owned(),
         change: "+0.42%".to_owned(),
         volume: "12000".to_owned(),
@@ -79,8 +79,8 @@ fn screen(picture: &Picture, first: usize, (width, height): (u16, u16)) -> Vec<S
 }
 
 #[test]
-fn a_cluster_that_is_well_fits_a_small_terminal() {
-    let picture = Picture { time: 9_000 * 1_000_000_000, ..Picture::of(&answers(12), &answers(10), "") };
+fn a_healthy_cluster_fits_a_small_terminal() {
+    let picture = Picture { time: 9_000 * 1_000_000_000, ..Picture::of(&samples(12), &samples(10), "") };
     let picture = with_markets(picture, 20);
     let lines = screen(&picture, 0, (80, 24));
     let expected = [
@@ -103,17 +103,17 @@ fn a_cluster_that_is_well_fits_a_small_terminal() {
 }
 
 #[test]
-fn what_needs_attention_stands_first_and_the_worst_before_the_rest() {
-    let mut now = answers(12);
+fn findings_come_first_in_order_of_severity() {
+    let mut now = samples(12);
     now.remove(&3);
-    for answer in now.values_mut() {
-        answer.status.leader_id = 0;
-        answer.status.members[2].silence_ms = Some(12_300);
-        answer.status.load.as_mut().expect("load is set").disk_free_bytes = Some(3 << 30);
-        answer.status.absent =
+    for sample in now.values_mut() {
+        sample.status.leader_id = 0;
+        sample.status.members[2].silence_ms = Some(12_300);
+        sample.status.load.as_mut().expect("load is set").disk_free_bytes = Some(3 << 30);
+        sample.status.absent =
             vec![api::AbsentNode { node_id: 4, raft_endpoint: "d:1".to_owned(), reason: "timed out".to_owned() }];
     }
-    let lines = screen(&Picture::of(&now, &answers(10), ""), 0, (80, 24));
+    let lines = screen(&Picture::of(&now, &samples(10), ""), 0, (80, 24));
     let expected = [
         "✖ node 1 knows of no leader: commands cannot be processed",
         "✖ node 3 is not responding, last contact 12 s ago",
@@ -126,18 +126,18 @@ fn what_needs_attention_stands_first_and_the_worst_before_the_rest() {
 }
 
 #[test]
-fn nodes_of_different_states_at_one_place_are_told() {
-    let mut now = answers(12);
+fn diverged_states_are_reported() {
+    let mut now = samples(12);
     now.get_mut(&3).expect("node 3 responded").status.applied_index = 99;
-    let picture = Picture::of(&now, &Answers::new(), "");
+    let picture = Picture::of(&now, &StatusSamples::new(), "");
     let message = "the states of nodes 2 and 3 have diverged at log index 99".to_owned();
-    assert_eq!(picture.concerns, [Finding { severity: Severity::Critical, message }]);
-    assert_eq!(Picture::of(&Answers::new(), &now, "").concerns[0].message, "no node is responding");
+    assert_eq!(picture.health_findings, [Finding { severity: Severity::Critical, message }]);
+    assert_eq!(Picture::of(&StatusSamples::new(), &now, "").health_findings[0].message, "no node is responding");
 }
 
 #[test]
 fn any_size_can_be_drawn_and_a_wide_one_shows_more() {
-    let picture = with_markets(Picture::of(&answers(12), &answers(10), ""), 5);
+    let picture = with_markets(Picture::of(&samples(12), &samples(10), ""), 5);
     for width in [0, 1, 7, 79, 200] {
         for height in [0, 1, 2, 5, 9, 12, 60] {
             assert_eq!(screen(&picture, 3, (width.max(1), height)).len(), usize::from(height));
@@ -150,8 +150,8 @@ fn any_size_can_be_drawn_and_a_wide_one_shows_more() {
 }
 
 #[test]
-fn long_symbols_and_numbers_are_whole_or_marked() {
-    let mut picture = with_markets(Picture::of(&answers(12), &answers(10), ""), 1);
+fn long_cells_are_complete_or_have_an_ellipsis() {
+    let mut picture = with_markets(Picture::of(&samples(12), &samples(10), ""), 1);
     picture.markets[0].symbol = "STEEL-PLATE-10MM/USD".to_owned();
     picture.markets[0].bid = "104250.12345678".to_owned();
     picture.markets[0].trades = "7654321".to_owned();

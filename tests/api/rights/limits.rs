@@ -8,28 +8,28 @@ use pb::event_service_client::EventServiceClient;
 use pb::right::Over;
 use tonic::{Code, Status};
 
-use super::{channel, grant, take_every_role};
-use crate::api::certificates::Known;
+use super::{channel, grant, grant_all_roles};
+use crate::api::certificates::TestPki;
 use crate::api::node::{ANN, BOB, USD, command, set_up, transfer};
 
-fn assert_beyond(limit: &str, refused: &Status) {
-    assert!(refused.code() == Code::ResourceExhausted && refused.message().contains(limit), "{refused}");
+fn assert_limit_exceeded(limit: &str, failure: &Status) {
+    assert!(failure.code() == Code::ResourceExhausted && failure.message().contains(limit), "{failure}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_is_beyond_a_limit_is_told_which_and_holds_nobody_else_back() {
-    let known = Known::new();
-    let cluster = known.guarded_with(1, |config| {
+async fn limit_errors_name_the_limit_and_do_not_affect_other_principals() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control_and(1, |config| {
         config.server.principal_commands_per_second = 30;
         config.server.principal_streams = 2;
     });
     let cluster = cluster.await;
     let node = cluster.only();
-    take_every_role(node).await;
+    grant_all_roles(node).await;
     set_up(node).await;
     grant(node, "ann", pb::Role::Trader, Over::AccountId(ANN)).await;
     grant(node, "bob", pb::Role::Trader, Over::AccountId(BOB)).await;
-    let (ann, bob) = (channel(&known, "ann", node), channel(&known, "bob", node));
+    let (ann, bob) = (channel(&pki, "ann", node), channel(&pki, "bob", node));
     let pay = |from, to| command(Body::Transfer(transfer(from, to, USD, 1)));
 
     // The second request uses 100 seconds of quota. Requests before the error are executed, even if they arrive
@@ -39,14 +39,15 @@ async fn who_is_beyond_a_limit_is_told_which_and_holds_nobody_else_back() {
         commands: (0..count).map(|_| pay(ANN, BOB)).collect(),
     };
     let requests: Vec<_> = (1..).zip([1, 3_000, 1, 100, 1]).map(request).collect();
-    let answers =
+    let responses =
         CommandServiceClient::new(ann.clone()).session(futures::stream::iter(requests)).await.expect("a session");
-    let answers: Vec<_> = answers.into_inner().try_collect().await.expect("the session ends cleanly");
-    let told = answers.iter().map(|it| (it.results.len(), it.error.as_ref().map_or("", |error| error.reason.as_str())));
+    let responses: Vec<_> = responses.into_inner().try_collect().await.expect("the session ends cleanly");
+    let outcomes =
+        responses.iter().map(|it| (it.results.len(), it.error.as_ref().map_or("", |error| error.reason.as_str())));
     let closed = (0, "SESSION_CLOSED");
-    assert_eq!(told.collect::<Vec<_>>(), [(1, ""), (3_000, ""), (0, "OVERLOADED"), closed, closed]);
-    let refused = CommandServiceClient::new(ann).execute(pb::ExecuteRequest { command: Some(pay(ANN, BOB)) }).await;
-    assert_beyond("commands per second for this principal", &refused.expect_err("a unary call is limited too"));
+    assert_eq!(outcomes.collect::<Vec<_>>(), [(1, ""), (3_000, ""), (0, "OVERLOADED"), closed, closed]);
+    let failure = CommandServiceClient::new(ann).execute(pb::ExecuteRequest { command: Some(pay(ANN, BOB)) }).await;
+    assert_limit_exceeded("commands per second for this principal", &failure.expect_err("a unary call is limited too"));
     let paid =
         CommandServiceClient::new(bob.clone()).execute(pb::ExecuteRequest { command: Some(pay(BOB, ANN)) }).await;
     assert_eq!(
@@ -58,8 +59,11 @@ async fn who_is_beyond_a_limit_is_told_which_and_holds_nobody_else_back() {
         async || EventServiceClient::new(bob.clone()).watch(pb::WatchRequest { from_sequence: 1, filter: None }).await;
     let mut open =
         [watch().await.expect("the first stream").into_inner(), watch().await.expect("the second stream").into_inner()];
-    assert_beyond("streams for this principal", &watch().await.expect_err("the third stream exceeds the limit"));
-    assert!(open[0].next().await.is_some_and(|answer| answer.is_ok()), "open streams continue");
+    assert_limit_exceeded(
+        "streams for this principal",
+        &watch().await.expect_err("the third stream exceeds the limit"),
+    );
+    assert!(open[0].next().await.is_some_and(|response| response.is_ok()), "open streams continue");
     drop(open);
     cluster.stop().await;
 }

@@ -6,23 +6,23 @@ use counterfoil::proto::v1 as pb;
 use pb::command::Body;
 use pb::right::Over;
 
-use super::asked::{Things, every_command};
+use super::samples::{Objects, every_command};
 use super::{OTHER_MARKET, channel, grant, kind, set_role};
-use crate::api::certificates::Known;
+use crate::api::certificates::TestPki;
 use crate::api::node::{TestNode, command};
 use crate::api::production::SUPPLIER;
 
 /// The permissions of each command that requires more than one, keyed by table row.
-pub type Together = BTreeMap<String, Vec<pb::Right>>;
+pub type CompoundPermissions = BTreeMap<String, Vec<pb::Right>>;
 
-pub async fn together(node: &TestNode, known: &Known, things: &Things) -> Together {
+pub async fn together(node: &TestNode, pki: &TestPki, objects: &Objects) -> CompoundPermissions {
     let receipt = Some(pb::PurchaseReceipt { from_account_id: SUPPLIER, ..Default::default() });
-    let receive = pb::ReceivePurchase { purchase_id: things.purchase, quantity: 1_000_000, receipt };
+    let receive = pb::ReceivePurchase { purchase_id: objects.purchase, quantity: 1_000_000, receipt };
     let forms = [("ReceivePurchase with a receipt".to_owned(), Body::ReceivePurchase(receive))];
-    let bodies = forms.into_iter().chain(every_command(things).into_iter().map(|body| (kind(&body), body)));
-    let mut found = Together::new();
-    for (place, (row, body)) in bodies.enumerate() {
-        let rights = taken(node, known, &format!("sender-{place}"), &body).await;
+    let bodies = forms.into_iter().chain(every_command(objects).into_iter().map(|body| (kind(&body), body)));
+    let mut found = CompoundPermissions::new();
+    for (index, (row, body)) in bodies.enumerate() {
+        let rights = required_permissions(node, pki, &format!("sender-{index}"), &body).await;
         if rights.len() > 1 {
             found.insert(row, rights);
         }
@@ -32,13 +32,13 @@ pub async fn together(node: &TestNode, known: &Known, things: &Things) -> Togeth
 
 /// Returns the permissions that a command requires. Grants each permission that a rejection names until none is
 /// missing, then checks that each one is necessary.
-async fn taken(node: &TestNode, known: &Known, principal: &str, body: &Body) -> Vec<pb::Right> {
+async fn required_permissions(node: &TestNode, pki: &TestPki, principal: &str, body: &Body) -> Vec<pb::Right> {
     // A principal without any role is denied before its command reaches the ledger.
     grant(node, principal, pb::Role::Reader, Over::MarketId(OTHER_MARKET)).await;
-    let commands = pb::command_service_client::CommandServiceClient::new(channel(known, principal, node));
+    let commands = pb::command_service_client::CommandServiceClient::new(channel(pki, principal, node));
     let missing = async || {
-        let answer = commands.clone().execute(pb::ExecuteRequest { command: Some(command(body.clone())) }).await;
-        answer.expect("the request succeeds").into_inner().result.expect("a result").right_missing
+        let response = commands.clone().execute(pb::ExecuteRequest { command: Some(command(body.clone())) }).await;
+        response.expect("the request succeeds").into_inner().result.expect("a result").right_missing
     };
     let mut rights = Vec::new();
     while let Some(right) = missing().await {

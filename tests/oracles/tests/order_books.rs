@@ -272,10 +272,10 @@ impl OrderBookRs {
     fn new() -> Self {
         let fills = Arc::new(Mutex::new(Vec::new()));
         let mut book = orderbook_rs::OrderBook::new("AAPL/USD");
-        let heard = Arc::clone(&fills);
+        let listener_fills = Arc::clone(&fills);
         book.set_trade_listener(Arc::new(move |result: &orderbook_rs::TradeResult| {
             let trades = result.match_result.trades().as_vec();
-            heard.lock().expect("one thread").extend(trades.iter().map(|trade| {
+            listener_fills.lock().expect("one thread").extend(trades.iter().map(|trade| {
                 let maker = trade.maker_order_id().as_u64().expect("our ids are numbers");
                 (trade.price().as_u128() as u64, trade.quantity().as_u64(), maker)
             }));
@@ -324,7 +324,7 @@ impl Oracle for OrderBookRs {
 }
 
 #[test]
-fn trades_are_those_of_lobster() {
+fn trades_match_lobster() {
     for seed in SEEDS {
         let trades = compare(lobster::OrderBook::default(), seed);
         assert!(trades > COMMANDS / 10, "{trades} trades are too few to prove anything");
@@ -332,7 +332,7 @@ fn trades_are_those_of_lobster() {
 }
 
 #[test]
-fn trades_are_those_of_orderbook_rs() {
+fn trades_match_orderbook_rs() {
     for seed in SEEDS {
         let trades = compare(OrderBookRs::new(), seed);
         assert!(trades > COMMANDS / 10, "{trades} trades are too few to prove anything");

@@ -8,10 +8,10 @@ use tonic::Status;
 
 use super::item_link;
 use crate::accounts;
-use crate::api::Ask;
-use crate::format::{count, day, said, today};
+use crate::api::ApiClient;
+use crate::format::{count, day, describe, today};
 use crate::names::Assets;
-use crate::page::{Pace, Page, Place, Problem};
+use crate::page::{Page, PageError, Refresh, Section};
 use crate::query::in_path;
 use crate::table::head;
 
@@ -23,13 +23,14 @@ const LINES_MAX: usize = 2_000;
 const LOTS_SHOWN: u32 = 50;
 
 /// Renders an item's page.
-pub async fn item(ask: &Ask, asset_id: u32) -> Result<Page, Problem> {
-    let consistency = ask.fresh();
+pub async fn item(client: &ApiClient, asset_id: u32) -> Result<Page, PageError> {
+    let consistency = client.read_consistency();
     let key = Some(pb::get_asset_request::Key::AssetId(asset_id));
-    let asset = ask.of(pb::GetAssetRequest { key, consistency }).await?.asset.unwrap_or_default();
-    let page = Page::new(Place::Production, asset.code.clone()).at(Pace::Seldom);
-    let kind = said!(pb::AssetKind, "ASSET_KIND", asset.kind);
-    let Some(item) = ask.if_there(pb::GetItemRequest { asset_id, consistency }).await?.and_then(|it| it.item) else {
+    let asset = client.of(pb::GetAssetRequest { key, consistency }).await?.asset.unwrap_or_default();
+    let page = Page::new(Section::Production, asset.code.clone()).at(Refresh::Throttled);
+    let kind = describe!(pb::AssetKind, "ASSET_KIND", asset.kind);
+    let Some(item) = client.call_optional(pb::GetItemRequest { asset_id, consistency }).await?.and_then(|it| it.item)
+    else {
         return Ok(page.part(
             "item",
             html! {
@@ -40,22 +41,23 @@ pub async fn item(ask: &Ask, asset_id: u32) -> Result<Page, Problem> {
             },
         ));
     };
-    let boms = boms(ask, asset_id).await?;
+    let boms = boms(client, asset_id).await?;
     let list = Some(pb::Page { size: 100, ..pb::Page::default() });
-    let uses = ask.of(pb::ListWhereUsedRequest { component_id: asset_id, page: list.clone(), consistency }).await?.uses;
-    let plants = ask.of(pb::ListPlantsRequest { page: list, consistency }).await?.plants;
+    let uses =
+        client.of(pb::ListWhereUsedRequest { component_id: asset_id, page: list.clone(), consistency }).await?.uses;
+    let plants = client.of(pb::ListPlantsRequest { page: list, consistency }).await?.plants;
     let mut stock = Vec::new();
     for plant in plants {
         let request = pb::ListStockRequest { plant_id: plant.plant_id, asset_id, consistency, ..Default::default() };
-        for level in ask.if_there(request).await?.unwrap_or_default().stock {
+        for level in client.call_optional(request).await?.unwrap_or_default().stock {
             stock.extend(level.locations.into_iter().map(|location| (plant.name.clone(), location)));
         }
     }
     stock.retain(|(_, location)| location.on_hand != 0);
-    let lots = if item.lot_tracked { lots(ask, asset_id, &stock).await? } else { Vec::new() };
+    let lots = if item.lot_tracked { lots(client, asset_id, &stock).await? } else { Vec::new() };
     let parts = boms.values().flat_map(|bom| bom.lines.iter().map(|line| line.component_id).chain([bom.product_id]));
     let ids = parts.chain(uses.iter().map(|it| it.product_id)).chain([asset_id, item.currency_asset_id]);
-    let assets = ask.assets(ids).await?;
+    let assets = client.assets(ids).await?;
     Ok(page
         .part("item", summary(&item, &kind, &assets))
         .part(
@@ -75,16 +77,17 @@ pub async fn item(ask: &Ask, asset_id: u32) -> Result<Page, Problem> {
 }
 
 /// Fetches the bills of materials of a product and of its components at every level, keyed by product.
-async fn boms(ask: &Ask, product: u32) -> Result<BTreeMap<u32, pb::Bom>, Status> {
-    let (mut boms, mut ahead, mut seen) = (BTreeMap::new(), vec![product], vec![product]);
-    while let Some(product_id) = ahead.pop() {
+async fn boms(client: &ApiClient, product: u32) -> Result<BTreeMap<u32, pb::Bom>, Status> {
+    let (mut boms, mut pending, mut seen) = (BTreeMap::new(), vec![product], vec![product]);
+    while let Some(product_id) = pending.pop() {
         let key = Some(pb::get_bom_request::Key::OnDay(today()));
-        let answer = ask.if_there(pb::GetBomRequest { product_id, key, consistency: ask.fresh() }).await?;
-        let Some(bom) = answer.and_then(|answer| answer.bom) else { continue };
+        let response =
+            client.call_optional(pb::GetBomRequest { product_id, key, consistency: client.read_consistency() }).await?;
+        let Some(bom) = response.and_then(|response| response.bom) else { continue };
         for line in &bom.lines {
             if !seen.contains(&line.component_id) && seen.len() < BOMS_MAX {
                 seen.push(line.component_id);
-                ahead.push(line.component_id);
+                pending.push(line.component_id);
             }
         }
         boms.insert(product_id, bom);
@@ -153,7 +156,7 @@ fn summary(item: &pb::Item, kind: &str, assets: &Assets) -> Markup {
             dd {
                 (kind)
                 ", "
-                (said!(pb::Source, "SOURCE", item.source))
+                (describe!(pb::Source, "SOURCE", item.source))
                 @if item.phantom { ", phantom (never stocked)" }
             }
             dt { "Lead time" }
@@ -193,13 +196,17 @@ fn used(uses: &[pb::WhereUsed], assets: &Assets) -> Markup {
     }
 }
 
-async fn lots(ask: &Ask, asset_id: u32, stock: &[(String, pb::LocationStock)]) -> Result<Vec<pb::Lot>, Status> {
+async fn lots(
+    client: &ApiClient,
+    asset_id: u32,
+    stock: &[(String, pb::LocationStock)],
+) -> Result<Vec<pb::Lot>, Status> {
     let mut lots = Vec::new();
     for (_, location) in stock {
         let of = Some(pb::list_lots_request::Of::AccountId(location.location_id));
         let page = Some(pb::Page { size: LOTS_SHOWN, ..pb::Page::default() });
-        let request = pb::ListLotsRequest { asset_id, of, page, consistency: ask.fresh() };
-        lots.extend(ask.if_there(request).await?.unwrap_or_default().lots);
+        let request = pb::ListLotsRequest { asset_id, of, page, consistency: client.read_consistency() };
+        lots.extend(client.call_optional(request).await?.unwrap_or_default().lots);
     }
     Ok(lots)
 }
@@ -255,7 +262,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_tree_ends_though_a_part_were_in_itself() {
+    fn bom_tree_terminates_on_a_cycle() {
         let line = |component_id| pb::BomLine { component_id, quantity: 2, ..pb::BomLine::default() };
         let bom = |product_id, parts: &[u32]| {
             let lines = parts.iter().map(|id| line(*id)).collect();
@@ -268,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn a_formula_as_a_lot_number_stays_text() {
+    fn lot_number_is_escaped() {
         let lot = pb::Lot { lot: "=HYPERLINK(\"x\")<img/>".to_owned(), account_id: 9, ..pb::Lot::default() };
         let location = pb::LocationStock { location_id: 9, on_hand: 1, ..pb::LocationStock::default() };
         let stock = [("works".to_owned(), location)];

@@ -4,30 +4,30 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
 use crate::accounts;
-use crate::api::Ask;
-use crate::format::{said, time};
+use crate::api::ApiClient;
+use crate::format::{describe, time};
 use crate::names::Assets;
-use crate::page::{Pace, Page, Place, Problem};
+use crate::page::{Page, PageError, Refresh, Section};
 use crate::query::in_path;
 use crate::table::head;
 
 /// Renders a lot's page, tracing it in both directions.
-pub async fn lot(ask: &Ask, asset_id: u32, lot: &str) -> Result<Page, Problem> {
+pub async fn lot(client: &ApiClient, asset_id: u32, lot: &str) -> Result<Page, PageError> {
     let trace = async |direction: pb::TraceDirection| {
         let request = pb::TraceLotRequest {
             asset_id,
             lot: lot.to_owned(),
             direction: direction.into(),
-            consistency: ask.fresh(),
+            consistency: client.read_consistency(),
         };
-        ask.of(request).await
+        client.of(request).await
     };
     let from = trace(pb::TraceDirection::Backward).await?;
     let to = trace(pb::TraceDirection::Forward).await?;
-    let assets = ask.assets(from.lots.iter().chain(&to.lots).map(|lot| lot.asset_id)).await?;
+    let assets = client.assets(from.lots.iter().chain(&to.lots).map(|lot| lot.asset_id)).await?;
     let code = assets.code(asset_id);
-    Ok(Page::new(Place::Production, format!("Lot {lot} of {code}"))
-        .at(Pace::Still)
+    Ok(Page::new(Section::Production, format!("Lot {lot} of {code}"))
+        .at(Refresh::Never)
         .part(
             "moves",
             html! {
@@ -73,7 +73,7 @@ fn moves(lot: &pb::TracedLot, assets: &Assets) -> Markup {
     use pb::traced_move::Cause;
     let by = |cause: Option<&Cause>| match cause {
         Some(Cause::StockMove(kind)) => html! {
-            (said!(pb::StockMoveKind, "STOCK_MOVE_KIND", * kind))
+            (describe!(pb::StockMoveKind, "STOCK_MOVE_KIND", * kind))
         },
         Some(Cause::WorkOrderId(id)) => html! {
             "work order "

@@ -4,11 +4,11 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
 use super::{due, item_link, work_orders};
-use crate::api::Ask;
+use crate::api::ApiClient;
 use crate::chart::{Span, days};
-use crate::format::{day, said, today};
+use crate::format::{day, describe, today};
 use crate::names::Assets;
-use crate::page::{Pace, Page, Place, Problem};
+use crate::page::{Page, PageError, Refresh, Section};
 use crate::table::head;
 
 /// The maximum number of orders fetched, and the maximum number shown on the timeline.
@@ -18,10 +18,10 @@ const ORDERS_SHOWN: usize = 200;
 const LINES_SHOWN: usize = 200;
 
 /// Renders a plan's page.
-pub async fn plan(ask: &Ask, plan_id: u64) -> Result<Page, Problem> {
-    let consistency = ask.fresh();
-    let answer = ask.of(pb::GetPlanRequest { plan_id, consistency }).await?;
-    let plan = answer.plan.unwrap_or_default();
+pub async fn plan(client: &ApiClient, plan_id: u64) -> Result<Page, PageError> {
+    let consistency = client.read_consistency();
+    let response = client.of(pb::GetPlanRequest { plan_id, consistency }).await?;
+    let plan = response.plan.unwrap_or_default();
     let page = Some(pb::Page { size: ORDERS_MAX, ..pb::Page::default() });
     let request = pb::ListWorkOrdersRequest {
         plant_id: plan.plant_id,
@@ -30,25 +30,25 @@ pub async fn plan(ask: &Ask, plan_id: u64) -> Result<Page, Problem> {
         consistency,
         ..pb::ListWorkOrdersRequest::default()
     };
-    let list = ask.of(request).await?;
+    let list = client.of(request).await?;
     let orders: Vec<pb::WorkOrder> = list.work_orders.into_iter().filter(|order| order.plan_id == plan_id).collect();
     let request = pb::ListPurchasesRequest { plant_id: plan.plant_id, plan_id, item_id: 0, page, consistency };
-    let purchases = ask.of(request).await?.purchases;
-    let ids = answer.lines.iter().map(|line| line.product_id);
+    let purchases = client.of(request).await?.purchases;
+    let ids = response.lines.iter().map(|line| line.product_id);
     let ids = ids.chain(orders.iter().map(|order| order.product_id)).chain(purchases.iter().map(|it| it.item_id));
-    let assets = ask.assets(ids).await?;
-    Ok(Page::new(Place::Production, format!("Plan {}", plan.name))
-        .at(Pace::Seldom)
+    let assets = client.assets(ids).await?;
+    Ok(Page::new(Section::Production, format!("Plan {}", plan.name))
+        .at(Refresh::Throttled)
         .part(
             "plan",
             html! {
                 p {
-                    span.tag { (said!(pb::PlanState, "PLAN_STATE", plan.state)) }
+                    span.tag { (describe!(pb::PlanState, "PLAN_STATE", plan.state)) }
                 }
             },
         )
         .part("axis", axis(&orders, &purchases, &assets))
-        .part("demand", demand(&answer.lines, &assets)))
+        .part("demand", demand(&response.lines, &assets)))
 }
 
 fn axis(orders: &[pb::WorkOrder], purchases: &[pb::Purchase], assets: &Assets) -> Markup {

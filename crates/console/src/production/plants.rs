@@ -6,11 +6,11 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
 use super::{due, item_link, work_orders};
-use crate::api::Ask;
-use crate::format::{day, said};
+use crate::api::ApiClient;
+use crate::format::{day, describe};
 use crate::forms;
 use crate::names::Assets;
-use crate::page::{Pace, Page, Place, Problem, Reader};
+use crate::page::{Page, PageError, Refresh, Section, Viewer};
 use crate::query::Query;
 use crate::table::head;
 
@@ -19,18 +19,18 @@ const PLANTS_SHOWN: u32 = 100;
 /// The maximum number of rows in each table.
 const ROWS_SHOWN: usize = 100;
 /// The maximum number of blocked work orders listed per shortage. The rest are only counted.
-const STOPPED_SHOWN: usize = 5;
+const BLOCKED_SHOWN: usize = 5;
 
 /// Renders the plant list, or the plant's page if there is only one plant.
-pub async fn plants(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, Problem> {
+pub async fn plants(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<Page, PageError> {
     let page = Some(pb::Page { size: PLANTS_SHOWN, token: query.get("page").to_owned(), descending: false });
-    let answer = ask.of(pb::ListPlantsRequest { page, consistency: ask.fresh() }).await?;
-    if let ([only], "") = (&answer.plants[..], query.get("page")) {
-        return plant(ask, reader, only.plant_id).await;
+    let response = client.of(pb::ListPlantsRequest { page, consistency: client.read_consistency() }).await?;
+    if let ([only], "") = (&response.plants[..], query.get("page")) {
+        return plant(client, viewer, only.plant_id).await;
     }
-    let next = &answer.next_page_token;
+    let next = &response.next_page_token;
     let body = html! {
-        @if answer.plants.is_empty() {
+        @if response.plants.is_empty() {
             p.quiet {
                 "No plants. Create one with "
                 code { "counterfoil ctl plant define" }
@@ -38,7 +38,7 @@ pub async fn plants(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, P
             }
         }
         ul.list {
-            @for plant in &answer.plants {
+            @for plant in &response.plants {
                 li {
                     a href=(format!("/plants/{}", plant.plant_id)) { (plant.name) }
                 }
@@ -50,24 +50,24 @@ pub async fn plants(ask: &Ask, query: &Query, reader: &Reader) -> Result<Page, P
             }
         }
     };
-    Ok(Page::new(Place::Production, "Production").part("plants", body))
+    Ok(Page::new(Section::Production, "Production").part("plants", body))
 }
 
 /// Renders a plant's page.
-pub async fn plant(ask: &Ask, reader: &Reader, plant_id: u32) -> Result<Page, Problem> {
-    let state = ask.of(pb::GetProductionStateRequest { plant_id, consistency: ask.fresh() }).await?;
+pub async fn plant(client: &ApiClient, viewer: &Viewer, plant_id: u32) -> Result<Page, PageError> {
+    let state = client.of(pb::GetProductionStateRequest { plant_id, consistency: client.read_consistency() }).await?;
     let plant = state.plant.clone().unwrap_or_default();
     let orders = state.work_orders.iter().filter_map(|detail| Some(detail.work_order.as_ref()?.product_id));
-    let lacking = state.shortages.iter().map(|shortage| shortage.component_id);
+    let short_parts = state.shortages.iter().map(|shortage| shortage.component_id);
     let stock = state.stock.iter().map(|level| level.asset_id);
     let bought = state.purchases.iter().map(|purchase| purchase.item_id);
     let made = state.work_in_progress.iter().flat_map(|work| [work.product_id, work.currency_asset_id]);
-    let assets = ask.assets(orders.chain(lacking).chain(stock).chain(bought).chain(made)).await?;
+    let assets = client.assets(orders.chain(short_parts).chain(stock).chain(bought).chain(made)).await?;
     let orders = state.work_orders.iter().filter_map(|detail| detail.work_order.as_ref()).take(ROWS_SHOWN);
-    let page = Page::new(Place::Production, plant.name.clone())
-        .at(Pace::Seldom)
+    let page = Page::new(Section::Production, plant.name.clone())
+        .at(Refresh::Throttled)
         .part("waiting", waiting(&state, &assets))
-        .part("lacking", lacking_parts(&state, &assets))
+        .part("lacking", shortage_table(&state, &assets))
         .part(
             "work-orders",
             html! {
@@ -80,7 +80,7 @@ pub async fn plant(ask: &Ask, reader: &Reader, plant_id: u32) -> Result<Page, Pr
         .part("plans", plans(&state))
         .part("purchases", purchases(&state, &assets))
         .part("stock", stock_table(&state, &assets));
-    Ok(match forms::stock(reader, &plant) {
+    Ok(match forms::stock(viewer, &plant) {
         Some(form) => page.part("enter", form),
         None => page,
     })
@@ -96,12 +96,12 @@ fn more(shown: usize, truncated: bool) -> Markup {
 
 /// Renders the work orders that are waiting for parts, with their shortages, earliest due date first.
 fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
-    let mut lacking: BTreeMap<u64, Vec<&pb::MaterialShortage>> = BTreeMap::new();
-    state.shortages.iter().for_each(|shortage| lacking.entry(shortage.work_order_id).or_default().push(shortage));
+    let mut short_parts: BTreeMap<u64, Vec<&pb::MaterialShortage>> = BTreeMap::new();
+    state.shortages.iter().for_each(|shortage| short_parts.entry(shortage.work_order_id).or_default().push(shortage));
     let orders = state.work_orders.iter().filter_map(|detail| detail.work_order.as_ref());
     let orders: BTreeMap<u64, &pb::WorkOrder> = orders.map(|order| (order.work_order_id, order)).collect();
     let due_of = |id: &u64| orders.get(id).map_or(i32::MAX, |order| order.due_day);
-    let mut rows: Vec<_> = lacking.iter().collect();
+    let mut rows: Vec<_> = short_parts.iter().collect();
     rows.sort_by_key(|(id, _)| (due_of(id), **id));
     html! {
         h2 { "Work orders waiting for parts" }
@@ -118,11 +118,11 @@ fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
                                     a href=(format!("/work-orders/{id}")) { (id) }
                                 }
                                 td.wraps {
-                                    @for (place, lacks) in shortages.iter().enumerate() {
-                                        @if place > 0 { ", " }
-                                        (assets.amount(lacks.component_id, lacks.short))
+                                    @for (index, missing) in shortages.iter().enumerate() {
+                                        @if index > 0 { ", " }
+                                        (assets.amount(missing.component_id, missing.short))
                                         "\u{a0}"
-                                        (item_link(assets, lacks.component_id))
+                                        (item_link(assets, missing.component_id))
                                     }
                                 }
                                 td {
@@ -146,7 +146,7 @@ fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
 }
 
 /// Renders the shortages by part, with each part's next expected receipt.
-fn lacking_parts(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
+fn shortage_table(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
     let mut parts: BTreeMap<u32, (u64, Vec<u64>)> = BTreeMap::new();
     for shortage in &state.shortages {
         let (short, orders) = parts.entry(shortage.component_id).or_default();
@@ -168,15 +168,15 @@ fn lacking_parts(state: &pb::GetProductionStateResponse, assets: &Assets) -> Mar
                                     strong { (assets.amount(*id, *short)) }
                                 }
                                 td {
-                                    @for (place, order) in orders.iter().take(STOPPED_SHOWN).enumerate() {
-                                        @if place > 0 { ", " }
+                                    @for (index, order) in orders.iter().take(BLOCKED_SHOWN).enumerate() {
+                                        @if index > 0 { ", " }
                                         a href=(format!("/work-orders/{order}")) { (order) }
                                     }
-                                    @if orders.len() > STOPPED_SHOWN { " and " (orders.len() - STOPPED_SHOWN) " more" }
+                                    @if orders.len() > BLOCKED_SHOWN { " and " (orders.len() - BLOCKED_SHOWN) " more" }
                                 }
                                 td.number { (assets.amount(*id, level(*id).available)) }
                                 td.number { (assets.amount(*id, level(*id).on_order)) }
-                                td { (comes_next(state, assets, *id)) }
+                                td { (next_receipt(state, assets, *id)) }
                             }
                         }
                     }
@@ -190,7 +190,7 @@ fn lacking_parts(state: &pb::GetProductionStateResponse, assets: &Assets) -> Mar
 }
 
 /// Renders the purchase or work order with the earliest due date that supplies a part.
-fn comes_next(state: &pb::GetProductionStateResponse, assets: &Assets, id: u32) -> Markup {
+fn next_receipt(state: &pb::GetProductionStateResponse, assets: &Assets, id: u32) -> Markup {
     let bought = state.purchases.iter().filter(|purchase| purchase.item_id == id);
     let bought = bought.map(|it| (it.due_day, it.quantity.saturating_sub(it.received), None));
     let made = state.work_orders.iter().filter_map(|detail| detail.work_order.as_ref());
@@ -249,7 +249,7 @@ fn plans(state: &pb::GetProductionStateResponse) -> Markup {
                                 td {
                                     a href=(format!("/plans/{}", plan.plan_id)) { (plan.name) }
                                 }
-                                td { (said!(pb::PlanState, "PLAN_STATE", plan.state)) }
+                                td { (describe!(pb::PlanState, "PLAN_STATE", plan.state)) }
                                 td.number { (plan.line_count) }
                                 td.number { (open.work_order_count) }
                                 td.number { (open.purchase_count) }
@@ -341,7 +341,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_work_order_is_shown_with_what_it_waits_for() {
+    fn work_orders_are_shown_with_their_shortages() {
         let order = |work_order_id, due_day| pb::WorkOrderDetail {
             work_order: Some(pb::WorkOrder {
                 work_order_id,
@@ -365,10 +365,10 @@ mod tests {
             !text.contains("/work-orders/42") && text.contains("BOLT&lt;M6&gt;") && text.contains("0.5\u{a0}"),
             "{text}"
         );
-        let text = lacking_parts(&state, &assets).into_string();
+        let text = shortage_table(&state, &assets).into_string();
         assert!(text.contains("<strong>40</strong>") && text.contains(">40</a>, <a"), "{text}");
-        assert!(comes_next(&state, &assets, 1).into_string().contains("None planned"));
-        let made = comes_next(&state, &assets, 3).into_string();
+        assert!(next_receipt(&state, &assets, 1).into_string().contains("None planned"));
+        let made = next_receipt(&state, &assets, 3).into_string();
         assert!(made.starts_with("5 due") && made.contains("/work-orders/42"), "{made}");
     }
 }

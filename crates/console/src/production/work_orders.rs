@@ -5,10 +5,10 @@ use maud::{Markup, html};
 
 use super::{due, item_link};
 use crate::accounts;
-use crate::api::Ask;
-use crate::format::{day, said};
+use crate::api::ApiClient;
+use crate::format::{day, describe};
 use crate::names::Assets;
-use crate::page::{Page, Place, Problem};
+use crate::page::{Page, PageError, Section};
 use crate::table::head;
 
 /// Renders a table of work orders.
@@ -55,7 +55,7 @@ pub fn has_ended(order: &pb::WorkOrder) -> bool {
 /// Renders a work order's state, and whether it is on hold.
 pub fn state(order: &pb::WorkOrder) -> Markup {
     html! {
-        (said!(pb::WorkOrderState, "WORK_ORDER_STATE", order.state))
+        (describe!(pb::WorkOrderState, "WORK_ORDER_STATE", order.state))
         @if order.held {
             ", "
             span.bad { "on hold" }
@@ -64,17 +64,20 @@ pub fn state(order: &pb::WorkOrder) -> Markup {
 }
 
 /// Renders a work order's page.
-pub async fn work_order(ask: &Ask, work_order_id: u64) -> Result<Page, Problem> {
-    let answer =
-        ask.of(pb::GetWorkOrderRequest { work_order_id, consistency: ask.fresh(), with_standard: false }).await?;
-    let detail = answer.work_order.unwrap_or_default();
+pub async fn work_order(client: &ApiClient, work_order_id: u64) -> Result<Page, PageError> {
+    let response = client
+        .of(pb::GetWorkOrderRequest { work_order_id, consistency: client.read_consistency(), with_standard: false })
+        .await?;
+    let detail = response.work_order.unwrap_or_default();
     let order = detail.work_order.clone().unwrap_or_default();
-    let item = ask.if_there(pb::GetItemRequest { asset_id: order.product_id, consistency: ask.fresh() }).await?;
-    let currency = item.and_then(|answer| answer.item).map_or(0, |item| item.currency_asset_id);
+    let item = client
+        .call_optional(pb::GetItemRequest { asset_id: order.product_id, consistency: client.read_consistency() })
+        .await?;
+    let currency = item.and_then(|response| response.item).map_or(0, |item| item.currency_asset_id);
     let parts = detail.lines.iter().map(|line| line.component_id);
     let yields = detail.yields.iter().map(|line| line.asset_id);
-    let assets = ask.assets(parts.chain(yields).chain([order.product_id, currency])).await?;
-    Ok(Page::new(Place::Production, format!("Work order {work_order_id}"))
+    let assets = client.assets(parts.chain(yields).chain([order.product_id, currency])).await?;
+    Ok(Page::new(Section::Production, format!("Work order {work_order_id}"))
         .part("order", summary(&order, &assets, currency))
         .part("materials", materials(&detail.lines, &order, &assets))
         .part("operations", operations(&detail.operations, &order, &assets)))
@@ -130,7 +133,7 @@ fn materials(lines: &[pb::Requirement], order: &pb::WorkOrder, assets: &Assets) 
                     (head("Part | Required: | Reserved: | Issued: | Shortage:"))
                     tbody {
                         @for line in lines {
-                            @let lacks = line
+                            @let missing = line
                                 .required
                                 .saturating_sub(line.reserved.saturating_add(line.issued));
                             tr {
@@ -139,8 +142,8 @@ fn materials(lines: &[pb::Requirement], order: &pb::WorkOrder, assets: &Assets) 
                                 td.number { (assets.amount(line.component_id, line.reserved)) }
                                 td.number { (assets.amount(line.component_id, line.issued)) }
                                 td.number {
-                                    @if lacks > 0 && !has_ended(order) {
-                                        strong.bad { (assets.amount(line.component_id, lacks)) }
+                                    @if missing > 0 && !has_ended(order) {
+                                        strong.bad { (assets.amount(line.component_id, missing)) }
                                     }
                                 }
                             }

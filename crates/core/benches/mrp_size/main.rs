@@ -88,8 +88,8 @@ fn item(number: u32, rng: &mut Rng) -> Item {
         // The first component comes from the next level, to preserve the depth. The others come from any lower level.
         let first = (level + 1) * per_level;
         let count = rng.between(2, 5);
-        let line = |place: u64, rng: &mut Rng| {
-            let last = if place == 0 { first + per_level - 1 } else { ITEMS - 1 };
+        let line = |position: u64, rng: &mut Rng| {
+            let last = if position == 0 { first + per_level - 1 } else { ITEMS - 1 };
             Line {
                 component: AssetId(rng.between(first.into(), last.into()) as u32 + 1),
                 quantity: Quantity(rng.between(1, 3)),
@@ -99,7 +99,7 @@ fn item(number: u32, rng: &mut Rng) -> Item {
                 presence: Presence::Required,
             }
         };
-        let lines = (0..count).map(|place| line(place, rng)).collect();
+        let lines = (0..count).map(|position| line(position, rng)).collect();
         let operations = vec![Operation {
             work_centre: counterfoil_core::types::Code::new(&format!("CENTRE-{}", number % 40)).expect("a code"),
             setup_seconds: 1_800,

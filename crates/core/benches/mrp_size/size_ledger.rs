@@ -8,13 +8,13 @@ use counterfoil_core::command::{
     DemandLine, FirmPlan, Operation, OrderToFirm, Proposal, ReceiveStock, SetCalendar, SetPlanLines,
 };
 use counterfoil_core::event::{Effects, EventBody};
-use counterfoil_core::production::Question;
+use counterfoil_core::production::RequirementsQuery;
 use counterfoil_core::production::mrp::{self, Item, Plan, Situation};
 use counterfoil_core::types::{
     AccountId, AssetId, AssetKind, Attrition, BomVersion, Code, CommandId, Day, LogIndex, OverIssue, PlanId,
     PlanLineId, PlantId, Price, Quantity, Sequence, Source, Stamp, Term, Timestamp,
 };
-use counterfoil_core::{History, Ledger, RecordKey, Used};
+use counterfoil_core::{History, HistoryEntry, Ledger, RecordKey};
 
 const PLANT: PlantId = PlantId(1);
 const SHELF: AccountId = AccountId(1);
@@ -22,13 +22,13 @@ const ISSUER: AccountId = AccountId(2);
 const MONEY: AssetId = AssetId(1_000_000);
 
 /// A history in which every id is unused.
-struct Fresh;
+struct EmptyHistory;
 
-impl History for Fresh {
-    fn find(&self, _: &CommandKey) -> Option<Used> {
+impl History for EmptyHistory {
+    fn find(&self, _: &CommandKey) -> Option<HistoryEntry> {
         None
     }
-    fn remember(&mut self, _: CommandKey, _: Used) {}
+    fn remember(&mut self, _: CommandKey, _: HistoryEntry) {}
 }
 
 #[derive(Default)]
@@ -47,7 +47,7 @@ impl Desk {
         let proposal = Proposal::new(Timestamp(1), vec![command]);
         let stamp = Stamp { term: Term(1), index: LogIndex(self.commands), time: proposal.time };
         self.effects.clear();
-        self.ledger.apply(stamp, &proposal, &mut Fresh, &mut self.effects);
+        self.ledger.apply(stamp, &proposal, &mut EmptyHistory, &mut self.effects);
         self.changes.clear();
         self.ledger.take_changes(&mut self.changes, usize::MAX);
         let record = self.effects.records().next().expect("a command produces a record");
@@ -200,12 +200,12 @@ pub fn measure(items: &[Item], situation: &Situation, expected: &Plan, rounds: u
     let begin = Instant::now();
     desk.fill(situation);
     let filled = begin.elapsed();
-    let question = Question::new(PLANT, situation.planning_date);
-    let (mut looked, mut calculated, mut pegged) = (Duration::MAX, Duration::MAX, Duration::MAX);
+    let question = RequirementsQuery::new(PLANT, situation.planning_date);
+    let (mut blocked, mut calculated, mut pegged) = (Duration::MAX, Duration::MAX, Duration::MAX);
     for _ in 0..rounds {
         let begin = Instant::now();
-        let inquiry = desk.ledger.inquire(&question).expect("the plant exists");
-        looked = looked.min(begin.elapsed());
+        let inquiry = desk.ledger.requirements_input(&question).expect("the plant exists");
+        blocked = blocked.min(begin.elapsed());
         let begin = Instant::now();
         let found = inquiry.calculate().expect("a plan");
         calculated = calculated.min(begin.elapsed());
@@ -216,5 +216,5 @@ pub fn measure(items: &[Item], situation: &Situation, expected: &Plan, rounds: u
         assert_eq!(orders, expected.order_count());
     }
     println!("  through the ledger: {} commands define it in {defined:?} and fill it in {filled:?}", desk.commands);
-    println!("  ledger blocked for {looked:?}; calculation {calculated:?}, pegging {pegged:?} (best of {rounds})");
+    println!("  ledger blocked for {blocked:?}; calculation {calculated:?}, pegging {pegged:?} (best of {rounds})");
 }

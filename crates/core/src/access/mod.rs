@@ -23,7 +23,7 @@ use records::{Grant, Principal, Token};
 use crate::event::Right;
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
-use crate::ledger::slots::{Directory, Keyed, Slab};
+use crate::ledger::slots::{Keyed, KeyedTable, Slab};
 use crate::table::{HashSeed, Slot};
 use crate::types::{CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 
@@ -76,7 +76,7 @@ impl PrincipalEntry {
     }
 
     /// Returns whether the principal has the role over any plant.
-    pub fn may_in_a_plant<'a>(&'a self, role: Role, find: impl Fn(PrincipalId) -> Option<&'a Self>) -> bool {
+    pub fn has_role_in_any_plant<'a>(&'a self, role: Role, find: impl Fn(PrincipalId) -> Option<&'a Self>) -> bool {
         let plants = |role| (role, Over::Plant(PlantId(0)))..=(role, Over::Plant(PlantId(u32::MAX)));
         let has = |entry: &Self, role| {
             entry.roles.contains_key(&(role, Over::Everything)) || entry.roles.range(plants(role)).next().is_some()
@@ -87,7 +87,7 @@ impl PrincipalEntry {
     /// Returns whether the principal is suspended.
     #[must_use]
     pub fn is_suspended(&self) -> bool {
-        self.principal.suspended && !injected_bugs::is_active(Bug::SuspendedGoesOn)
+        self.principal.suspended && !injected_bugs::is_active(Bug::SuspensionIgnored)
     }
 
     fn has<'a>(
@@ -98,7 +98,7 @@ impl PrincipalEntry {
     ) -> bool {
         !self.is_suspended()
             && role
-                .given_by()
+                .implied_by()
                 .iter()
                 .any(|&role| has(self, role) || self.groups(role).filter_map(&find).any(|group| has(group, role)))
     }
@@ -115,7 +115,7 @@ impl PrincipalEntry {
 
 impl Role {
     /// Returns the roles that imply this role. Every role implies `Reader`.
-    const fn given_by(self) -> &'static [Self] {
+    const fn implied_by(self) -> &'static [Self] {
         match self {
             Self::Reader => Self::ALL,
             Self::Trader => &[Self::Trader],
@@ -130,7 +130,7 @@ impl Role {
 #[derive(Debug)]
 pub struct Access {
     /// The principals, in id order.
-    pub(crate) principals: Directory<PrincipalEntry>,
+    pub(crate) principals: KeyedTable<PrincipalEntry>,
     grants: Slab<Grant>,
     tokens: Slab<Token>,
     /// The principals that changed since the last call to [`Ledger::take_changed_principals`].
@@ -140,7 +140,7 @@ pub struct Access {
 impl Access {
     pub(crate) fn new(seed: HashSeed) -> Self {
         let (grants, tokens, changed) = (Slab::default(), Slab::default(), BTreeSet::new());
-        Self { principals: Directory::new(seed), grants, tokens, changed }
+        Self { principals: KeyedTable::new(seed), grants, tokens, changed }
     }
 
     /// Returns the principal with this id.
@@ -170,7 +170,7 @@ impl Ledger {
 
     /// Returns whether access control is enabled.
     #[must_use]
-    pub fn asks_for_rights(&self) -> bool {
+    pub fn access_control_enabled(&self) -> bool {
         self.header.access_enabled
     }
 
@@ -219,7 +219,7 @@ mod tests {
 
     /// Creates an exchange with access control enabled. `root` is the administrator, `ann` trades for her own account,
     /// and `eve` is a member of the group `desk`, which trades for Bob's account.
-    fn guarded() -> Exchange {
+    fn with_access_control() -> Exchange {
         let mut exchange = Exchange::new();
         for body in [
             grant("root", Role::Administrator, Over::Everything),
@@ -239,47 +239,51 @@ mod tests {
         exchange.send(body).events.into_iter().map(|event| event.body).collect()
     }
 
-    fn lacks(role: Role, over: Over) -> Vec<EventBody> {
+    fn denied(role: Role, over: Over) -> Vec<EventBody> {
         vec![EventBody::Rejected(Rejection::NotAllowed), EventBody::RightMissing(Right { role, over })]
     }
 
     #[test]
-    fn what_was_not_granted_is_refused_by_name() {
-        let mut exchange = guarded();
+    fn rejection_names_the_missing_permission() {
+        let mut exchange = with_access_control();
         let pay = |from, to| Body::Transfer(transfer(from, to, USD, 5));
-        assert_eq!(as_principal(&mut exchange, 2, pay(BOB, ANN)), lacks(Role::Trader, Over::Account(BOB)));
+        assert_eq!(as_principal(&mut exchange, 2, pay(BOB, ANN)), denied(Role::Trader, Over::Account(BOB)));
         assert!(matches!(as_principal(&mut exchange, 2, pay(ANN, BOB))[..], [EventBody::Transferred(_)]));
         assert!(
             matches!(as_principal(&mut exchange, 4, pay(BOB, ANN))[..], [EventBody::Transferred(_)]),
             "allowed through her group"
         );
-        assert_eq!(as_principal(&mut exchange, 4, pay(ANN, BOB)), lacks(Role::Trader, Over::Account(ANN)));
-        assert_eq!(as_principal(&mut exchange, 0, pay(ANN, BOB)), lacks(Role::Trader, Over::Account(ANN)), "anonymous");
+        assert_eq!(as_principal(&mut exchange, 4, pay(ANN, BOB)), denied(Role::Trader, Over::Account(ANN)));
+        assert_eq!(
+            as_principal(&mut exchange, 0, pay(ANN, BOB)),
+            denied(Role::Trader, Over::Account(ANN)),
+            "anonymous"
+        );
         let order = Body::NewOrder(limit(BOB, Side::Buy, 1, 1));
-        assert_eq!(as_principal(&mut exchange, 4, order), lacks(Role::Trader, Over::Market(BOLT_USD)));
+        assert_eq!(as_principal(&mut exchange, 4, order), denied(Role::Trader, Over::Market(BOLT_USD)));
         let halt = Body::SetMarketPhase(SetMarketPhase { market: BOLT_USD, phase: Phase::Halted });
-        assert_eq!(as_principal(&mut exchange, 1, halt), lacks(Role::Operator, Over::Market(BOLT_USD)), "even root");
+        assert_eq!(as_principal(&mut exchange, 1, halt), denied(Role::Operator, Over::Market(BOLT_USD)), "even root");
     }
 
     #[test]
-    fn somebody_always_administers() {
+    fn last_administrator_cannot_be_removed() {
         let mut exchange = Exchange::new();
         let on = || Body::SetAccess(SetAccess { enabled: true });
-        assert_eq!(exchange.refuse(on()), Rejection::NobodyAdministers);
+        assert_eq!(exchange.expect_rejection(on()), Rejection::NobodyAdministers);
         exchange.accept(grant("root", Role::Administrator, Over::Everything));
         exchange.accept(on());
         exchange.by = ROOT;
         let resign = || set_role("root", Role::Administrator, Over::Everything, false);
-        assert_eq!(exchange.refuse(resign()), Rejection::NobodyAdministers);
-        assert_eq!(exchange.refuse(suspend("root", true)), Rejection::NobodyAdministers);
+        assert_eq!(exchange.expect_rejection(resign()), Rejection::NobodyAdministers);
+        assert_eq!(exchange.expect_rejection(suspend("root", true)), Rejection::NobodyAdministers);
         exchange.accept(grant("deputy", Role::Administrator, Over::Everything));
         exchange.accept(resign());
-        assert_eq!(exchange.refuse(on()), Rejection::NotAllowed);
+        assert_eq!(exchange.expect_rejection(on()), Rejection::NotAllowed);
     }
 
     #[test]
-    fn who_is_suspended_gives_no_command_and_has_no_order_open() {
-        let mut exchange = guarded();
+    fn suspension_denies_commands_and_cancels_orders() {
+        let mut exchange = with_access_control();
         exchange.by = PrincipalId(2);
         let (first, _) = exchange.enter(limit(ANN, Side::Buy, 1, 90));
         let (second, _) = exchange.enter(limit(ANN, Side::Buy, 1, 91));
@@ -293,7 +297,7 @@ mod tests {
         assert!(matches!(events.last(), Some(EventBody::PrincipalSuspended(it)) if (it.cancelled, it.left) == (2, 0)));
         exchange.by = PrincipalId(2);
         let cancel = Body::CancelOrder(CancelOrder { account: ANN, order: OrderRef::OrderId(first) });
-        assert_eq!(exchange.refuse(cancel), Rejection::NotAllowed);
+        assert_eq!(exchange.expect_rejection(cancel), Rejection::NotAllowed);
         exchange.by = ROOT;
         exchange.accept(suspend("ann", false));
         exchange.by = PrincipalId(2);
@@ -301,8 +305,8 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_for_who_may_ask() {
-        let mut exchange = guarded();
+    fn duplicate_result_requires_permission() {
+        let mut exchange = with_access_control();
         let command =
             Command { id: CommandId(1 << 99), linked: false, body: Body::Transfer(transfer(ANN, BOB, USD, 5)) };
         let mut give = |by| {
@@ -315,8 +319,8 @@ mod tests {
     }
 
     #[test]
-    fn roles_and_tokens_are_checked_and_kept() {
-        let mut exchange = guarded();
+    fn roles_and_tokens_are_validated_and_persisted() {
+        let mut exchange = with_access_control();
         exchange.by = ROOT;
         for (body, reason) in [
             (grant("ann", Role::Reader, Over::Account(crate::types::AccountId(99))), Rejection::UnknownAccount),
@@ -326,7 +330,7 @@ mod tests {
             (suspend("nobody", true), Rejection::UnknownPrincipal),
             (Body::RemoveToken(RemoveToken { token: CommandId(5) }), Rejection::UnknownToken),
         ] {
-            assert_eq!(exchange.refuse(body), reason);
+            assert_eq!(exchange.expect_rejection(body), reason);
         }
         let token = exchange.id_of_next(1);
         let new = AddToken { principal: name("ann"), hash: [7; 32], expires_at: Some(Timestamp(9)) };
@@ -337,9 +341,9 @@ mod tests {
         let mut back = Ledger::restore(stored.iter().map(|(key, bytes)| (*key, &bytes[..])), HashSeed::default());
         let back = back.as_mut().expect("valid state");
         assert_eq!(back.take_changed_principals().len(), 4, "a restored ledger reports all principals");
-        assert!(back.asks_for_rights());
+        assert!(back.access_control_enabled());
         exchange.accept(Body::RemoveToken(RemoveToken { token }));
-        assert_eq!(exchange.refuse(Body::RemoveToken(RemoveToken { token })), Rejection::UnknownToken);
+        assert_eq!(exchange.expect_rejection(Body::RemoveToken(RemoveToken { token })), Rejection::UnknownToken);
     }
 
     type RecordKeyOf = crate::state::RecordKey;

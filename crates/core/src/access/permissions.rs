@@ -7,7 +7,7 @@ use crate::types::{AccountId, CommandId, MarketId, Over, PlanId, PlantId, Princi
 
 /// The permissions that a command requires, all of which the caller must have. A resource that does not exist requires
 /// none, because the command is rejected as unknown anyway.
-type Needed = [Option<Right>; 3];
+type RequiredPermissions = [Option<Right>; 3];
 
 const fn over(role: Role, over: Over) -> Option<Right> {
     Some(Right { role, over })
@@ -21,21 +21,21 @@ const fn planner(plant: PlantId) -> Option<Right> {
     over(Role::Planner, Over::Plant(plant))
 }
 
-const fn operator(of: Over) -> Needed {
+const fn operator(of: Over) -> RequiredPermissions {
     [over(Role::Operator, of), None, None]
 }
 
 impl Ledger {
     /// Returns the first permission that the caller is missing for a command, or `None` if the command is allowed.
-    pub(crate) fn lacking(&self, by: PrincipalId, body: &Body) -> Option<Right> {
+    pub(crate) fn missing_permission(&self, by: PrincipalId, body: &Body) -> Option<Right> {
         let caller = self.access.principal(by);
         let may = |right: &Right| caller.is_some_and(|it| it.may(*right, |id| self.access.principal(id)));
-        let mut needed = self.needed(body).into_iter().flatten();
-        let first = needed.next()?;
-        std::iter::once(first).chain(needed).find(|right| !may(right))
+        let mut required = self.required(body).into_iter().flatten();
+        let first = required.next()?;
+        std::iter::once(first).chain(required).find(|right| !may(right))
     }
 
-    fn needed(&self, body: &Body) -> Needed {
+    fn required(&self, body: &Body) -> RequiredPermissions {
         let one = |right| [right, None, None];
         match body {
             Body::CreateAsset(_) | Body::CreateAccount(_) | Body::CreateMarket(_) | Body::DefinePlant(_) => {
@@ -54,7 +54,7 @@ impl Ledger {
             Body::NewOrder(NewOrder { account, market, .. }) => [trader(*account), trades(*market), None],
             Body::EnterOrder(enter) => [trader(enter.order.account), trades(enter.order.market), None],
             Body::BuyPurchase(BuyPurchase { purchase, order: NewOrder { account, market, .. } }) => {
-                [trader(*account), trades(*market), self.buyer(*purchase)]
+                [trader(*account), trades(*market), self.purchase_planner(*purchase)]
             }
             // An existing order can be replaced or cancelled even if the permission for its market was revoked.
             Body::ReplaceOrder(it) => one(trader(it.account)),
@@ -65,42 +65,46 @@ impl Ledger {
             Body::SetWorkCentre(it) => one(planner(it.key.plant)),
             // A replenishment transfer creates demand at the supplying plant.
             Body::SetStockPolicy(it) => {
-                [planner(it.key.plant), it.policy.and_then(|policy| self.keeper(policy.from?)), None]
+                [planner(it.key.plant), it.policy.and_then(|policy| self.location_planner(policy.from?)), None]
             }
             // Items, their lots and bills of materials are shared by all plants.
             Body::DefineItem(_) | Body::DescribeItem(_) | Body::DefineBom(_) | Body::SetLot(_) => {
                 one(over(Role::Planner, Over::Everything))
             }
-            Body::ReceiveStock(ReceiveStock { location, from, .. }) => [self.keeper(*location), supplier(*from), None],
-            Body::IssueStock(IssueStock { location, .. }) => one(self.keeper(*location)),
-            Body::AdjustStock(it) => one(self.keeper(it.location)),
-            Body::CountStock(it) => one(self.keeper(it.location)),
-            Body::ScrapStock(it) => one(self.keeper(it.location)),
-            Body::Disassemble(it) => one(self.keeper(it.location)),
-            Body::MoveStock(MoveStock { from, to, .. }) => [self.keeper(*from), self.keeper(*to), None],
+            Body::ReceiveStock(ReceiveStock { location, from, .. }) => {
+                [self.location_planner(*location), supplier(*from), None]
+            }
+            Body::IssueStock(IssueStock { location, .. }) => one(self.location_planner(*location)),
+            Body::AdjustStock(it) => one(self.location_planner(it.location)),
+            Body::CountStock(it) => one(self.location_planner(it.location)),
+            Body::ScrapStock(it) => one(self.location_planner(it.location)),
+            Body::Disassemble(it) => one(self.location_planner(it.location)),
+            Body::MoveStock(MoveStock { from, to, .. }) => {
+                [self.location_planner(*from), self.location_planner(*to), None]
+            }
             Body::CreateWorkOrder(it) => one(planner(it.plant)),
-            Body::ReleaseWorkOrder(it) => one(self.maker(it.work_order)),
-            Body::SetWorkOrder(it) => one(self.maker(it.work_order)),
-            Body::IssueMaterials(it) => one(self.maker(it.work_order)),
-            Body::ReturnMaterials(it) => one(self.maker(it.work_order)),
-            Body::ReportOperation(it) => one(self.maker(it.work_order)),
-            Body::CompleteWorkOrder(it) => one(self.maker(it.work_order)),
+            Body::ReleaseWorkOrder(it) => one(self.work_order_planner(it.work_order)),
+            Body::SetWorkOrder(it) => one(self.work_order_planner(it.work_order)),
+            Body::IssueMaterials(it) => one(self.work_order_planner(it.work_order)),
+            Body::ReturnMaterials(it) => one(self.work_order_planner(it.work_order)),
+            Body::ReportOperation(it) => one(self.work_order_planner(it.work_order)),
+            Body::CompleteWorkOrder(it) => one(self.work_order_planner(it.work_order)),
             Body::CreatePlan(it) => one(planner(it.plant)),
             Body::SetPlanLines(it) => one(self.planner_of(it.plan)),
             Body::FirmPlan(it) => one(self.planner_of(it.plan)),
             Body::ClosePlan(it) => one(self.planner_of(it.plan)),
             Body::ReceivePurchase(ReceivePurchase { purchase, receipt, .. }) => {
-                [self.buyer(*purchase), receipt.and_then(|receipt| supplier(receipt.from)), None]
+                [self.purchase_planner(*purchase), receipt.and_then(|receipt| supplier(receipt.from)), None]
             }
-            Body::ClosePurchase(it) => one(self.buyer(it.purchase)),
-            Body::LinkPurchase(it) => one(self.buyer(it.purchase)),
+            Body::ClosePurchase(it) => one(self.purchase_planner(it.purchase)),
+            Body::LinkPurchase(it) => one(self.purchase_planner(it.purchase)),
             Body::PlacePurchaseOrder(it) => one(planner(it.plant)),
             Body::PlaceCustomerOrder(it) => one(planner(it.plant)),
-            Body::ConfirmPurchase(it) => one(self.buyer(it.purchase)),
-            Body::ReturnPurchase(it) => one(self.buyer(it.purchase)),
-            Body::ReplanWorkOrder(it) => one(self.maker(it.work_order)),
-            Body::ChangeMaterials(it) => one(self.maker(it.work_order)),
-            Body::UndoCompletion(it) => one(self.maker(it.work_order)),
+            Body::ConfirmPurchase(it) => one(self.purchase_planner(it.purchase)),
+            Body::ReturnPurchase(it) => one(self.purchase_planner(it.purchase)),
+            Body::ReplanWorkOrder(it) => one(self.work_order_planner(it.work_order)),
+            Body::ChangeMaterials(it) => one(self.work_order_planner(it.work_order)),
+            Body::UndoCompletion(it) => one(self.work_order_planner(it.work_order)),
             Body::SetRole(_)
             | Body::SuspendPrincipal(_)
             | Body::AddToken(_)
@@ -116,11 +120,11 @@ impl Ledger {
     }
 
     /// Returns the planner permission for the plant that owns this location.
-    fn keeper(&self, location: AccountId) -> Option<Right> {
+    fn location_planner(&self, location: AccountId) -> Option<Right> {
         self.plant_of(location).ok().and_then(|plant| planner(plant.id))
     }
 
-    fn maker(&self, order: WorkOrderId) -> Option<Right> {
+    fn work_order_planner(&self, order: WorkOrderId) -> Option<Right> {
         self.plant_of_order(order).and_then(planner)
     }
 
@@ -128,7 +132,7 @@ impl Ledger {
         self.plan(plan).and_then(|plan| planner(plan.plant))
     }
 
-    fn buyer(&self, purchase: PurchaseId) -> Option<Right> {
+    fn purchase_planner(&self, purchase: PurchaseId) -> Option<Right> {
         self.purchase(purchase).and_then(|purchase| planner(purchase.plant))
     }
 }

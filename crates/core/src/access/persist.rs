@@ -3,7 +3,7 @@
 use super::PrincipalEntry;
 use super::records::{Grant, Principal, Token};
 use crate::ledger::Ledger;
-use crate::ledger::persist::{dense, in_order, put, read_into, wrong};
+use crate::ledger::persist::{dense, in_order, put, read_into, restore_error};
 use crate::ledger::slots::Slab;
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::Slot;
@@ -23,7 +23,7 @@ impl Rows {
             Table::Principal => read_into(&mut self.principals, key, bytes),
             Table::Grant => read_into(&mut self.grants, key, bytes),
             Table::Token => read_into(&mut self.tokens, key, bytes),
-            table => Err(wrong(table, key.slot, "not an access control record")),
+            table => Err(restore_error(table, key.slot, "not an access control record")),
         }
     }
 }
@@ -53,7 +53,7 @@ impl Ledger {
     pub(crate) fn restore_access(&mut self, rows: Rows) -> Result<(), RestoreError> {
         for (slot, principal) in dense(Table::Principal, rows.principals)? {
             if principal.id.0 != slot + 1 || self.access.principals.slot(principal.name).is_some() {
-                return Err(wrong(Table::Principal, slot, "wrong principal id or duplicate name"));
+                return Err(restore_error(Table::Principal, slot, "wrong principal id or duplicate name"));
             }
             self.access.principals.push(PrincipalEntry::new(principal));
             self.access.changed.insert(principal.id);
@@ -62,7 +62,7 @@ impl Ledger {
         for (slot, grant) in &grants {
             let entry = self.access.principal(grant.principal);
             if entry.is_none_or(|entry| entry.roles.contains_key(&(grant.role, grant.over))) {
-                return Err(wrong(Table::Grant, *slot, "unknown principal or duplicate grant"));
+                return Err(restore_error(Table::Grant, *slot, "unknown principal or duplicate grant"));
             }
             self.access.principals[grant.principal.0 - 1].roles.insert((grant.role, grant.over), *slot);
         }
@@ -70,7 +70,7 @@ impl Ledger {
         let tokens = in_order(Table::Token, rows.tokens)?;
         for (slot, token) in &tokens {
             if self.access.principal(token.principal).is_none_or(|entry| entry.tokens.contains_key(&token.id)) {
-                return Err(wrong(Table::Token, *slot, "unknown principal or duplicate token"));
+                return Err(restore_error(Table::Token, *slot, "unknown principal or duplicate token"));
             }
             self.access.principals[token.principal.0 - 1].tokens.insert(token.id, *token);
         }

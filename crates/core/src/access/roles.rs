@@ -16,27 +16,27 @@ const ROLES_MAX: usize = 1 << 12;
 const PRINCIPALS_MAX: u32 = 1 << 20;
 
 /// The permission that is needed to restore access for other principals.
-const ADMINISTERS: Right = Right { role: Role::Administrator, over: Over::Everything };
+const ADMIN_PERMISSION: Right = Right { role: Role::Administrator, over: Over::Everything };
 
 impl Ledger {
     pub(crate) fn set_role(&mut self, set: &SetRole, effects: &mut Effects) -> Result<(), Rejection> {
         let SetRole { principal: name, role, over, granted } = *set;
-        let known = self.access.principals.slot(name);
+        let existing = self.access.principals.slot(name);
         let key = (role, over);
-        let entry = known.map(|slot| &self.access.principals[slot]);
+        let entry = existing.map(|slot| &self.access.principals[slot]);
         if granted {
             self.check_over(name, over)?;
             let full = entry.is_some_and(|entry| entry.roles.len() >= ROLES_MAX && !entry.roles.contains_key(&key));
-            if full || (known.is_none() && self.access.principals.len() >= PRINCIPALS_MAX) {
+            if full || (existing.is_none() && self.access.principals.len() >= PRINCIPALS_MAX) {
                 return Err(Rejection::RolesAboveMax);
             }
         } else {
             entry.and_then(|entry| entry.roles.get(&key)).ok_or(Rejection::RoleNotGranted)?;
         }
-        let slot = known.unwrap_or_else(|| self.add_principal(name));
+        let slot = existing.unwrap_or_else(|| self.add_principal(name));
         let principal = self.access.principals[slot].principal.id;
         self.put_role(slot, Grant { principal, role, over }, granted);
-        if !granted && !self.is_administered() {
+        if !granted && !self.is_lockout_free() {
             self.put_role(slot, Grant { principal, role, over }, true);
             return Err(Rejection::NobodyAdministers);
         }
@@ -46,7 +46,7 @@ impl Ledger {
 
     /// Rejects a role over a resource that does not exist.
     fn check_over(&self, name: PrincipalName, over: Over) -> Result<(), Rejection> {
-        let (is_there, reason) = match over {
+        let (exists, reason) = match over {
             Over::Everything => return Ok(()),
             Over::Account(id) => (self.account(id).is_some(), Rejection::UnknownAccount),
             Over::Market(id) => (self.market(id).is_some(), Rejection::UnknownMarket),
@@ -56,7 +56,7 @@ impl Ledger {
                 (other.is_some(), Rejection::UnknownPrincipal)
             }
         };
-        if is_there { Ok(()) } else { Err(reason) }
+        if exists { Ok(()) } else { Err(reason) }
     }
 
     fn add_principal(&mut self, name: PrincipalName) -> Slot {
@@ -68,8 +68,8 @@ impl Ledger {
 
     fn put_role(&mut self, slot: Slot, grant: Grant, granted: bool) {
         let key = (grant.role, grant.over);
-        let known = self.access.principals[slot].roles.get(&key).copied();
-        let at = match (known, granted) {
+        let existing = self.access.principals[slot].roles.get(&key).copied();
+        let at = match (existing, granted) {
             (None, true) => {
                 let at = self.access.grants.insert(grant);
                 self.access.principals[slot].roles.insert(key, at);
@@ -87,15 +87,15 @@ impl Ledger {
     }
 
     /// Returns whether an active administrator exists or access control is disabled.
-    fn is_administered(&self) -> bool {
-        !self.header.access_enabled || self.is_administrable()
+    fn is_lockout_free(&self) -> bool {
+        !self.header.access_enabled || self.has_administrator()
     }
 
-    fn is_administrable(&self) -> bool {
-        self.access.principals.iter().any(|entry| entry.may(ADMINISTERS, |id| self.access.principal(id)))
+    fn has_administrator(&self) -> bool {
+        self.access.principals.iter().any(|entry| entry.may(ADMIN_PERMISSION, |id| self.access.principal(id)))
     }
 
-    fn known_principal(&self, name: PrincipalName) -> Result<Slot, Rejection> {
+    fn require_principal(&self, name: PrincipalName) -> Result<Slot, Rejection> {
         self.access.principals.slot(name).ok_or(Rejection::UnknownPrincipal)
     }
 
@@ -104,9 +104,9 @@ impl Ledger {
         suspend: &SuspendPrincipal,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        let slot = self.known_principal(suspend.principal)?;
+        let slot = self.require_principal(suspend.principal)?;
         let before = std::mem::replace(&mut self.access.principals[slot].principal.suspended, suspend.suspended);
-        if suspend.suspended && !self.is_administered() {
+        if suspend.suspended && !self.is_lockout_free() {
             self.access.principals[slot].principal.suspended = before;
             return Err(Rejection::NobodyAdministers);
         }
@@ -126,13 +126,13 @@ impl Ledger {
             self.cancel_resting(slot, CancelReason::PrincipalSuspended, effects);
         }
         let (suspended, cancelled) = (suspend.suspended, open.len() as u32);
-        let told = PrincipalSuspended { principal, name: suspend.principal, suspended, cancelled, left };
-        self.emit(EventBody::PrincipalSuspended(Box::new(told)), effects);
+        let payload = PrincipalSuspended { principal, name: suspend.principal, suspended, cancelled, left };
+        self.emit(EventBody::PrincipalSuspended(Box::new(payload)), effects);
         Ok(())
     }
 
     pub(crate) fn add_token(&mut self, id: CommandId, new: &AddToken, effects: &mut Effects) -> Result<(), Rejection> {
-        let slot = self.known_principal(new.principal)?;
+        let slot = self.require_principal(new.principal)?;
         if let Some(at) = new.expires_at {
             self.check_future(at)?;
         }
@@ -144,8 +144,8 @@ impl Ledger {
         let at = self.put_token(slot, Token { id, principal, hash: new.hash, expires_at });
         self.touch(Table::Token, at);
         self.access.changed.insert(principal);
-        let told = TokenAdded { token: id, principal, name: new.principal, expires_at };
-        self.emit(EventBody::TokenAdded(Box::new(told)), effects);
+        let payload = TokenAdded { token: id, principal, name: new.principal, expires_at };
+        self.emit(EventBody::TokenAdded(Box::new(payload)), effects);
         Ok(())
     }
 
@@ -167,7 +167,7 @@ impl Ledger {
 
     /// Enables or disables access control. Enabling it requires an active administrator.
     pub(crate) fn set_access(&mut self, set: &SetAccess, effects: &mut Effects) -> Result<(), Rejection> {
-        if set.enabled && !self.is_administrable() {
+        if set.enabled && !self.has_administrator() {
             return Err(Rejection::NobodyAdministers);
         }
         self.header.access_enabled = set.enabled;

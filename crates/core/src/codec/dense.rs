@@ -14,7 +14,7 @@ const INLINE_END: u8 = 240;
 const INTEGER_BYTES_MAX: usize = 1 + size_of::<u128>();
 
 /// The number of spare bytes added each time the buffer grows.
-const ROOM_BYTES: usize = 256;
+const SPARE_BYTES: usize = 256;
 
 /// Appends values to a vector in the dense encoding.
 #[derive(Debug)]
@@ -33,8 +33,8 @@ impl<'a> DenseOutput<'a> {
 
     /// Grows the buffer to fit `count` more bytes, plus spare space.
     #[cold]
-    fn make_room(&mut self, count: usize) {
-        self.bytes.resize(self.len + count + ROOM_BYTES, 0);
+    fn grow(&mut self, count: usize) {
+        self.bytes.resize(self.len + count + SPARE_BYTES, 0);
     }
 }
 
@@ -49,7 +49,7 @@ impl Output for DenseOutput<'_> {
     fn put(&mut self, bytes: &[u8]) {
         let end = self.len + bytes.len();
         if end > self.bytes.len() {
-            self.make_room(bytes.len());
+            self.grow(bytes.len());
         }
         self.bytes[self.len..end].copy_from_slice(bytes);
         self.len = end;
@@ -59,7 +59,7 @@ impl Output for DenseOutput<'_> {
     fn put_integer<I: Integer>(&mut self, value: I) {
         let room = self.bytes.get_mut(self.len..).and_then(|room| room.first_chunk_mut::<INTEGER_BYTES_MAX>());
         let Some(room) = room else {
-            self.make_room(INTEGER_BYTES_MAX);
+            self.grow(INTEGER_BYTES_MAX);
             return self.put_integer(value);
         };
         let folded = value.fold();
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn an_integer_is_as_short_as_it_can_be() {
+    fn integers_use_the_shortest_encoding() {
         for (value, bytes) in [
             (0, &[0][..]),
             (239, &[239]),
@@ -168,8 +168,8 @@ mod tests {
     }
 
     #[test]
-    fn every_integer_reads_back() {
-        fn reads_back<I: Integer + Encode + Decode + PartialEq + std::fmt::Debug>(bits: u128) {
+    fn integers_round_trip() {
+        fn round_trips<I: Integer + Encode + Decode + PartialEq + std::fmt::Debug>(bits: u128) {
             let mut fixed = I::Fixed::default();
             fixed.as_mut().copy_from_slice(&bits.to_le_bytes()[..size_of::<I>()]);
             let value = I::from_fixed(fixed);
@@ -181,21 +181,21 @@ mod tests {
         }
         let near = (0..128).flat_map(|bit| [(1_u128 << bit) - 1, 1 << bit, (1 << bit) + 1]);
         for bits in near.flat_map(|bits| [bits, !bits, bits.wrapping_neg()]) {
-            reads_back::<u16>(bits);
-            reads_back::<u32>(bits);
-            reads_back::<u64>(bits);
-            reads_back::<u128>(bits);
-            reads_back::<i32>(bits);
-            reads_back::<i64>(bits);
-            reads_back::<i128>(bits);
+            round_trips::<u16>(bits);
+            round_trips::<u32>(bits);
+            round_trips::<u64>(bits);
+            round_trips::<u128>(bits);
+            round_trips::<i32>(bits);
+            round_trips::<i64>(bits);
+            round_trips::<i128>(bits);
         }
     }
 
     #[test]
-    fn a_longer_form_or_a_larger_number_is_refused() {
-        let refused = Err(DecodeError::NotCanonical("u16"));
+    fn overlong_and_out_of_range_integers_are_errors() {
+        let rejected = Err(DecodeError::NotCanonical("u16"));
         for bytes in [&[240, 239][..], &[240, 0], &[241, 240, 0], &[242, 0, 0, 1], &[242, 0, 1, 0]] {
-            assert_eq!(from_dense::<u16>(bytes), refused, "{bytes:?}");
+            assert_eq!(from_dense::<u16>(bytes), rejected, "{bytes:?}");
         }
         assert_eq!(from_dense::<i32>(&to_dense(&(1_i64 << 31))), Err(DecodeError::NotCanonical("i32")));
         assert_eq!(from_dense::<i32>(&to_dense(&(-1_i64 << 31))), Ok(i32::MIN));
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stood_before_stays() {
+    fn existing_buffer_contents_are_preserved() {
         let mut bytes = vec![7; 3];
         let mut out = DenseOutput::at_end_of(&mut bytes);
         [9; 600].encode(&mut out);

@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn callers_stand_behind_the_commands_they_gave() {
+    fn callers_are_encoded_after_the_commands() {
         let command = |id| Command {
             id: CommandId(id),
             linked: false,
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_has_no_gap_and_none_comes_back() {
+    fn tickets_reject_gaps_and_old_runs() {
         let ticket = |run, number| Ticket { run, number };
         let last = Some((Term(2), ticket(5, 3)));
         assert!(ticket(0, 0).follows(Term(1), None) && !ticket(0, 1).follows(Term(1), None));

@@ -30,13 +30,13 @@ pub struct Effects {
     pub outcomes: Vec<Outcome>,
     /// Whether the proposal was void because its predecessor is missing.
     pub void: bool,
-    begun: Vec<BegunRecord>,
+    starts: Vec<RecordStart>,
     events: Vec<Event>,
     postings: Vec<Posting>,
 }
 
 #[derive(Debug, Clone)]
-struct BegunRecord {
+struct RecordStart {
     sequence: Sequence,
     stamp: Stamp,
     origin: Option<Origin>,
@@ -47,7 +47,7 @@ struct BegunRecord {
 /// The size of an [`Effects`] at some point, for rolling back to that point.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct EffectsMark {
-    begun: usize,
+    starts: usize,
     events: usize,
     postings: usize,
 }
@@ -55,7 +55,7 @@ pub(crate) struct EffectsMark {
 impl EffectsMark {
     /// Returns the index of the first record after the mark.
     pub(crate) fn record_count(&self) -> u32 {
-        self.begun as u32
+        self.starts as u32
     }
 }
 
@@ -64,7 +64,7 @@ impl Effects {
     pub fn clear(&mut self) {
         self.outcomes.clear();
         self.void = false;
-        self.begun.clear();
+        self.starts.clear();
         self.events.clear();
         self.postings.clear();
     }
@@ -72,7 +72,7 @@ impl Effects {
     /// Returns the number of records.
     #[must_use]
     pub fn record_count(&self) -> usize {
-        self.begun.len()
+        self.starts.len()
     }
 
     /// Returns the record at this index.
@@ -80,9 +80,9 @@ impl Effects {
     /// # Panics
     /// Panics if the index is out of range.
     #[must_use]
-    pub fn record(&self, place: usize) -> RecordView<'_> {
-        let record = &self.begun[place];
-        let next = self.begun.get(place + 1);
+    pub fn record(&self, index: usize) -> RecordView<'_> {
+        let record = &self.starts[index];
+        let next = self.starts.get(index + 1);
         let events_end = next.map_or(self.events.len(), |next| next.events_start as usize);
         let postings_end = next.map_or(self.postings.len(), |next| next.postings_start as usize);
         RecordView {
@@ -97,42 +97,42 @@ impl Effects {
 
     /// Returns the most recently started record, which may be incomplete.
     pub(crate) fn last_record(&self) -> Option<RecordView<'_>> {
-        self.begun.len().checked_sub(1).map(|last| self.record(last))
+        self.starts.len().checked_sub(1).map(|last| self.record(last))
     }
 
     /// Returns the last event that matches the predicate, with its postings.
-    pub(crate) fn last_event(&self, is_it: impl Fn(&EventBody) -> bool) -> Option<(&EventBody, &[Posting])> {
-        let place = self.events.iter().rposition(|event| is_it(&event.body))?;
-        let start = self.events[..place].last().map_or(0, |before| before.postings_end);
-        let event = &self.events[place];
+    pub(crate) fn last_event(&self, predicate: impl Fn(&EventBody) -> bool) -> Option<(&EventBody, &[Posting])> {
+        let index = self.events.iter().rposition(|event| predicate(&event.body))?;
+        let start = self.events[..index].last().map_or(0, |before| before.postings_end);
+        let event = &self.events[index];
         Some((&event.body, &self.postings[start as usize..event.postings_end as usize]))
     }
 
     /// Returns the sequence of the first event of the record at this index.
     pub(crate) fn sequence_of(&self, record: u32) -> Sequence {
-        self.begun[record as usize].sequence
+        self.starts[record as usize].sequence
     }
 
     /// Returns all records, in order.
     pub fn records(&self) -> impl Iterator<Item = RecordView<'_>> {
-        (0..self.begun.len()).map(|place| self.record(place))
+        (0..self.starts.len()).map(|index| self.record(index))
     }
 
     /// Starts a record and returns its index. Events pushed from now on belong to it.
     pub(crate) fn begin_record(&mut self, sequence: Sequence, stamp: Stamp, origin: Option<Origin>) -> u32 {
-        self.begun.push(BegunRecord {
+        self.starts.push(RecordStart {
             sequence,
             stamp,
             origin,
             events_start: self.events.len() as u32,
             postings_start: self.postings.len() as u32,
         });
-        (self.begun.len() - 1) as u32
+        (self.starts.len() - 1) as u32
     }
 
     /// Returns a point to [`Self::rewind`] to.
     pub(crate) fn mark(&self) -> EffectsMark {
-        EffectsMark { begun: self.begun.len(), events: self.events.len(), postings: self.postings.len() }
+        EffectsMark { starts: self.starts.len(), events: self.events.len(), postings: self.postings.len() }
     }
 
     /// Returns the postings pushed since the mark, in order.
@@ -142,7 +142,7 @@ impl Effects {
 
     /// Discards the records, events and postings pushed since the mark.
     pub(crate) fn rewind(&mut self, mark: &EffectsMark) {
-        self.begun.truncate(mark.begun);
+        self.starts.truncate(mark.starts);
         self.events.truncate(mark.events);
         self.postings.truncate(mark.postings);
     }

@@ -184,9 +184,9 @@ impl<'a> RecordView<'a> {
     /// Returns the event with this sequence and its postings, in constant time.
     #[must_use]
     pub fn event(&self, sequence: Sequence) -> Option<(&'a EventBody, &'a [Posting])> {
-        let place = usize::try_from(sequence.0.checked_sub(self.sequence.0)?).ok()?;
-        let event = self.events.get(place)?;
-        let before = place.checked_sub(1).map_or(self.postings_start, |before| self.events[before].postings_end);
+        let offset = usize::try_from(sequence.0.checked_sub(self.sequence.0)?).ok()?;
+        let event = self.events.get(offset)?;
+        let before = offset.checked_sub(1).map_or(self.postings_start, |before| self.events[before].postings_end);
         let (start, end) = (before - self.postings_start, event.postings_end - self.postings_start);
         Some((&event.body, &self.postings[start as usize..end as usize]))
     }
@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_reads_back_from_its_bytes() {
+    fn record_round_trips() {
         let record = transfer();
         let bytes = record.view().to_bytes();
         assert_eq!(bytes.len(), 101, "the documentation quotes this size");
@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_has_an_event_and_its_numbers_do_not_overflow() {
+    fn empty_record_and_sequence_overflow_are_errors() {
         let mut record = transfer();
         record.sequence = Sequence(u64::MAX - 1);
         let mut bytes = record.view().to_bytes();
@@ -367,10 +367,10 @@ mod tests {
     }
 
     #[test]
-    fn room_is_made_for_the_events_that_are_there() {
-        let refused = Event { body: EventBody::Rejected(Rejection::UnknownAccount), postings_end: 0 };
+    fn decoding_allocates_exactly_the_event_count() {
+        let rejected = Event { body: EventBody::Rejected(Rejection::UnknownAccount), postings_end: 0 };
         for count in [1, 2_000] {
-            let record = Record { events: vec![refused.clone(); count], postings: Vec::new(), ..transfer() };
+            let record = Record { events: vec![rejected.clone(); count], postings: Vec::new(), ..transfer() };
             let decoded = Record::from_bytes(&record.view().to_bytes()).expect("the record decodes");
             assert_eq!(decoded.events.capacity(), count);
             assert_eq!(decoded, record);

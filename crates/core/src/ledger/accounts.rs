@@ -190,7 +190,7 @@ impl Ledger {
     /// Checks that an account may spend or reserve `amount`. See [`super::balances`].
     pub(crate) fn check_spend(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
         let account = &self.accounts[owner].account;
-        let balance = self.known_balance((account.id, self.assets[asset].id));
+        let balance = self.find_balance_slot((account.id, self.assets[asset].id));
         self.balances.check_spend(balance, asset, amount, account.issuer)?;
         match balance {
             Some(slot) if self.balances.entries[slot].tracks_lots => self.check_usable(slot, amount),
@@ -201,7 +201,7 @@ impl Ledger {
     /// Returns the slot of an account's balance in an asset, and creates the balance if it does not exist.
     pub(crate) fn balance_slot(&mut self, owner: Slot, asset: Slot) -> Slot {
         let key = (self.accounts[owner].account.id, self.assets[asset].id);
-        if let Some(slot) = self.known_balance(key) {
+        if let Some(slot) = self.find_balance_slot(key) {
             return slot;
         }
         let balance = Balance {
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn freezing_cancels_open_orders_by_id_and_stops_what_comes() {
+    fn freezing_cancels_open_orders_and_blocks_new_commands() {
         let mut exchange = Exchange::new();
         let orders = [90, 80].map(|price| exchange.enter(limit(ANN, Side::Buy, 1, price)).0);
         let events = exchange.accept(set_state(ANN, AccountState::Frozen));
@@ -267,34 +267,34 @@ mod tests {
             Body::Transfer(transfer(ANN, BOB, USD, 1)),
             Body::Transfer(transfer(BOB, ANN, USD, 1)),
         ] {
-            assert_eq!(exchange.refuse(body), Rejection::AccountFrozen);
+            assert_eq!(exchange.expect_rejection(body), Rejection::AccountFrozen);
         }
         exchange.accept(set_state(ANN, AccountState::Active));
         exchange.accept(Body::Transfer(transfer(ANN, BOB, USD, 1)));
     }
 
     #[test]
-    fn an_account_is_closed_empty_and_for_good() {
+    fn closing_requires_zero_balances_and_is_permanent() {
         let mut exchange = Exchange::new();
-        assert_eq!(exchange.refuse(set_state(ANN, AccountState::Closed)), Rejection::AccountNotEmpty);
+        assert_eq!(exchange.expect_rejection(set_state(ANN, AccountState::Closed)), Rejection::AccountNotEmpty);
         for asset in [USD, BOLT] {
             exchange.accept(Body::Transfer(transfer(ANN, ISSUER, asset, FUNDS)));
         }
         exchange.accept(set_state(ANN, AccountState::Closed));
-        assert_eq!(exchange.refuse(set_state(ANN, AccountState::Active)), Rejection::AccountClosed);
-        assert_eq!(exchange.refuse(set_terms(ANN, USD, true, 0)), Rejection::AccountClosed);
+        assert_eq!(exchange.expect_rejection(set_state(ANN, AccountState::Active)), Rejection::AccountClosed);
+        assert_eq!(exchange.expect_rejection(set_terms(ANN, USD, true, 0)), Rejection::AccountClosed);
     }
 
     #[test]
-    fn what_collects_fees_stays_in_use() {
+    fn fee_account_cannot_be_frozen_or_closed() {
         let mut exchange = Exchange::new();
         for state in [AccountState::Frozen, AccountState::Closed] {
-            assert_eq!(exchange.refuse(set_state(FEES, state)), Rejection::AccountInUse);
+            assert_eq!(exchange.expect_rejection(set_state(FEES, state)), Rejection::AccountInUse);
         }
     }
 
     #[test]
-    fn a_restricted_account_receives_only_what_it_is_allowed() {
+    fn restricted_account_receives_only_allowed_assets() {
         let mut exchange = Exchange::new();
         exchange.accept(Body::CreateAccount(CreateAccount {
             account: EVE,
@@ -303,11 +303,15 @@ mod tests {
             user_data: 0,
         }));
         let receive = || Body::Transfer(transfer(BOB, EVE, USD, 1_000));
-        assert_eq!(exchange.refuse(receive()), Rejection::AssetNotAllowed);
+        assert_eq!(exchange.expect_rejection(receive()), Rejection::AssetNotAllowed);
         exchange.accept(set_terms(EVE, USD, true, 0));
         exchange.accept(receive());
         let buy = || Body::NewOrder(limit(EVE, Side::Buy, 1, 90));
-        assert_eq!(exchange.refuse(buy()), Rejection::AssetNotAllowed, "the order would receive the base asset");
+        assert_eq!(
+            exchange.expect_rejection(buy()),
+            Rejection::AssetNotAllowed,
+            "the order would receive the base asset"
+        );
         exchange.accept(set_terms(EVE, BOLT, true, 0));
         exchange.accept(buy());
         exchange.accept(set_terms(EVE, USD, false, 0));
@@ -315,13 +319,13 @@ mod tests {
     }
 
     #[test]
-    fn credit_can_be_used_to_its_limit_and_the_limit_not_set_below_its_use() {
+    fn credit_limit_is_enforced_and_cannot_drop_below_usage() {
         let mut exchange = Exchange::new();
         exchange.accept(set_terms(ANN, USD, false, 500));
         let give = |amount| Body::Transfer(transfer(ANN, BOB, USD, amount));
-        assert_eq!(exchange.refuse(give(FUNDS + 501)), Rejection::InsufficientAvailable);
+        assert_eq!(exchange.expect_rejection(give(FUNDS + 501)), Rejection::InsufficientAvailable);
         exchange.accept(give(FUNDS + 500));
-        assert_eq!(exchange.refuse(set_terms(ANN, USD, false, 499)), Rejection::InsufficientAvailable);
-        assert_eq!(exchange.refuse(set_terms(ANN, USD, false, -1)), Rejection::Overflow);
+        assert_eq!(exchange.expect_rejection(set_terms(ANN, USD, false, 499)), Rejection::InsufficientAvailable);
+        assert_eq!(exchange.expect_rejection(set_terms(ANN, USD, false, -1)), Rejection::Overflow);
     }
 }

@@ -12,7 +12,7 @@
 //!   most the debt. Hence `posted <= i64::MAX`, provided that debits are posted before their credits.
 //! - `reserved` grows only on request, and its sum is checked at that point.
 
-use super::slots::{Directory, Keyed, Links};
+use super::slots::{Keyed, KeyedTable, Links};
 use crate::event::Posting;
 use crate::rejection::Rejection;
 use crate::table::{HashSeed, Slot};
@@ -49,7 +49,7 @@ impl Keyed for BalanceEntry {
 #[derive(Debug)]
 pub struct Balances {
     /// The balances, in the order in which accounts first used assets.
-    pub entries: Directory<BalanceEntry>,
+    pub entries: KeyedTable<BalanceEntry>,
     /// The links of the per-account balance lists.
     pub of_account: Links<OF_ACCOUNT>,
     /// The debt of each asset. See the module documentation.
@@ -69,7 +69,7 @@ impl Balances {
 
     /// Creates an empty table.
     pub fn new(seed: HashSeed) -> Self {
-        Self { entries: Directory::new(seed), of_account: Links::default(), debts: Vec::new(), lots: Vec::new() }
+        Self { entries: KeyedTable::new(seed), of_account: Links::default(), debts: Vec::new(), lots: Vec::new() }
     }
 
     /// Adds the per-asset entries for a new asset.
@@ -145,7 +145,7 @@ impl Balances {
         Ok(())
     }
 
-    /// Changes a balance and returns the posting for `event`. Only this function and [`Self::take_back`] change a
+    /// Changes a balance and returns the posting for `event`. Only this function and [`Self::roll_back`] change a
     /// balance's amounts.
     ///
     /// # Panics
@@ -170,7 +170,7 @@ impl Balances {
     }
 
     /// Undoes the balance's last posting.
-    pub fn take_back(&mut self, slot: Slot, last: &Posting) {
+    pub fn roll_back(&mut self, slot: Slot, last: &Posting) {
         self.change(slot, -last.amount.0, -last.hold.0);
         let balance = &mut self.entries[slot].balance;
         balance.postings -= 1;
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_available_and_the_credit_limit_can_be_spent_and_no_more() {
+    fn spending_is_limited_to_available_plus_credit() {
         let balances = balances_of(&[(100, 30, 5)]);
         assert_eq!(balances.check_spend(Some(0), 0, 75, false), Ok(()));
         assert_eq!(balances.check_spend(Some(0), 0, 76, false), Err(Rejection::InsufficientAvailable));
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn each_posting_leads_to_the_one_before_also_after_some_were_taken_back() {
+    fn postings_link_to_their_predecessor_after_rollback() {
         let mut balances = balances_of(&[(100, 0, 0)]);
         let mut post = |amount, event| {
             let posting = balances.post(0, amount, 0, Sequence(event));
@@ -256,7 +256,7 @@ mod tests {
         let (second, _, before) = post(2, 19);
         let (same_event, third, _) = post(3, 19);
         assert_eq!([first, second, same_event], [(1, 0), (2, 7), (3, 19)]);
-        balances.take_back(0, &third);
+        balances.roll_back(0, &third);
         assert_eq!(balances.entries[0].balance, before);
         assert_eq!((before.postings, before.last_posting), (2, Sequence(19)));
     }

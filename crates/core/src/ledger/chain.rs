@@ -30,7 +30,7 @@ pub struct Undo {
 enum Step {
     BalanceAdded { owner: Slot },
     PendingAdded { slot: Slot },
-    PendingRemoved { slot: Slot, stood: Neighbours, entry: PendingEntry },
+    PendingRemoved { slot: Slot, position: Neighbours, entry: PendingEntry },
     LotAdded { balance: Slot, slot: Slot },
     LotChanged { slot: Slot, before: Quantity },
     LotRemoved { balance: Slot, slot: Slot, lot: Lot },
@@ -39,9 +39,9 @@ enum Step {
 
 /// The reason why a chain is rejected.
 #[derive(Debug, Clone, Copy)]
-struct Cause {
+struct ChainFailure {
     /// The index of the rejected command.
-    place: usize,
+    index: usize,
     reason: Rejection,
     /// The permission that the command's caller is missing.
     right: Option<Right>,
@@ -65,8 +65,8 @@ impl Undo {
     }
 
     /// Records that a pending transfer ended.
-    pub fn pending_removed(&mut self, slot: Slot, stood: Neighbours, entry: &PendingEntry) {
-        self.push(Step::PendingRemoved { slot, stood, entry: *entry });
+    pub fn pending_removed(&mut self, slot: Slot, position: Neighbours, entry: &PendingEntry) {
+        self.push(Step::PendingRemoved { slot, position, entry: *entry });
     }
 
     /// Records that a lot was added to this balance.
@@ -106,35 +106,35 @@ impl Ledger {
         history: &mut impl History,
         effects: &mut Effects,
     ) {
-        let lacking = |(place, (command, origin)): (usize, (&Command, &Origin))| {
-            self.right_lacking(origin.by, &command.body).map(|right| Cause {
-                place,
+        let missing_permission = |(index, (command, origin)): (usize, (&Command, &Origin))| {
+            self.missing_permission_if_enabled(origin.by, &command.body).map(|right| ChainFailure {
+                index,
                 reason: Rejection::NotAllowed,
                 right: Some(right),
             })
         };
-        if let Some(cause) = chain.iter().zip(origins).enumerate().find_map(lacking) {
-            return self.refuse_chain(stamp, origins, Some(cause), history, effects);
+        if let Some(cause) = chain.iter().zip(origins).enumerate().find_map(missing_permission) {
+            return self.reject_chain(stamp, origins, Some(cause), history, effects);
         }
         if !all_fresh(origins, history) {
-            return self.refuse_chain(stamp, origins, None, history, effects);
+            return self.reject_chain(stamp, origins, None, history, effects);
         }
         let mark = effects.mark();
         let sequence = self.header.sequence;
         self.undo.active = true;
-        let refused = chain.iter().zip(origins).enumerate().find_map(|(place, (command, origin))| {
+        let rejected = chain.iter().zip(origins).enumerate().find_map(|(index, (command, origin))| {
             self.begin_record(stamp, Some(*origin), effects);
             self.caller = origin.by;
-            let done = self.execute_linked(command, history, effects).map(|()| self.use_up_demand(effects));
+            let done = self.execute_linked(command, history, effects).map(|()| self.consume_delivered_demand(effects));
             let is_bounded = self.undo.steps.len() <= STEPS_MAX;
             let done = done.and(if is_bounded { Ok(()) } else { Err(Rejection::LotsAboveMax) });
-            done.err().map(|reason| Cause { place, reason, right: None })
+            done.err().map(|reason| ChainFailure { index, reason, right: None })
         });
         self.undo.active = false;
-        if refused.is_some() {
-            self.take_back(&mark, effects);
+        if rejected.is_some() {
+            self.roll_back(&mark, effects);
             self.header.sequence = sequence;
-            return self.refuse_chain(stamp, origins, refused, history, effects);
+            return self.reject_chain(stamp, origins, rejected, history, effects);
         }
         self.undo.steps.clear();
         let records = mark.record_count()..;
@@ -162,21 +162,21 @@ impl Ledger {
     /// Rejects a chain. Commands that were applied before return their original results. The command identified by
     /// `cause` is rejected with its own reason, and the others with `LinkedChainFailed`. A caller that is missing a
     /// permission gets no earlier results.
-    fn refuse_chain(
+    fn reject_chain(
         &mut self,
         stamp: Stamp,
         origins: &[Origin],
-        cause: Option<Cause>,
+        cause: Option<ChainFailure>,
         history: &mut impl History,
         effects: &mut Effects,
     ) {
-        let may = cause.is_none_or(|cause| cause.right.is_none());
-        for (place, origin) in origins.iter().enumerate() {
-            if let Some(answered) = Self::answered(origin, may, history) {
-                effects.outcomes.push(answered);
+        let is_authorized = cause.is_none_or(|cause| cause.right.is_none());
+        for (index, origin) in origins.iter().enumerate() {
+            if let Some(prior_outcome) = Self::prior_outcome(origin, is_authorized, history) {
+                effects.outcomes.push(prior_outcome);
                 continue;
             }
-            let own = cause.filter(|cause| cause.place == place);
+            let own = cause.filter(|cause| cause.index == index);
             let record = self.begin_record(stamp, Some(*origin), effects);
             self.reject(own.map_or(Rejection::LinkedChainFailed, |cause| cause.reason), effects);
             if let Some(right) = own.and_then(|cause| cause.right) {
@@ -186,11 +186,11 @@ impl Ledger {
         }
     }
 
-    fn take_back(&mut self, mark: &EffectsMark, effects: &mut Effects) {
+    fn roll_back(&mut self, mark: &EffectsMark, effects: &mut Effects) {
         for posting in effects.postings_since(mark).iter().rev() {
             let key = (posting.account, posting.asset);
             let slot = self.balances.entries.slot(key).expect("every posting has a balance");
-            self.balances.take_back(slot, posting);
+            self.balances.roll_back(slot, posting);
         }
         effects.rewind(mark);
         while let Some(step) = self.undo.steps.pop() {
@@ -204,13 +204,13 @@ impl Ledger {
                 Step::PendingAdded { slot } => {
                     self.remove_pending(slot);
                 }
-                Step::PendingRemoved { slot, stood, entry } => self.put_pending_back(slot, stood, entry),
+                Step::PendingRemoved { slot, position, entry } => self.put_pending_back(slot, position, entry),
                 Step::LotAdded { balance, slot } => {
                     self.production.lots.remove(balance, slot);
                 }
                 Step::LotChanged { slot, before } => self.production.lots.entries[slot].quantity = before,
                 Step::LotRemoved { balance, slot, lot } => self.production.lots.put_back(balance, slot, lot),
-                Step::LineDelivered { line, before } => self.take_delivery_back(line, before),
+                Step::LineDelivered { line, before } => self.undo_delivery(line, before),
             }
         }
     }
@@ -225,11 +225,11 @@ fn all_fresh(origins: &[Origin], history: &impl History) -> bool {
 
 impl Ledger {
     /// Returns the outcome for a command whose id is already used, or `None` if the id is new. An unauthorized caller
-    /// (`may` is false) gets `IdReused` instead of the original result.
+    /// (`is_authorized` is false) gets `IdReused` instead of the original result.
     #[inline]
-    pub(super) fn answered(origin: &Origin, may: bool, history: &impl History) -> Option<Outcome> {
-        let used = history.find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUnseen))?;
-        let same = may && used.fingerprint == origin.fingerprint;
+    pub(super) fn prior_outcome(origin: &Origin, is_authorized: bool, history: &impl History) -> Option<Outcome> {
+        let used = history.find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUndetected))?;
+        let same = is_authorized && used.fingerprint == origin.fingerprint;
         let sequence = used.sequence;
         Some(if same { Outcome::Duplicate { sequence } } else { Outcome::IdReused { sequence } })
     }
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chain_that_holds_is_carried_out_in_order() {
+    fn valid_chain_is_applied_in_order() {
         let mut exchange = Exchange::new();
         let chain =
             vec![Body::Transfer(transfer(ANN, FEES, USD, FUNDS)), Body::Transfer(transfer(FEES, BOB, USD, FUNDS))];
@@ -292,21 +292,21 @@ mod tests {
     }
 
     #[test]
-    fn a_chain_that_would_move_very_many_lots_is_refused() {
+    fn chain_that_moves_too_many_lots_is_rejected() {
         let mut shop = Shop::new();
         let unit = Body::Transfer(transfer(ISSUER, ANN, GLUE, 1));
         shop.propose(false, vec![unit; LOTS_MAX as usize]);
         let all = |from, to| Body::Transfer(transfer(from, to, GLUE, i64::from(LOTS_MAX)));
         let before = shop.content();
         let there_and_back = [all(ANN, BOB), all(BOB, ANN)];
-        let refused = reasons(&mut shop, there_and_back.iter().cycle().take(100).cloned().collect());
-        assert!(refused.contains(&Some(Rejection::LotsAboveMax)), "{refused:?}");
+        let rejected = reasons(&mut shop, there_and_back.iter().cycle().take(100).cloned().collect());
+        assert!(rejected.contains(&Some(Rejection::LotsAboveMax)), "{rejected:?}");
         assert_eq!(shop.content(), before);
         assert_eq!(reasons(&mut shop, there_and_back.to_vec()), [None, None]);
     }
 
     #[test]
-    fn a_chain_knows_what_it_has_ended_itself() {
+    fn chain_sees_pending_transfers_that_it_ended() {
         let mut exchange = Exchange::new();
         let held = reserve(&mut exchange, 10, None);
         let void = || Body::VoidPending(VoidPending { transfer: held });
@@ -315,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chain_sent_again_is_answered_again_and_a_mixed_one_fails() {
+    fn retried_chain_returns_original_results_and_mixed_chain_fails() {
         let mut exchange = Exchange::new();
         let first = exchange.ledger.sequence().0 + 1;
         let member = |id, linked| {

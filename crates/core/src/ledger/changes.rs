@@ -87,8 +87,8 @@ impl Marks {
             let first = self.next * BITS;
             self.next += 1;
             if *words != 0 {
-                for word in ones(std::mem::take(words)).map(|place| first + place) {
-                    ones(std::mem::take(&mut self.slots[word])).for_each(|place| take(word * BITS + place));
+                for word in ones(std::mem::take(words)).map(|bit_index| first + bit_index) {
+                    ones(std::mem::take(&mut self.slots[word])).for_each(|bit_index| take(word * BITS + bit_index));
                 }
                 return true;
             }
@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_is_named_once_until_it_is_taken() {
+    fn changed_record_is_reported_once() {
         let mut changes = Changes::default();
         let slots = [5, 2, 5, 64, 300_000, 63, 4_096];
         for slot in slots {
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn looks_go_round_and_leave_nothing_out() {
+    fn scans_wrap_around_and_miss_nothing() {
         let (mut changes, mut keys) = (Changes::default(), Vec::new());
         let mark_all = |changes: &mut Changes| {
             for slot in (0..40_000).step_by(2) {

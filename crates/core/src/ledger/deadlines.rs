@@ -31,25 +31,25 @@ pub enum Due {
 }
 
 /// The maximum number of deadlines processed in one step.
-const DUE_AT_ONCE: usize = 1 << 13;
+const DEADLINES_PER_STEP: usize = 1 << 13;
 
 impl Ledger {
     /// Returns the next time at which work is due: an expiry, a market change, or the triggering of a stop order.
     #[must_use]
     pub fn next_deadline(&self) -> Option<Timestamp> {
         // Unfinished auctions and reached stop orders continue with the very next proposal.
-        let is_now = self.has_reached() || !self.uncrossing.is_empty();
+        let is_now = self.has_reached_stops() || !self.uncrossing.is_empty();
         if is_now { Some(self.header.time) } else { self.deadlines.first().map(|deadline| deadline.at) }
     }
 
     /// Processes the deadlines that are due at the time of a [started](Self::begin) proposal, each in its own record.
     /// Processes at most a few thousand per call, and returns whether more are due.
     pub fn end_due(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
-        for _ in 0..DUE_AT_ONCE {
+        for _ in 0..DEADLINES_PER_STEP {
             if let Some(market) = self.uncrossing.first().copied() {
                 self.begin_record(stamp, None, effects);
                 self.uncross(market, effects);
-                self.use_up_demand(effects);
+                self.consume_delivered_demand(effects);
                 // Stop here, because this record can be large.
                 return true;
             }
@@ -68,10 +68,10 @@ impl Ledger {
                     self.cancel_resting(slot, CancelReason::Expired, effects);
                 }
                 Due::Pending(id) => self.expire_pending(id, effects),
-                Due::OrdersOf(account) => self.cancel_uncalled(account, effects),
+                Due::OrdersOf(account) => self.cancel_on_timer_expiry(account, effects),
                 Due::Lot(asset, number) => self.expire_lot(asset, number, effects),
             }
-            self.use_up_demand(effects);
+            self.consume_delivered_demand(effects);
         }
         self.next_deadline().is_some_and(|next| next <= stamp.time)
     }

@@ -18,14 +18,14 @@ const BITS: usize = u64::BITS as usize;
 #[derive(Debug, Default)]
 pub struct Frozen {
     /// The number of unread records.
-    left: usize,
+    unread: usize,
     /// For each table, a bitmap of the frozen slots whose records have not changed.
     unchanged: [Vec<u64>; Table::ALL.len()],
     /// The saved bytes of frozen records that have changed.
-    kept: BTreeMap<RecordKey, Box<[u8]>>,
+    saved: BTreeMap<RecordKey, Box<[u8]>>,
 }
 
-fn place_of(slot: Slot) -> (usize, u64) {
+fn bit_position(slot: Slot) -> (usize, u64) {
     (slot as usize / BITS, 1 << (slot as usize % BITS))
 }
 
@@ -36,18 +36,18 @@ impl Frozen {
 
     /// Returns whether the record must be copied before it changes.
     #[inline]
-    pub fn needs(&self, table: Table, slot: Slot) -> bool {
-        let (word, bit) = place_of(slot);
-        self.left > 0 && self.unchanged[usize::from(table.number()) - 1].get(word).is_some_and(|bits| bits & bit != 0)
+    pub fn must_copy(&self, table: Table, slot: Slot) -> bool {
+        let (word, bit) = bit_position(slot);
+        self.unread > 0 && self.unchanged[usize::from(table.number()) - 1].get(word).is_some_and(|bits| bits & bit != 0)
     }
 
     fn add(&mut self, table: Table, slots: Range<Slot>) {
         let unchanged = &mut self.unchanged[usize::from(table.number()) - 1];
         unchanged.resize(unchanged.len().max((slots.end as usize).div_ceil(BITS)), 0);
-        self.left += slots.len();
+        self.unread += slots.len();
         let mut next = slots.start;
         while next < slots.end {
-            let (word, first) = place_of(next);
+            let (word, first) = bit_position(next);
             let end = slots.end.min((word as Slot + 1) * u64::BITS);
             // Set one bit for each slot of the range in this word, starting at bit `first`.
             unchanged[word] |= (u64::MAX >> (u64::BITS - (end - next))) * first;
@@ -57,9 +57,9 @@ impl Frozen {
 
     /// Clears a record's bit, and returns whether it was set.
     fn clear(&mut self, RecordKey { table, slot }: RecordKey) -> bool {
-        let had = self.needs(table, slot);
+        let had = self.must_copy(table, slot);
         if had {
-            let (word, bit) = place_of(slot);
+            let (word, bit) = bit_position(slot);
             self.unchanged[usize::from(table.number()) - 1][word] ^= bit;
         }
         had
@@ -91,22 +91,22 @@ impl Ledger {
     pub fn read_frozen(&mut self, key: RecordKey, out: &mut Vec<u8>) {
         let frozen = &mut self.changes.frozen;
         let is_unchanged = frozen.clear(key);
-        frozen.left -= 1;
+        frozen.unread -= 1;
         if is_unchanged {
             return self.encode_record(key, out);
         }
         out.extend_from_slice(
-            &frozen.kept.remove(&key).expect("only frozen records can be read, and each is read once"),
+            &frozen.saved.remove(&key).expect("only frozen records can be read, and each is read once"),
         );
     }
 
     /// Marks a record as changed, and saves its old bytes if it is frozen. Must be called before the record changes.
     #[inline]
     pub(crate) fn touch(&mut self, table: Table, slot: Slot) {
-        if self.changes.frozen.needs(table, slot) {
+        if self.changes.frozen.must_copy(table, slot) {
             let mut bytes = Vec::with_capacity(table.record_len());
             self.encode_record(RecordKey { table, slot }, &mut bytes);
-            self.keep_bytes(RecordKey { table, slot }, bytes);
+            self.save_bytes(RecordKey { table, slot }, bytes);
         }
         self.changes.mark(table, slot);
     }
@@ -114,17 +114,17 @@ impl Ledger {
     /// Marks a record as changed. Must be called when an empty slot has received a record.
     #[inline]
     pub(crate) fn touch_new(&mut self, table: Table, slot: Slot) {
-        if self.changes.frozen.needs(table, slot) {
-            self.keep_bytes(RecordKey { table, slot }, vec![0; table.record_len()]);
+        if self.changes.frozen.must_copy(table, slot) {
+            self.save_bytes(RecordKey { table, slot }, vec![0; table.record_len()]);
         }
         self.changes.mark(table, slot);
     }
 
     #[cold]
-    fn keep_bytes(&mut self, key: RecordKey, bytes: Vec<u8>) {
+    fn save_bytes(&mut self, key: RecordKey, bytes: Vec<u8>) {
         let frozen = &mut self.changes.frozen;
         frozen.clear(key);
-        frozen.kept.insert(key, bytes.into_boxed_slice());
+        frozen.saved.insert(key, bytes.into_boxed_slice());
     }
 }
 
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn frozen_records_are_read_as_they_were_whatever_happens_meanwhile() {
+    fn frozen_records_are_unaffected_by_later_changes() {
         let mut exchange = Shop::stocked();
         exchange.enter(limit(ANN, Side::Sell, 5, 140));
         for read_before in [0, 1, 69, 100, 210, 282, 350] {
@@ -216,14 +216,14 @@ mod tests {
             keys.for_each(|key| read_one(&mut exchange, key));
             assert_eq!(read, before);
             assert_ne!(encoded(&exchange.ledger), before);
-            let Frozen { left, kept, .. } = &exchange.ledger.changes.frozen;
-            assert_eq!((*left, kept.len()), (0, 0));
+            let Frozen { unread, saved, .. } = &exchange.ledger.changes.frozen;
+            assert_eq!((*unread, saved.len()), (0, 0));
         }
     }
 
     #[test]
     #[should_panic(expected = "read once")]
-    fn a_record_that_is_not_frozen_cannot_be_read_as_one() {
+    fn reading_an_unfrozen_record_panics() {
         let mut ledger = Ledger::new();
         ledger.freeze(Table::Balance, 0..2);
         ledger.read_frozen(RecordKey { table: Table::Balance, slot: 2 }, &mut Vec::new());

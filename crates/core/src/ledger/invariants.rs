@@ -170,8 +170,8 @@ impl Ledger {
         }
         for (slot, (sum, debt)) in (0..).zip(sums) {
             ensure!(sum == 0, Asset, slot, "asset sums to {sum} instead of zero");
-            let kept = self.balances.debt(slot);
-            ensure!(i128::from(kept) == debt, Asset, slot, "debt is {debt}, but is tracked as {kept}");
+            let tracked = self.balances.debt(slot);
+            ensure!(i128::from(tracked) == debt, Asset, slot, "debt is {debt}, but is tracked as {tracked}");
             ensure!(debt <= i128::from(i64::MAX), Asset, slot, "debt is out of range");
         }
         Ok(())
@@ -253,13 +253,13 @@ impl Ledger {
     fn check_deadlines(&self) -> Result<(), BrokenInvariant> {
         let orders = self.orders.entries.iter().filter_map(|(_, entry)| entry.deadline());
         let pendings = self.pendings.entries.iter().filter_map(|(_, entry)| entry.deadline());
-        let uncalled = self.accounts.iter().filter_map(|AccountEntry { account, .. }| {
+        let cancel_timers = self.accounts.iter().filter_map(|AccountEntry { account, .. }| {
             account.cancel_all_at.map(|at| Deadline { at, due: Due::OrdersOf(account.id) })
         });
         let phases = self.schedule.entries.iter().map(|(_, scheduled)| scheduled.deadline());
         let reopenings = self.markets.iter().filter_map(|entry| entry.market.reopening());
         let lots = self.production.lots.terms.deadlines();
-        let others: Vec<Deadline> = uncalled.chain(phases).chain(reopenings).chain(lots).collect();
+        let others: Vec<Deadline> = cancel_timers.chain(phases).chain(reopenings).chain(lots).collect();
         let other_count = others.len();
         let all = orders.chain(pendings).chain(others);
         let count = all.filter(|deadline| self.deadlines.contains(deadline)).count();
@@ -282,13 +282,13 @@ mod tests {
     use crate::types::{OrderId, Price, Timestamp};
 
     /// Builds a state with two orders on each side and a pending transfer, corrupts it, and returns the violation.
-    fn check_after(breakage: impl Fn(&mut Ledger)) -> String {
+    fn check_after(corrupt: impl Fn(&mut Ledger)) -> String {
         let mut exchange = Exchange::new();
         for (price, side) in [(120, Side::Sell), (120, Side::Sell), (90, Side::Buy), (80, Side::Buy)] {
             exchange.enter(limit(ANN, side, 10, price));
         }
         exchange.accept(Body::Transfer(pending(BOB, ANN, USD, 10, Some(99))));
-        breakage(&mut exchange.ledger);
+        corrupt(&mut exchange.ledger);
         exchange.ledger.check_invariants().expect_err("the corruption is detected").reason
     }
 
@@ -298,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn every_breakage_is_found() {
+    fn every_corruption_is_detected() {
         let ann_usd = |ledger: &Ledger| ledger.balances.entries.slot((ANN, USD)).expect("Ann has a USD balance");
         let found = check_after(|ledger| {
             let slot = ann_usd(ledger);

@@ -24,9 +24,9 @@ use accounts::AccountEntry;
 use balances::Balances;
 use chain::Undo;
 use changes::Changes;
-use prefetch::Ahead;
+use prefetch::PrefetchPipeline;
 use records::{Asset, Header, TicketInTerm};
-use slots::Directory;
+use slots::KeyedTable;
 use transfers::Pendings;
 
 use crate::access::Access;
@@ -36,9 +36,9 @@ use crate::injected_bugs::{self, Bug};
 use crate::production::Production;
 use crate::rejection::Rejection;
 use crate::rules::LEVEL_FIRST;
-use crate::state::{History, RecordKey, Table, Used};
+use crate::state::{History, HistoryEntry, RecordKey, Table};
 use crate::table::{HashSeed, Index, Slot};
-use crate::trading::{Limits, MarketEntry, Orders, Reached, Schedule};
+use crate::trading::{Limits, MarketEntry, Orders, ReachedStop, Schedule};
 use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Timestamp};
 
 pub(crate) use deadlines::{Deadline, Due};
@@ -50,12 +50,12 @@ pub use query::Hold;
 #[derive(Debug)]
 pub struct Ledger {
     pub(crate) header: Header,
-    pub(crate) assets: Directory<Asset>,
+    pub(crate) assets: KeyedTable<Asset>,
     /// The index of assets by code.
     asset_codes: Index,
-    pub(crate) accounts: Directory<AccountEntry>,
+    pub(crate) accounts: KeyedTable<AccountEntry>,
     pub(crate) balances: Balances,
-    pub(crate) markets: Directory<MarketEntry>,
+    pub(crate) markets: KeyedTable<MarketEntry>,
     /// The index of markets by symbol.
     pub(crate) market_symbols: Index,
     /// The fee accounts of all markets, each paired with the asset in which it collects fees.
@@ -68,14 +68,14 @@ pub struct Ledger {
     pub(crate) caller: PrincipalId,
     pub(crate) deadlines: BTreeSet<Deadline>,
     /// Orders whose stop price was reached but that have not been triggered yet.
-    pub(crate) reached: BTreeSet<Reached>,
+    pub(crate) reached: BTreeSet<ReachedStop>,
     /// Markets whose auction has not finished uncrossing.
     pub(crate) uncrossing: BTreeSet<MarketId>,
     pub(crate) schedule: Schedule,
     pub(crate) limits: Limits,
     pub(crate) changes: Changes,
     pub(crate) undo: Undo,
-    ahead: Ahead,
+    pipeline: PrefetchPipeline,
 }
 
 impl Default for Ledger {
@@ -103,11 +103,11 @@ impl Ledger {
                 planning_changed: Sequence(0),
                 access_enabled: false,
             },
-            assets: Directory::new(seed),
+            assets: KeyedTable::new(seed),
             asset_codes: Index::new(seed),
-            accounts: Directory::new(seed),
+            accounts: KeyedTable::new(seed),
             balances: Balances::new(seed),
-            markets: Directory::new(seed),
+            markets: KeyedTable::new(seed),
             market_symbols: Index::new(seed),
             fees_paid: BTreeSet::new(),
             orders: Orders::with_rows(std::iter::empty(), seed),
@@ -122,7 +122,7 @@ impl Ledger {
             limits: Limits::default(),
             changes: Changes::default(),
             undo: Undo::default(),
-            ahead: Ahead::default(),
+            pipeline: PrefetchPipeline::default(),
         }
     }
 
@@ -189,24 +189,24 @@ impl Ledger {
         history: &mut impl History,
         effects: &mut Effects,
     ) {
-        let mut place = 0;
+        let mut index = 0;
         let mut callers = Callers::new(&proposal.callers);
-        while let Some(first) = proposal.commands.get(place) {
-            self.look_ahead(&proposal.commands, place, history);
+        while let Some(first) = proposal.commands.get(index) {
+            self.advance_prefetch(&proposal.commands, index, history);
             if !first.linked {
-                let origin = origin_of(first, fingerprints[place], callers.next());
+                let origin = origin_of(first, fingerprints[index], callers.next());
                 self.apply_command(stamp, first, origin, history, effects);
-                place += 1;
+                index += 1;
                 continue;
             }
-            let rest = &proposal.commands[place..];
+            let rest = &proposal.commands[index..];
             let links = rest.iter().take_while(|command| command.linked).count();
             let chain = &rest[..(links + 1).min(rest.len())];
-            let origins = chain.iter().zip(&fingerprints[place..]);
+            let origins = chain.iter().zip(&fingerprints[index..]);
             let origin = |(command, fingerprint): (&Command, &u64)| origin_of(command, *fingerprint, callers.next());
             let origins: Vec<Origin> = origins.map(origin).collect();
             self.apply_chain(stamp, chain, &origins, history, effects);
-            place += chain.len();
+            index += chain.len();
         }
         history.applied(effects);
     }
@@ -237,30 +237,30 @@ impl Ledger {
         history: &mut impl History,
         effects: &mut Effects,
     ) {
-        let lacking = self.right_lacking(origin.by, &command.body);
-        if let Some(answered) = Self::answered(&origin, lacking.is_none(), history) {
-            effects.outcomes.push(answered);
+        let missing_permission = self.missing_permission_if_enabled(origin.by, &command.body);
+        if let Some(prior_outcome) = Self::prior_outcome(&origin, missing_permission.is_none(), history) {
+            effects.outcomes.push(prior_outcome);
             return;
         }
         let record = self.begin_record(stamp, Some(origin), effects);
-        if let Some(right) = lacking {
+        if let Some(right) = missing_permission {
             self.reject(Rejection::NotAllowed, effects);
             self.emit(EventBody::RightMissing(right), effects);
             return self.remember(origin, record, history, effects);
         }
         self.caller = origin.by;
         // Stop orders that an earlier command reached do not belong in this command's record.
-        let is_busy = self.has_reached();
+        let is_busy = self.has_reached_stops();
         match self.execute(command, history, effects) {
             Ok(()) => {
-                if !is_busy && self.has_reached() {
-                    self.follow_up(effects);
+                if !is_busy && self.has_reached_stops() {
+                    self.trigger_reached_stops(effects);
                 }
-                self.use_up_demand(effects);
+                self.consume_delivered_demand(effects);
             }
             Err(reason) => {
                 self.reject(reason, effects);
-                self.tell_missing(&command.body, reason, effects);
+                self.emit_missing_materials(&command.body, reason, effects);
             }
         }
         self.remember(origin, record, history, effects);
@@ -338,8 +338,8 @@ impl Ledger {
 
     /// Returns the permission that the caller is missing for a command, if access control is enabled.
     #[inline]
-    fn right_lacking(&self, by: PrincipalId, body: &Body) -> Option<Right> {
-        if self.header.access_enabled { self.lacking(by, body) } else { None }
+    fn missing_permission_if_enabled(&self, by: PrincipalId, body: &Body) -> Option<Right> {
+        if self.header.access_enabled { self.missing_permission(by, body) } else { None }
     }
 
     /// Returns the sequence of the next event.
@@ -353,7 +353,7 @@ impl Ledger {
         self.header.sequence = self.next_sequence();
         effects.push_event(body);
         if self.production.lots.have_moved() {
-            self.tell_lots(effects);
+            self.emit_lot_moves(effects);
         }
     }
 
@@ -367,7 +367,7 @@ impl Ledger {
 
     fn remember(&self, origin: Origin, record: u32, history: &mut impl History, effects: &mut Effects) {
         let sequence = effects.sequence_of(record);
-        history.remember(origin.key, Used { fingerprint: origin.fingerprint, sequence });
+        history.remember(origin.key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
         effects.outcomes.push(Outcome::Applied { record });
     }
 }

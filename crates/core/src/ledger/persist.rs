@@ -100,9 +100,9 @@ impl Ledger {
 
     fn restore_header(&mut self, rows: Vec<(Slot, Header)>) -> Result<(), RestoreError> {
         let mut rows = dense(Table::Header, rows)?.into_iter();
-        let (_, header) = rows.next().ok_or_else(|| wrong(Table::Header, HEADER_SLOT, "record is missing"))?;
+        let (_, header) = rows.next().ok_or_else(|| restore_error(Table::Header, HEADER_SLOT, "record is missing"))?;
         if let Some((slot, _)) = rows.next() {
-            return Err(wrong(Table::Header, slot, "duplicate record"));
+            return Err(restore_error(Table::Header, slot, "duplicate record"));
         }
         self.header = header;
         Ok(())
@@ -110,7 +110,7 @@ impl Ledger {
 
     fn restore_assets(&mut self, rows: Vec<(Slot, Asset)>) -> Result<(), RestoreError> {
         for (slot, asset) in dense(Table::Asset, rows)? {
-            self.add_asset(asset).map_err(|reason| wrong(Table::Asset, slot, reason.code()))?;
+            self.add_asset(asset).map_err(|reason| restore_error(Table::Asset, slot, reason.code()))?;
         }
         Ok(())
     }
@@ -118,7 +118,7 @@ impl Ledger {
     fn restore_accounts(&mut self, rows: Vec<(Slot, Account)>) -> Result<(), RestoreError> {
         for (slot, account) in dense(Table::Account, rows)? {
             if self.accounts.slot(account.id).is_some() {
-                return Err(wrong(Table::Account, slot, "duplicate account id"));
+                return Err(restore_error(Table::Account, slot, "duplicate account id"));
             }
             let due = Due::OrdersOf(account.id);
             self.deadlines.extend(account.cancel_all_at.map(|at| Deadline { at, due }));
@@ -131,13 +131,13 @@ impl Ledger {
         for (slot, balance) in dense(Table::Balance, rows)? {
             let owner = self.accounts.slot(balance.account);
             let (Some(owner), Some(asset)) = (owner, self.assets.slot(balance.asset)) else {
-                return Err(wrong(Table::Balance, slot, "unknown account or asset"));
+                return Err(restore_error(Table::Balance, slot, "unknown account or asset"));
             };
             if self.balance(balance.account, balance.asset).is_some() {
-                return Err(wrong(Table::Balance, slot, "duplicate balance"));
+                return Err(restore_error(Table::Balance, slot, "duplicate balance"));
             }
             if self.balances.add(balance, asset).is_none() {
-                return Err(wrong(Table::Balance, slot, "balance is out of range"));
+                return Err(restore_error(Table::Balance, slot, "balance is out of range"));
             }
             self.accounts[owner].balances.push_back(&mut self.balances.of_account, slot);
         }
@@ -146,7 +146,7 @@ impl Ledger {
 
     fn restore_markets(&mut self, rows: Vec<(Slot, Market)>) -> Result<(), RestoreError> {
         for (slot, market) in dense(Table::Market, rows)? {
-            self.add_market(market).map_err(|reason| wrong(Table::Market, slot, reason.code()))?;
+            self.add_market(market).map_err(|reason| restore_error(Table::Market, slot, reason.code()))?;
             self.deadlines.extend(market.reopening());
             self.uncrossing.extend(market.is_uncrossing.then_some(market.id));
         }
@@ -157,11 +157,11 @@ impl Ledger {
         let rows = in_order(Table::PhaseChange, rows)?;
         for (slot, scheduled) in &rows {
             if self.markets.slot(scheduled.market).is_none() {
-                return Err(wrong(Table::PhaseChange, *slot, "unknown market"));
+                return Err(restore_error(Table::PhaseChange, *slot, "unknown market"));
             }
             self.deadlines.insert(scheduled.deadline());
         }
-        let twice = || wrong(Table::PhaseChange, 0, "a market has two phase changes at the same time");
+        let twice = || restore_error(Table::PhaseChange, 0, "a market has two phase changes at the same time");
         self.schedule = Schedule::with_rows(&rows).ok_or_else(twice)?;
         Ok(())
     }
@@ -170,10 +170,10 @@ impl Ledger {
         let rows = in_order(Table::TradingLimits, rows)?;
         for (slot, row) in &rows {
             if self.accounts.slot(row.account).is_none() || self.assets.slot(row.asset).is_none() {
-                return Err(wrong(Table::TradingLimits, *slot, "unknown account or asset"));
+                return Err(restore_error(Table::TradingLimits, *slot, "unknown account or asset"));
             }
         }
-        let twice = || wrong(Table::TradingLimits, 0, "duplicate limits for an account and asset");
+        let twice = || restore_error(Table::TradingLimits, 0, "duplicate limits for an account and asset");
         self.limits = Limits::with_rows(&rows).ok_or_else(twice)?;
         Ok(())
     }
@@ -188,7 +188,7 @@ impl Ledger {
             let Order { id, account, client_order_id, .. } = entry.order;
             let by_client_id = self.orders.slot_by_client_id(account, client_order_id);
             if self.orders.slot(id) != Some(*slot) || by_client_id != Some(*slot) {
-                return Err(wrong(Table::Order, *slot, "duplicate order id or client order id"));
+                return Err(restore_error(Table::Order, *slot, "duplicate order id or client order id"));
             }
         }
         entries.sort_unstable_by_key(|(_, entry)| entry.order.id);
@@ -202,7 +202,7 @@ impl Ledger {
                 self.markets.slot(entry.order.market).expect("the market was checked when the entry was built");
             let side = self.markets[market].book.side_mut(entry.order.side);
             if side.open().checked_add(entry.order.open.0).is_none() {
-                return Err(wrong(Table::Order, *slot, "the book's open quantity overflows"));
+                return Err(restore_error(Table::Order, *slot, "the book's open quantity overflows"));
             }
             side.insert(&mut self.orders, *slot);
             if entry.order.time_in_force == TimeInForce::GoodForAuction {
@@ -220,7 +220,7 @@ impl Ledger {
             let order = self.orders.entries.get(slot).map(|entry| entry.order);
             let order = order.filter(|order| order.id == stop.order);
             let Some(market) = order.and_then(|order| self.markets.slot(order.market)) else {
-                return Err(wrong(Table::Stop, slot, "the stop's order is missing"));
+                return Err(restore_error(Table::Stop, slot, "the stop's order is missing"));
             };
             self.add_stop(market, slot, stop);
         }
@@ -230,19 +230,19 @@ impl Ledger {
     fn order_entry(&self, slot: Slot, order: Order) -> Result<OrderEntry, RestoreError> {
         let owner = self.accounts.slot(order.account);
         let (Some(owner), Some(market)) = (owner, self.markets.find(order.market)) else {
-            return Err(wrong(Table::Order, slot, "unknown account or market"));
+            return Err(restore_error(Table::Order, slot, "unknown account or market"));
         };
         let is_bounded = order.waits() || order.time_in_force == TimeInForce::GoodForAuction;
         let has_limit = matches!(order.pricing, Pricing::Limit(_)) || (is_bounded && order.limit().is_some());
         if !has_limit {
-            return Err(wrong(Table::Order, slot, "resting order has no limit price"));
+            return Err(restore_error(Table::Order, slot, "resting order has no limit price"));
         }
         if order.hidden > Quantity(0) && order.hidden >= order.open {
-            return Err(wrong(Table::Order, slot, "hidden quantity is not below the open quantity"));
+            return Err(restore_error(Table::Order, slot, "hidden quantity is not below the open quantity"));
         }
         let given = self.assets[market.given(order.side)].id;
         let Some(held_in) = self.balances.entries.slot((order.account, given)) else {
-            return Err(wrong(Table::Order, slot, "the balance for the order's reservation is missing"));
+            return Err(restore_error(Table::Order, slot, "the balance for the order's reservation is missing"));
         };
         Ok(OrderEntry::new(order, owner, held_in))
     }
@@ -252,7 +252,7 @@ impl Ledger {
         for (slot, pending) in in_order(Table::Pending, rows)? {
             let owner = self.accounts.slot(pending.debit).filter(|_| self.accounts.slot(pending.credit).is_some());
             let (Some(debtor), Some(_)) = (owner, self.assets.slot(pending.asset)) else {
-                return Err(wrong(Table::Pending, slot, "unknown account or asset"));
+                return Err(restore_error(Table::Pending, slot, "unknown account or asset"));
             };
             entries.push((slot, PendingEntry::new(pending, debtor)));
         }
@@ -260,7 +260,7 @@ impl Ledger {
         entries.sort_unstable_by_key(|(_, entry)| entry.pending.sequence);
         for (slot, entry) in &entries {
             if self.pendings.slot(entry.pending.id) != Some(*slot) {
-                return Err(wrong(Table::Pending, *slot, "duplicate transfer id"));
+                return Err(restore_error(Table::Pending, *slot, "duplicate transfer id"));
             }
             self.accounts[entry.debtor].pendings.push_back(&mut self.pendings.of_debtor, *slot);
             self.deadlines.extend(entry.deadline());
@@ -276,7 +276,7 @@ pub fn put(record: Option<&impl Encode>, out: &mut Vec<u8>) {
     }
 }
 
-pub fn wrong(table: Table, slot: Slot, reason: impl Into<String>) -> RestoreError {
+pub fn restore_error(table: Table, slot: Slot, reason: impl Into<String>) -> RestoreError {
     RestoreError { key: RecordKey { table, slot }, reason: reason.into() }
 }
 
@@ -319,7 +319,7 @@ impl Rows {
 pub fn read_into<T: Decode>(rows: &mut Vec<(Slot, T)>, key: RecordKey, bytes: &[u8]) -> Result<(), RestoreError> {
     let RecordKey { table, slot } = key;
     if bytes.len() != table.record_len() {
-        return Err(wrong(table, slot, format!("invalid record length: {} bytes", bytes.len())));
+        return Err(restore_error(table, slot, format!("invalid record length: {} bytes", bytes.len())));
     }
     let is_zero = |bytes: &[u8]| bytes.iter().all(|&byte| byte == 0);
     if is_zero(bytes) {
@@ -327,12 +327,12 @@ pub fn read_into<T: Decode>(rows: &mut Vec<(Slot, T)>, key: RecordKey, bytes: &[
     }
     let (version, rest) = (bytes[0], &bytes[1..]);
     if version != RECORD_VERSION {
-        return Err(wrong(table, slot, format!("unknown format version {version}")));
+        return Err(restore_error(table, slot, format!("unknown format version {version}")));
     }
     let mut input = Reader::new(rest);
-    let record = T::decode(&mut input).map_err(|error| wrong(table, slot, error.to_string()))?;
+    let record = T::decode(&mut input).map_err(|error| restore_error(table, slot, error.to_string()))?;
     if !is_zero(input.remaining()) {
-        return Err(wrong(table, slot, "nonzero bytes after the end of the record"));
+        return Err(restore_error(table, slot, "nonzero bytes after the end of the record"));
     }
     rows.push((slot, record));
     Ok(())
@@ -342,7 +342,7 @@ pub fn read_into<T: Decode>(rows: &mut Vec<(Slot, T)>, key: RecordKey, bytes: &[
 pub fn in_order<T>(table: Table, mut rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, T)>, RestoreError> {
     rows.sort_by_key(|(slot, _)| *slot);
     match rows.windows(2).find(|pair| pair[0].0 == pair[1].0) {
-        Some(pair) => Err(wrong(table, pair[0].0, "duplicate record")),
+        Some(pair) => Err(restore_error(table, pair[0].0, "duplicate record")),
         None => Ok(rows),
     }
 }
@@ -351,7 +351,7 @@ pub fn in_order<T>(table: Table, mut rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, 
 pub fn dense<T>(table: Table, rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, T)>, RestoreError> {
     let rows = in_order(table, rows)?;
     match (0..).zip(&rows).find(|(expected, (slot, _))| expected != slot) {
-        Some((expected, _)) => Err(wrong(table, expected, "record is missing")),
+        Some((expected, _)) => Err(restore_error(table, expected, "record is missing")),
         None => Ok(rows),
     }
 }
@@ -393,7 +393,7 @@ mod tests {
     }
 
     #[test]
-    fn a_state_reads_back_from_its_records_in_any_order() {
+    fn state_restores_from_records_in_any_order() {
         let exchange = busy_exchange();
         let mut stored = store(&exchange.ledger);
         stored.reverse();
@@ -412,9 +412,9 @@ mod tests {
     }
 
     #[test]
-    fn no_two_assets_have_one_code() {
+    fn restore_rejects_duplicate_asset_codes() {
         let mut stored = store(&busy_exchange().ledger);
-        let assets: Vec<usize> = (0..stored.len()).filter(|place| stored[*place].0.table == Table::Asset).collect();
+        let assets: Vec<usize> = (0..stored.len()).filter(|index| stored[*index].0.table == Table::Asset).collect();
         // The code follows the version and the id.
         let code = 5..5 + crate::types::Code::LEN_MAX;
         let first = stored[assets[0]].1[code.clone()].to_vec();
@@ -435,11 +435,11 @@ mod tests {
     }
 
     #[test]
-    fn no_record_can_be_missing_or_stand_twice() {
+    fn restore_rejects_missing_and_duplicate_records() {
         let stored = store(&busy_exchange().ledger);
-        for place in 0..stored.len() {
+        for index in 0..stored.len() {
             let mut fewer = stored.clone();
-            let (key, bytes) = fewer.remove(place);
+            let (key, bytes) = fewer.remove(index);
             assert!(restore(&fewer).is_err(), "without {key:?}");
             let mut twice = stored.clone();
             twice.push((key, bytes));
@@ -449,12 +449,12 @@ mod tests {
     }
 
     #[test]
-    fn changed_bytes_are_refused_or_read_as_they_are_and_never_panic() {
+    fn corrupt_bytes_fail_or_round_trip_without_panic() {
         let stored = store(&busy_exchange().ledger);
-        for place in 0..stored.len() {
-            for byte in 0..stored[place].1.len() {
+        for index in 0..stored.len() {
+            for byte in 0..stored[index].1.len() {
                 let mut changed = stored.clone();
-                changed[place].1[byte] ^= 0x41;
+                changed[index].1[byte] ^= 0x41;
                 if let Ok(ledger) = restore(&changed) {
                     assert_eq!(store(&ledger), changed, "a record changed in the round trip");
                 }

@@ -11,7 +11,7 @@
 
 use super::Ledger;
 use super::records::Order;
-use super::slots::{Directory, Keyed};
+use super::slots::{Keyed, KeyedTable};
 use crate::command::{Body, BuyPurchase, Command, NewOrder, OrderRef, Pricing};
 use crate::state::{History, Table};
 use crate::table::{Hash, Slot};
@@ -23,14 +23,14 @@ use crate::types::{AccountId, AssetId, CommandId, MarketId, Side};
 const BALANCES_MIN: u32 = if cfg!(debug_assertions) { 0 } else { 4_000 };
 
 /// The number of prefetch stages per command.
-const STEPS: usize = 3;
+const STAGES: usize = 3;
 
 /// The distance in commands between two stages, and between the last stage and execution. After that delay of a
 /// microsecond or more, the data has arrived and is still in the L1 cache.
-const APART: usize = 4;
+const STAGE_DISTANCE: usize = 4;
 
 /// The size of the ring buffer for commands that have started prefetching but have not run yet.
-const ROOM: usize = (STEPS * APART + 1).next_power_of_two();
+const RING_SIZE: usize = (STAGES * STAGE_DISTANCE + 1).next_power_of_two();
 
 /// The hashes of the keys that one command refers to.
 #[derive(Debug, Default)]
@@ -47,27 +47,27 @@ struct Hashes {
 /// The likely slots of a command's records. They are only hints, because keys were not compared and an earlier command
 /// may have changed the slots.
 #[derive(Debug, Default)]
-struct Places {
+struct SlotHints {
     accounts: [Option<Slot>; 2],
     balances: [Option<Slot>; 2],
     order: Option<Slot>,
     level: Option<Slot>,
 }
 
-/// The prefetch pipeline. Each command is stored at its index in the proposal modulo [`ROOM`].
+/// The prefetch pipeline. Each command is stored at its index in the proposal modulo [`RING_SIZE`].
 #[derive(Debug, Default)]
-pub struct Ahead {
-    hashes: [Hashes; ROOM],
-    places: [Places; ROOM],
+pub struct PrefetchPipeline {
+    hashes: [Hashes; RING_SIZE],
+    hints: [SlotHints; RING_SIZE],
     /// The index of the command that is running.
-    turn: usize,
+    current: usize,
     /// The index of the next command to enter the first stage.
     next: usize,
 }
 
-impl Ahead {
-    fn places(&self) -> &Places {
-        &self.places[self.turn % ROOM]
+impl PrefetchPipeline {
+    fn hints(&self) -> &SlotHints {
+        &self.hints[self.current % RING_SIZE]
     }
 }
 
@@ -82,34 +82,34 @@ fn entered(command: &Command) -> Option<&NewOrder> {
 
 /// Returns the hinted slot whose record has the key, or falls back to an index lookup.
 #[inline]
-fn slot_among<T: Keyed>(places: [Option<Slot>; 2], rows: &Directory<T>, key: T::Key) -> Option<Slot> {
-    let found = places.into_iter().flatten().find(|slot| rows.get(*slot).is_some_and(|row| row.key() == key));
+fn slot_among<T: Keyed>(hints: [Option<Slot>; 2], rows: &KeyedTable<T>, key: T::Key) -> Option<Slot> {
+    let found = hints.into_iter().flatten().find(|slot| rows.get(*slot).is_some_and(|row| row.key() == key));
     found.or_else(|| rows.slot(key))
 }
 
 impl Ledger {
-    /// Advances the pipeline before the command at index `turn` runs. Later commands move on by one stage.
-    pub(super) fn look_ahead(&mut self, commands: &[Command], turn: usize, history: &impl History) {
-        self.ahead.turn = turn;
+    /// Advances the pipeline before the command at index `current` runs. Later commands move on by one stage.
+    pub(super) fn advance_prefetch(&mut self, commands: &[Command], current: usize, history: &impl History) {
+        self.pipeline.current = current;
         // A long chain runs as a unit, so skip any of its commands that never entered the pipeline.
-        self.ahead.next = if turn == 0 { 0 } else { self.ahead.next.max(turn) };
+        self.pipeline.next = if current == 0 { 0 } else { self.pipeline.next.max(current) };
         let is_large = self.balances.entries.len() > BALANCES_MIN;
-        while is_large && self.ahead.next <= turn + STEPS * APART {
-            let next = self.ahead.next;
-            self.ahead.next += 1;
-            let behind = |steps: usize| {
-                let place = next.checked_sub(steps * APART)?;
-                Some((place % ROOM, commands.get(place)?))
+        while is_large && self.pipeline.next <= current + STAGES * STAGE_DISTANCE {
+            let next = self.pipeline.next;
+            self.pipeline.next += 1;
+            let at_stage = |steps: usize| {
+                let index = next.checked_sub(steps * STAGE_DISTANCE)?;
+                Some((index % RING_SIZE, commands.get(index)?))
             };
-            if let Some((place, command)) = behind(0) {
-                self.ahead.hashes[place] = self.prefetch_indexes(command);
+            if let Some((index, command)) = at_stage(0) {
+                self.pipeline.hashes[index] = self.prefetch_indexes(command);
                 history.prefetch(&command.key());
             }
-            if let Some((place, command)) = behind(1) {
-                self.ahead.places[place] = self.prefetch_records(command, &self.ahead.hashes[place]);
+            if let Some((index, command)) = at_stage(1) {
+                self.pipeline.hints[index] = self.prefetch_records(command, &self.pipeline.hashes[index]);
             }
-            if let Some((place, command)) = behind(2) {
-                self.ahead.places[place].balances = self.prefetch_lists(command, &self.ahead.places[place]);
+            if let Some((index, command)) = at_stage(2) {
+                self.pipeline.hints[index].balances = self.prefetch_lists(command, &self.pipeline.hints[index]);
             }
         }
     }
@@ -155,11 +155,11 @@ impl Ledger {
     }
 
     /// Stage 2: resolves the hashes to slots and prefetches the records.
-    fn prefetch_records(&self, command: &Command, hashes: &Hashes) -> Places {
+    fn prefetch_records(&self, command: &Command, hashes: &Hashes) -> SlotHints {
         let guess_balance = |hash| self.balances.entries.guess(hash).inspect(|slot| self.prefetch_mark(*slot));
         let by_client_id = || self.orders.guess_by_client_id(hashes.client_order?);
         let guess_level = |order: &NewOrder| self.side_of(order.market, order.side)?.guess_level(hashes.level?);
-        Places {
+        SlotHints {
             accounts: hashes.accounts.map(|hash| self.accounts.guess(hash?)),
             balances: hashes.balances.map(|hash| guess_balance(hash?)),
             order: hashes.order.and_then(|hash| self.orders.guess(hash)).or_else(by_client_id),
@@ -169,8 +169,8 @@ impl Ledger {
 
     /// Stage 3: prefetches the lists that an order joins or leaves, and the balance that holds its reservation. Returns
     /// the slots of the command's balances.
-    fn prefetch_lists(&self, command: &Command, places: &Places) -> [Option<Slot>; 2] {
-        if let Some((slot, entry)) = places.order.and_then(|slot| Some((slot, self.orders.entries.get(slot)?))) {
+    fn prefetch_lists(&self, command: &Command, hints: &SlotHints) -> [Option<Slot>; 2] {
+        if let Some((slot, entry)) = hints.order.and_then(|slot| Some((slot, self.orders.entries.get(slot)?))) {
             self.balances.entries.prefetch_slot(entry.held_in);
             self.prefetch_mark(entry.held_in);
             self.orders.prefetch_removal(slot);
@@ -180,14 +180,14 @@ impl Ledger {
             return [Some(entry.held_in), None];
         }
         if let Some(order) = entered(command) {
-            if let Some(account) = places.accounts[0].and_then(|slot| self.accounts.get(slot)) {
+            if let Some(account) = hints.accounts[0].and_then(|slot| self.accounts.get(slot)) {
                 account.orders.prefetch_tail(&self.orders.of_owner);
             }
-            if let Some((side, level)) = self.side_of(order.market, order.side).zip(places.level) {
+            if let Some((side, level)) = self.side_of(order.market, order.side).zip(hints.level) {
                 side.prefetch_tail(level, &self.orders);
             }
         }
-        places.balances
+        hints.balances
     }
 
     fn prefetch_mark(&self, balance: Slot) {
@@ -201,13 +201,13 @@ impl Ledger {
     /// Returns the slot of an account.
     #[inline]
     pub(super) fn account_slot(&self, id: AccountId) -> Option<Slot> {
-        slot_among(self.ahead.places().accounts, &self.accounts, id)
+        slot_among(self.pipeline.hints().accounts, &self.accounts, id)
     }
 
     /// Returns the slot of an account's balance in an asset, if the balance exists.
     #[inline]
-    pub(super) fn known_balance(&self, key: (AccountId, AssetId)) -> Option<Slot> {
-        slot_among(self.ahead.places().balances, &self.balances.entries, key)
+    pub(super) fn find_balance_slot(&self, key: (AccountId, AssetId)) -> Option<Slot> {
+        slot_among(self.pipeline.hints().balances, &self.balances.entries, key)
     }
 
     /// Returns the slot of an open order. A client order id is looked up within `account`.
@@ -217,7 +217,7 @@ impl Ledger {
             OrderRef::OrderId(named) => *id == named,
             OrderRef::ClientOrderId(named) => (*owner, *client_order_id) == (account, named),
         };
-        let guess = self.ahead.places().order;
+        let guess = self.pipeline.hints().order;
         let found = guess.filter(|slot| self.orders.entries.get(*slot).is_some_and(|entry| is_named(&entry.order)));
         found.or_else(|| match named {
             OrderRef::OrderId(id) => self.orders.slot(id),

@@ -158,7 +158,7 @@ impl Ledger {
     /// Returns the number of order slots across all markets. It is the upper bound of the ranges for
     /// [`Self::market_orders_in`].
     #[must_use]
-    pub fn order_places(&self) -> u32 {
+    pub fn order_slot_count(&self) -> u32 {
         self.orders.entries.places()
     }
 

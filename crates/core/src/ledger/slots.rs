@@ -6,16 +6,16 @@ use std::ops::{Index as At, IndexMut as AtMut};
 use crate::prefetch::prefetch_at;
 use crate::table::{Hash, HashSeed, Index, Key, NO_SLOT, Slot};
 
-/// A table that reaches this size reserves [`ROOM_BYTES`] of address space, so that it is never reallocated again.
+/// A table that reaches this size reserves [`RESERVE_BYTES`] of address space, so that it is never reallocated again.
 const LARGE_BYTES: usize = 1 << 20;
 /// More than any table needs. Reserved address space uses no memory until it is touched.
-const ROOM_BYTES: usize = 1 << 36;
+const RESERVE_BYTES: usize = 1 << 36;
 
 /// Appends a row. A large table avoids reallocation, because all commands would wait for the copy. If the address space
 /// cannot be reserved, the table grows normally.
 fn push<T>(rows: &mut Vec<T>, row: T) {
     if rows.len() == rows.capacity() && size_of_val(rows.as_slice()) >= LARGE_BYTES {
-        let _ = rows.try_reserve_exact(ROOM_BYTES / size_of::<T>());
+        let _ = rows.try_reserve_exact(RESERVE_BYTES / size_of::<T>());
     }
     rows.push(row);
 }
@@ -31,12 +31,12 @@ pub trait Keyed {
 
 /// Records in the order of creation, with an index by key.
 #[derive(Debug)]
-pub struct Directory<T: Keyed> {
+pub struct KeyedTable<T: Keyed> {
     rows: Vec<T>,
     index: Index,
 }
 
-impl<T: Keyed> Directory<T> {
+impl<T: Keyed> KeyedTable<T> {
     /// Creates an empty table.
     pub fn new(seed: HashSeed) -> Self {
         Self { rows: Vec::new(), index: Index::new(seed) }
@@ -107,7 +107,7 @@ impl<T: Keyed> Directory<T> {
     }
 }
 
-impl<T: Keyed> At<Slot> for Directory<T> {
+impl<T: Keyed> At<Slot> for KeyedTable<T> {
     type Output = T;
 
     fn index(&self, slot: Slot) -> &T {
@@ -115,7 +115,7 @@ impl<T: Keyed> At<Slot> for Directory<T> {
     }
 }
 
-impl<T: Keyed> AtMut<Slot> for Directory<T> {
+impl<T: Keyed> AtMut<Slot> for KeyedTable<T> {
     fn index_mut(&mut self, slot: Slot) -> &mut T {
         &mut self.rows[slot as usize]
     }
@@ -243,7 +243,7 @@ impl<const LIST: u8> Links<LIST> {
 
     /// Prefetches the links of the record's neighbours, which change when the record is removed.
     #[inline]
-    pub fn prefetch_beside(&self, slot: Slot) {
+    pub fn prefetch_neighbours(&self, slot: Slot) {
         if let Some(&Neighbours { prev, next }) = self.neighbours.get(slot as usize) {
             self.prefetch(prev);
             self.prefetch(next);
@@ -305,7 +305,7 @@ impl<const LIST: u8> List<LIST> {
 
     /// Removes a record and returns its former neighbours.
     pub fn remove(&mut self, links: &mut Links<LIST>, slot: Slot) -> Neighbours {
-        let stood @ Neighbours { prev, next } = links.at(slot);
+        let position @ Neighbours { prev, next } = links.at(slot);
         match prev {
             NO_SLOT => self.head = next,
             prev => links.at_mut(prev).next = next,
@@ -315,13 +315,13 @@ impl<const LIST: u8> List<LIST> {
             next => links.at_mut(next).prev = prev,
         }
         self.len -= 1;
-        stood
+        position
     }
 
     /// Undoes the most recent [`Self::remove`] that has not been undone yet.
-    pub fn put_back(&mut self, links: &mut Links<LIST>, slot: Slot, stood: Neighbours) {
-        links.set(slot, stood);
-        let Neighbours { prev, next } = stood;
+    pub fn put_back(&mut self, links: &mut Links<LIST>, slot: Slot, position: Neighbours) {
+        links.set(slot, position);
+        let Neighbours { prev, next } = position;
         match prev {
             NO_SLOT => self.head = slot,
             prev => links.at_mut(prev).next = slot,
@@ -354,7 +354,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_keeps_its_order_through_removals_and_their_undoing() {
+    fn list_order_survives_remove_and_undo() {
         let (mut rows, mut links) = (Slab::default(), Links::default());
         let mut list = List::<0>::default();
         let slots: Vec<Slot> = (0..5).map(|number| rows.insert(number)).collect();
@@ -363,8 +363,8 @@ mod tests {
         }
         let mut removed = Vec::new();
         for place in [2, 0, 4, 1] {
-            let stood = list.remove(&mut links, slots[place]);
-            removed.push((slots[place], stood, rows.remove(slots[place])));
+            let position = list.remove(&mut links, slots[place]);
+            removed.push((slots[place], position, rows.remove(slots[place])));
         }
         assert_eq!(numbers(list, &links, &rows), [3]);
         let in_a_freed_slot = rows.insert(9);
@@ -372,9 +372,9 @@ mod tests {
         assert_eq!(numbers(list, &links, &rows), [3, 9]);
         list.remove(&mut links, in_a_freed_slot);
         rows.remove(in_a_freed_slot);
-        for (slot, stood, row) in removed.into_iter().rev() {
+        for (slot, position, row) in removed.into_iter().rev() {
             rows.put_back(slot, row);
-            list.put_back(&mut links, slot, stood);
+            list.put_back(&mut links, slot, position);
         }
         assert_eq!(numbers(list, &links, &rows), [0, 1, 2, 3, 4]);
         let back: Vec<u32> = list.iter_back(&links).map(|slot| rows[slot]).collect();
@@ -383,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slab_uses_a_freed_slot_again() {
+    fn slab_reuses_freed_slots() {
         let mut slab = Slab::default();
         let first = slab.insert('a');
         slab.insert('b');

@@ -174,7 +174,7 @@ impl Ledger {
     }
 
     /// Voids an account's pending transfers of an asset, newest first, until at least `missing` has been released.
-    pub(crate) fn void_youngest(&mut self, debtor: Slot, asset: Slot, missing: u64, effects: &mut Effects) {
+    pub(crate) fn void_newest(&mut self, debtor: Slot, asset: Slot, missing: u64, effects: &mut Effects) {
         let asset = self.assets[asset].id;
         let of_debtor = self.accounts[debtor].pendings.iter(&self.pendings.of_debtor);
         let mut found: Vec<(Sequence, Slot)> = of_debtor
@@ -246,21 +246,21 @@ impl Ledger {
     pub(super) fn remove_pending(&mut self, slot: Slot) -> PendingEntry {
         self.touch(Table::Pending, slot);
         let debtor = self.pendings.entries[slot].debtor;
-        let stood = self.accounts[debtor].pendings.remove(&mut self.pendings.of_debtor, slot);
+        let position = self.accounts[debtor].pendings.remove(&mut self.pendings.of_debtor, slot);
         let entry = self.pendings.entries.remove(slot);
         self.pendings.by_id.remove(entry.pending.id, slot);
         if let Some(deadline) = entry.deadline() {
             self.deadlines.remove(&deadline);
         }
-        self.undo.pending_removed(slot, stood, &entry);
+        self.undo.pending_removed(slot, position, &entry);
         entry
     }
 
     /// Undoes the most recent [`Self::remove_pending`] that has not been undone yet.
-    pub(super) fn put_pending_back(&mut self, slot: Slot, stood: Neighbours, entry: PendingEntry) {
+    pub(super) fn put_pending_back(&mut self, slot: Slot, position: Neighbours, entry: PendingEntry) {
         self.pendings.entries.put_back(slot, entry);
         self.touch_new(Table::Pending, slot);
-        self.accounts[entry.debtor].pendings.put_back(&mut self.pendings.of_debtor, slot, stood);
+        self.accounts[entry.debtor].pendings.put_back(&mut self.pendings.of_debtor, slot, position);
         self.pendings.by_id.insert(entry.pending.id, slot);
         self.deadlines.extend(entry.deadline());
     }
@@ -280,29 +280,29 @@ mod tests {
     }
 
     #[test]
-    fn posting_a_part_gives_the_rest_back() {
+    fn partial_post_releases_the_remainder() {
         let mut exchange = Exchange::new();
         let held = reserve(&mut exchange, 100, None);
         assert_eq!(exchange.balance(ANN, USD), (FUNDS, 100));
         exchange.accept(Body::PostPending(PostPending { transfer: held, amount: Some(Amount(40)) }));
         assert_eq!((exchange.balance(ANN, USD), exchange.balance(BOB, USD)), ((FUNDS - 40, 0), (FUNDS + 40, 0)));
         let again = Body::PostPending(PostPending { transfer: held, amount: None });
-        assert_eq!(exchange.refuse(again), Rejection::TransferNotPending);
+        assert_eq!(exchange.expect_rejection(again), Rejection::TransferNotPending);
     }
 
     #[test]
-    fn a_pending_amount_is_posted_neither_above_nor_below_itself() {
+    fn posted_amount_must_be_positive_and_within_the_pending_amount() {
         let mut exchange = Exchange::new();
         let held = reserve(&mut exchange, 100, None);
         let post = |amount| Body::PostPending(PostPending { transfer: held, amount: Some(Amount(amount)) });
-        assert_eq!(exchange.refuse(post(101)), Rejection::AmountExceedsPending);
-        assert_eq!(exchange.refuse(post(0)), Rejection::Overflow);
+        assert_eq!(exchange.expect_rejection(post(101)), Rejection::AmountExceedsPending);
+        assert_eq!(exchange.expect_rejection(post(0)), Rejection::Overflow);
         let unknown = Body::VoidPending(VoidPending { transfer: CommandId(77) });
-        assert_eq!(exchange.refuse(unknown), Rejection::UnknownTransfer);
+        assert_eq!(exchange.expect_rejection(unknown), Rejection::UnknownTransfer);
     }
 
     #[test]
-    fn what_is_due_ends_in_the_order_of_its_time_before_the_commands() {
+    fn pending_transfers_expire_in_time_order() {
         let mut exchange = Exchange::new();
         let late = reserve(&mut exchange, 5, Some(20));
         let early = reserve(&mut exchange, 7, Some(10));
@@ -326,33 +326,33 @@ mod tests {
         exchange.wait_until(100);
         exchange.time = 50;
         let expired = Body::Transfer(pending(ANN, BOB, USD, 1, Some(100)));
-        assert_eq!(exchange.refuse(expired), Rejection::AlreadyExpired);
+        assert_eq!(exchange.expect_rejection(expired), Rejection::AlreadyExpired);
         assert_eq!(exchange.ledger.time(), Timestamp(100));
     }
 
     #[test]
-    fn a_frozen_account_gives_its_reservation_back_but_does_not_settle() {
+    fn frozen_account_can_void_but_not_post() {
         let mut exchange = Exchange::new();
         let held = reserve(&mut exchange, 100, None);
         exchange.accept(Body::SetAccountState(SetAccountState { account: ANN, state: AccountState::Frozen }));
         let post = Body::PostPending(PostPending { transfer: held, amount: None });
-        assert_eq!(exchange.refuse(post), Rejection::AccountFrozen);
+        assert_eq!(exchange.expect_rejection(post), Rejection::AccountFrozen);
         exchange.accept(Body::VoidPending(VoidPending { transfer: held }));
         assert_eq!(exchange.balance(ANN, USD), (FUNDS, 0));
     }
 
     #[test]
-    fn all_that_can_be_issued_is_63_bits_and_it_can_all_come_to_one_account() {
+    fn one_account_can_hold_the_full_63_bit_supply() {
         let mut exchange = Exchange::new();
         let rest = i64::MAX - 2 * FUNDS;
         let too_much = Body::Transfer(transfer(ISSUER, ANN, USD, rest + 1));
-        assert_eq!(exchange.refuse(too_much), Rejection::Overflow);
+        assert_eq!(exchange.expect_rejection(too_much), Rejection::Overflow);
         exchange.accept(Body::Transfer(transfer(ISSUER, ANN, USD, rest)));
         exchange.accept(Body::Transfer(transfer(BOB, ANN, USD, FUNDS)));
         assert_eq!(exchange.balance(ANN, USD), (i64::MAX, 0));
         for amount in [0, -1, i64::MIN] {
             let not_an_amount = Body::Transfer(transfer(ANN, BOB, USD, amount));
-            assert_eq!(exchange.refuse(not_an_amount), Rejection::Overflow);
+            assert_eq!(exchange.expect_rejection(not_an_amount), Rejection::Overflow);
         }
     }
 }

@@ -43,18 +43,18 @@ impl BomEntry {
         Self { bom, lines, by_products, operations: new.operations.clone() }
     }
 
-    /// Returns the part at index `place`. Lines come first, then by-products, then operations.
-    pub fn part(&self, place: u32) -> Option<BomPart> {
-        let place = place as usize;
+    /// Returns the part at index `index`. Lines come first, then by-products, then operations.
+    pub fn part(&self, index: u32) -> Option<BomPart> {
+        let index = index as usize;
         let (lines, by_products) = (self.lines.len(), self.by_products.len());
-        let part = if let Some(line) = self.lines.get(place) {
+        let part = if let Some(line) = self.lines.get(index) {
             Part::Line(*line)
-        } else if let Some(by_product) = self.by_products.get(place - lines) {
+        } else if let Some(by_product) = self.by_products.get(index - lines) {
             Part::ByProduct(*by_product)
         } else {
-            Part::Operation(*self.operations.get(place - lines - by_products)?)
+            Part::Operation(*self.operations.get(index - lines - by_products)?)
         };
-        Some(BomPart { product: self.bom.product, version: self.bom.version, place: place as u32, part })
+        Some(BomPart { product: self.bom.product, version: self.bom.version, index: index as u32, part })
     }
 
     /// Returns the component of each line. A component may appear more than once.
@@ -137,9 +137,9 @@ impl Ledger {
             }
             components.push(component);
         }
-        for (place, by_product) in new.by_products.iter().enumerate() {
+        for (index, by_product) in new.by_products.iter().enumerate() {
             self.known_item(by_product.asset)?;
-            let twice = new.by_products[..place].iter().any(|other| other.asset == by_product.asset);
+            let twice = new.by_products[..index].iter().any(|other| other.asset == by_product.asset);
             if twice || by_product.asset == new.product {
                 return Err(Rejection::SameAsset);
             }
@@ -152,7 +152,7 @@ impl Ledger {
         let entry = BomEntry::new(new);
         let parts = entry.bom.parts;
         let slot = self.production.boms.push(entry);
-        self.production.bom_parts.extend((0..parts).map(|place| (slot, place)));
+        self.production.bom_parts.extend((0..parts).map(|index| (slot, index)));
         self.production.items[product].boms.push(slot);
         for component in components {
             self.production.items[component].used_in.push(slot);
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_needed_is_rounded_once_per_rule() {
+    fn requirement_is_rounded_once_per_rule() {
         let plain = line(WHEEL, 4);
         assert_eq!(plain.needed(3, 1), Some(12));
         assert_eq!(plain.needed(3, 5), Some(3), "2.4 rounds up to 3");
@@ -246,17 +246,17 @@ mod tests {
     }
 
     #[test]
-    fn a_product_is_nowhere_below_itself() {
+    fn bom_cycles_are_rejected() {
         let mut shop = Shop::new();
         let own = DefineBom { version: BomVersion(9), from: Day(9), ..bom(CART, vec![line(CART, 1)]) };
-        assert_eq!(shop.refuse(Body::DefineBom(own)), Rejection::BomCycle);
-        assert_eq!(shop.refuse(Body::DefineBom(bom(WHEEL, vec![line(CART, 1)]))), Rejection::BomCycle);
+        assert_eq!(shop.expect_rejection(Body::DefineBom(own)), Rejection::BomCycle);
+        assert_eq!(shop.expect_rejection(Body::DefineBom(bom(WHEEL, vec![line(CART, 1)]))), Rejection::BomCycle);
         // The cycle runs through a version that is no longer in effect.
         let [one, two] = [50, 51].map(|number| part(&mut shop, number));
         shop.accept(Body::DefineBom(bom(one, vec![line(two, 1)])));
         let later = DefineBom { version: BomVersion(2), from: Day(2), ..bom(one, vec![line(WHEEL, 1)]) };
         shop.accept(Body::DefineBom(later));
-        assert_eq!(shop.refuse(Body::DefineBom(bom(two, vec![line(one, 1)]))), Rejection::BomCycle);
+        assert_eq!(shop.expect_rejection(Body::DefineBom(bom(two, vec![line(one, 1)]))), Rejection::BomCycle);
     }
 
     #[test]
@@ -268,15 +268,15 @@ mod tests {
             shop.accept(Body::DefineBom(bom(pair[0], vec![line(pair[1], 1)])));
         }
         let too_deep = bom(parts[32], vec![line(parts[33], 1)]);
-        assert_eq!(shop.refuse(Body::DefineBom(too_deep)), Rejection::BomTooDeep);
+        assert_eq!(shop.expect_rejection(Body::DefineBom(too_deep)), Rejection::BomTooDeep);
         let last = bom(parts[33], vec![line(parts[1], 1)]);
         shop.accept(Body::DefineBom(last));
         let around = bom(parts[32], vec![line(parts[33], 1)]);
-        assert_eq!(shop.refuse(Body::DefineBom(around)), Rejection::BomCycle);
+        assert_eq!(shop.expect_rejection(Body::DefineBom(around)), Rejection::BomCycle);
     }
 
     #[test]
-    fn every_refusal_has_its_reason() {
+    fn invalid_commands_get_the_expected_rejection() {
         let mut shop = Shop::new();
         let good = || DefineBom { version: BomVersion(7), from: Day(7), ..bom(CART, vec![line(WHEEL, 1)]) };
         let by = |asset| ByProduct { asset, quantity: Quantity(1) };
@@ -294,13 +294,13 @@ mod tests {
             (DefineBom { output: Quantity(0), ..good() }, Rejection::Overflow),
             (DefineBom { from: Day(1), ..good() }, Rejection::BomDateTaken),
         ] {
-            assert_eq!(shop.refuse(Body::DefineBom(new)), reason);
+            assert_eq!(shop.expect_rejection(Body::DefineBom(new)), reason);
         }
         shop.accept(Body::DefineBom(good()));
     }
 
     #[test]
-    fn the_version_that_began_last_is_in_effect_and_the_first_before_all() {
+    fn effective_version_is_the_latest_started_or_the_earliest() {
         let mut shop = Shop::new();
         for (version, from) in [(2, 20), (3, 10)] {
             let (version, from) = (BomVersion(version), Day(from));

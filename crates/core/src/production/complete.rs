@@ -34,14 +34,14 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         let slot = self.find_work_order(report.work_order)?;
-        let mut order = self.being_made(slot)?;
+        let mut order = self.reportable_order(slot)?;
         let orders = &self.production.work_orders;
         let operations = &orders.entries[slot].operations;
-        let place = report.operation as usize;
-        let &part = operations.get(place).ok_or(Rejection::UnknownOperation)?;
+        let index = report.operation as usize;
+        let &part = operations.get(index).ok_or(Rejection::UnknownOperation)?;
         let units = report.good.0.checked_add(report.scrap.0).filter(|&units| units > 0).ok_or(Rejection::Overflow)?;
         let reported = orders.operation(part);
-        let reached = match place.checked_sub(1) {
+        let reached = match index.checked_sub(1) {
             Some(before) => orders.operation(operations[before]).good.0,
             None => self.units_max(&order),
         };
@@ -82,7 +82,7 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         let slot = self.find_work_order(complete.work_order)?;
-        let mut order = self.being_made(slot)?;
+        let mut order = self.reportable_order(slot)?;
         let units = self.check_units(slot, &order, complete)?;
         let mut lines = self.lines_of(slot);
         let done = order.done() + units;
@@ -112,14 +112,14 @@ impl Ledger {
     }
 
     /// Returns the order if its state allows work to be reported.
-    fn being_made(&self, slot: Slot) -> Result<WorkOrder, Rejection> {
-        let may_go_on = self.may_make_more(&self.production.work_orders.entries[slot].order);
+    fn reportable_order(&self, slot: Slot) -> Result<WorkOrder, Rejection> {
+        let may_overproduce = self.may_make_more(&self.production.work_orders.entries[slot].order);
         let states = [AT_WORK[0], AT_WORK[1], WorkOrderState::Completed];
-        self.workable(slot, if may_go_on { &states } else { &AT_WORK })
+        self.workable(slot, if may_overproduce { &states } else { &AT_WORK })
     }
 
     fn may_make_more(&self, order: &WorkOrder) -> bool {
-        order.over_issue == OverIssue::Warn && self.has(Rule::MoreThanOrdered)
+        order.over_issue == OverIssue::Warn && self.has(Rule::OverProduction)
     }
 
     /// Returns the maximum number of units that the order may make.
@@ -138,14 +138,17 @@ impl Ledger {
         }
         let orders = &self.production.work_orders;
         let operations = &orders.entries[slot].operations;
-        if operations.last().is_some_and(|&last| units > orders.operation(last).good.0 - self.came_through(slot)) {
+        if operations
+            .last()
+            .is_some_and(|&last| units > orders.operation(last).good.0 - self.units_past_operations(slot))
+        {
             return Err(Rejection::OperationOutOfOrder);
         }
         Ok(units)
     }
 
     /// Returns the number of units that passed all operations and were then completed, scrapped or lost.
-    fn came_through(&self, slot: Slot) -> u64 {
+    fn units_past_operations(&self, slot: Slot) -> u64 {
         let orders = &self.production.work_orders;
         let entry = &orders.entries[slot];
         let spoilt: u64 = entry.operations.iter().map(|&part| orders.operation(part).scrap.0).sum();
@@ -155,12 +158,12 @@ impl Ledger {
     /// Returns the issues needed to bring the consumed materials up to the share of `done` units.
     fn backflush(&self, order: &WorkOrder, lines: &[Requirement], done: u64) -> Result<Vec<Issue>, Rejection> {
         let mut issues = Vec::new();
-        for (place, line) in lines.iter().enumerate() {
+        for (index, line) in lines.iter().enumerate() {
             let share = u128::from(line.required.0) * u128::from(done);
             let due = share.div_ceil(u128::from(order.quantity.0));
             let due = u64::try_from(due).map_err(|_| Rejection::Overflow)?;
             if due > line.issued.0 {
-                issues.push(self.check_issue(order, line, place, due - line.issued.0, None)?);
+                issues.push(self.check_issue(order, line, index, due - line.issued.0, None)?);
             }
         }
         self.check_lot_count(order, &issues)?;
@@ -170,16 +173,16 @@ impl Ledger {
     /// Returns the by-products of the next `units` units, one entry per asset. Rounding applies to the cumulative
     /// yield.
     fn yield_of(&self, slot: Slot, units: u64) -> Result<Vec<ByProduct>, Rejection> {
-        self.yield_behind(slot, self.production.work_orders.entries[slot].order.done(), units)
+        self.yield_after(slot, self.production.work_orders.entries[slot].order.done(), units)
     }
 
     /// Returns the by-products that the most recent `units` units yielded.
     pub(super) fn yielded_by_last(&self, slot: Slot, units: u64) -> Result<Vec<ByProduct>, Rejection> {
-        self.yield_behind(slot, self.production.work_orders.entries[slot].order.done() - units, units)
+        self.yield_after(slot, self.production.work_orders.entries[slot].order.done() - units, units)
     }
 
     /// Returns the by-products of the `units` units that follow the first `before` units.
-    fn yield_behind(&self, slot: Slot, before: u64, units: u64) -> Result<Vec<ByProduct>, Rejection> {
+    fn yield_after(&self, slot: Slot, before: u64, units: u64) -> Result<Vec<ByProduct>, Rejection> {
         let orders = &self.production.work_orders;
         let mut yielded: Vec<ByProduct> = Vec::new();
         for order_yield in orders.entries[slot].yields.iter().map(|&part| orders.order_yield(part)) {
@@ -318,12 +321,12 @@ mod tests {
         assert_eq!((shop.balance(SHELF, WHEEL), shop.balance(SHELF, GLUE)), ((8, 0), (5, 0)));
         assert_eq!((shop.balance(YARD, CART), shop.balance(WORKS, CART)), ((2, 0), (-2, 0)), "one cart was scrapped");
         assert_eq!(state(&shop, id), WorkOrderState::Completed);
-        assert_eq!(shop.refuse(complete(id, 1, 0, 0)), Rejection::WorkOrderInOtherState);
+        assert_eq!(shop.expect_rejection(complete(id, 1, 0, 0)), Rejection::WorkOrderInOtherState);
         shop.accept(Body::SetWorkOrder(SetWorkOrder { work_order: id, change: WorkOrderChange::Close }));
     }
 
     #[test]
-    fn materials_issued_by_hand_are_what_it_cost_and_the_rest_is_given_back() {
+    fn completion_without_backflush_frees_unissued_materials() {
         let mut shop = Shop::stocked();
         let id = shop.release(cart(2));
         shop.accept(complete(id, 1, 0, 0));
@@ -353,14 +356,14 @@ mod tests {
             (report(id, 0, 10, 1), Rejection::OperationOutOfOrder),
             (complete(id, 1, 0, 0), Rejection::OperationOutOfOrder),
         ] {
-            assert_eq!(shop.refuse(body), reason);
+            assert_eq!(shop.expect_rejection(body), reason);
         }
         shop.accept(report(id, 0, 8, 2));
         shop.accept(report(id, 1, 5, 1));
-        assert_eq!(shop.refuse(complete(id, 6, 0, 0)), Rejection::OperationOutOfOrder);
+        assert_eq!(shop.expect_rejection(complete(id, 6, 0, 0)), Rejection::OperationOutOfOrder);
         shop.accept(complete(id, 4, 1, 0));
         shop.accept(report(id, 1, 2, 0));
-        assert_eq!(shop.refuse(complete(id, 3, 0, 0)), Rejection::QuantityAboveOrder);
+        assert_eq!(shop.expect_rejection(complete(id, 3, 0, 0)), Rejection::QuantityAboveOrder);
         shop.accept(complete(id, 1, 0, 1));
         assert_eq!(state(&shop, id), WorkOrderState::Completed);
         let order = shop.ledger.work_order(id).expect("the work order is open").order;
@@ -368,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn an_order_all_of_whose_units_are_spoilt_is_completed() {
+    fn fully_spoilt_order_is_completed() {
         let mut shop = Shop::stocked();
         let id = worked(&mut shop, 3);
         shop.accept(report(id, 0, 0, 3));
@@ -376,7 +379,7 @@ mod tests {
     }
 
     #[test]
-    fn by_products_come_in_whole_units_of_all_that_was_done() {
+    fn by_products_are_rounded_cumulatively() {
         let mut shop = Shop::stocked();
         let id = worked(&mut shop, 3);
         shop.accept(report(id, 0, 3, 0));
@@ -391,7 +394,7 @@ mod tests {
     }
 
     #[test]
-    fn a_unit_yields_its_by_products_whatever_becomes_of_it() {
+    fn units_yield_by_products_regardless_of_outcome() {
         let dust = |shop: &Shop| shop.balance(SHELF, DUST).0;
         let mut shop = Shop::stocked();
         // Every two units yield three units of dust.
@@ -408,7 +411,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tracked_product_has_the_lot_that_is_named() {
+    fn completion_uses_the_specified_lot() {
         let mut shop = Shop::stocked();
         shop.accept(Body::DefineBom(bom(GLUE, vec![line(AXLE, 1)])));
         let id = shop.release(CreateWorkOrder { product: GLUE, ..cart(2) });
@@ -419,25 +422,29 @@ mod tests {
         assert_eq!(last, Some((code("G-7"), 1)));
         let untracked = shop.release(cart(1));
         let refused = CompleteWorkOrder { work_order: untracked, scrap: Quantity(0), ..named };
-        assert_eq!(shop.refuse(Body::CompleteWorkOrder(refused)), Rejection::NotLotTracked);
+        assert_eq!(shop.expect_rejection(Body::CompleteWorkOrder(refused)), Rejection::NotLotTracked);
     }
 
     #[test]
-    fn an_order_that_may_be_issued_more_makes_more() {
+    fn over_issue_allows_overproduction() {
         let complete = |work_order, good| complete(work_order, good, 0, 0);
         let mut shop = Shop::stocked();
         shop.raise();
         let strict = shop.release(CreateWorkOrder { backflush: true, ..cart(1) });
-        assert_eq!(shop.refuse(complete(strict, 2)), Rejection::QuantityAboveOrder);
+        assert_eq!(shop.expect_rejection(complete(strict, 2)), Rejection::QuantityAboveOrder);
         shop.accept(complete(strict, 1));
-        assert_eq!(shop.refuse(complete(strict, 1)), Rejection::WorkOrderInOtherState);
+        assert_eq!(shop.expect_rejection(complete(strict, 1)), Rejection::WorkOrderInOtherState);
         let id = shop.release(CreateWorkOrder { backflush: true, over_issue: OverIssue::Warn, ..cart(2) });
         shop.accept(complete(id, 3));
         assert_eq!((shop.balance(SHELF, CART), shop.balance(SHELF, WHEEL)), ((4, 0), (4, 0)));
         shop.accept(complete(id, 1));
         let order = shop.ledger.work_order(id).map(|view| *view.order).expect("the work order is not closed");
         assert_eq!((order.state, order.completed.0, order.left()), (WorkOrderState::Completed, 4, 0));
-        assert_eq!(shop.refuse(complete(id, 1)), Rejection::InsufficientAvailable, "there are no more wheels");
-        assert_eq!(shop.refuse(complete(id, u64::MAX)), Rejection::QuantityAboveOrder);
+        assert_eq!(
+            shop.expect_rejection(complete(id, 1)),
+            Rejection::InsufficientAvailable,
+            "there are no more wheels"
+        );
+        assert_eq!(shop.expect_rejection(complete(id, u64::MAX)), Rejection::QuantityAboveOrder);
     }
 }

@@ -11,7 +11,7 @@ use crate::types::{Amount, AssetId, Day, Quantity};
 
 /// The input of a cost roll-up.
 #[derive(Debug, Clone)]
-pub struct CostInquiry {
+pub struct CostInput {
     items: Vec<mrp::Item>,
     purchases: Vec<PurchaseCost>,
     /// The quantity of one whole unit of each item, parallel to `items`.
@@ -38,7 +38,7 @@ pub struct RolledUpCost {
 
 /// An error from a cost roll-up.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum CostRefusal {
+pub enum RollUpError {
     /// The requested product is not an item.
     Rejected(Rejection),
     /// The item is costed in a different currency than the product.
@@ -49,13 +49,13 @@ pub enum CostRefusal {
     TooLarge(AssetId),
 }
 
-impl CostRefusal {
+impl RollUpError {
     /// Formats the error, using `name` to display items.
     #[must_use]
-    pub fn told(&self, name: &dyn Fn(AssetId) -> String) -> String {
+    pub fn describe(&self, name: &dyn Fn(AssetId) -> String) -> String {
         match self {
             Self::Rejected(reason) => reason.to_string(),
-            Self::Network(error) => error.told(name),
+            Self::Network(error) => error.describe(name),
             Self::OtherCurrency(item) => {
                 format!("item {} is costed in a different currency than the product", name(*item))
             }
@@ -64,38 +64,38 @@ impl CostRefusal {
     }
 }
 
-impl std::fmt::Display for CostRefusal {
+impl std::fmt::Display for RollUpError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.pad(&self.told(&|id| id.to_string()))
+        f.pad(&self.describe(&|id| id.to_string()))
     }
 }
 
-impl std::error::Error for CostRefusal {}
+impl std::error::Error for RollUpError {}
 
-impl CostInquiry {
+impl CostInput {
     /// Calculates the costs: the product first, then its components ordered by level and item. An item that cannot be
     /// costed because it has no BOM on that day is omitted, as is every item that uses it.
     ///
     /// # Errors
     /// Returns an error if a cost overflows or the items do not form a valid network.
-    pub fn calculate(self) -> Result<Vec<RolledUpCost>, CostRefusal> {
+    pub fn calculate(self) -> Result<Vec<RolledUpCost>, RollUpError> {
         let wholes: Vec<(AssetId, Quantity)> = self.items.iter().map(|item| item.id).zip(self.wholes).collect();
-        let network = Network::new(self.items).map_err(CostRefusal::Network)?;
+        let network = Network::new(self.items).map_err(RollUpError::Network)?;
         let costs = network.roll_up(&self.purchases, self.day).map_err(|error| match error {
             CostError::UnknownItem(item) | CostError::BadPurchaseCost(item) | CostError::Overflow(item) => {
-                CostRefusal::TooLarge(item)
+                RollUpError::TooLarge(item)
             }
         })?;
         let rolled = |cost: mrp::StandardCost| {
             let (item, lot) = (cost.item, cost.lot);
-            let place = wholes.binary_search_by_key(&item, |(id, _)| *id).ok();
-            let whole = place.map_or(Quantity(1), |place| wholes[place].1);
-            let of = |cost: mrp::Cost| cost.of(whole).map_err(|_| CostRefusal::TooLarge(item));
+            let index = wholes.binary_search_by_key(&item, |(id, _)| *id).ok();
+            let whole = index.map_or(Quantity(1), |index| wholes[index].1);
+            let of = |cost: mrp::Cost| cost.of(whole).map_err(|_| RollUpError::TooLarge(item));
             let (materials, operations, total) = (of(cost.materials)?, of(cost.operations)?, of(cost.total)?);
             let level = network.level(item).unwrap_or(0);
             Ok(RolledUpCost { item, level, lot, materials, operations, total })
         };
-        let mut costs = costs.into_iter().flatten().map(rolled).collect::<Result<Vec<_>, CostRefusal>>()?;
+        let mut costs = costs.into_iter().flatten().map(rolled).collect::<Result<Vec<_>, RollUpError>>()?;
         costs.sort_unstable_by_key(|cost| (cost.level, cost.item));
         Ok(costs)
     }
@@ -108,9 +108,9 @@ impl Ledger {
     ///
     /// # Errors
     /// Returns an error if the product is not an item, or a component is costed in a different currency.
-    pub fn inquire_cost(&self, product: AssetId, day: Day) -> Result<CostInquiry, CostRefusal> {
+    pub fn cost_input(&self, product: AssetId, day: Day) -> Result<CostInput, RollUpError> {
         let items = &self.production.items;
-        let first = self.known_item(product).map_err(CostRefusal::Rejected)?;
+        let first = self.known_item(product).map_err(RollUpError::Rejected)?;
         let currency = items[first].item.currency;
         let mut below = BTreeMap::new();
         let mut open = vec![first];
@@ -120,7 +120,7 @@ impl Ledger {
                 continue;
             }
             if entry.item.currency != currency {
-                return Err(CostRefusal::OtherCurrency(entry.item.asset));
+                return Err(RollUpError::OtherCurrency(entry.item.asset));
             }
             let in_effect = self.bom_in_effect(slot, day);
             let mut planned = self.item_to_plan(entry, in_effect.as_slice());
@@ -133,7 +133,7 @@ impl Ledger {
             }
             below.insert(entry.item.asset, (planned, entry.item));
         }
-        let mut inquiry = CostInquiry { items: Vec::new(), purchases: Vec::new(), wholes: Vec::new(), day };
+        let mut inquiry = CostInput { items: Vec::new(), purchases: Vec::new(), wholes: Vec::new(), day };
         for (asset, (planned, item)) in below {
             let whole = self.asset(asset).map_or(1, |asset| 10_u64.pow(asset.scale.into()));
             // Express a fractional cost as an integer price for a million times the quantity.
@@ -141,7 +141,7 @@ impl Ledger {
                 0 => (i128::from(item.standard_cost.0), whole),
                 _ => (item.fine_cost(), whole * super::records::Item::FINE_COST_UNIT),
             };
-            let amount = i64::try_from(price).map_err(|_| CostRefusal::TooLarge(asset))?;
+            let amount = i64::try_from(price).map_err(|_| RollUpError::TooLarge(asset))?;
             inquiry.items.push(planned);
             inquiry.wholes.push(Quantity(whole));
             inquiry.purchases.push(PurchaseCost { item: asset, amount: Amount(amount), per: Quantity(per) });
@@ -158,7 +158,7 @@ mod tests {
     use crate::types::{BomVersion, Price};
 
     #[test]
-    fn a_product_costs_what_is_bought_for_it_and_what_is_done() {
+    fn cost_includes_materials_and_operations() {
         let mut shop = Shop::new();
         for (asset, cost) in [(WHEEL, 250), (AXLE, 400), (GLUE, 80)] {
             shop.accept(Body::DefineItem(DefineItem { standard_cost: Price(cost), ..item(asset) }));
@@ -172,8 +172,7 @@ mod tests {
         };
         shop.accept(Body::DefineBom(new));
         shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, 2), line(WHEEL, 1)])));
-        let found =
-            shop.ledger.inquire_cost(BOX, Day(40)).and_then(CostInquiry::calculate).expect("the roll-up succeeds");
+        let found = shop.ledger.cost_input(BOX, Day(40)).and_then(CostInput::calculate).expect("the roll-up succeeds");
         let costs: Vec<_> = found
             .iter()
             .map(|cost| (cost.item, cost.level, cost.materials.0, cost.operations.0, cost.total.0))
@@ -188,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_product_does_not_require_that_day_is_no_part_of_its_cost() {
+    fn cost_excludes_optional_lines_by_products_and_other_versions() {
         let mut shop = Shop::new();
         let optional = BomLine { optional: true, ..line(AXLE, 1) };
         let by_products = vec![ByProduct { asset: DUST, quantity: Quantity(1) }];
@@ -196,19 +195,19 @@ mod tests {
         let (version, from) = (BomVersion(2), Day(40));
         shop.accept(Body::DefineBom(DefineBom { version, from, ..bom(BOX, vec![line(GLUE, 1)]) }));
         let items = |day| {
-            let found = shop.ledger.inquire_cost(BOX, Day(day)).and_then(CostInquiry::calculate).expect("a cost");
+            let found = shop.ledger.cost_input(BOX, Day(day)).and_then(CostInput::calculate).expect("a cost");
             found.iter().map(|cost| cost.item).collect::<Vec<_>>()
         };
         assert_eq!((items(39), items(40)), (vec![BOX, WHEEL], vec![BOX, GLUE]));
     }
 
     #[test]
-    fn what_cannot_be_costed_is_told() {
+    fn roll_up_errors_are_reported() {
         let mut shop = Shop::new();
-        let refused = |shop: &Shop, asset| shop.ledger.inquire_cost(asset, Day(1)).map(drop);
-        assert_eq!(refused(&shop, AssetId(999)), Err(CostRefusal::Rejected(Rejection::UnknownItem)));
+        let refused = |shop: &Shop, asset| shop.ledger.cost_input(asset, Day(1)).map(drop);
+        assert_eq!(refused(&shop, AssetId(999)), Err(RollUpError::Rejected(Rejection::UnknownItem)));
         shop.accept(Body::DefineItem(DefineItem { standard_cost: Price(i64::MAX as u64), ..item(WHEEL) }));
-        let found = shop.ledger.inquire_cost(CART, Day(1)).and_then(CostInquiry::calculate);
-        assert_eq!(found, Err(CostRefusal::TooLarge(CART)));
+        let found = shop.ledger.cost_input(CART, Day(1)).and_then(CostInput::calculate);
+        assert_eq!(found, Err(RollUpError::TooLarge(CART)));
     }
 }

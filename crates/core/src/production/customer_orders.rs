@@ -45,7 +45,7 @@ impl Ledger {
             let plans = &mut self.production.plans;
             let at = plans.lines.insert(PlanLine { plan: plan.id, line: *line, delivered: Quantity(0) });
             plans.entries[slot].lines.insert(line.line, at);
-            plans.await_line(at);
+            plans.index_open_line(at);
             self.touch(Table::PlanLine, at);
         }
         self.header.planning_changed = changed;

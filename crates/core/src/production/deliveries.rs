@@ -20,19 +20,19 @@ use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlantId, Quantity, StockMoveKind};
 
 /// The sort key of a demand line: asset, plant, customer, due day, plan and line number.
-pub type Place = (AssetId, PlantId, Option<AccountId>, Day, PlanId, PlanLineId);
+pub type DemandKey = (AssetId, PlantId, Option<AccountId>, Day, PlanId, PlanLineId);
 
 /// The lines of firmed plans that are not fully delivered, in the order in which they are consumed.
-pub type Awaited = BTreeMap<Place, Slot>;
+pub type OpenDemand = BTreeMap<DemandKey, Slot>;
 
 /// The net stock change per asset and plant.
-type Taken = BTreeMap<(AssetId, PlantId), i128>;
+type StockChanges = BTreeMap<(AssetId, PlantId), i128>;
 
 /// The quantity delivered to each receiver, per asset and plant.
-type Handed = BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>;
+type Deliveries = BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>;
 
 impl Plant {
-    fn goes_through(&self, account: crate::types::AccountId) -> bool {
+    fn is_own_issuer(&self, account: crate::types::AccountId) -> bool {
         [self.production, self.scrap, self.adjustment].contains(&account)
     }
 }
@@ -40,33 +40,33 @@ impl Plant {
 impl Ledger {
     /// Consumes demand for the goods that the current record moved out of plants, and emits an event if there was any.
     #[inline]
-    pub(crate) fn use_up_demand(&mut self, effects: &mut Effects) {
-        if !self.production.plans.awaited.is_empty() && self.has(Rule::DemandUsedUp) {
+    pub(crate) fn consume_delivered_demand(&mut self, effects: &mut Effects) {
+        if !self.production.plans.open_demand.is_empty() && self.has(Rule::DeliveriesConsumeDemand) {
             self.deliver(effects);
         }
     }
 
     #[cold]
     fn deliver(&mut self, effects: &mut Effects) {
-        let mut handed = Handed::new();
+        let mut deliveries = Deliveries::new();
         let events = effects.last_record().into_iter().flat_map(|record| record.events());
         // A return to a supplier is not a delivery.
         let is_return =
             |body: &EventBody| matches!(body, EventBody::StockMoved(it) if it.kind == StockMoveKind::Return);
         for (_, _, postings) in events.filter(|(_, body, _)| !is_return(body)) {
-            for (key, change) in self.taken_by(postings) {
+            for (key, change) in self.stock_changes(postings) {
                 if change < 0 {
-                    self.note_receivers(key, -change, postings, handed.entry(key).or_default());
+                    self.note_receivers(key, -change, postings, deliveries.entry(key).or_default());
                 }
             }
         }
         let mut lines = Vec::new();
-        for (of, receivers) in handed {
+        for (of, receivers) in deliveries {
             let mut left = 0;
             for (customer, quantity) in receivers {
-                left += self.use_up(of, Some(customer), quantity, &mut lines);
+                left += self.consume_demand(of, Some(customer), quantity, &mut lines);
             }
-            self.use_up(of, None, left, &mut lines);
+            self.consume_demand(of, None, left, &mut lines);
         }
         if !lines.is_empty() {
             self.emit(EventBody::DemandDelivered(Box::new(DemandDelivered { lines })), effects);
@@ -75,20 +75,20 @@ impl Ledger {
 
     /// Returns an event's net change to each plant's stock of assets that have open demand. Debits precede credits, so
     /// a credit to an issuer can be attributed to its plant.
-    fn taken_by(&self, postings: &[Posting]) -> Taken {
+    fn stock_changes(&self, postings: &[Posting]) -> StockChanges {
         let production = &self.production;
-        let mut taken = Taken::new();
+        let mut taken = StockChanges::new();
         for posting in postings.iter().filter(|posting| posting.amount.0 != 0) {
             let change = i128::from(posting.amount.0);
             if let Some(&plant) = production.locations.get(&posting.account) {
                 let key = (posting.asset, production.plants[plant].plant.id);
-                if production.plans.is_awaited(key) {
+                if production.plans.has_open_demand(key) {
                     *taken.entry(key).or_default() += change;
                 }
             } else if change > 0 {
                 let of_asset = (posting.asset, PlantId(0))..=(posting.asset, PlantId(u32::MAX));
                 for ((_, plant), sum) in taken.range_mut(of_asset) {
-                    let own = production.plants.find(*plant).is_some_and(|it| it.plant.goes_through(posting.account));
+                    let own = production.plants.find(*plant).is_some_and(|it| it.plant.is_own_issuer(posting.account));
                     *sum += if own { change } else { 0 };
                 }
             }
@@ -107,7 +107,7 @@ impl Ledger {
         // Skip transfers between plants: their demand ends through the receiving plant's purchase.
         let is_transfer = |account| self.is_supplied_by(account, asset, plant);
         let plant = self.production.plants.find(plant).map(|entry| &entry.plant);
-        let is_own = |account| plant.is_some_and(|it| it.locations.contains(&account) || it.goes_through(account));
+        let is_own = |account| plant.is_some_and(|it| it.locations.contains(&account) || it.is_own_issuer(account));
         let mut left = quantity;
         for posting in postings.iter().filter(|posting| posting.asset == asset && posting.amount.0 > 0) {
             let part = left.min(posting.amount.0.into());
@@ -119,7 +119,7 @@ impl Ledger {
     }
 
     /// Consumes a customer's demand, or general demand if `customer` is `None`. Returns the unused quantity.
-    fn use_up(
+    fn consume_demand(
         &mut self,
         of: (AssetId, PlantId),
         customer: Option<AccountId>,
@@ -129,7 +129,7 @@ impl Ledger {
         let mut left = u64::try_from(quantity).unwrap_or(u64::MAX);
         while left > 0 && lines.len() < DemandDelivered::LINES_MAX {
             let plans = &mut self.production.plans;
-            let Some(at) = plans.next_awaited(of, customer) else { break };
+            let Some(at) = plans.next_open_demand(of, customer) else { break };
             let row = &mut plans.lines[at];
             self.undo.line_delivered(at, row.delivered);
             let quantity = left.min(row.open());
@@ -137,7 +137,7 @@ impl Ledger {
             row.delivered.0 += quantity;
             let PlanLine { plan, line, delivered } = *row;
             if row.open() == 0 {
-                plans.await_no_more(at);
+                plans.unindex_line(at);
             }
             self.touch(Table::PlanLine, at);
             let (line, product, quantity) = (line.line, line.product, Quantity(quantity));
@@ -147,9 +147,9 @@ impl Ledger {
     }
 
     /// Rolls back a delivery against a line.
-    pub(crate) fn take_delivery_back(&mut self, line: Slot, before: Quantity) {
+    pub(crate) fn undo_delivery(&mut self, line: Slot, before: Quantity) {
         self.production.plans.lines[line].delivered = before;
-        self.production.plans.await_line(line);
+        self.production.plans.index_open_line(line);
     }
 }
 
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_due_first_is_used_up_first() {
+    fn earliest_demand_is_consumed_first() {
         let (mut shop, plan) = shop(&[line(1, 10, 20), line(2, 5, 12), line(3, 5, 12)]);
         shop.accept(issue(7, BOB));
         assert_eq!(open(&shop, plan), [(1, 10), (2, 0), (3, 3)]);
@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn whichever_command_hands_goods_over_delivers_them() {
+    fn transfers_and_trades_count_as_deliveries() {
         let (mut shop, plan) = shop(&[line(1, 50, 20)]);
         let market = shop.open_market(WHEEL);
         shop.accept(Body::Transfer(transfer(SHELF, ANN, WHEEL, 3)));
@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stays_in_the_plant_or_is_lost_there_is_not_delivered() {
+    fn internal_moves_and_scrap_are_not_deliveries() {
         let (mut shop, plan) = shop(&[line(1, 50, 20)]);
         let (asset, quantity, lot) = (WHEEL, Quantity(10), None);
         shop.accept(Body::MoveStock(MoveStock { from: SHELF, to: YARD, asset, quantity, lot }));
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_that_is_set_again_keeps_what_was_delivered() {
+    fn updated_line_keeps_its_delivered_quantity() {
         let (mut shop, plan) = shop(&[line(1, 10, 20)]);
         shop.accept(issue(4, BOB));
         shop.accept(set(plan, &[line(1, 12, 25)]));
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn a_draft_and_the_first_release_await_nothing() {
+    fn drafts_and_feature_level_1_consume_no_demand() {
         let (mut shop, plan) = shop(&[]);
         let draft = draft(&mut shop, &[line(1, 10, 20)]);
         assert_eq!(shop.accept(issue(4, BOB)).len(), 1);

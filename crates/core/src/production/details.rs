@@ -1,7 +1,7 @@
 //! Item details: names, units of measure, substitutes and suppliers.
 
 use super::items::fits;
-use super::records::{Item, ItemDetails, Whole};
+use super::records::{Item, ItemDetails, PieceKey};
 use super::work_orders::can_be_ordered;
 use crate::command::{DescribeItem, Substitute, Supplier};
 use crate::event::{Effects, EventBody};
@@ -81,7 +81,7 @@ impl Ledger {
         if describe.substitutes.is_some() || describe.suppliers.is_some() {
             self.header.planning_changed = self.next_sequence();
         }
-        self.put_pieces(Whole::Details(asset), Some(&details));
+        self.put_pieces(PieceKey::Details(asset), Some(&details));
         self.production.details.insert(asset, details);
         self.emit(EventBody::ItemDescribed(Box::new(describe.clone())), effects);
         Ok(())
@@ -96,17 +96,17 @@ impl Ledger {
         if !(are_few && have_ratios && units.is_whole() && suppliers.iter().all(Supplier::is_whole)) {
             return Err(Rejection::Overflow);
         }
-        for (place, substitute) in substitutes.iter().enumerate() {
-            if substitute.item == asset || substitutes[..place].iter().any(|other| other.item == substitute.item) {
+        for (index, substitute) in substitutes.iter().enumerate() {
+            if substitute.item == asset || substitutes[..index].iter().any(|other| other.item == substitute.item) {
                 return Err(Rejection::ComponentTwice);
             }
             if self.item(substitute.item).ok_or(Rejection::UnknownItem)?.currency != currency {
                 return Err(Rejection::CurrencyDiffers);
             }
         }
-        for (place, supplier) in suppliers.iter().enumerate() {
+        for (index, supplier) in suppliers.iter().enumerate() {
             self.known_account(supplier.account)?;
-            if suppliers[..place].iter().any(|other| other.account == supplier.account) {
+            if suppliers[..index].iter().any(|other| other.account == supplier.account) {
                 return Err(Rejection::SameAccount);
             }
         }

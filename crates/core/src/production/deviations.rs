@@ -3,7 +3,7 @@
 //! A deviation changes only the order's requirements. Release, issue, backflush, return and planning then treat the new
 //! line like any other. The order stores each deviation, so it survives a change of the order's quantity.
 
-use super::records::{Deviation, Requirement, Whole, WorkOrder};
+use super::records::{Deviation, PieceKey, Requirement, WorkOrder};
 use super::release::{EXPLOSION_MAX, OrderParts};
 use super::work_orders::{AT_WORK, can_be_ordered};
 use crate::command::{ChangeMaterials, MaterialChange, Substitution};
@@ -88,7 +88,7 @@ impl Ledger {
     }
 
     pub(super) fn put_deviations(&mut self, order: WorkOrderId, deviations: Vec<Deviation>) {
-        self.put_pieces(Whole::Deviations(order), Some(&deviations).filter(|list| !list.is_empty()));
+        self.put_pieces(PieceKey::Deviations(order), Some(&deviations).filter(|list| !list.is_empty()));
         if deviations.is_empty() {
             self.production.deviations.remove(&order);
         } else {
@@ -131,10 +131,10 @@ impl Ledger {
 
 /// Returns a component's line, appending an empty one if there is none.
 fn line_of(lines: &mut Vec<Requirement>, component: AssetId) -> &mut Requirement {
-    let place = lines.iter().position(|line| line.component == component).unwrap_or(lines.len());
-    if place == lines.len() {
+    let index = lines.iter().position(|line| line.component == component).unwrap_or(lines.len());
+    if index == lines.len() {
         let nothing = Quantity(0);
         lines.push(Requirement { component, required: nothing, reserved: nothing, issued: nothing, cost: 0 });
     }
-    &mut lines[place]
+    &mut lines[index]
 }

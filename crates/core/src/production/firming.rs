@@ -20,7 +20,7 @@ use crate::table::Slot;
 use crate::types::{CommandId, PlanState, PurchaseId, Quantity};
 
 /// A validated order.
-enum Checked {
+enum ValidatedOrder {
     /// A work order, with the slot of its BOM version.
     Make(CreateWorkOrder, Slot),
     /// A purchase.
@@ -57,11 +57,11 @@ impl Ledger {
             };
             pegs.extend(order.pegs.iter().map(to_order));
             match checked {
-                Checked::Make(new, bom) => {
+                ValidatedOrder::Make(new, bom) => {
                     let order = self.draft_work_order(command, &new, bom, Some(plan.id));
                     self.add_work_order(order, bom, effects);
                 }
-                Checked::Buy => self.plan_purchase(to_buy(PurchaseId(id.0), &plan, firm, order), effects),
+                ValidatedOrder::Buy => self.plan_purchase(to_buy(PurchaseId(id.0), &plan, firm, order), effects),
             }
         }
         let last = self.next_sequence();
@@ -71,7 +71,7 @@ impl Ledger {
         let was_draft = self.production.plans.entries[slot].plan.state == PlanState::Draft;
         self.production.plans.entries[slot].plan = plan;
         if was_draft {
-            self.production.plans.await_all(slot);
+            self.production.plans.index_open_lines(slot);
         }
         self.touch(Table::Plan, slot);
         let (computed_at, location, output) = (firm.computed_at, firm.location, firm.output);
@@ -85,14 +85,19 @@ impl Ledger {
     /// calculation do not count as changes.
     fn check_up_to_date(&self, plan: &ProductionPlan, firm: &FirmPlan) -> Result<(), Rejection> {
         let changed = self.header.planning_changed;
-        let going_on = plan.firming.is_some_and(|firming| {
+        let is_continuation = plan.firming.is_some_and(|firming| {
             (firming.computed_at, firming.last) == (firm.computed_at, changed) && plan.changed <= firming.last
         });
         let unchanged = changed.max(plan.changed) <= firm.computed_at && firm.computed_at <= self.sequence();
-        if going_on || unchanged { Ok(()) } else { Err(Rejection::PlanOutdated) }
+        if is_continuation || unchanged { Ok(()) } else { Err(Rejection::PlanOutdated) }
     }
 
-    fn check_to_firm(&self, plan: &ProductionPlan, firm: &FirmPlan, order: &OrderToFirm) -> Result<Checked, Rejection> {
+    fn check_to_firm(
+        &self,
+        plan: &ProductionPlan,
+        firm: &FirmPlan,
+        order: &OrderToFirm,
+    ) -> Result<ValidatedOrder, Rejection> {
         let mut pegged = 0_u64;
         for peg in &order.pegs {
             let of = &self.production.plans.entries[self.known_plan(peg.plan)?];
@@ -112,7 +117,7 @@ impl Ledger {
             if !can_be_ordered(order.quantity) {
                 return Err(Rejection::Overflow);
             }
-            return if order.due < order.release { Err(Rejection::DatesReversed) } else { Ok(Checked::Buy) };
+            return if order.due < order.release { Err(Rejection::DatesReversed) } else { Ok(ValidatedOrder::Buy) };
         };
         let new = CreateWorkOrder {
             plant: plan.plant,
@@ -128,7 +133,7 @@ impl Ledger {
             over_issue: firm.over_issue,
         };
         let bom = self.check_work_order(&new)?;
-        Ok(Checked::Make(new, bom))
+        Ok(ValidatedOrder::Make(new, bom))
     }
 }
 

@@ -91,15 +91,15 @@ impl Ledger {
                 ensure!(can_be, PlanLine, at, "has an invalid quantity");
                 ensure!(fits(*delivered), PlanLine, at, "has an invalid delivered quantity");
                 let key = (line.product, plan.plant, entry.customer, line.due, plan.id, line.line);
-                let awaited = plan.state == PlanState::Firmed && plans.lines[at].open() > 0;
-                let listed = plans.awaited.get(&key) == Some(&at);
-                ensure!(listed == awaited, PlanLine, at, "does not match the open demand index");
-                open += usize::from(awaited);
+                let open_demand = plan.state == PlanState::Firmed && plans.lines[at].open() > 0;
+                let listed = plans.open_demand.get(&key) == Some(&at);
+                ensure!(listed == open_demand, PlanLine, at, "does not match the open demand index");
+                open += usize::from(open_demand);
             }
             count += entry.lines.len();
         }
         ensure!(count == plans.lines.len(), PlanLine, 0, "a line belongs to no plan");
-        ensure!(open == plans.awaited.len(), PlanLine, 0, "the open demand index has extra entries");
+        ensure!(open == plans.open_demand.len(), PlanLine, 0, "the open demand index has extra entries");
         ensure!(plans.by_id.len() == plans.entries.len(), Plan, 0, "the id index does not match the table");
         Ok(())
     }
@@ -195,11 +195,11 @@ impl Ledger {
             }
             let is_issuer = self.account(balance.account).is_some_and(|account| account.issuer);
             let mut sum = 0_i128;
-            for place in lots.of_balance(slot) {
-                let lot = &lots.entries[place];
-                ensure!(lot.quantity.0 > 0 && fits(lot.quantity), Lot, place, "has an invalid quantity");
-                ensure!(lot.since <= self.sequence(), Lot, place, "has a sequence in the future");
-                ensure!(lots.find(slot, lot.number) == Some(place), Lot, place, "is missing from the lot number index");
+            for index in lots.of_balance(slot) {
+                let lot = &lots.entries[index];
+                ensure!(lot.quantity.0 > 0 && fits(lot.quantity), Lot, index, "has an invalid quantity");
+                ensure!(lot.since <= self.sequence(), Lot, index, "has a sequence in the future");
+                ensure!(lots.find(slot, lot.number) == Some(index), Lot, index, "is missing from the lot number index");
                 sum += i128::from(lot.quantity.0);
                 count += 1;
             }
@@ -250,10 +250,10 @@ impl Ledger {
     fn check_order_lines(&self, slot: Slot, entry: &WorkOrderEntry, held: &mut [i128]) -> Result<(), BrokenInvariant> {
         let order = &entry.order;
         let mut cost = Some(0_i128);
-        for (place, &part) in entry.lines.iter().enumerate() {
+        for (index, &part) in entry.lines.iter().enumerate() {
             let line = self.production.work_orders.line(part);
             self.check_line(part, order, line)?;
-            let others = entry.lines[..place].iter().map(|&other| self.production.work_orders.line(other));
+            let others = entry.lines[..index].iter().map(|&other| self.production.work_orders.line(other));
             let twice = others.into_iter().any(|other| other.component == line.component);
             ensure!(!twice, WorkOrderPart, part, "its component is a duplicate");
             cost = cost.and_then(|sum| sum.checked_add(line.cost));
@@ -335,8 +335,13 @@ impl Ledger {
             reached = operation.good.0;
         }
         ensure!(spoilt <= order.lost.0, WorkOrder, slot, "has more spoilt units than lost units");
-        let came_through = order.done() - spoilt;
-        ensure!(came_through <= reached, WorkOrder, slot, "has more units completed than passed its operations");
+        let units_past_operations = order.done() - spoilt;
+        ensure!(
+            units_past_operations <= reached,
+            WorkOrder,
+            slot,
+            "has more units completed than passed its operations"
+        );
         Ok(())
     }
 }

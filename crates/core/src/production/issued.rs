@@ -11,7 +11,7 @@
 
 use std::cmp::Reverse;
 
-use super::lots::{GivenBack, LOTS_MAX};
+use super::lots::{LOTS_MAX, LotPortion};
 use super::records::{IssuedLot, WorkOrder};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -23,7 +23,7 @@ impl Ledger {
     /// Records the lots of a component that were just moved into production. An order tracks as many lots per component
     /// as a balance does. Further lots are merged into the most recently issued one.
     pub(super) fn remember_lots(&mut self, order: &WorkOrder, production: AccountId, component: AssetId) {
-        let moved: Vec<GivenBack> = self.production.lots.moved(component, order.location, production).collect();
+        let moved: Vec<LotPortion> = self.production.lots.moved(component, order.location, production).collect();
         if moved.is_empty() {
             return;
         }
@@ -32,7 +32,7 @@ impl Ledger {
         let slot = orders.by_id[&order.id];
         let mut count = orders.entries[slot].lots.range(all_of(component)).count();
         let mut last = None;
-        for GivenBack { number, since, quantity } in moved {
+        for LotPortion { number, since, quantity } in moved {
             let orders = &mut self.production.work_orders;
             let known = orders.entries[slot].lots.get(&(component, number)).copied();
             if count >= LOTS_MAX as usize && last.is_none() {
@@ -93,7 +93,7 @@ impl Ledger {
     }
 
     /// Subtracts a return from the order's issued lots, and registers those lots for the postings that follow.
-    pub(super) fn give_back_lots(&mut self, slot: Slot, parts: &[(Slot, u64)]) {
+    pub(super) fn return_lots(&mut self, slot: Slot, parts: &[(Slot, u64)]) {
         for &(at, quantity) in parts {
             let orders = &mut self.production.work_orders;
             let lot = &mut orders.lots[at];
@@ -103,7 +103,7 @@ impl Ledger {
                 orders.lots.remove(at);
                 orders.entries[slot].lots.remove(&(component, number));
             }
-            self.production.lots.give_back(component, GivenBack { number, since, quantity });
+            self.production.lots.give_back(component, LotPortion { number, since, quantity });
             self.touch(Table::IssuedLot, at);
         }
     }

@@ -111,26 +111,26 @@ mod tests {
     use crate::types::{AssetId, LotRule, Price, Quantity};
 
     #[test]
-    fn an_item_changes_but_for_its_currency_and_its_tracking() {
+    fn item_currency_and_lot_tracking_are_immutable() {
         let mut shop = Shop::new();
         shop.accept(Body::DefineItem(DefineItem { standard_cost: Price(9), ..item(WHEEL) }));
         assert_eq!(shop.ledger.item(WHEEL).map(|item| item.standard_cost), Some(Price(9)));
         let other_currency = DefineItem { currency: GLUE, ..item(WHEEL) };
-        assert_eq!(shop.refuse(Body::DefineItem(other_currency)), Rejection::ItemFixed);
+        assert_eq!(shop.expect_rejection(Body::DefineItem(other_currency)), Rejection::ItemFixed);
         let tracked = DefineItem { lot_tracked: true, ..item(WHEEL) };
-        assert_eq!(shop.refuse(Body::DefineItem(tracked)), Rejection::ItemFixed);
+        assert_eq!(shop.expect_rejection(Body::DefineItem(tracked)), Rejection::ItemFixed);
     }
 
     #[test]
     fn lots_are_tracked_from_the_first_unit_or_not_at_all() {
         let mut exchange = Exchange::new();
         let tracked = DefineItem { lot_tracked: true, ..item(BOLT) };
-        assert_eq!(exchange.refuse(Body::DefineItem(tracked)), Rejection::AssetInUse);
+        assert_eq!(exchange.expect_rejection(Body::DefineItem(tracked)), Rejection::AssetInUse);
         exchange.accept(Body::DefineItem(item(BOLT)));
     }
 
     #[test]
-    fn an_item_is_a_known_asset_with_a_rule_that_can_be_kept() {
+    fn item_requires_known_assets_and_valid_values() {
         let mut exchange = Exchange::new();
         for (new, reason) in [
             (DefineItem { asset: AssetId(99), ..item(BOLT) }, Rejection::UnknownAsset),
@@ -138,7 +138,7 @@ mod tests {
             (DefineItem { lot_rule: LotRule::Fixed(Quantity(0)), ..item(BOLT) }, Rejection::Overflow),
             (DefineItem { safety_stock: Quantity(u64::MAX), ..item(BOLT) }, Rejection::Overflow),
         ] {
-            assert_eq!(exchange.refuse(Body::DefineItem(new)), reason);
+            assert_eq!(exchange.expect_rejection(Body::DefineItem(new)), reason);
         }
         exchange.accept(Body::DefineItem(DefineItem { currency: USD, ..item(USD) }));
     }

@@ -109,7 +109,7 @@ impl Ledger {
         self.touch(Table::LotTerms, slot);
         if terms.is_blocked() && !before.is_blocked() {
             for location in self.locations_with(asset, number) {
-                self.give_up_blocked(location, asset, effects);
+                self.release_blocked_reservations(location, asset, effects);
             }
         }
     }
@@ -124,25 +124,25 @@ impl Ledger {
     }
 
     /// Releases the reservations in a location that exceed its unblocked stock.
-    fn give_up_blocked(&mut self, location: AccountId, asset: AssetId, effects: &mut Effects) {
-        let missing = -self.unheld(location, asset);
+    fn release_blocked_reservations(&mut self, location: AccountId, asset: AssetId, effects: &mut Effects) {
+        let missing = -self.unreserved(location, asset);
         if missing > 0 {
             // The shortfall is at most the reserved amount, which fits in 63 bits.
-            self.give_up(location, asset, i64::try_from(missing).unwrap_or(i64::MAX), effects);
+            self.release_reservations(location, asset, i64::try_from(missing).unwrap_or(i64::MAX), effects);
         }
     }
 
     /// Returns an account's stock that is neither reserved nor blocked. Negative if reservations exceed unblocked
     /// stock.
-    pub(super) fn unheld(&self, account: AccountId, asset: AssetId) -> i128 {
+    pub(super) fn unreserved(&self, account: AccountId, asset: AssetId) -> i128 {
         let Some(slot) = self.balances.entries.slot((account, asset)) else { return 0 };
         let balance = &self.balances.entries[slot].balance;
         i128::from(balance.posted.0) - i128::from(balance.reserved.0) - i128::from(self.blocked(slot))
     }
 
-    /// Returns [`Self::unheld`], clamped to the range from zero to `i64::MAX`.
+    /// Returns [`Self::unreserved`], clamped to the range from zero to `i64::MAX`.
     pub(super) fn usable(&self, account: AccountId, asset: AssetId) -> i64 {
-        i64::try_from(self.unheld(account, asset).max(0)).unwrap_or(i64::MAX)
+        i64::try_from(self.unreserved(account, asset).max(0)).unwrap_or(i64::MAX)
     }
 
     /// Returns the amount that an account may spend. This includes its credit limit unless it has blocked stock.
@@ -151,7 +151,7 @@ impl Ledger {
             0 => self.balance(account, asset).map_or(0, |balance| balance.credit_limit.0),
             _ => 0,
         };
-        (self.unheld(account, asset) + i128::from(credit)).max(0)
+        (self.unreserved(account, asset) + i128::from(credit)).max(0)
     }
 
     /// Returns a plant location's blocked quantity of an asset. Always zero for other accounts.
@@ -192,8 +192,8 @@ impl Ledger {
             return Ok(());
         }
         let balance = &self.balances.entries[balance].balance;
-        let unheld = i128::from(balance.posted.0) - i128::from(balance.reserved.0) - i128::from(blocked);
-        if i128::from(amount) > unheld { Err(Rejection::InsufficientAvailable) } else { Ok(()) }
+        let unreserved = i128::from(balance.posted.0) - i128::from(balance.reserved.0) - i128::from(blocked);
+        if i128::from(amount) > unreserved { Err(Rejection::InsufficientAvailable) } else { Ok(()) }
     }
 
     /// Returns whether a lot is specified and is blocked in this location.
@@ -203,14 +203,14 @@ impl Ledger {
     }
 
     /// Returns a lot's sort key for issuing: unblocked lots first, then the earliest expiry, then the oldest.
-    fn turn(&self, slot: Slot) -> (bool, Day, Sequence, Code) {
+    fn issue_order_key(&self, slot: Slot) -> (bool, Day, Sequence, Code) {
         let lot = &self.production.lots.entries[slot];
         let terms = self.production.lots.terms.of(lot.asset, lot.number);
         (terms.is_blocked(), terms.expires.unwrap_or(Day(i32::MAX)), lot.since, lot.number)
     }
 
     /// Returns the lots from which `quantity` is taken, in issue order. The `named` lot, if any, comes first.
-    pub(super) fn lots_in_turn(&self, balance: Slot, named: Option<Code>, quantity: u64) -> Vec<Slot> {
+    pub(super) fn lots_in_issue_order(&self, balance: Slot, named: Option<Code>, quantity: u64) -> Vec<Slot> {
         let lots = &self.production.lots;
         let named = named.and_then(|number| lots.find(balance, number));
         let (mut taken, mut left) = (Vec::new(), quantity);
@@ -225,7 +225,7 @@ impl Ledger {
         let others = lots.of_balance(balance).filter(|slot| Some(*slot) != named);
         if lots.terms.are_any(self.balances.entries[balance].balance.asset) {
             let mut others: Vec<Slot> = others.collect();
-            others.sort_by_cached_key(|slot| self.turn(*slot));
+            others.sort_by_cached_key(|slot| self.issue_order_key(*slot));
             others.into_iter().all(take);
         } else {
             others.into_iter().all(take);
@@ -237,6 +237,6 @@ impl Ledger {
 impl StockMoveKind {
     /// Returns whether this kind of movement is allowed for blocked lots.
     pub(super) const fn is_for_blocked(self) -> bool {
-        self.finds_gone() || matches!(self, Self::Move | Self::Return | Self::Disassembly)
+        self.is_write_off() || matches!(self, Self::Move | Self::Return | Self::Disassembly)
     }
 }

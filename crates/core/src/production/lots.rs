@@ -44,9 +44,9 @@ pub struct Lots {
     /// The lot numbers specified by the command, by asset.
     named: Vec<(AssetId, Code)>,
     /// The lots that an issuer is about to return, in order.
-    given_back: Vec<(AssetId, GivenBack)>,
+    returned_lots: Vec<(AssetId, LotPortion)>,
     /// The units that have been debited but not yet credited. Credits take them in debit order.
-    on_the_way: VecDeque<Piece>,
+    in_transit: VecDeque<TransitLot>,
     moves: Vec<LotMove>,
     /// The `since` sequence of each movement's lot, parallel to `moves`.
     ages: Vec<Sequence>,
@@ -54,7 +54,7 @@ pub struct Lots {
 
 /// A quantity of a lot that went to an issuer or is returned by one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct GivenBack {
+pub struct LotPortion {
     /// The lot number.
     pub number: Code,
     /// The event with which the lot entered the ledger.
@@ -64,7 +64,7 @@ pub struct GivenBack {
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Piece {
+struct TransitLot {
     asset: AssetId,
     from: AccountId,
     /// The lot number and `since` sequence, or `None` for a new lot.
@@ -92,16 +92,16 @@ impl Lots {
 
     /// Specifies the lot of the next units that an issuer supplies in the next event. The issuer tracks no lots, so the
     /// caller must provide them.
-    pub fn give_back(&mut self, asset: AssetId, part: GivenBack) {
-        self.given_back.push((asset, part));
+    pub fn give_back(&mut self, asset: AssetId, part: LotPortion) {
+        self.returned_lots.push((asset, part));
     }
 
     /// Returns the most recent movements of an asset between two accounts in the next event.
-    pub fn moved(&self, asset: AssetId, from: AccountId, to: AccountId) -> impl Iterator<Item = GivenBack> {
+    pub fn moved(&self, asset: AssetId, from: AccountId, to: AccountId) -> impl Iterator<Item = LotPortion> {
         let of = |lot: &&LotMove| (lot.asset, lot.from, lot.to) == (asset, from, to);
         let begin = self.moves.len() - self.moves.iter().rev().take_while(of).count();
         let moves = self.moves[begin..].iter().zip(&self.ages[begin..]);
-        moves.map(|(lot, &since)| GivenBack { number: lot.lot, since, quantity: lot.quantity.0 })
+        moves.map(|(lot, &since)| LotPortion { number: lot.lot, since, quantity: lot.quantity.0 })
     }
 
     fn named(&self, asset: AssetId) -> Option<Code> {
@@ -182,7 +182,7 @@ impl Ledger {
     fn give_lots(&mut self, balance: Slot, posting: &Posting, quantity: u64, is_issuer: bool) {
         let mut left = quantity;
         let named = self.production.lots.named(posting.asset);
-        let taken = if is_issuer { Vec::new() } else { self.lots_in_turn(balance, named, quantity) };
+        let taken = if is_issuer { Vec::new() } else { self.lots_in_issue_order(balance, named, quantity) };
         for slot in taken {
             let lot = self.production.lots.entries[slot];
             let part = left.min(lot.quantity.0);
@@ -190,7 +190,7 @@ impl Ledger {
             self.send(posting, Some((lot.number, lot.since)), part);
             left -= part;
         }
-        while let Some(part) = is_issuer.then(|| self.part_given_back(posting.asset, left)).flatten() {
+        while let Some(part) = is_issuer.then(|| self.next_returned_portion(posting.asset, left)).flatten() {
             self.send(posting, Some((part.number, part.since)), part.quantity);
             left -= part.quantity;
         }
@@ -200,39 +200,39 @@ impl Ledger {
     }
 
     /// Takes up to `needed` units from the next lot of an asset that an issuer is returning.
-    fn part_given_back(&mut self, asset: AssetId, needed: u64) -> Option<GivenBack> {
-        let parts = &mut self.production.lots.given_back;
-        let place = parts.iter().position(|(of, part)| *of == asset && part.quantity > 0 && needed > 0)?;
-        let part = &mut parts[place].1;
+    fn next_returned_portion(&mut self, asset: AssetId, needed: u64) -> Option<LotPortion> {
+        let parts = &mut self.production.lots.returned_lots;
+        let index = parts.iter().position(|(of, part)| *of == asset && part.quantity > 0 && needed > 0)?;
+        let part = &mut parts[index].1;
         let quantity = part.quantity.min(needed);
         part.quantity -= quantity;
-        Some(GivenBack { quantity, ..*part })
+        Some(LotPortion { quantity, ..*part })
     }
 
     fn send(&mut self, posting: &Posting, lot: Option<(Code, Sequence)>, quantity: u64) {
-        let piece = Piece { asset: posting.asset, from: posting.account, lot, quantity };
-        self.production.lots.on_the_way.push_back(piece);
+        let piece = TransitLot { asset: posting.asset, from: posting.account, lot, quantity };
+        self.production.lots.in_transit.push_back(piece);
     }
 
     fn receive_lots(&mut self, balance: Slot, posting: &Posting, quantity: u64, is_issuer: bool) {
         let since = self.next_sequence();
         let before = posting.posted.0 - posting.amount.0;
-        let mut lacking = if before < 0 { before.unsigned_abs() } else { 0 };
+        let mut deficit = if before < 0 { before.unsigned_abs() } else { 0 };
         let mut left = quantity;
         while left > 0 {
             let lots = &mut self.production.lots;
-            let place = lots.on_the_way.iter().position(|piece| piece.asset == posting.asset);
-            let place = place.expect("debits are posted before credits");
-            let piece = lots.on_the_way[place];
+            let index = lots.in_transit.iter().position(|piece| piece.asset == posting.asset);
+            let index = index.expect("debits are posted before credits");
+            let piece = lots.in_transit[index];
             let part = left.min(piece.quantity);
-            lots.on_the_way[place].quantity -= part;
+            lots.in_transit[index].quantity -= part;
             if part == piece.quantity {
-                lots.on_the_way.remove(place);
+                lots.in_transit.remove(index);
             }
             let new = || (lots.named(posting.asset).unwrap_or_else(|| Code::numbered(since)), since);
             let (number, since) = piece.lot.unwrap_or_else(new);
-            let paid = part.min(lacking);
-            lacking -= paid;
+            let paid = part.min(deficit);
+            deficit -= paid;
             let kept = if is_issuer { 0 } else { part - paid };
             let counted_to = (kept > 0).then(|| self.keep_lot(balance, posting, number, since, kept)).flatten();
             self.production.lots.ages.push(since);
@@ -289,11 +289,11 @@ impl Ledger {
 
     /// Emits the lot movements of the preceding event.
     #[cold]
-    pub(crate) fn tell_lots(&mut self, effects: &mut Effects) {
+    pub(crate) fn emit_lot_moves(&mut self, effects: &mut Effects) {
         let lots = &mut self.production.lots;
-        assert!(lots.on_the_way.is_empty(), "every debited lot is credited in the same event");
+        assert!(lots.in_transit.is_empty(), "every debited lot is credited in the same event");
         lots.named.clear();
-        lots.given_back.clear();
+        lots.returned_lots.clear();
         lots.ages.clear();
         let moves = std::mem::take(&mut lots.moves);
         self.emit(EventBody::LotsMoved(LotsMoved { moves }), effects);
@@ -331,7 +331,7 @@ impl Ledger {
         let mut count = 0;
         for (account, asset, Quantity(quantity)) in taken {
             let balance = self.balances.entries.slot((account, asset));
-            count += balance.map_or(0, |balance| self.lots_in_turn(balance, None, quantity).len());
+            count += balance.map_or(0, |balance| self.lots_in_issue_order(balance, None, quantity).len());
             if count > LOTS_ISSUED_MAX {
                 return Err(Rejection::LotsAboveMax);
             }

@@ -18,7 +18,7 @@ use crate::types::{AccountId, AssetId, Code, OverIssue, Quantity, WorkOrderState
 #[derive(Debug)]
 pub struct Issue {
     /// The line's index in the order.
-    pub place: usize,
+    pub index: usize,
     /// The material issued and its cost.
     pub moved: MaterialMoved,
     /// The part of the quantity that the order had reserved.
@@ -30,7 +30,7 @@ impl Ledger {
         let slot = self.find_work_order(issue.work_order)?;
         let mut order = self.workable(slot, &AT_WORK)?;
         let mut lines = self.lines_of(slot);
-        let issues = self.asked_issues(&order, &lines, &issue.materials)?;
+        let issues = self.requested_issues(&order, &lines, &issue.materials)?;
         self.check_lot_count(&order, &issues)?;
         order.cost = sum_of_costs(order.cost, &issues)?;
         order.state = WorkOrderState::InProgress;
@@ -44,28 +44,28 @@ impl Ledger {
         Ok(())
     }
 
-    /// Validates the requested issues, allowing each component once. If `asked` is empty, issues all outstanding
+    /// Validates the requested issues, allowing each component once. If `requested` is empty, issues all outstanding
     /// materials.
-    fn asked_issues(
+    fn requested_issues(
         &self,
         order: &WorkOrder,
         lines: &[Requirement],
-        asked: &[Material],
+        requested: &[Material],
     ) -> Result<Vec<Issue>, Rejection> {
-        if asked.is_empty() {
+        if requested.is_empty() {
             let outstanding = lines.iter().enumerate().filter(|(_, line)| line.outstanding() > 0);
             let issues =
-                outstanding.map(|(place, line)| self.check_issue(order, line, place, line.outstanding(), None));
+                outstanding.map(|(index, line)| self.check_issue(order, line, index, line.outstanding(), None));
             return issues.collect();
         }
-        let mut issues: Vec<Issue> = Vec::with_capacity(asked.len().min(lines.len()));
-        for material in asked {
-            let place = lines.iter().position(|line| line.component == material.component);
-            let place = place.ok_or(Rejection::UnknownComponent)?;
-            if issues.iter().any(|issue| issue.place == place) {
+        let mut issues: Vec<Issue> = Vec::with_capacity(requested.len().min(lines.len()));
+        for material in requested {
+            let index = lines.iter().position(|line| line.component == material.component);
+            let index = index.ok_or(Rejection::UnknownComponent)?;
+            if issues.iter().any(|issue| issue.index == index) {
                 return Err(Rejection::ComponentTwice);
             }
-            issues.push(self.check_issue(order, &lines[place], place, material.quantity.0, material.lot)?);
+            issues.push(self.check_issue(order, &lines[index], index, material.quantity.0, material.lot)?);
         }
         Ok(issues)
     }
@@ -75,7 +75,7 @@ impl Ledger {
         &self,
         order: &WorkOrder,
         line: &Requirement,
-        place: usize,
+        index: usize,
         quantity: u64,
         lot: Option<Code>,
     ) -> Result<Issue, Rejection> {
@@ -100,7 +100,7 @@ impl Ledger {
         }
         let cost = self.standard_cost(component, quantity).ok_or(Rejection::Overflow)?;
         let moved = MaterialMoved { component, quantity: Quantity(quantity), over: Quantity(over), lot, cost };
-        Ok(Issue { place, moved, held })
+        Ok(Issue { index, moved, held })
     }
 
     /// Debits materials from stock. Their lots are in transit until they are credited.
@@ -111,11 +111,11 @@ impl Ledger {
         issues: &[Issue],
         effects: &mut Effects,
     ) {
-        for Issue { place, moved, held } in issues {
+        for Issue { index, moved, held } in issues {
             self.production.lots.name(moved.component, moved.lot);
             let balance = self.balance_of(order.location, moved.component);
             self.post(balance, -(moved.quantity.0 as i64), -(*held as i64), effects);
-            let line = &mut lines[*place];
+            let line = &mut lines[*index];
             line.issued.0 += moved.quantity.0;
             line.reserved.0 -= held;
             line.cost += moved.cost;
@@ -160,7 +160,7 @@ impl Ledger {
         line.issued.0 -= quantity.0;
         line.cost -= cost;
         order.cost -= cost;
-        self.give_back_lots(slot, &lots);
+        self.return_lots(slot, &lots);
         let debit = self.balance_slot(production, asset);
         let credit = self.balance_slot(receiver, asset);
         self.post(debit, -amount, 0, effects);
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn an_issue_takes_what_is_held_then_what_is_there() {
+    fn issue_uses_reserved_then_available_stock() {
         let mut shop = Shop::stocked();
         let id = shop.release(CreateWorkOrder { over_issue: OverIssue::Warn, ..cart(2) });
         shop.accept(issue(id, &[(WHEEL, 10)]));
@@ -261,11 +261,11 @@ mod tests {
         assert_eq!((shop.balance(SHELF, AXLE), shop.balance(WORKS, GLUE)), ((8, 0), (3, 0)));
         shop.accept(give_back(id, WHEEL, 3, None));
         assert_eq!((shop.balance(SHELF, WHEEL), cost(&shop, id)), ((13, 0), 14 + 12 + 3));
-        assert_eq!(shop.refuse(give_back(id, WHEEL, 8, None)), Rejection::ReturnAboveIssued);
+        assert_eq!(shop.expect_rejection(give_back(id, WHEEL, 8, None)), Rejection::ReturnAboveIssued);
     }
 
     #[test]
-    fn what_comes_back_costs_what_it_cost() {
+    fn returns_are_valued_at_average_issue_cost() {
         let mut shop = Shop::stocked();
         let id = shop.release(cart(2));
         shop.accept(issue(id, &[(WHEEL, 1)]));
@@ -285,7 +285,7 @@ mod tests {
         let lot = shop.ledger.lots(SHELF, GLUE).next().expect("there is glue").number;
         let of = |lot| Material { component: GLUE, quantity: Quantity(2), lot: Some(lot) };
         let named = |lot| Body::IssueMaterials(IssueMaterials { work_order: id, materials: vec![of(lot)] });
-        assert_eq!(shop.refuse(named(code("NONE"))), Rejection::LotTooSmall);
+        assert_eq!(shop.expect_rejection(named(code("NONE"))), Rejection::LotTooSmall);
         shop.accept(named(lot));
         assert_eq!(shop.ledger.lots(WORKS, GLUE).count(), 0, "an issuer tracks no lots");
         shop.accept(give_back(id, GLUE, 1, None));
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn what_comes_back_is_of_the_lots_that_were_issued() {
+    fn returns_use_the_issued_lots() {
         let mut shop = Shop::stocked();
         let receive = |lot| ReceiveStock {
             location: SHELF,
@@ -318,7 +318,7 @@ mod tests {
             ("NONE", 1, Rejection::LotNotIssued),
             ("B", 3, Rejection::ReturnAboveIssued),
         ] {
-            assert_eq!(shop.refuse(give_back(id, GLUE, quantity, Some(lot))), reason, "{quantity} of {lot}");
+            assert_eq!(shop.expect_rejection(give_back(id, GLUE, quantity, Some(lot))), reason, "{quantity} of {lot}");
         }
         // The most recently issued lot is returned first and keeps its age.
         shop.accept(give_back(id, GLUE, 3, None));
@@ -327,15 +327,19 @@ mod tests {
         };
         let [(_, _), a, b] = &lots(&shop)[..] else { panic!("{:?}", lots(&shop)) };
         assert_eq!((a, b), (&("A".to_owned(), 2), &("B".to_owned(), 1)));
-        assert_eq!(shop.refuse(give_back(id, GLUE, 1, Some("A"))), Rejection::LotNotIssued, "lot A is fully returned");
+        assert_eq!(
+            shop.expect_rejection(give_back(id, GLUE, 1, Some("A"))),
+            Rejection::LotNotIssued,
+            "lot A is fully returned"
+        );
         shop.accept(give_back(id, GLUE, 1, Some("B")));
-        assert_eq!(shop.refuse(give_back(id, GLUE, 1, None)), Rejection::ReturnAboveIssued);
+        assert_eq!(shop.expect_rejection(give_back(id, GLUE, 1, None)), Rejection::ReturnAboveIssued);
         assert_eq!(shop.ledger.production.work_orders.lots.len(), 1, "the other order still has its lot");
         shop.ledger.check_invariants().expect("the invariants hold");
     }
 
     #[test]
-    fn materials_of_more_lots_than_one_event_can_tell_are_issued_in_parts() {
+    fn issue_spanning_too_many_lots_must_be_split() {
         let mut shop = Shop::new();
         let parts = [30, 31, 32, 33, 34].map(AssetId);
         for asset in parts {
@@ -350,9 +354,9 @@ mod tests {
         let id = shop.release(CreateWorkOrder { product: BOX, backflush: true, ..cart(1) });
         let (good, scrap, loss) = (Quantity(1), Quantity(0), Quantity(0));
         let complete = Body::CompleteWorkOrder(CompleteWorkOrder { work_order: id, good, scrap, loss, lot: None });
-        assert_eq!(shop.refuse(issue(id, &[])), Rejection::LotsAboveMax);
-        assert_eq!(shop.refuse(complete.clone()), Rejection::LotsAboveMax);
-        let events = shop.accept(issue(id, &[0, 1, 2, 3].map(|place: usize| (parts[place], each))));
+        assert_eq!(shop.expect_rejection(issue(id, &[])), Rejection::LotsAboveMax);
+        assert_eq!(shop.expect_rejection(complete.clone()), Rejection::LotsAboveMax);
+        let events = shop.accept(issue(id, &[0, 1, 2, 3].map(|index: usize| (parts[index], each))));
         let Some(EventBody::LotsMoved(lots)) = events.last() else { panic!("no lots") };
         assert_eq!(lots.moves.len() as u64, 4 * each);
         shop.accept(complete);
@@ -361,10 +365,10 @@ mod tests {
     }
 
     #[test]
-    fn every_refusal_has_its_reason() {
+    fn invalid_commands_get_the_expected_rejection() {
         let mut shop = Shop::stocked();
         let planned = shop.create(cart(1));
-        assert_eq!(shop.refuse(issue(planned, &[])), Rejection::WorkOrderInOtherState);
+        assert_eq!(shop.expect_rejection(issue(planned, &[])), Rejection::WorkOrderInOtherState);
         let id = shop.release(cart(4));
         for (body, reason) in [
             (issue(id, &[(WHEEL, 17)]), Rejection::OverIssue),
@@ -373,16 +377,16 @@ mod tests {
             (issue(id, &[(crate::fixture::BOLT, 1)]), Rejection::UnknownComponent),
             (give_back(id, WHEEL, 1, None), Rejection::WorkOrderInOtherState),
         ] {
-            assert_eq!(shop.refuse(body), reason);
+            assert_eq!(shop.expect_rejection(body), reason);
         }
         shop.accept(issue(id, &[(WHEEL, 16)]));
-        assert_eq!(shop.refuse(give_back(id, WHEEL, 1, Some("X"))), Rejection::NotLotTracked);
+        assert_eq!(shop.expect_rejection(give_back(id, WHEEL, 1, Some("X"))), Rejection::NotLotTracked);
         let warned = shop.release(CreateWorkOrder { over_issue: OverIssue::Warn, ..cart(1) });
-        assert_eq!(shop.refuse(issue(warned, &[(WHEEL, 5)])), Rejection::InsufficientAvailable);
+        assert_eq!(shop.expect_rejection(issue(warned, &[(WHEEL, 5)])), Rejection::InsufficientAvailable);
     }
 
     #[test]
-    fn a_part_of_a_cost_is_exact_at_the_ends() {
+    fn prorated_cost_is_exact_at_the_boundaries() {
         let most = i128::MAX / 4;
         let whole = i128::from(i64::MAX);
         assert_eq!((average(most, whole, whole), average(most, 0, whole)), (most, 0));

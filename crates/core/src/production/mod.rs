@@ -48,7 +48,7 @@ mod write_off;
 use std::collections::BTreeMap;
 
 use crate::command::{Capacity, PolicyKey, StockPolicy, WorkCentreKey};
-use crate::ledger::slots::Directory;
+use crate::ledger::slots::KeyedTable;
 use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AssetId, Code, WorkOrderId};
 
@@ -63,26 +63,29 @@ use purchases::Purchases;
 use records::{Deviation, ItemDetails};
 use work_orders::WorkOrders;
 
-pub use costs::{CostInquiry, CostRefusal, RolledUpCost};
+pub use costs::{CostInput, RollUpError, RolledUpCost};
 pub(crate) use persist::Rows;
-pub use promise::Promised;
+pub use promise::AvailableToPromise;
 pub use query::{BomView, GrossNeed, ItemStock, Shortage, WorkOrderView};
 pub use release::EXPLOSION_MAX;
-pub use requirements::{Asker, Coming, Inquiry, OrderAdvice, Procurement, Question, Requirements, RequirementsError};
-pub use substitution::Proposed;
+pub use requirements::{
+    DemandSource, OrderAdvice, Procurement, ReceiptSource, Requirements, RequirementsError, RequirementsInput,
+    RequirementsQuery,
+};
+pub use substitution::ProposedSubstitute;
 pub use units::UnitError;
-pub use value::{MovingAverage, StockCause, StockValue, UnitCost, Worth};
+pub use value::{MovingAverage, StockCause, StockValue, UnitCost, Valuation};
 
 /// The production state, apart from the balances.
 #[derive(Debug)]
 pub(crate) struct Production {
-    plants: Directory<PlantEntry>,
+    plants: KeyedTable<PlantEntry>,
     /// The slot of each plant, by name.
     plant_names: BTreeMap<Code, Slot>,
     /// The slot of each location's plant.
     locations: BTreeMap<AccountId, Slot>,
-    items: Directory<ItemEntry>,
-    boms: Directory<BomEntry>,
+    items: KeyedTable<ItemEntry>,
+    boms: KeyedTable<BomEntry>,
     /// For each slot in the table of BOM parts: the BOM version's slot and the part's index within it.
     bom_parts: Vec<(Slot, u32)>,
     pub(crate) lots: Lots,
@@ -102,11 +105,11 @@ impl Production {
     /// Creates an empty state.
     pub(crate) fn new(seed: HashSeed) -> Self {
         Self {
-            plants: Directory::new(seed),
+            plants: KeyedTable::new(seed),
             plant_names: BTreeMap::new(),
             locations: BTreeMap::new(),
-            items: Directory::new(seed),
-            boms: Directory::new(seed),
+            items: KeyedTable::new(seed),
+            boms: KeyedTable::new(seed),
             bom_parts: Vec::new(),
             lots: Lots::default(),
             work_orders: WorkOrders::default(),

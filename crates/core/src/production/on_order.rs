@@ -54,7 +54,7 @@ impl Ledger {
 
     /// Returns the items that a plant has or had in stock or has on order, in order of definition. Takes time
     /// proportional to the number of these items, not of all items.
-    pub fn items_kept(&self, plant: PlantId) -> impl Iterator<Item = &Item> {
+    pub fn stocked_items(&self, plant: PlantId) -> impl Iterator<Item = &Item> {
         let items = &self.production.items;
         let mut kept = BTreeSet::new();
         for &location in self.plant(plant).into_iter().flat_map(|plant| &plant.locations) {

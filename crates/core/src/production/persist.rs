@@ -13,7 +13,7 @@ use super::records::{
 use super::work_orders::{WorkOrderEntry, WorkOrders};
 use crate::command::DefineBom;
 use crate::ledger::Ledger;
-use crate::ledger::persist::{dense, in_order, put, read_into, wrong};
+use crate::ledger::persist::{dense, in_order, put, read_into, restore_error};
 use crate::ledger::slots::Slab;
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::Slot;
@@ -59,7 +59,7 @@ impl Rows {
             Table::PurchaseTerms => read_into(&mut self.purchase_terms, key, bytes),
             Table::IssuedLot => read_into(&mut self.issued_lots, key, bytes),
             Table::Piece => read_into(&mut self.pieces, key, bytes),
-            table => Err(wrong(table, key.slot, "is not a production record")),
+            table => Err(restore_error(table, key.slot, "is not a production record")),
         }
     }
 }
@@ -75,7 +75,7 @@ impl Ledger {
             Table::Bom => put(production.boms.get(slot).map(|entry| &entry.bom), out),
             Table::BomPart => {
                 let part = production.bom_parts.get(slot as usize);
-                put(part.and_then(|&(bom, place)| production.boms[bom].part(place)).as_ref(), out);
+                put(part.and_then(|&(bom, index)| production.boms[bom].part(index)).as_ref(), out);
             }
             Table::Lot => put(production.lots.entries.get(slot), out),
             Table::LotTerms => put(production.lots.terms.entries.get(slot), out),
@@ -131,16 +131,16 @@ impl Ledger {
     pub(crate) fn restore_items(&mut self, rows: &mut Rows) -> Result<(), RestoreError> {
         for (slot, item) in dense(Table::Item, std::mem::take(&mut rows.items))? {
             let (Some(asset), Some(_)) = (self.assets.slot(item.asset), self.assets.slot(item.currency)) else {
-                return Err(wrong(Table::Item, slot, "its asset or currency is missing"));
+                return Err(restore_error(Table::Item, slot, "its asset or currency is missing"));
             };
             if self.item(item.asset).is_some() {
-                return Err(wrong(Table::Item, slot, "is a duplicate"));
+                return Err(restore_error(Table::Item, slot, "is a duplicate"));
             }
             if !item.is_whole() {
-                return Err(wrong(Table::Item, slot, "is not a valid item"));
+                return Err(restore_error(Table::Item, slot, "is not a valid item"));
             }
             if item.lot_tracked && !self.balances.track_lots(asset) {
-                return Err(wrong(Table::Item, slot, "was restored after one of its balances"));
+                return Err(restore_error(Table::Item, slot, "was restored after one of its balances"));
             }
             self.production.items.push(ItemEntry::new(item));
         }
@@ -175,28 +175,28 @@ impl Ledger {
             entries: Slab::with_rows(plans.iter().map(|(slot, plan)| (*slot, entry(*plan)))),
             lines: Slab::with_rows(lines.iter().copied()),
             by_id: BTreeMap::new(),
-            awaited: BTreeMap::new(),
+            open_demand: BTreeMap::new(),
         };
         for (slot, plan) in plans {
             if restored.by_id.insert(plan.id, slot).is_some() {
-                return Err(wrong(Table::Plan, slot, "has a duplicate id"));
+                return Err(restore_error(Table::Plan, slot, "has a duplicate id"));
             }
         }
         for (slot, order) in orders {
             let is_known = self.accounts.slot(order.customer).is_some();
             match restored.by_id.get(&order.plan) {
                 Some(&plan) if plan == slot && is_known => restored.entries[plan].customer = Some(order.customer),
-                _ => return Err(wrong(Table::CustomerOrder, slot, "its plan or its customer is missing")),
+                _ => return Err(restore_error(Table::CustomerOrder, slot, "its plan or its customer is missing")),
             }
         }
         for (slot, row) in lines {
             let Some(&plan) = restored.by_id.get(&row.plan) else {
-                return Err(wrong(Table::PlanLine, slot, "belongs to no plan"));
+                return Err(restore_error(Table::PlanLine, slot, "belongs to no plan"));
             };
             if restored.entries[plan].lines.insert(row.line.line, slot).is_some() {
-                return Err(wrong(Table::PlanLine, slot, "has a duplicate line number"));
+                return Err(restore_error(Table::PlanLine, slot, "has a duplicate line number"));
             }
-            restored.await_line(slot);
+            restored.index_open_line(slot);
         }
         self.production.plans = restored;
         Ok(())
@@ -216,11 +216,11 @@ impl Ledger {
         };
         for (slot, purchase) in rows {
             if restored.by_id.insert(purchase.id, slot).is_some() {
-                return Err(wrong(Table::Purchase, slot, "has a duplicate id"));
+                return Err(restore_error(Table::Purchase, slot, "has a duplicate id"));
             }
             let other = purchase.order.and_then(|order| restored.by_order.insert((purchase.location, order), slot));
             if other.is_some() {
-                return Err(wrong(Table::Purchase, slot, "its order is linked to another purchase"));
+                return Err(restore_error(Table::Purchase, slot, "its order is linked to another purchase"));
             }
         }
         self.production.purchases = restored;
@@ -235,13 +235,13 @@ impl Ledger {
         let calendars = dense(Table::Calendar, calendars)?;
         let plants = dense(Table::Plant, plants)?;
         if plants.len() != calendars.len() {
-            return Err(wrong(Table::Calendar, calendars.len() as Slot, "there is not exactly one per plant"));
+            return Err(restore_error(Table::Calendar, calendars.len() as Slot, "there is not exactly one per plant"));
         }
         for ((slot, plant), (_, calendar)) in plants.into_iter().zip(calendars) {
             if self.plant(plant.id).is_some() {
-                return Err(wrong(Table::Plant, slot, "has a duplicate id"));
+                return Err(restore_error(Table::Plant, slot, "has a duplicate id"));
             }
-            self.check_locations(&plant, None).map_err(|reason| wrong(Table::Plant, slot, reason.code()))?;
+            self.check_locations(&plant, None).map_err(|reason| restore_error(Table::Plant, slot, reason.code()))?;
             self.add_plant(plant);
             self.production.plants[slot].calendar = calendar;
         }
@@ -262,7 +262,8 @@ impl Ledger {
             };
             let mut rows = Vec::new();
             for _ in 0..bom.parts {
-                let (at, row) = parts.next().ok_or_else(|| wrong(Table::Bom, slot, "one of its parts is missing"))?;
+                let (at, row) =
+                    parts.next().ok_or_else(|| restore_error(Table::Bom, slot, "one of its parts is missing"))?;
                 match row.part {
                     Part::Line(line) => new.lines.push(line),
                     Part::ByProduct(by_product) => new.by_products.push(by_product),
@@ -270,15 +271,15 @@ impl Ledger {
                 }
                 rows.push((at, row));
             }
-            let added = self.add_bom(&new).map_err(|reason| wrong(Table::Bom, slot, reason.code()))?;
+            let added = self.add_bom(&new).map_err(|reason| restore_error(Table::Bom, slot, reason.code()))?;
             let entry: &BomEntry = &self.production.boms[added];
-            let misplaced = (0..).zip(&rows).find(|(place, (_, row))| entry.part(*place) != Some(*row));
+            let misplaced = (0..).zip(&rows).find(|(index, (_, row))| entry.part(*index) != Some(*row));
             if let Some((_, (at, _))) = misplaced {
-                return Err(wrong(Table::BomPart, *at, "is out of order"));
+                return Err(restore_error(Table::BomPart, *at, "is out of order"));
             }
         }
         match parts.next() {
-            Some((at, _)) => Err(wrong(Table::BomPart, at, "belongs to no BOM version")),
+            Some((at, _)) => Err(restore_error(Table::BomPart, at, "belongs to no BOM version")),
             None => Ok(()),
         }
     }
@@ -288,10 +289,10 @@ impl Ledger {
         self.production.lots.entries = Slab::with_rows(rows.iter().copied());
         for (slot, lot) in rows {
             let Some(balance) = self.balances.entries.slot((lot.account, lot.asset)) else {
-                return Err(wrong(Table::Lot, slot, "its balance is missing"));
+                return Err(restore_error(Table::Lot, slot, "its balance is missing"));
             };
             if self.production.lots.find(balance, lot.number).is_some() {
-                return Err(wrong(Table::Lot, slot, "has a duplicate lot number"));
+                return Err(restore_error(Table::Lot, slot, "has a duplicate lot number"));
             }
             self.production.lots.index(balance, lot, slot);
         }
@@ -303,10 +304,10 @@ impl Ledger {
         self.production.lots.terms.entries = Slab::with_rows(rows.iter().copied());
         for (slot, terms) in rows {
             if self.check_tracked(terms.asset, Some(terms.number)).is_err() {
-                return Err(wrong(Table::LotTerms, slot, "its asset is not lot-tracked"));
+                return Err(restore_error(Table::LotTerms, slot, "its asset is not lot-tracked"));
             }
             if self.production.lots.terms.by_lot.insert((terms.asset, terms.number), slot).is_some() {
-                return Err(wrong(Table::LotTerms, slot, "has a duplicate lot number"));
+                return Err(restore_error(Table::LotTerms, slot, "has a duplicate lot number"));
             }
         }
         self.deadlines.extend(self.production.lots.terms.deadlines());
@@ -322,7 +323,7 @@ impl Ledger {
         let mut entries = Vec::new();
         for (slot, order) in in_order(Table::WorkOrder, orders)? {
             let bom = self.production.boms.slot((order.product, order.version));
-            let bom = bom.ok_or_else(|| wrong(Table::WorkOrder, slot, "its bill of materials is missing"))?;
+            let bom = bom.ok_or_else(|| restore_error(Table::WorkOrder, slot, "its bill of materials is missing"))?;
             entries.push((slot, WorkOrderEntry::new(order, bom)));
         }
         let places: Vec<_> = entries.iter().map(|(slot, entry)| (*slot, entry.order)).collect();
@@ -337,7 +338,7 @@ impl Ledger {
         };
         for (slot, order) in places {
             if restored.by_id.insert(order.id, slot).is_some() {
-                return Err(wrong(Table::WorkOrder, slot, "has a duplicate id"));
+                return Err(restore_error(Table::WorkOrder, slot, "has a duplicate id"));
             }
             restored.by_location.insert((order.location, order.id));
         }
@@ -353,10 +354,10 @@ impl WorkOrders {
     fn put_lots(&mut self, lots: Vec<(Slot, IssuedLot)>) -> Result<(), RestoreError> {
         for (slot, lot) in lots {
             let Some(&order) = self.by_id.get(&lot.work_order) else {
-                return Err(wrong(Table::IssuedLot, slot, "belongs to no work order"));
+                return Err(restore_error(Table::IssuedLot, slot, "belongs to no work order"));
             };
             if self.entries[order].lots.insert((lot.component, lot.number), slot).is_some() {
-                return Err(wrong(Table::IssuedLot, slot, "has a duplicate lot number"));
+                return Err(restore_error(Table::IssuedLot, slot, "has a duplicate lot number"));
             }
         }
         Ok(())
@@ -364,20 +365,20 @@ impl WorkOrders {
 
     /// Attaches the parts to their work orders, in index order.
     fn put_parts(&mut self, mut parts: Vec<(Slot, WorkOrderPart)>) -> Result<(), RestoreError> {
-        parts.sort_by_key(|(_, part)| (part.work_order, part.place));
+        parts.sort_by_key(|(_, part)| (part.work_order, part.index));
         for (slot, part) in parts {
             let Some(&order) = self.by_id.get(&part.work_order) else {
-                return Err(wrong(Table::WorkOrderPart, slot, "belongs to no work order"));
+                return Err(restore_error(Table::WorkOrderPart, slot, "belongs to no work order"));
             };
             let entry = &mut self.entries[order];
-            if part.place as usize != entry.parts().count() {
-                return Err(wrong(Table::WorkOrderPart, slot, "is out of order"));
+            if part.index as usize != entry.parts().count() {
+                return Err(restore_error(Table::WorkOrderPart, slot, "is out of order"));
             }
             match part.part {
                 Progress::Line(_) if entry.yields.is_empty() && entry.operations.is_empty() => entry.lines.push(slot),
                 Progress::Yield(_) if entry.operations.is_empty() => entry.yields.push(slot),
                 Progress::Line(_) | Progress::Yield(_) => {
-                    return Err(wrong(Table::WorkOrderPart, slot, "follows a part of a later kind"));
+                    return Err(restore_error(Table::WorkOrderPart, slot, "follows a part of a later kind"));
                 }
                 Progress::Operation(_) => entry.operations.push(slot),
             }

@@ -6,15 +6,15 @@
 
 use std::collections::BTreeMap;
 
-use super::records::{Piece, Whole};
+use super::records::{Piece, PieceKey};
 use crate::codec::{Decode, DecodeError, Encode};
 use crate::ledger::Ledger;
-use crate::ledger::persist::{in_order, wrong};
+use crate::ledger::persist::{in_order, restore_error};
 use crate::ledger::slots::Slab;
 use crate::state::{RestoreError, Table};
 use crate::table::Slot;
 
-/// The payload size of a piece: the space left in a record after the longest [`Whole`].
+/// The payload size of a piece: the space left in a record after the longest [`PieceKey`].
 const PIECE_BYTES: usize = 88;
 
 /// All stored pieces.
@@ -23,20 +23,20 @@ pub struct Pieces {
     /// The stored records.
     pub entries: Slab<Piece>,
     /// The slots of each value's pieces, in order.
-    slots: BTreeMap<Whole, Vec<Slot>>,
+    slots: BTreeMap<PieceKey, Vec<Slot>>,
 }
 
 impl Ledger {
     /// Stores a value, replacing the previous one. `None` deletes it.
-    pub(super) fn put_pieces(&mut self, of: Whole, value: Option<&impl Encode>) {
+    pub(super) fn put_pieces(&mut self, of: PieceKey, value: Option<&impl Encode>) {
         for slot in self.production.pieces.slots.remove(&of).unwrap_or_default() {
             self.production.pieces.entries.remove(slot);
             self.touch(Table::Piece, slot);
         }
         let bytes = value.map(Encode::to_bytes).unwrap_or_default();
-        for (place, bytes) in (0..).zip(bytes.chunks(PIECE_BYTES)) {
+        for (index, bytes) in (0..).zip(bytes.chunks(PIECE_BYTES)) {
             let pieces = &mut self.production.pieces;
-            let slot = pieces.entries.insert(Piece { of, place, bytes: bytes.to_vec() });
+            let slot = pieces.entries.insert(Piece { of, index, bytes: bytes.to_vec() });
             pieces.slots.entry(of).or_default().push(slot);
             self.touch(Table::Piece, slot);
         }
@@ -46,31 +46,31 @@ impl Ledger {
     pub(super) fn restore_pieces(&mut self, rows: Vec<(Slot, Piece)>) -> Result<(), RestoreError> {
         let rows = in_order(Table::Piece, rows)?;
         let mut by_place: Vec<&(Slot, Piece)> = rows.iter().collect();
-        by_place.sort_by_key(|(_, piece)| (piece.of, piece.place));
+        by_place.sort_by_key(|(_, piece)| (piece.of, piece.index));
         for pieces in by_place.chunk_by(|one, next| one.1.of == next.1.of) {
             let (first, of) = (pieces[0].0, pieces[0].1.of);
-            if !(0..).zip(pieces).all(|(place, (_, piece))| piece.place == place) {
-                return Err(wrong(Table::Piece, first, "a piece of the same value is missing or duplicated"));
+            if !(0..).zip(pieces).all(|(index, (_, piece))| piece.index == index) {
+                return Err(restore_error(Table::Piece, first, "a piece of the same value is missing or duplicated"));
             }
             let bytes: Vec<u8> = pieces.iter().flat_map(|(_, piece)| &piece.bytes).copied().collect();
-            self.restore_whole(of, &bytes).map_err(|error| wrong(Table::Piece, first, error.to_string()))?;
+            self.restore_whole(of, &bytes).map_err(|error| restore_error(Table::Piece, first, error.to_string()))?;
             self.production.pieces.slots.insert(of, pieces.iter().map(|(slot, _)| *slot).collect());
         }
         self.production.pieces.entries = Slab::with_rows(rows.into_iter());
         Ok(())
     }
 
-    fn restore_whole(&mut self, of: Whole, bytes: &[u8]) -> Result<(), DecodeError> {
+    fn restore_whole(&mut self, of: PieceKey, bytes: &[u8]) -> Result<(), DecodeError> {
         fn read<K: Ord, V: Decode>(into: &mut BTreeMap<K, V>, key: K, bytes: &[u8]) -> Result<(), DecodeError> {
             into.insert(key, V::from_bytes(bytes)?);
             Ok(())
         }
         let production = &mut self.production;
         match of {
-            Whole::Details(asset) => read(&mut production.details, asset, bytes),
-            Whole::Policy(key) => read(&mut production.policies, key, bytes),
-            Whole::Capacity(key) => read(&mut production.capacities, key, bytes),
-            Whole::Deviations(order) => read(&mut production.deviations, order, bytes),
+            PieceKey::Details(asset) => read(&mut production.details, asset, bytes),
+            PieceKey::Policy(key) => read(&mut production.policies, key, bytes),
+            PieceKey::Capacity(key) => read(&mut production.capacities, key, bytes),
+            PieceKey::Deviations(order) => read(&mut production.deviations, order, bytes),
         }
     }
 }
@@ -83,8 +83,8 @@ mod tests {
 
     #[test]
     fn the_longest_piece_fits_its_record() {
-        let of = Whole::Capacity(WorkCentreKey { plant: PlantId(1), name: Code::LAST });
-        let piece = Piece { of, place: 0, bytes: vec![1; PIECE_BYTES] };
+        let of = PieceKey::Capacity(WorkCentreKey { plant: PlantId(1), name: Code::LAST });
+        let piece = Piece { of, index: 0, bytes: vec![1; PIECE_BYTES] };
         assert!(piece.to_bytes().len() < Table::Piece.record_len(), "the version prefix must also fit");
     }
 }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::deliveries::{Awaited, Place};
+use super::deliveries::{DemandKey, OpenDemand};
 use super::records::{PlanLine, ProductionPlan};
 use super::work_orders::can_be_ordered;
 use crate::command::{ClosePlan, CreatePlan, DemandLine, SetPlanLines};
@@ -40,7 +40,7 @@ pub struct Plans {
     /// The slot of each plan, by id.
     pub by_id: BTreeMap<PlanId, Slot>,
     /// The index of open demand.
-    pub awaited: Awaited,
+    pub open_demand: OpenDemand,
 }
 
 impl Plans {
@@ -52,21 +52,21 @@ impl Plans {
     }
 
     /// Returns whether a plant has any open demand for an asset.
-    pub fn is_awaited(&self, (asset, plant): (AssetId, PlantId)) -> bool {
+    pub fn has_open_demand(&self, (asset, plant): (AssetId, PlantId)) -> bool {
         let first = (asset, plant, None, Day(i32::MIN), PlanId(0), PlanLineId(0));
-        self.awaited.range(first..).next().is_some_and(|(key, _)| (key.0, key.1) == (asset, plant))
+        self.open_demand.range(first..).next().is_some_and(|(key, _)| (key.0, key.1) == (asset, plant))
     }
 
     /// Returns the line that the next delivery consumes: from this customer's orders, or from general demand if
     /// `customer` is `None`.
-    pub fn next_awaited(&self, (asset, plant): (AssetId, PlantId), customer: Option<AccountId>) -> Option<Slot> {
+    pub fn next_open_demand(&self, (asset, plant): (AssetId, PlantId), customer: Option<AccountId>) -> Option<Slot> {
         let first = (asset, plant, customer, Day(i32::MIN), PlanId(0), PlanLineId(0));
-        let (key, line) = self.awaited.range(first..).next()?;
+        let (key, line) = self.open_demand.range(first..).next()?;
         ((key.0, key.1, key.2) == (asset, plant, customer)).then_some(*line)
     }
 
     /// Returns a line's key in the open demand index, or `None` if its plan is a draft.
-    fn place_of(&self, line: Slot) -> Option<Place> {
+    fn demand_key(&self, line: Slot) -> Option<DemandKey> {
         let PlanLine { plan: id, line, .. } = self.lines[line];
         let PlanEntry { plan, customer, .. } = &self.entries[*self.by_id.get(&id)?];
         let firmed = plan.state == PlanState::Firmed;
@@ -74,23 +74,23 @@ impl Plans {
     }
 
     /// Adds a line to the open demand index if its plan is firmed and it is not fully delivered.
-    pub fn await_line(&mut self, line: Slot) {
-        if let Some(place) = self.place_of(line).filter(|_| self.lines[line].open() > 0) {
-            self.awaited.insert(place, line);
+    pub fn index_open_line(&mut self, line: Slot) {
+        if let Some(index) = self.demand_key(line).filter(|_| self.lines[line].open() > 0) {
+            self.open_demand.insert(index, line);
         }
     }
 
     /// Removes a line from the open demand index.
-    pub fn await_no_more(&mut self, line: Slot) {
-        if let Some(place) = self.place_of(line) {
-            self.awaited.remove(&place);
+    pub fn unindex_line(&mut self, line: Slot) {
+        if let Some(index) = self.demand_key(line) {
+            self.open_demand.remove(&index);
         }
     }
 
     /// Adds the lines of a newly firmed plan to the open demand index.
-    pub fn await_all(&mut self, plan: Slot) {
+    pub fn index_open_lines(&mut self, plan: Slot) {
         let lines: Vec<Slot> = self.entries[plan].lines.values().copied().collect();
-        lines.into_iter().for_each(|line| self.await_line(line));
+        lines.into_iter().for_each(|line| self.index_open_line(line));
     }
 }
 
@@ -119,7 +119,7 @@ impl Ledger {
         for line in &set.remove {
             let plans = &mut self.production.plans;
             let at = plans.entries[slot].lines.remove(line).expect("the removed line was validated");
-            plans.await_no_more(at);
+            plans.unindex_line(at);
             plans.lines.remove(at);
             self.touch(Table::PlanLine, at);
         }
@@ -128,7 +128,7 @@ impl Ledger {
             let plans = &mut self.production.plans;
             let at = match plans.entries[slot].lines.get(&line.line) {
                 Some(&at) => {
-                    plans.await_no_more(at);
+                    plans.unindex_line(at);
                     let old = plans.lines[at];
                     // Keep the delivered quantity if only the day or quantity changes, but not the product.
                     let delivered = if old.line.product == line.product { old.delivered } else { row.delivered };
@@ -141,7 +141,7 @@ impl Ledger {
                     at
                 }
             };
-            self.production.plans.await_line(at);
+            self.production.plans.index_open_line(at);
             self.touch(Table::PlanLine, at);
         }
         let changed = self.next_sequence();
@@ -196,7 +196,7 @@ impl Ledger {
     pub(crate) fn close_plan(&mut self, close: &ClosePlan, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.known_plan(close.plan)?;
         let lines: Vec<Slot> = self.production.plans.entries[slot].lines.values().copied().collect();
-        lines.into_iter().for_each(|line| self.production.plans.await_no_more(line));
+        lines.into_iter().for_each(|line| self.production.plans.unindex_line(line));
         let entry = self.production.plans.entries.remove(slot);
         self.production.plans.by_id.remove(&close.plan);
         self.touch(Table::Plan, slot);
@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn demand_is_set_changed_and_taken_away() {
+    fn demand_lines_are_added_updated_and_removed() {
         let mut shop = Shop::new();
         let plan = create(&mut shop);
         shop.accept(set(plan, vec![demand(1, CART, 5, 9), demand(2, WHEEL, 3, 8)], &[]));
@@ -265,11 +265,11 @@ mod tests {
         assert_eq!(shop.ledger.plan(plan).map(|plan| plan.lines), Some(2));
         shop.accept(Body::ClosePlan(ClosePlan { plan }));
         assert_eq!((shop.ledger.plans().count(), shop.ledger.plan_lines(plan).count()), (0, 0));
-        assert_eq!(shop.refuse(Body::ClosePlan(ClosePlan { plan })), Rejection::UnknownPlan);
+        assert_eq!(shop.expect_rejection(Body::ClosePlan(ClosePlan { plan })), Rejection::UnknownPlan);
     }
 
     #[test]
-    fn every_refusal_of_demand_has_its_reason() {
+    fn invalid_demand_gets_the_expected_rejection() {
         let mut shop = Shop::new();
         let plan = create(&mut shop);
         // Monday to Friday; day 2 is a Saturday.
@@ -295,19 +295,19 @@ mod tests {
             (set(plan, Vec::new(), &[1]), Rejection::UnknownPlanLine),
             (set(plan, many, &[]), Rejection::PlanTooLarge),
         ] {
-            assert_eq!(shop.refuse(body), reason);
+            assert_eq!(shop.expect_rejection(body), reason);
         }
         let full = SetPlanLines::PLAN_LINES_MAX as u32;
         for first in (0..full).step_by(SetPlanLines::LINES_MAX) {
             let lines = (first..first + SetPlanLines::LINES_MAX as u32).map(|line| demand(line, CART, 1, 5));
             shop.accept(set(plan, lines.collect(), &[]));
         }
-        assert_eq!(shop.refuse(set(plan, vec![demand(full, CART, 1, 5)], &[])), Rejection::PlanTooLarge);
+        assert_eq!(shop.expect_rejection(set(plan, vec![demand(full, CART, 1, 5)], &[])), Rejection::PlanTooLarge);
         shop.accept(set(plan, vec![demand(full, CART, 1, 5)], &[0]));
     }
 
     #[test]
-    fn firming_makes_orders_that_know_what_they_are_for() {
+    fn firming_creates_pegged_orders() {
         let mut shop = Shop::stocked();
         let plan = create(&mut shop);
         shop.accept(set(plan, vec![demand(1, CART, 6, 9)], &[]));
@@ -316,7 +316,7 @@ mod tests {
         let at = shop.ledger.sequence();
         let record = shop.send(Body::FirmPlan(firm(plan, at, orders)));
         let [Event::WorkOrderCreated(made), Event::PurchasePlanned(bought), Event::PlanFirmed(firmed)] =
-            [0, 1, 2].map(|place| record.events[place].body.clone())
+            [0, 1, 2].map(|index| record.events[index].body.clone())
         else {
             panic!("{record:?}");
         };
@@ -331,14 +331,14 @@ mod tests {
     }
 
     #[test]
-    fn what_was_calculated_before_a_change_is_not_firmed() {
+    fn outdated_calculation_is_not_firmed() {
         let mut shop = Shop::stocked();
         let (plan, other) = (create(&mut shop), create(&mut shop));
         let buy = |plan, at| Body::FirmPlan(firm(plan, at, vec![order(WHEEL, None, 1, Vec::new())]));
         let again = |shop: &mut Shop, change: Body| {
             let before = shop.ledger.sequence();
             shop.accept(change);
-            assert_eq!(shop.refuse(buy(plan, before)), Rejection::PlanOutdated);
+            assert_eq!(shop.expect_rejection(buy(plan, before)), Rejection::PlanOutdated);
         };
         again(&mut shop, Body::DefineItem(item(WHEEL)));
         again(&mut shop, set(plan, vec![demand(1, CART, 6, 9)], &[]));
@@ -346,13 +346,13 @@ mod tests {
         let before = shop.ledger.sequence();
         shop.accept(set(other, vec![demand(1, CART, 6, 9)], &[]));
         shop.accept(buy(plan, before));
-        assert_eq!(shop.refuse(buy(plan, before)), Rejection::PlanOutdated, "it would be ordered twice");
+        assert_eq!(shop.expect_rejection(buy(plan, before)), Rejection::PlanOutdated, "it would be ordered twice");
         let now = shop.ledger.sequence();
         again(&mut shop, buy(other, now));
         again(&mut shop, set(other, Vec::new(), &[1]));
         again(&mut shop, Body::ClosePlan(ClosePlan { plan: other }));
         let future = shop.ledger.sequence().plus(2);
-        assert_eq!(shop.refuse(buy(plan, future)), Rejection::PlanOutdated);
+        assert_eq!(shop.expect_rejection(buy(plan, future)), Rejection::PlanOutdated);
     }
 
     #[test]
@@ -364,22 +364,22 @@ mod tests {
         shop.accept(Body::FirmPlan(part(at, true)));
         shop.accept(Body::FirmPlan(part(at, true)));
         let meanwhile = shop.ledger.sequence();
-        assert_eq!(shop.refuse(Body::FirmPlan(firm(other, at, Vec::new()))), Rejection::PlanOutdated);
+        assert_eq!(shop.expect_rejection(Body::FirmPlan(firm(other, at, Vec::new()))), Rejection::PlanOutdated);
         shop.accept(Body::FirmPlan(part(at, false)));
-        assert_eq!(shop.refuse(Body::FirmPlan(part(at, false))), Rejection::PlanOutdated);
-        assert_eq!(shop.refuse(Body::FirmPlan(firm(other, meanwhile, Vec::new()))), Rejection::PlanOutdated);
+        assert_eq!(shop.expect_rejection(Body::FirmPlan(part(at, false))), Rejection::PlanOutdated);
+        assert_eq!(shop.expect_rejection(Body::FirmPlan(firm(other, meanwhile, Vec::new()))), Rejection::PlanOutdated);
         assert_eq!(shop.ledger.purchases(PLANT).count(), 3);
         // A new calculation can take over from an interrupted firming.
         let at = shop.ledger.sequence();
         shop.accept(Body::FirmPlan(part(at, true)));
         shop.accept(Body::DefineItem(item(WHEEL)));
-        assert_eq!(shop.refuse(Body::FirmPlan(part(at, false))), Rejection::PlanOutdated);
+        assert_eq!(shop.expect_rejection(Body::FirmPlan(part(at, false))), Rejection::PlanOutdated);
         let at = shop.ledger.sequence();
         shop.accept(Body::FirmPlan(part(at, false)));
     }
 
     #[test]
-    fn every_refusal_of_an_order_has_its_reason() {
+    fn invalid_firmings_get_the_expected_rejection() {
         let mut shop = Shop::stocked();
         let plan = create(&mut shop);
         shop.accept(set(plan, vec![demand(1, CART, 6, 9)], &[]));
@@ -403,7 +403,7 @@ mod tests {
                 Rejection::PlanTooLarge,
             ),
         ] {
-            assert_eq!(shop.refuse(Body::FirmPlan(firm)), reason);
+            assert_eq!(shop.expect_rejection(Body::FirmPlan(firm)), reason);
         }
         assert_eq!(shop.ledger.plan(plan).map(|plan| plan.state), Some(PlanState::Draft));
     }

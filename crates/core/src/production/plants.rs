@@ -95,13 +95,13 @@ impl Ledger {
         if plant.locations.len() > DefinePlant::LOCATIONS_MAX {
             return Err(Rejection::Overflow);
         }
-        for (place, location) in plant.locations.iter().enumerate() {
+        for (index, location) in plant.locations.iter().enumerate() {
             let owner = self.known_account(*location)?;
             if self.accounts[owner].account.issuer {
                 return Err(Rejection::IssuerAsLocation);
             }
             let others = self.production.locations.get(location).is_some_and(|&of| Some(of) != slot);
-            if others || plant.locations[..place].contains(location) {
+            if others || plant.locations[..index].contains(location) {
                 return Err(Rejection::LocationInUse);
             }
         }
@@ -171,14 +171,14 @@ mod tests {
     #[test]
     fn a_location_belongs_to_one_plant_and_stays_there() {
         let mut shop = Shop::new();
-        assert_eq!(shop.refuse(Body::DefinePlant(plant(2, &[SHELF]))), Rejection::LocationInUse);
+        assert_eq!(shop.expect_rejection(Body::DefinePlant(plant(2, &[SHELF]))), Rejection::LocationInUse);
         assert_eq!(
-            shop.refuse(Body::DefinePlant(plant(PLANT.0, &[]))),
+            shop.expect_rejection(Body::DefinePlant(plant(PLANT.0, &[]))),
             Rejection::LocationInUse,
             "a location is removed"
         );
-        assert_eq!(shop.refuse(Body::DefinePlant(plant(2, &[ANN, ANN]))), Rejection::LocationInUse, "twice");
-        assert_eq!(shop.refuse(Body::DefinePlant(plant(2, &[ISSUER]))), Rejection::IssuerAsLocation);
+        assert_eq!(shop.expect_rejection(Body::DefinePlant(plant(2, &[ANN, ANN]))), Rejection::LocationInUse, "twice");
+        assert_eq!(shop.expect_rejection(Body::DefinePlant(plant(2, &[ISSUER]))), Rejection::IssuerAsLocation);
         shop.accept(Body::DefinePlant(plant(2, &[ANN])));
         let more = AccountId(77);
         let account = CreateAccount { account: more, issuer: false, restricted: false, user_data: 0 };
@@ -187,7 +187,7 @@ mod tests {
         // A closed account cannot become a location, but an existing closed location does not prevent redefinition.
         shop.accept(Body::SetAccountState(SetAccountState { account: more, state: AccountState::Closed }));
         shop.accept(Body::DefinePlant(plant(2, &[more, ANN])));
-        assert_eq!(shop.refuse(Body::DefinePlant(plant(3, &[more]))), Rejection::AccountClosed);
+        assert_eq!(shop.expect_rejection(Body::DefinePlant(plant(3, &[more]))), Rejection::AccountClosed);
     }
 
     #[test]
@@ -195,26 +195,26 @@ mod tests {
         let mut shop = Shop::new();
         let named = |id, name| DefinePlant { name: Code::new(name).expect("a code"), ..plant(id, &[]) };
         shop.accept(Body::DefinePlant(named(2, "EAST")));
-        assert_eq!(shop.refuse(Body::DefinePlant(named(3, "EAST"))), Rejection::PlantNameTaken);
+        assert_eq!(shop.expect_rejection(Body::DefinePlant(named(3, "EAST"))), Rejection::PlantNameTaken);
         shop.accept(Body::DefinePlant(named(2, "EAST")));
         // A renamed plant's old name can be reused.
         shop.accept(Body::DefinePlant(named(2, "NORTH")));
         shop.accept(Body::DefinePlant(named(3, "EAST")));
-        assert_eq!(shop.refuse(Body::DefinePlant(named(2, "EAST"))), Rejection::PlantNameTaken);
+        assert_eq!(shop.expect_rejection(Body::DefinePlant(named(2, "EAST"))), Rejection::PlantNameTaken);
     }
 
     #[test]
-    fn value_goes_through_issuers_alone() {
+    fn plant_accounts_must_be_issuers() {
         let mut exchange = Exchange::new();
         let mut new = plant(1, &[]);
         (new.production, new.scrap, new.adjustment) = (ISSUER, ANN, ISSUER);
-        assert_eq!(exchange.refuse(Body::DefinePlant(new.clone())), Rejection::NotAnIssuer);
+        assert_eq!(exchange.expect_rejection(Body::DefinePlant(new.clone())), Rejection::NotAnIssuer);
         new.scrap = AccountId(99);
-        assert_eq!(exchange.refuse(Body::DefinePlant(new)), Rejection::UnknownAccount);
+        assert_eq!(exchange.expect_rejection(Body::DefinePlant(new)), Rejection::UnknownAccount);
     }
 
     #[test]
-    fn a_calendar_says_on_which_days_a_plant_works() {
+    fn calendar_defines_working_days() {
         let mut shop = Shop::new();
         let calendar = |weekdays, holidays: &[i32]| {
             let (plant, seconds_per_day) = (PLANT, 28_800);
@@ -222,7 +222,7 @@ mod tests {
             Body::SetCalendar(SetCalendar { plant, weekdays, holidays, seconds_per_day })
         };
         for bad in [calendar(0, &[]), calendar(0x80, &[]), calendar(1, &[5, 5]), calendar(1, &[6, 5])] {
-            assert_eq!(shop.refuse(bad), Rejection::Overflow);
+            assert_eq!(shop.expect_rejection(bad), Rejection::Overflow);
         }
         // Monday to Friday. Day 15,512 is a Thursday holiday; day 15,514 is a Saturday anyway.
         shop.accept(calendar(0b1_1111, &[15_512, 15_514]));

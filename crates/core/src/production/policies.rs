@@ -8,7 +8,7 @@ use std::ops::RangeBounds;
 
 use super::items::fits;
 use super::query::ItemStock;
-use super::records::{Item, Purchase, Whole};
+use super::records::{Item, PieceKey, Purchase};
 use crate::command::{PolicyKey, SetStockPolicy, StockPolicy};
 use crate::event::{Effects, EventBody};
 use crate::ledger::Ledger;
@@ -51,7 +51,7 @@ impl Ledger {
             Some(policy) => self.production.policies.insert(set.key, policy),
             None => self.production.policies.remove(&set.key),
         };
-        self.put_pieces(Whole::Policy(set.key), set.policy.as_ref());
+        self.put_pieces(PieceKey::Policy(set.key), set.policy.as_ref());
         self.header.planning_changed = self.next_sequence();
         self.emit(EventBody::StockPolicySet(Box::new(*set)), effects);
         Ok(())

@@ -6,22 +6,22 @@
 
 use std::collections::BTreeMap;
 
-use super::requirements::Inquiry;
+use super::requirements::RequirementsInput;
 use crate::types::{AssetId, Day, Quantity};
 
 /// The quantity that can be promised from a given day onward.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Promised {
+pub struct AvailableToPromise {
     /// The first day.
     pub from: Day,
     /// The total quantity.
     pub quantity: Quantity,
 }
 
-impl Inquiry {
+impl RequirementsInput {
     /// Returns an item's ATP quantity on the planning date and on each later day on which it increases.
     #[must_use]
-    pub fn promised(&self, item: AssetId) -> Vec<Promised> {
+    pub fn promised(&self, item: AssetId) -> Vec<AvailableToPromise> {
         let situation = &self.situation;
         let today = situation.planning_date;
         let mut changes: BTreeMap<Day, i128> = BTreeMap::from([(today, 0)]);
@@ -44,13 +44,13 @@ impl Inquiry {
             .collect();
         // Stock that is needed on a later day cannot be promised earlier.
         let mut least = i128::MAX;
-        let mut promised: Vec<Promised> = Vec::new();
+        let mut promised: Vec<AvailableToPromise> = Vec::new();
         for (from, free) in left.into_iter().rev() {
             least = least.min(free);
             let quantity = Quantity(u64::try_from(least.max(0)).unwrap_or(u64::MAX));
             match promised.last_mut() {
                 Some(later) if later.quantity == quantity => later.from = from,
-                _ => promised.push(Promised { from, quantity }),
+                _ => promised.push(AvailableToPromise { from, quantity }),
             }
         }
         promised.reverse();
@@ -64,12 +64,13 @@ mod tests {
     use crate::command::{Body, PlaceCustomerOrder, PlacePurchaseOrder, PurchaseOrderLine};
     use crate::command::{DemandLine, IssueStock};
     use crate::fixture::{ANN, BOB};
-    use crate::production::Question;
+    use crate::production::RequirementsQuery;
     use crate::shop::{PLANT, SHELF, SUPPLIER, Shop, WHEEL, code};
     use crate::types::{PlanLineId, Price};
 
     fn promised(shop: &Shop) -> Vec<(i32, u64)> {
-        let inquiry = shop.ledger.inquire(&Question::new(PLANT, Day(10))).expect("the query is valid");
+        let inquiry =
+            shop.ledger.requirements_input(&RequirementsQuery::new(PLANT, Day(10))).expect("the query is valid");
         inquiry.promised(WHEEL).iter().map(|it| (it.from.0, it.quantity.0)).collect()
     }
 
@@ -80,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn what_later_orders_need_is_not_promised_before() {
+    fn stock_needed_later_is_not_promised_earlier() {
         let mut shop = Shop::stocked();
         shop.raise();
         assert_eq!(promised(&shop), [(10, 20)]);
@@ -99,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn more_can_be_promised_when_more_has_come() {
+    fn receipts_increase_available_to_promise() {
         let mut shop = Shop::stocked();
         shop.raise();
         order(&mut shop, ANN, 15, 12);

@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn a_purchase_comes_in_parts_until_all_of_it_came() {
+    fn purchase_stays_open_until_fully_received() {
         let mut shop = Shop::new();
         let purchase = planned(&mut shop, 10);
         shop.accept(receive(purchase, 4, Some(SUPPLIER)));
@@ -247,15 +247,15 @@ mod tests {
         let stock = shop.ledger.item_stock(PLANT, WHEEL);
         assert_eq!((stock.on_hand, stock.on_order), (4, 6));
         // The source account does not have the goods, so nothing is received.
-        assert_eq!(shop.refuse(receive(purchase, 7, Some(ANN))), Rejection::InsufficientAvailable);
+        assert_eq!(shop.expect_rejection(receive(purchase, 7, Some(ANN))), Rejection::InsufficientAvailable);
         shop.accept(receive(purchase, 7, Some(SUPPLIER)));
         let stock = shop.ledger.item_stock(PLANT, WHEEL);
         assert_eq!((stock.on_hand, stock.on_order), (11, 0), "one extra unit was received");
-        assert_eq!(shop.refuse(receive(purchase, 1, None)), Rejection::UnknownPurchase);
+        assert_eq!(shop.expect_rejection(receive(purchase, 1, None)), Rejection::UnknownPurchase);
     }
 
     #[test]
-    fn what_is_bought_on_a_market_is_reserved_by_an_order() {
+    fn goods_bought_on_a_market_can_be_reserved() {
         let mut shop = Shop::stocked();
         let market = shop.open_market(WHEEL);
         let order = shop.create(cart(6));
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fill_or_kill_counts_the_receipts_that_its_trades_will_be() {
+    fn fill_or_kill_counts_receipts_towards_the_step_limit() {
         // A trade and its receipt count as two of the 65,536 steps allowed per order.
         let most = 1 << 15;
         for (quantity, fits) in [(most, true), (most + 1, false)] {
@@ -327,7 +327,7 @@ mod tests {
             if fits {
                 shop.accept(buy(purchase, order));
             } else {
-                assert_eq!(shop.refuse(buy(purchase, order)), Rejection::NotFillable);
+                assert_eq!(shop.expect_rejection(buy(purchase, order)), Rejection::NotFillable);
             }
             assert_eq!(shop.ledger.purchase(purchase).is_none(), fits);
         }
@@ -343,10 +343,10 @@ mod tests {
             shop.accept(Body::NewOrder(rest(price)));
             id
         });
-        assert_eq!(shop.refuse(link(PurchaseId(9_999), Some(one))), Rejection::UnknownPurchase);
+        assert_eq!(shop.expect_rejection(link(PurchaseId(9_999), Some(one))), Rejection::UnknownPurchase);
         shop.accept(link(first, Some(one)));
         shop.accept(link(first, Some(one)));
-        assert_eq!(shop.refuse(link(second, Some(one))), Rejection::OrderLinked);
+        assert_eq!(shop.expect_rejection(link(second, Some(one))), Rejection::OrderLinked);
         shop.accept(link(first, Some(other)));
         shop.accept(link(second, Some(one)));
         shop.accept(link(first, None));
@@ -363,37 +363,37 @@ mod tests {
         let (sold, of_bob, of_bolts) =
             (wheels(SHELF, Side::Sell), wheels(BOB, Side::Buy), limit(SHELF, Side::Buy, 1, 1));
         for order in [&sold, &of_bob, &of_bolts] {
-            assert_eq!(shop.refuse(buy(purchase, order.clone())), Rejection::NotThePurchase);
+            assert_eq!(shop.expect_rejection(buy(purchase, order.clone())), Rejection::NotThePurchase);
         }
         // Orders that are rejected in their own right: insufficient funds, and an unknown market.
         let dear = NewOrder { market, ..limit(SHELF, Side::Buy, 1, 100_000) };
-        assert_eq!(shop.refuse(buy(purchase, dear)), Rejection::InsufficientAvailable);
+        assert_eq!(shop.expect_rejection(buy(purchase, dear)), Rejection::InsufficientAvailable);
         let nowhere = NewOrder { market: MarketId(99), ..limit(SHELF, Side::Buy, 1, 1) };
-        assert_eq!(shop.refuse(buy(purchase, nowhere)), Rejection::UnknownMarket);
+        assert_eq!(shop.expect_rejection(buy(purchase, nowhere)), Rejection::UnknownMarket);
         shop.accept(Body::Transfer(transfer(ISSUER, SHELF, WHEEL, 1)));
         let dearer = NewOrder { market, ..limit(SHELF, Side::Sell, 1, 9) };
         for (order, reason) in [(dearer, Rejection::NotThePurchase), (of_bolts, Rejection::NotThePurchase)] {
             let id = shop.id_of_next(1);
             shop.accept(Body::NewOrder(order));
-            assert_eq!(shop.refuse(link(purchase, Some(id))), reason);
+            assert_eq!(shop.expect_rejection(link(purchase, Some(id))), reason);
         }
-        assert_eq!(shop.refuse(link(purchase, Some(CommandId(77_777)))), Rejection::UnknownOrder);
+        assert_eq!(shop.expect_rejection(link(purchase, Some(CommandId(77_777)))), Rejection::UnknownOrder);
         let id = shop.id_of_next(1);
         shop.accept(Body::NewOrder(NewOrder { market, ..limit(SHELF, Side::Buy, 1, 5) }));
-        assert_eq!(shop.refuse(link(purchase, Some(id))), Rejection::OrderNotOpen, "it was filled");
+        assert_eq!(shop.expect_rejection(link(purchase, Some(id))), Rejection::OrderNotOpen, "it was filled");
         assert_eq!(shop.ledger.purchase(purchase).expect("the purchase is open").order, None);
     }
 
     #[test]
-    fn a_purchase_that_is_given_up_is_not_on_order() {
+    fn closed_purchase_is_not_on_order() {
         let mut shop = Shop::new();
         let purchase = planned(&mut shop, 10);
         for quantity in [0, u64::MAX] {
-            assert_eq!(shop.refuse(receive(purchase, quantity, None)), Rejection::Overflow);
+            assert_eq!(shop.expect_rejection(receive(purchase, quantity, None)), Rejection::Overflow);
         }
         shop.accept(Body::ClosePurchase(ClosePurchase { purchase }));
         assert_eq!(shop.ledger.item_stock(PLANT, WHEEL).on_order, 0);
         let close = Body::ClosePurchase(ClosePurchase { purchase });
-        assert_eq!(shop.refuse(close), Rejection::UnknownPurchase);
+        assert_eq!(shop.expect_rejection(close), Rejection::UnknownPurchase);
     }
 }

@@ -267,11 +267,11 @@ impl Ledger {
     /// Returns the stock and on-order quantity of an item in these locations.
     #[must_use]
     pub fn stock_in(&self, locations: &[AccountId], asset: AssetId) -> ItemStock {
-        ItemStock { on_order: self.on_order(locations, asset), ..self.stock_there(locations, asset) }
+        ItemStock { on_order: self.on_order(locations, asset), ..self.stock_without_orders(locations, asset) }
     }
 
     /// Returns the stock of an item in these locations, leaving the on-order quantity at zero.
-    pub(super) fn stock_there(&self, locations: &[AccountId], asset: AssetId) -> ItemStock {
+    pub(super) fn stock_without_orders(&self, locations: &[AccountId], asset: AssetId) -> ItemStock {
         let mut stock = ItemStock { asset, on_hand: 0, reserved: 0, blocked: 0, on_order: 0 };
         for balance in locations.iter().filter_map(|location| self.balance(*location, asset)) {
             stock.on_hand += i128::from(balance.posted.0);
@@ -284,7 +284,7 @@ impl Ledger {
     /// Returns whether only other plants stock an item, meaning that they have or had stock or a policy for it and this
     /// plant does not. An item that no plant stocks belongs to every plant, or it would never be ordered.
     #[must_use]
-    pub fn is_kept_elsewhere(&self, plant: PlantId, asset: AssetId) -> bool {
+    pub fn is_stocked_elsewhere(&self, plant: PlantId, asset: AssetId) -> bool {
         let has_had = |of: &Plant| of.locations.iter().any(|location| self.balance(*location, asset).is_some());
         let keeps = |of: &Plant| has_had(of) || self.policies_for(of.id, asset).next().is_some();
         !self.plant(plant).is_some_and(keeps) && self.plants().any(keeps)
@@ -298,7 +298,7 @@ impl Ledger {
         // Most items have no reorder point, so check that before reading their stock.
         policy.reorder_point.0 > 0
             && policy.is_low(self.item_stock(plant, item.asset))
-            && !self.is_kept_elsewhere(plant, item.asset)
+            && !self.is_stocked_elsewhere(plant, item.asset)
     }
 
     /// Returns the plan with this id, if it is open.
@@ -359,8 +359,8 @@ impl Ledger {
     pub fn shortages(&self, plant: PlantId) -> impl Iterator<Item = Shortage> {
         self.work_orders(plant).flat_map(|view| {
             let order = view.order;
-            let lacking = view.lines.into_iter().map(|line| (line.component, order.lacks(line)));
-            let short = lacking.filter(|(_, short)| *short > 0);
+            let shortfalls = view.lines.into_iter().map(|line| (line.component, order.shortage_of(line)));
+            let short = shortfalls.filter(|(_, short)| *short > 0);
             short.map(|(component, short)| Shortage { work_order: order.id, component, short })
         })
     }
@@ -384,7 +384,7 @@ mod tests {
     use crate::shop::{AXLE, BOX, CART, GLUE, PLANT, SHELF, Shop, WHEEL, bom, cart, item, line};
 
     #[test]
-    fn a_component_knows_where_it_is_used() {
+    fn where_used_lists_every_line_with_the_component() {
         let mut shop = Shop::new();
         shop.accept(Body::DefineBom(bom(BOX, vec![line(WHEEL, 1), line(AXLE, 1), line(WHEEL, 2)])));
         shop.accept(Body::DefineBom(DefineBom {
@@ -414,7 +414,7 @@ mod tests {
     }
 
     #[test]
-    fn what_falls_to_its_reorder_point_is_listed_until_it_is_on_order() {
+    fn item_at_reorder_point_is_listed_until_on_order() {
         let mut shop = Shop::stocked();
         let point = |asset, point| Body::DefineItem(DefineItem { reorder_point: Quantity(point), ..item(asset) });
         shop.accept(point(WHEEL, 12));
@@ -434,7 +434,7 @@ mod tests {
     }
 
     #[test]
-    fn an_order_that_is_completed_lacks_nothing() {
+    fn completed_order_has_no_shortages() {
         let mut shop = Shop::stocked();
         let id = shop.create(cart(6));
         shop.accept(Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order: id, partial: true }));
@@ -447,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lot_is_found_wherever_it_is() {
+    fn lot_holders_finds_the_accounts_of_a_lot() {
         let shop = Shop::stocked();
         let lot = shop.ledger.lots(SHELF, GLUE).next().copied().expect("there is glue");
         let found: Vec<_> = shop.ledger.lot_holders(GLUE, lot.number).map(|lot| (lot.account, lot.quantity)).collect();

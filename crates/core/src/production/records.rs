@@ -121,9 +121,9 @@ record! {
     /// One piece of a variable-length value.
     pub struct Piece {
         /// The value that the piece belongs to.
-        pub of: Whole,
+        pub of: PieceKey,
         /// The piece's index within the value.
-        pub place: u32,
+        pub index: u32,
         /// The piece's part of the encoded value.
         pub bytes: Vec<u8>,
     }
@@ -132,7 +132,7 @@ record! {
 tagged! {
     /// The key of a value that is stored in pieces.
     #[derive(Copy, PartialOrd, Ord)]
-    pub enum Whole {
+    pub enum PieceKey {
         /// The [`ItemDetails`] of an item.
         1 => Details(AssetId),
         /// A [`StockPolicy`](crate::command::StockPolicy).
@@ -170,7 +170,7 @@ record! {
         /// The version.
         pub version: BomVersion,
         /// The part's index within the version.
-        pub place: u32,
+        pub index: u32,
         /// The part's content.
         pub part: Part,
     }
@@ -323,7 +323,7 @@ impl WorkOrder {
     /// Returns the order's shortage of a component. A completed or ended order has no shortage, whatever was issued to
     /// it: any materials that were not posted are assumed to have been used anyway.
     #[must_use]
-    pub const fn lacks(&self, line: &Requirement) -> u64 {
+    pub const fn shortage_of(&self, line: &Requirement) -> u64 {
         match self.state {
             WorkOrderState::Planned | WorkOrderState::Released | WorkOrderState::InProgress => line.short(),
             WorkOrderState::Completed | WorkOrderState::Closed | WorkOrderState::Cancelled => 0,
@@ -353,7 +353,7 @@ record! {
         /// The order.
         pub work_order: WorkOrderId,
         /// The part's index within the order.
-        pub place: u32,
+        pub index: u32,
         /// The part's content.
         pub part: Progress,
     }

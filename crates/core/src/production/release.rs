@@ -28,7 +28,7 @@ pub(super) struct OrderParts {
 pub(super) struct Hold {
     quantity: i64,
     /// The movements that first bring the component to the order's location.
-    pub brought: Vec<StockMoved>,
+    pub staged: Vec<StockMoved>,
 }
 
 impl Ledger {
@@ -49,7 +49,7 @@ impl Ledger {
         for line in &lines {
             holds.push(self.check_hold(&order, line, release.partial)?);
         }
-        self.check_lots_brought(&holds)?;
+        self.check_staged_lots(&holds)?;
 
         for (line, hold) in lines.iter_mut().zip(&holds) {
             line.reserved.0 += hold.quantity.unsigned_abs();
@@ -63,7 +63,7 @@ impl Ledger {
         } else {
             self.put_lines(slot, &lines);
         }
-        for moved in holds.iter().flat_map(|hold| &hold.brought) {
+        for moved in holds.iter().flat_map(|hold| &hold.staged) {
             self.put_goods(moved.clone(), effects);
         }
         for (line, Hold { quantity, .. }) in lines.iter().zip(holds) {
@@ -86,17 +86,17 @@ impl Ledger {
     fn check_hold(&self, order: &WorkOrder, line: &Requirement, partial: bool) -> Result<Hold, Rejection> {
         let short = i64::try_from(line.short()).map_err(|_| Rejection::Overflow)?;
         let available = self.usable(order.location, line.component);
-        let brought = self.to_bring(order, line.component, short.saturating_sub(available));
-        let more = brought.iter().map(|moved| moved.quantity.0 as i64).sum::<i64>();
+        let staged = self.staging_moves(order, line.component, short.saturating_sub(available));
+        let more = staged.iter().map(|moved| moved.quantity.0 as i64).sum::<i64>();
         if partial {
             // Incoming stock must first cover any overdraft in the location.
-            let free = self.unheld(order.location, line.component) + i128::from(more);
-            return Ok(Hold { quantity: free.clamp(0, short.into()) as i64, brought });
+            let free = self.unreserved(order.location, line.component) + i128::from(more);
+            return Ok(Hold { quantity: free.clamp(0, short.into()) as i64, staged });
         }
         let owner = self.known_account(order.location)?;
         let asset = self.known_asset(line.component)?;
         self.check_spend(owner, asset, short - more)?;
-        Ok(Hold { quantity: short, brought })
+        Ok(Hold { quantity: short, staged })
     }
 
     fn hold_component(&mut self, order: &WorkOrder, component: AssetId, hold: i64, effects: &mut Effects) {
@@ -124,7 +124,7 @@ impl Ledger {
             let entry: &BomEntry = &self.production.boms[bom];
             let is_phantom = bom != own;
             for by_product in &entry.by_products {
-                yield_besides(&mut yields, by_product, entry.bom.output, is_phantom.then_some((quantity, order)))?;
+                add_yield(&mut yields, by_product, entry.bom.output, is_phantom.then_some((quantity, order)))?;
             }
             seen += entry.lines.len();
             if seen.max(yields.len()) > EXPLOSION_MAX {
@@ -165,8 +165,8 @@ impl Ledger {
 
     /// Stores those of an order's lines that changed.
     pub(super) fn put_lines(&mut self, slot: Slot, lines: &[Requirement]) {
-        for (place, line) in lines.iter().enumerate() {
-            let part = self.production.work_orders.entries[slot].lines[place];
+        for (index, line) in lines.iter().enumerate() {
+            let part = self.production.work_orders.entries[slot].lines[index];
             let old = self.production.work_orders.line_mut(part);
             if old != line {
                 *old = *line;
@@ -186,9 +186,9 @@ impl Ledger {
     ) {
         let (lines, yields) = (lines.iter().copied().map(Progress::Line), yields.iter().copied().map(Progress::Yield));
         let parts = lines.chain(yields).chain(operations.iter().copied().map(Progress::Operation));
-        for (place, part) in (0..).zip(parts) {
+        for (index, part) in (0..).zip(parts) {
             let orders = &mut self.production.work_orders;
-            let at = orders.parts.insert(WorkOrderPart { work_order: order.id, place, part });
+            let at = orders.parts.insert(WorkOrderPart { work_order: order.id, index, part });
             let entry = &mut orders.entries[slot];
             match part {
                 Progress::Line(_) => entry.lines.push(at),
@@ -196,14 +196,14 @@ impl Ledger {
                 Progress::Operation(_) => entry.operations.push(at),
             }
             self.touch(Table::WorkOrderPart, at);
-            order.parts = place + 1;
+            order.parts = index + 1;
         }
     }
 }
 
 /// Adds a by-product to an order's yields. For a phantom's by-product, `phantom` holds the required quantity of the
 /// phantom and the order.
-fn yield_besides(
+fn add_yield(
     yields: &mut Vec<OrderYield>,
     by_product: &ByProduct,
     output: Quantity,
@@ -262,15 +262,15 @@ mod tests {
     }
 
     #[test]
-    fn a_release_reserves_everything_or_nothing_or_what_there_is() {
+    fn release_is_all_or_nothing_unless_partial() {
         let mut shop = Shop::stocked();
         let id = shop.create(cart(6));
         // 20 wheels are in stock and 24 are needed.
-        assert_eq!(shop.refuse(release(id, false)), Rejection::InsufficientAvailable);
+        assert_eq!(shop.expect_rejection(release(id, false)), Rejection::InsufficientAvailable);
         shop.accept(release(id, true));
         assert_eq!(required(&shop, id), [(WHEEL, 24, 20), (AXLE, 12, 12), (GLUE, 7, 7)]);
         shop.accept(Body::Transfer(transfer(ISSUER, SHELF, WHEEL, 3)));
-        assert_eq!(shop.refuse(release(id, false)), Rejection::InsufficientAvailable);
+        assert_eq!(shop.expect_rejection(release(id, false)), Rejection::InsufficientAvailable);
         shop.accept(release(id, true));
         shop.accept(Body::Transfer(transfer(ISSUER, SHELF, WHEEL, 3)));
         shop.accept(release(id, false));
@@ -285,19 +285,19 @@ mod tests {
         let sell = |quantity| Body::NewOrder(NewOrder { market, ..limit(SHELF, Side::Sell, quantity, 10) });
         shop.accept(sell(18));
         let id = shop.create(cart(1));
-        assert_eq!(shop.refuse(release(id, false)), Rejection::InsufficientAvailable);
+        assert_eq!(shop.expect_rejection(release(id, false)), Rejection::InsufficientAvailable);
         shop.accept(Body::Transfer(transfer(ISSUER, ANN, WHEEL, 2)));
         shop.accept(Body::NewOrder(NewOrder { market, ..limit(ANN, Side::Sell, 2, 5) }));
         shop.accept(Body::Transfer(transfer(ISSUER, SHELF, USD, 100)));
         // The bought units settle into the same balance that the work order reserves from.
         shop.accept(Body::NewOrder(NewOrder { market, ..limit(SHELF, Side::Buy, 2, 5) }));
         shop.accept(release(id, false));
-        assert_eq!(shop.refuse(sell(1)), Rejection::InsufficientAvailable);
+        assert_eq!(shop.expect_rejection(sell(1)), Rejection::InsufficientAvailable);
         assert_eq!(shop.balance(SHELF, WHEEL), (22, 22));
     }
 
     #[test]
-    fn a_phantom_is_its_own_lines_and_a_component_stands_once() {
+    fn phantoms_are_expanded_and_components_merged() {
         let mut shop = Shop::stocked();
         shop.accept(Body::DefineItem(DefineItem { phantom: true, ..item(CART) }));
         let optional = BomLine { optional: true, ..line(GLUE, 5) };
@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn an_order_yields_what_its_phantoms_do_by_the_versions_it_was_released_with() {
+    fn phantom_by_products_are_fixed_at_release() {
         let mut shop = Shop::stocked();
         shop.accept(Body::DefineItem(DefineItem { phantom: true, ..item(CART) }));
         let dust = |quantity| vec![ByProduct { asset: DUST, quantity: Quantity(quantity) }];
@@ -346,7 +346,7 @@ mod tests {
     }
 
     #[test]
-    fn a_product_that_its_own_phantom_leaves_is_yielded_twice_over() {
+    fn product_can_also_be_a_by_product_of_its_phantom() {
         let mut shop = Shop::stocked();
         shop.accept(Body::DefineItem(DefineItem { phantom: true, ..item(CART) }));
         let by_products = vec![ByProduct { asset: BOX, quantity: Quantity(1) }];
@@ -380,7 +380,7 @@ mod tests {
         let most = CreateWorkOrder::QUANTITY_MAX.0;
         shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, most / 4 + 1)])));
         let of = |version| CreateWorkOrder { product: BOX, version: Some(BomVersion(version)), ..cart(1) };
-        assert_eq!(shop.refuse(Body::CreateWorkOrder(of(1))), Rejection::Overflow);
+        assert_eq!(shop.expect_rejection(Body::CreateWorkOrder(of(1))), Rejection::Overflow);
         // The total exceeds the maximum, but no single component does.
         let lines = vec![line(CART, most / 4), line(GLUE, most / 2)];
         shop.accept(Body::DefineBom(DefineBom { version: BomVersion(2), from: Day(9), ..bom(BOX, lines) }));
@@ -388,11 +388,11 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_fit_one_record_is_not_released() {
+    fn oversized_explosion_is_rejected_at_release() {
         let mut shop = Shop::stocked();
         shop.accept(Body::DefineItem(DefineItem { phantom: true, ..item(CART) }));
         shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, 1); DefineBom::LINES_MAX])));
         let id = shop.create(CreateWorkOrder { product: BOX, ..cart(1) });
-        assert_eq!(shop.refuse(release(id, true)), Rejection::BomTooLarge);
+        assert_eq!(shop.expect_rejection(release(id, true)), Rejection::BomTooLarge);
     }
 }

@@ -12,12 +12,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::boms::BomEntry;
 use super::items::ItemEntry;
 use super::mrp::{
-    self, Advice, Network, NetworkError, PlanError, Presence, Receipt, Schedule, Scheduling, Situation, Stock,
-    Workshop,
+    self, Advice, Network, NetworkError, PlanError, Presence, Receipt, Schedule, Scheduling, Situation, Stock, Workshop,
 };
 use super::query::WorkOrderView;
 use super::records::WorkOrder;
-use super::substitution::{self, Proposed};
+use super::substitution::{self, ProposedSubstitute};
 use crate::command::{DemandLine, Substitute, Supplier};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -28,7 +27,7 @@ use crate::types::{
 
 /// The parameters of a requirements calculation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Question {
+pub struct RequirementsQuery {
     /// The plant.
     pub plant: PlantId,
     /// The first day on which work can start.
@@ -47,7 +46,7 @@ pub struct Question {
     pub scheduling: Option<Scheduling>,
 }
 
-impl Question {
+impl RequirementsQuery {
     /// Creates the default parameters, which cover a plant's firmed plans.
     #[must_use]
     pub const fn new(plant: PlantId, planning_date: Day) -> Self {
@@ -66,7 +65,7 @@ impl Question {
 
 /// The source of a demand line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Asker {
+pub enum DemandSource {
     /// A work order that requires the item.
     WorkOrder(WorkOrderId),
     /// A line of a plan.
@@ -88,7 +87,7 @@ pub enum Procurement {
 
 /// The source of a scheduled receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Coming {
+pub enum ReceiptSource {
     /// A work order, which yields the item as its product or a by-product.
     WorkOrder(WorkOrderId),
     /// A planned purchase.
@@ -118,21 +117,21 @@ pub enum RequirementsError {
 impl RequirementsError {
     /// Formats the error, using `name` to display items.
     #[must_use]
-    pub fn told(&self, name: &dyn Fn(AssetId) -> String) -> String {
+    pub fn describe(&self, name: &dyn Fn(AssetId) -> String) -> String {
         match self {
             Self::Rejected(reason) => reason.to_string(),
             Self::WorkOrder { id, product, reason } => {
                 format!("cannot plan work order {id} for item {}: {reason}", name(*product))
             }
-            Self::Network(error) => error.told(name),
-            Self::Plan(error) => error.told(name),
+            Self::Network(error) => error.describe(name),
+            Self::Plan(error) => error.describe(name),
         }
     }
 }
 
 impl std::fmt::Display for RequirementsError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.pad(&self.told(&|id| id.to_string()))
+        f.pad(&self.describe(&|id| id.to_string()))
     }
 }
 
@@ -146,27 +145,27 @@ impl From<Rejection> for RequirementsError {
 
 /// The complete input of a calculation. It is a copy, so the ledger can keep applying commands in the meantime.
 #[derive(Debug, Clone)]
-pub struct Inquiry {
+pub struct RequirementsInput {
     /// The sequence of the last event in the copied state.
     pub computed_at: Sequence,
     items: Vec<mrp::Item>,
     pub(super) situation: Situation,
-    askers: Vec<Asker>,
-    coming: Vec<Coming>,
+    demand_sources: Vec<DemandSource>,
+    receipt_sources: Vec<ReceiptSource>,
     /// The indexes of the receipts that are by-products. They cannot be rescheduled on their own.
-    besides: BTreeSet<u32>,
+    by_product_receipts: BTreeSet<u32>,
     procurement: BTreeMap<AssetId, Procurement>,
     substitutes: Vec<(AssetId, Vec<Substitute>)>,
     /// Empty unless a schedule was requested.
     workshop: Workshop,
-    question: Question,
+    question: RequirementsQuery,
 }
 
 /// A recommended change to an open order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct OrderAdvice {
     /// The order.
-    pub order: Coming,
+    pub order: ReceiptSource,
     /// The item that the order supplies.
     pub item: AssetId,
     /// The outstanding quantity.
@@ -184,25 +183,25 @@ pub struct Requirements {
     pub computed_at: Sequence,
     /// The items and their BOMs.
     pub network: Network,
-    /// The plan. Its demand indexes refer to `askers`, and its receipt indexes to `coming`.
+    /// The plan. Its demand indexes refer to `demand_sources`, and its receipt indexes to `receipt_sources`.
     pub plan: mrp::Plan,
     /// The source of each demand line.
-    pub askers: Vec<Asker>,
+    pub demand_sources: Vec<DemandSource>,
     /// The scheduled receipts.
     pub receipts: Vec<Receipt>,
     /// The source of each scheduled receipt.
-    pub coming: Vec<Coming>,
+    pub receipt_sources: Vec<ReceiptSource>,
     /// The recommended changes to open orders.
     pub advice: Vec<OrderAdvice>,
     /// Substitutes that could be used instead of buying.
-    pub substitutes: Vec<Proposed>,
+    pub substitutes: Vec<ProposedSubstitute>,
     /// The sources of the items that are not made, where known.
     pub procurement: BTreeMap<AssetId, Procurement>,
     /// The finite-capacity schedule, if requested.
     pub schedule: Option<Schedule>,
 }
 
-impl Inquiry {
+impl RequirementsInput {
     /// Runs the calculation. This can take seconds, and does not access the ledger.
     ///
     /// # Errors
@@ -212,9 +211,9 @@ impl Inquiry {
             computed_at,
             items,
             mut situation,
-            askers,
-            coming,
-            besides,
+            demand_sources,
+            receipt_sources,
+            by_product_receipts,
             procurement,
             substitutes,
             workshop,
@@ -222,19 +221,20 @@ impl Inquiry {
         } = self;
         let network = Network::new(items).map_err(RequirementsError::Network)?;
         let mut plan = mrp::calculate(&network, &situation).map_err(RequirementsError::Plan)?;
-        let is_material = |demand: u32| matches!(askers[demand as usize], Asker::WorkOrder(_));
+        let is_material = |demand: u32| matches!(demand_sources[demand as usize], DemandSource::WorkOrder(_));
         let substitutes = substitution::propose(&plan, &substitutes, is_material);
         if question.substituted && !substitutes.is_empty() {
-            substitution::count_on(&substitutes, &mut situation);
+            substitution::apply_substitutes(&substitutes, &mut situation);
             plan = mrp::calculate(&network, &situation).map_err(RequirementsError::Plan)?;
         }
-        let found = plan.advice(&network, &situation).into_iter().filter(|(receipt, _)| !besides.contains(receipt));
+        let found =
+            plan.advice(&network, &situation).into_iter().filter(|(receipt, _)| !by_product_receipts.contains(receipt));
         let advice: Vec<OrderAdvice> = found
-            .map(|(place, advice)| {
-                let Receipt { item, quantity, due } = situation.receipts[place as usize];
-                let order = coming[place as usize];
+            .map(|(index, advice)| {
+                let Receipt { item, quantity, due } = situation.receipts[index as usize];
+                let order = receipt_sources[index as usize];
                 if let Advice::Expedite(needed) = advice {
-                    situation.receipts[place as usize].due = needed;
+                    situation.receipts[index as usize].due = needed;
                 }
                 OrderAdvice { order, item, quantity, due, advice }
             })
@@ -249,9 +249,9 @@ impl Inquiry {
             computed_at,
             network,
             plan,
-            askers,
+            demand_sources,
             receipts,
-            coming,
+            receipt_sources,
             advice,
             substitutes,
             procurement,
@@ -266,15 +266,15 @@ impl Ledger {
     ///
     /// # Errors
     /// Returns an error if the parameters refer to something that does not exist.
-    pub fn inquire(&self, question: &Question) -> Result<Inquiry, RequirementsError> {
+    pub fn requirements_input(&self, question: &RequirementsQuery) -> Result<RequirementsInput, RequirementsError> {
         self.known_plant(question.plant)?;
         let mut items = self.items_to_plan(question)?;
         let procurement =
             items.iter_mut().filter_map(|item| Some((item.id, self.adapt(question.plant, item)?))).collect();
         let kept = items.iter().filter(|item| item.safety_stock.0 > 0).map(|item| item.id);
-        let kept_elsewhere = kept.filter(|asset| self.is_kept_elsewhere(question.plant, *asset)).collect();
+        let kept_elsewhere = kept.filter(|asset| self.is_stocked_elsewhere(question.plant, *asset)).collect();
         let substituted = self.production.details.iter().filter(|(_, details)| !details.substitutes.is_empty());
-        let mut inquiry = Inquiry {
+        let mut inquiry = RequirementsInput {
             computed_at: self.sequence(),
             items,
             situation: Situation {
@@ -285,9 +285,9 @@ impl Ledger {
                 demands: Vec::new(),
                 kept_elsewhere,
             },
-            askers: Vec::new(),
-            coming: Vec::new(),
-            besides: BTreeSet::new(),
+            demand_sources: Vec::new(),
+            receipt_sources: Vec::new(),
+            by_product_receipts: BTreeSet::new(),
             procurement,
             substitutes: substituted.map(|(item, details)| (*item, details.substitutes.clone())).collect(),
             workshop: Workshop::default(),
@@ -303,11 +303,11 @@ impl Ledger {
         }
         for purchase in self.purchases(question.plant) {
             let quantity = Quantity(purchase.outstanding());
-            inquiry.add_receipt(Coming::Purchase(purchase.id), purchase.item, quantity, purchase.due);
+            inquiry.add_receipt(ReceiptSource::Purchase(purchase.id), purchase.item, quantity, purchase.due);
         }
         for purchase in self.transfers_out_of(question.plant) {
             let quantity = Quantity(purchase.outstanding());
-            inquiry.add_demand(Asker::Transfer(purchase.id), purchase.item, quantity, purchase.release);
+            inquiry.add_demand(DemandSource::Transfer(purchase.id), purchase.item, quantity, purchase.release);
         }
         if let Some(draft) = question.draft {
             let of_plant = self.plan(draft).is_some_and(|plan| plan.plant == question.plant);
@@ -317,18 +317,23 @@ impl Ledger {
         for plan in plans.filter(|plan| plan.state == PlanState::Firmed || Some(plan.id) == question.draft) {
             for row in self.plan_lines(plan.id) {
                 let line = &row.line;
-                inquiry.add_demand(Asker::Line(plan.id, line.line), line.product, Quantity(row.open()), line.due);
+                inquiry.add_demand(
+                    DemandSource::Line(plan.id, line.line),
+                    line.product,
+                    Quantity(row.open()),
+                    line.due,
+                );
             }
         }
         for line in &question.what_if {
-            inquiry.add_demand(Asker::WhatIf(line.line), line.product, line.quantity, line.due);
+            inquiry.add_demand(DemandSource::WhatIf(line.line), line.product, line.quantity, line.due);
         }
         self.check_phantoms(&inquiry)?;
         Ok(inquiry)
     }
 
     /// Rejects demand that requires a phantom without a BOM, because its orders could be neither exploded nor released.
-    fn check_phantoms(&self, inquiry: &Inquiry) -> Result<(), Rejection> {
+    fn check_phantoms(&self, inquiry: &RequirementsInput) -> Result<(), Rejection> {
         let items = &self.production.items;
         let mut seen = vec![false; items.len() as usize];
         let mut open: Vec<_> = inquiry.situation.demands.iter().filter_map(|demand| items.slot(demand.item)).collect();
@@ -375,7 +380,7 @@ impl Ledger {
         // Stock in a frozen location is not available to any order.
         let locations = self.plant(plant).into_iter().flat_map(|plant| plant.locations.iter().copied());
         let locations: Vec<_> = locations.filter(|location| self.active_account(*location).is_ok()).collect();
-        let stocks = self.items().map(|item| self.stock_there(&locations, item.asset));
+        let stocks = self.items().map(|item| self.stock_without_orders(&locations, item.asset));
         let available = stocks.filter(|stock| stock.available() > 0).map(|stock| {
             let quantity = i64::try_from(stock.available()).map(|it| Quantity(it.unsigned_abs()));
             let overflow = |_| RequirementsError::Plan(PlanError::Overflow(stock.asset));
@@ -384,7 +389,7 @@ impl Ledger {
         available.collect()
     }
 
-    fn items_to_plan(&self, question: &Question) -> Result<Vec<mrp::Item>, Rejection> {
+    fn items_to_plan(&self, question: &RequirementsQuery) -> Result<Vec<mrp::Item>, Rejection> {
         let mut chosen = BTreeMap::new();
         for &(product, version) in &question.versions {
             let bom = self.production.boms.slot((product, version)).ok_or(Rejection::UnknownBom)?;
@@ -423,52 +428,53 @@ impl Ledger {
     /// Adds a work order's demand and receipts. The demand is a released order's shortages or a planned order's full
     /// requirements. The receipts are its remaining products and their by-products, which every unit yields regardless
     /// of its outcome.
-    fn add_open_order(&self, view: &WorkOrderView<'_>, inquiry: &mut Inquiry) -> Result<(), Rejection> {
+    fn add_open_order(&self, view: &WorkOrderView<'_>, inquiry: &mut RequirementsInput) -> Result<(), Rejection> {
         let order = view.order;
-        let (demands, receipts) = (inquiry.askers.len() as u32, inquiry.coming.len() as u32);
+        let (demands, receipts) = (inquiry.demand_sources.len() as u32, inquiry.receipt_sources.len() as u32);
         let planned = if order.state == WorkOrderState::Planned { Some(self.requirements(order)?) } else { None };
-        let (asker, coming) = (Asker::WorkOrder(order.id), Coming::WorkOrder(order.id));
+        let (demand_source, receipt_sources) = (DemandSource::WorkOrder(order.id), ReceiptSource::WorkOrder(order.id));
         let needs: Vec<_> = match &planned {
             Some(planned) => planned.lines.iter().map(|line| (line.component, line.required)).collect(),
-            None => view.lines.iter().map(|line| (line.component, Quantity(order.lacks(line)))).collect(),
+            None => view.lines.iter().map(|line| (line.component, Quantity(order.shortage_of(line)))).collect(),
         };
         for (component, quantity) in needs {
-            inquiry.add_demand(asker, component, quantity, order.start);
+            inquiry.add_demand(demand_source, component, quantity, order.start);
         }
-        inquiry.add_receipt(coming, order.product, Quantity(order.left()), order.due);
+        inquiry.add_receipt(receipt_sources, order.product, Quantity(order.left()), order.due);
         let yields = planned.iter().flat_map(|planned| &planned.yields).chain(view.yields.iter().copied());
         for order_yield in yields {
             // Round the cumulative yield, as the postings do, because fractions add up across completions.
             let by = |units: u64| order_yield.of(units).ok_or(Rejection::Overflow);
             let quantity = by(order.quantity.0)?.saturating_sub(by(order.done())?);
             if quantity > 0 {
-                inquiry.besides.insert(inquiry.coming.len() as u32);
+                inquiry.by_product_receipts.insert(inquiry.receipt_sources.len() as u32);
             }
-            inquiry.add_receipt(coming, order_yield.asset, Quantity(quantity), order.due);
+            inquiry.add_receipt(receipt_sources, order_yield.asset, Quantity(quantity), order.due);
         }
         if inquiry.question.scheduling.is_some() && order.left() > 0 {
-            let (demands, receipts) = (demands..inquiry.askers.len() as u32, receipts..inquiry.coming.len() as u32);
-            inquiry.workshop.under_way.push(self.work_left(view, demands, receipts));
+            let (demands, receipts) =
+                (demands..inquiry.demand_sources.len() as u32, receipts..inquiry.receipt_sources.len() as u32);
+            inquiry.workshop.open_orders.push(self.work_left(view, demands, receipts));
         }
         Ok(())
     }
 }
 
-impl Inquiry {
+impl RequirementsInput {
     /// Adds a demand line. Lines due on the same day are served in the order added: open orders, then plans, then
     /// what-if lines.
-    fn add_demand(&mut self, asker: Asker, item: AssetId, quantity: Quantity, due: Day) {
+    fn add_demand(&mut self, demand_source: DemandSource, item: AssetId, quantity: Quantity, due: Day) {
         if quantity > Quantity(0) {
-            let id = self.askers.len() as u64;
+            let id = self.demand_sources.len() as u64;
             self.situation.demands.push(mrp::Demand { id, item, quantity, due });
-            self.askers.push(asker);
+            self.demand_sources.push(demand_source);
         }
     }
 
-    fn add_receipt(&mut self, coming: Coming, item: AssetId, quantity: Quantity, due: Day) {
+    fn add_receipt(&mut self, receipt_sources: ReceiptSource, item: AssetId, quantity: Quantity, due: Day) {
         if quantity > Quantity(0) {
             self.situation.receipts.push(Receipt { item, quantity, due });
-            self.coming.push(coming);
+            self.receipt_sources.push(receipt_sources);
         }
     }
 }

@@ -15,12 +15,12 @@ use crate::types::{AssetId, Quantity, StockMoveKind};
 
 impl Ledger {
     /// Returns the movements that bring up to `wanted` units of a component to the order's location.
-    pub(super) fn to_bring(&self, order: &WorkOrder, component: AssetId, wanted: i64) -> Vec<StockMoved> {
+    pub(super) fn staging_moves(&self, order: &WorkOrder, component: AssetId, wanted: i64) -> Vec<StockMoved> {
         let to = order.location;
-        let mut brought = Vec::new();
+        let mut staged = Vec::new();
         let may_come = |owner| self.check_allowed(owner, component).is_ok();
-        if wanted <= 0 || !self.has(Rule::BroughtToOrder) || !self.active_account(to).is_ok_and(may_come) {
-            return brought;
+        if wanted <= 0 || !self.has(Rule::StageFromOtherLocations) || !self.active_account(to).is_ok_and(may_come) {
+            return staged;
         }
         let mut wanted = wanted;
         let locations = self.plant(order.plant).into_iter().flat_map(|plant| &plant.locations);
@@ -28,7 +28,7 @@ impl Ledger {
             let part = self.usable(from, component).min(wanted);
             if part > 0 {
                 wanted -= part;
-                brought.push(StockMoved {
+                staged.push(StockMoved {
                     kind: StockMoveKind::Move,
                     location: from,
                     from,
@@ -41,19 +41,19 @@ impl Ledger {
                 });
             }
         }
-        brought
+        staged
     }
 
     /// Rejects movements that span more lots than one record can list.
-    pub(super) fn check_lots_brought(&self, holds: &[Hold]) -> Result<(), Rejection> {
-        let brought = holds.iter().flat_map(|hold| &hold.brought);
-        self.check_lots_taken(brought.map(|moved| (moved.from, moved.asset, moved.quantity)))
+    pub(super) fn check_staged_lots(&self, holds: &[Hold]) -> Result<(), Rejection> {
+        let staged = holds.iter().flat_map(|hold| &hold.staged);
+        self.check_lots_taken(staged.map(|moved| (moved.from, moved.asset, moved.quantity)))
     }
 
     /// After the rejection of a release, emits an event that lists the missing materials.
-    pub(crate) fn tell_missing(&mut self, refused: &Body, reason: Rejection, effects: &mut Effects) {
+    pub(crate) fn emit_missing_materials(&mut self, refused: &Body, reason: Rejection, effects: &mut Effects) {
         let Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, .. }) = *refused else { return };
-        if reason != Rejection::InsufficientAvailable || !self.has(Rule::MissingTold) {
+        if reason != Rejection::InsufficientAvailable || !self.has(Rule::ReportShortages) {
             return;
         }
         let materials = self.missing_materials(work_order);
@@ -71,9 +71,9 @@ impl Ledger {
         let missing = parts.lines.iter().map(|line| {
             let own = self.spendable(order.location, line.component);
             let wanted = i128::from(line.short()) - own;
-            let brought = self.to_bring(order, line.component, i64::try_from(wanted).unwrap_or(i64::MAX));
-            let brought = brought.iter().map(|moved| i128::from(moved.quantity.0)).sum::<i128>();
-            let quantity = Quantity(u64::try_from(wanted - brought).unwrap_or(0));
+            let staged = self.staging_moves(order, line.component, i64::try_from(wanted).unwrap_or(i64::MAX));
+            let staged = staged.iter().map(|moved| i128::from(moved.quantity.0)).sum::<i128>();
+            let quantity = Quantity(u64::try_from(wanted - staged).unwrap_or(0));
             MissingMaterial { component: line.component, quantity }
         });
         missing.filter(|missing| missing.quantity > Quantity(0)).collect()
@@ -107,12 +107,16 @@ mod tests {
     }
 
     #[test]
-    fn an_order_gets_what_lies_in_another_location_of_its_plant() {
+    fn release_stages_stock_from_other_locations() {
         let mut shop = Shop::stocked();
         shop.accept(to_yard(WHEEL, 15));
         shop.accept(to_yard(GLUE, 9));
         let id = shop.create(cart(4));
-        assert_eq!(shop.refuse(release(id)), Rejection::InsufficientAvailable, "feature level 1 has no staging");
+        assert_eq!(
+            shop.expect_rejection(release(id)),
+            Rejection::InsufficientAvailable,
+            "feature level 1 has no staging"
+        );
         shop.raise();
         shop.accept(release(id));
         assert_eq!((shop.balance(SHELF, WHEEL), shop.balance(YARD, WHEEL)), ((16, 16), (4, 0)));
@@ -120,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_of_it_is_brought_when_that_is_all_there_is() {
+    fn partial_release_stages_the_available_stock() {
         let mut shop = Shop::stocked();
         shop.raise();
         shop.accept(to_yard(WHEEL, 15));
@@ -136,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_frozen_is_not_brought_and_all_that_is_missing_is_named() {
+    fn frozen_stock_is_not_staged_and_all_shortages_are_listed() {
         let mut shop = Shop::stocked();
         shop.raise();
         shop.accept(to_yard(WHEEL, 15));

@@ -93,9 +93,9 @@ impl Ledger {
         let mut moves = vec![moved(product, location, production)];
         moves.extend(recovered.iter().map(|part| moved(*part, production, location)));
         // Each movement has a different asset, so the movements can be validated independently.
-        for (place, moved) in moves.iter().enumerate() {
+        for (index, moved) in moves.iter().enumerate() {
             self.known_item(moved.asset)?;
-            if moves[..place].iter().any(|other| other.asset == moved.asset) {
+            if moves[..index].iter().any(|other| other.asset == moved.asset) {
                 return Err(Rejection::ComponentTwice);
             }
             self.check_move(moved)?;
@@ -155,7 +155,7 @@ impl Ledger {
     pub(super) fn move_goods(&mut self, moved: StockMoved, effects: &mut Effects) -> Result<(), Rejection> {
         let held = self.check_move(&moved)?;
         if held > 0 {
-            self.give_up(moved.from, moved.asset, held, effects);
+            self.release_reservations(moved.from, moved.asset, held, effects);
         }
         self.put_goods(moved, effects);
         Ok(())
@@ -179,8 +179,8 @@ impl Ledger {
         if is_blocked && !kind.is_for_blocked() {
             return Err(Rejection::LotBlocked);
         }
-        let held = if kind.finds_gone() {
-            self.held_and_gone(giver, asset, amount, is_blocked)?
+        let held = if kind.is_write_off() {
+            self.reserved_to_write_off(giver, asset, amount, is_blocked)?
         } else {
             self.check_given(from, id, amount, is_blocked)?;
             0
@@ -232,16 +232,16 @@ mod tests {
     }
 
     #[test]
-    fn a_count_books_the_difference_and_only_that() {
+    fn count_posts_only_the_difference() {
         let mut shop = Shop::new();
         shop.accept(receive(WHEEL, 10, None));
         shop.accept(count(WHEEL, 8, None));
         shop.accept(count(WHEEL, 8, None));
         shop.accept(count(WHEEL, 11, None));
         assert_eq!((shop.balance(SHELF, WHEEL), shop.balance(WORKS, WHEEL)), ((11, 0), (-1, 0)));
-        assert_eq!(shop.refuse(count(WHEEL, u64::MAX, None)), Rejection::Overflow);
+        assert_eq!(shop.expect_rejection(count(WHEEL, u64::MAX, None)), Rejection::Overflow);
         shop.accept(Body::Transfer(pending(SHELF, ANN, WHEEL, 6, None)));
-        assert_eq!(shop.refuse(count(WHEEL, 5, None)), Rejection::InsufficientAvailable);
+        assert_eq!(shop.expect_rejection(count(WHEEL, 5, None)), Rejection::InsufficientAvailable);
         shop.accept(count(WHEEL, 6, None));
     }
 
@@ -259,16 +259,16 @@ mod tests {
             let (quantity, lot) = (Quantity(quantity), Some(code(lot)));
             Body::MoveStock(MoveStock { from: SHELF, to: YARD, asset, quantity, lot })
         };
-        assert_eq!(shop.refuse(moved(6, "C")), Rejection::LotTooSmall);
+        assert_eq!(shop.expect_rejection(moved(6, "C")), Rejection::LotTooSmall);
         shop.accept(moved(4, "C"));
         assert_eq!(lots(&shop, YARD), named(&[("C", 4)]));
         shop.accept(count(GLUE, 9, Some("C")));
         assert_eq!(lots(&shop, SHELF), named(&[("B", 3), ("C", 9)]), "the surplus is added to the counted lot");
-        assert_eq!(shop.refuse(receive(WHEEL, 1, Some("A"))), Rejection::NotLotTracked);
+        assert_eq!(shop.expect_rejection(receive(WHEEL, 1, Some("A"))), Rejection::NotLotTracked);
     }
 
     #[test]
-    fn trades_and_transfers_take_lots_along_and_issuers_make_new_ones() {
+    fn trades_and_transfers_move_lots_and_issuers_create_them() {
         let mut shop = Shop::new();
         shop.accept(Body::Transfer(transfer(ISSUER, ANN, GLUE, 5)));
         let auto = lots(&shop, ANN);
@@ -283,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_lacking_is_paid_before_lots_are_kept() {
+    fn deficit_is_covered_before_lots_are_tracked() {
         let mut shop = Shop::new();
         let terms =
             crate::command::SetAccountAsset { account: ANN, asset: GLUE, allowed: true, credit_limit: Amount(9) };
@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refused_chain_gives_every_lot_back() {
+    fn rejected_chain_rolls_back_all_lot_moves() {
         let mut shop = Shop::new();
         shop.accept(receive(GLUE, 3, Some("A")));
         shop.accept(receive(GLUE, 3, Some("B")));
@@ -313,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_balance_counts_what_comes_to_its_youngest_lot() {
+    fn full_balance_merges_new_lots_into_the_newest() {
         let mut shop = Shop::new();
         for number in 0..super::super::lots::LOTS_MAX {
             shop.send_unchecked(receive(GLUE, 1, Some(&format!("N{number}"))));
@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn every_refusal_has_its_reason() {
+    fn invalid_commands_get_the_expected_rejection() {
         let mut shop = Shop::new();
         shop.accept(receive(WHEEL, 10, None));
         let (asset, quantity, lot) = (WHEEL, Quantity(1), None);
@@ -341,7 +341,7 @@ mod tests {
             (receive(AssetId(99), 1, None), Rejection::UnknownAsset),
             (count(AssetId(99), 0, None), Rejection::UnknownAsset),
         ] {
-            assert_eq!(shop.refuse(body), reason);
+            assert_eq!(shop.expect_rejection(body), reason);
         }
         shop.accept(issue(SHELF, Quantity(3), ANN));
         shop.accept(scrap(SHELF));

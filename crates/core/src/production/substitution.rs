@@ -11,7 +11,7 @@ use crate::types::{AssetId, Day, Quantity};
 
 /// A substitute that could be used instead of buying.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Proposed {
+pub struct ProposedSubstitute {
     /// The item that would otherwise be bought.
     pub item: AssetId,
     /// The quantity of the item that no longer has to be bought.
@@ -28,7 +28,7 @@ pub(super) fn propose(
     plan: &Plan,
     substitutes: &[(AssetId, Vec<Substitute>)],
     is_material: impl Fn(u32) -> bool,
-) -> Vec<Proposed> {
+) -> Vec<ProposedSubstitute> {
     let mut spare: BTreeMap<AssetId, u64> = BTreeMap::new();
     let mut proposed = Vec::new();
     for (item, substitutes) in substitutes {
@@ -47,7 +47,7 @@ pub(super) fn propose(
             if let Some(by_quantity) = substitute.needed_for(quantity) {
                 *spare -= by_quantity.0;
                 missing -= quantity.0;
-                proposed.push(Proposed { item: *item, quantity, by: substitute.item, by_quantity });
+                proposed.push(ProposedSubstitute { item: *item, quantity, by: substitute.item, by_quantity });
             }
         }
     }
@@ -80,7 +80,7 @@ fn unneeded(plan: &Plan, item: AssetId) -> u64 {
 }
 
 /// Applies the proposals to the situation by converting stock of each substitute into stock of the replaced item.
-pub(super) fn count_on(proposed: &[Proposed], situation: &mut Situation) {
+pub(super) fn apply_substitutes(proposed: &[ProposedSubstitute], situation: &mut Situation) {
     let mut stock: BTreeMap<AssetId, u64> = situation.available.iter().map(|it| (it.item, it.quantity.0)).collect();
     for it in proposed {
         *stock.entry(it.by).or_default() -= it.by_quantity.0;

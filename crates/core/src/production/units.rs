@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn a_unit_has_one_meaning() {
+    fn unit_names_must_be_unique_and_valid() {
         assert!(units("kg", &[("sack", 25)]).is_whole());
         for wrong in [&[("KG", 2)][..], &[("box", 2), ("Box", 3)], &[("box", 0)], &[("", 1)]] {
             assert!(!units("kg", wrong).is_whole(), "{wrong:?}");

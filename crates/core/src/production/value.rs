@@ -66,7 +66,7 @@ impl StockCause {
 
 /// A quantity of an item and its value in the smallest unit of the item's currency.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Worth {
+pub struct Valuation {
     /// The quantity.
     pub quantity: i128,
     /// The value.
@@ -91,9 +91,9 @@ impl UnitCost {
 
     /// Returns the value of a quantity, rounded down. An overflow saturates to a value that still exceeds 63 bits.
     #[must_use]
-    pub fn worth(self, quantity: i128) -> Worth {
+    pub fn worth(self, quantity: i128) -> Valuation {
         let per = 10_i128.pow(self.scale.into()) * i128::from(Item::FINE_COST_UNIT);
-        Worth { quantity, value: quantity.saturating_mul(self.millionths).div_euclid(per) }
+        Valuation { quantity, value: quantity.saturating_mul(self.millionths).div_euclid(per) }
     }
 }
 
@@ -104,20 +104,20 @@ impl UnitCost {
 #[derive(Debug, Clone)]
 pub struct MovingAverage {
     standard: UnitCost,
-    opening: Worth,
-    changes: BTreeMap<StockCause, Worth>,
-    held: Worth,
+    opening: Valuation,
+    changes: BTreeMap<StockCause, Valuation>,
+    held: Valuation,
 }
 
 impl MovingAverage {
     /// Creates a valuation with no stock.
     #[must_use]
     pub fn new(standard: UnitCost) -> Self {
-        Self { standard, opening: Worth::default(), changes: BTreeMap::new(), held: Worth::default() }
+        Self { standard, opening: Valuation::default(), changes: BTreeMap::new(), held: Valuation::default() }
     }
 
     /// Records a change and returns the resulting stock. For a purchase, `price` is the price of one whole unit.
-    pub fn book(&mut self, cause: StockCause, quantity: i128, price: Option<Price>) -> Worth {
+    pub fn book(&mut self, cause: StockCause, quantity: i128, price: Option<Price>) -> Valuation {
         let (before, after) = (self.held, self.held.quantity + quantity);
         let paid = |price: Price| UnitCost {
             millionths: i128::from(price.0) * i128::from(Item::FINE_COST_UNIT),
@@ -132,7 +132,7 @@ impl MovingAverage {
         let change = self.changes.entry(cause).or_default();
         change.quantity += quantity;
         change.value = change.value.saturating_add(value.saturating_sub(before.value));
-        self.held = Worth { quantity: after, value };
+        self.held = Valuation { quantity: after, value };
         self.held
     }
 
@@ -145,7 +145,7 @@ impl MovingAverage {
     /// Ends the reporting period and returns the opening stock, the changes and the closing stock.
     #[must_use]
     pub fn close(self) -> StockValue {
-        let changes = self.changes.into_iter().filter(|(_, worth)| *worth != Worth::default());
+        let changes = self.changes.into_iter().filter(|(_, worth)| *worth != Valuation::default());
         StockValue { opening: self.opening, changes: changes.collect(), closing: self.held }
     }
 }
@@ -154,11 +154,11 @@ impl MovingAverage {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StockValue {
     /// The stock at the start of the period.
-    pub opening: Worth,
+    pub opening: Valuation,
     /// The non-zero changes, by cause.
-    pub changes: Vec<(StockCause, Worth)>,
+    pub changes: Vec<(StockCause, Valuation)>,
     /// The stock at the end of the period.
-    pub closing: Worth,
+    pub closing: Valuation,
 }
 
 impl StockValue {
@@ -173,7 +173,7 @@ impl StockValue {
         let mut valued = Vec::new();
         for (&cause, &quantity) in changes.iter().filter(|(_, quantity)| **quantity != 0) {
             let after = worth(closing.quantity + quantity);
-            valued.push((cause, Worth { quantity, value: after.value.saturating_sub(closing.value) }));
+            valued.push((cause, Valuation { quantity, value: after.value.saturating_sub(closing.value) }));
             closing = after;
         }
         Self { opening, changes: valued, closing }
@@ -185,18 +185,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_rounded_still_adds_up() {
+    fn rounded_values_add_up() {
         // A tenth of a unit is worth a third of a cent.
         let changes = BTreeMap::from([(StockCause::Supplied, 7), (StockCause::Consumed, -5), (StockCause::Moved, 0)]);
         let value = StockValue::at_cost(1, &changes, UnitCost { millionths: 3_000_000, scale: 1 });
-        assert_eq!(value.opening, Worth { quantity: 1, value: 0 });
-        let (supplied, consumed) = (Worth { quantity: 7, value: 2 }, Worth { quantity: -5, value: -2 });
+        assert_eq!(value.opening, Valuation { quantity: 1, value: 0 });
+        let (supplied, consumed) = (Valuation { quantity: 7, value: 2 }, Valuation { quantity: -5, value: -2 });
         assert_eq!(value.changes, [(StockCause::Supplied, supplied), (StockCause::Consumed, consumed)]);
-        assert_eq!(value.closing, Worth { quantity: 3, value: 0 });
+        assert_eq!(value.closing, Valuation { quantity: 3, value: 0 });
     }
 
     #[test]
-    fn the_average_moves_with_what_is_bought_alone() {
+    fn only_purchases_change_the_average() {
         use StockCause::{Consumed, Counted, Supplied};
         let mut stock = MovingAverage::new(UnitCost { millionths: 100_000_000, scale: 0 });
         let mut book = |cause, quantity, price: Option<u64>| stock.book(cause, quantity, price.map(Price)).value;

@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use super::mrp::{Step, UnderWay};
+use super::mrp::{OpenOrder, Step};
 use super::query::WorkOrderView;
-use super::records::Whole;
+use super::records::PieceKey;
 use crate::command::{Capacity, SetWorkCentre, WorkCentreKey};
 use crate::event::{Effects, EventBody};
 use crate::ledger::Ledger;
@@ -33,7 +33,7 @@ impl Ledger {
             Some(capacity) => self.production.capacities.insert(set.key, capacity.clone()),
             None => self.production.capacities.remove(&set.key),
         };
-        self.put_pieces(Whole::Capacity(set.key), set.capacity.as_ref());
+        self.put_pieces(PieceKey::Capacity(set.key), set.capacity.as_ref());
         self.emit(EventBody::WorkCentreSet(Box::new(set.clone())), effects);
         Ok(())
     }
@@ -47,12 +47,12 @@ impl Ledger {
     /// Returns the remaining work of an order whose demands and receipts have these indexes in a situation. An
     /// operation includes its setup time until its first report, and is finished once all remaining units have passed
     /// it.
-    pub(super) fn work_left(&self, view: &WorkOrderView<'_>, demands: Range<u32>, receipts: Range<u32>) -> UnderWay {
+    pub(super) fn work_left(&self, view: &WorkOrderView<'_>, demands: Range<u32>, receipts: Range<u32>) -> OpenOrder {
         let order = view.order;
         let bom = self.bom(order.product, order.version).expect("BOM versions are never deleted");
         let (mut units, mut steps) = (order.quantity.0, Vec::new());
-        for (place, operation) in bom.operations.iter().enumerate() {
-            let (good, scrap) = view.operations.get(place).map_or((0, 0), |done| (done.good.0, done.scrap.0));
+        for (index, operation) in bom.operations.iter().enumerate() {
+            let (good, scrap) = view.operations.get(index).map_or((0, 0), |done| (done.good.0, done.scrap.0));
             units = units.saturating_sub(scrap);
             let left = units.saturating_sub(good);
             if left > 0 {
@@ -61,6 +61,6 @@ impl Ledger {
                 steps.push(Step::new(operation.work_centre, run + u128::from(setup), operation.lead_days));
             }
         }
-        UnderWay { start: order.start, due: order.due, steps, demands, receipts }
+        OpenOrder { start: order.start, due: order.due, steps, demands, receipts }
     }
 }

@@ -279,8 +279,8 @@ impl Ledger {
     /// Frees all of an order's reservations.
     pub(super) fn release_materials(&mut self, slot: Slot, effects: &mut Effects) {
         let location = self.production.work_orders.entries[slot].order.location;
-        for place in 0..self.production.work_orders.entries[slot].lines.len() {
-            let part = self.production.work_orders.entries[slot].lines[place];
+        for index in 0..self.production.work_orders.entries[slot].lines.len() {
+            let part = self.production.work_orders.entries[slot].lines[index];
             let line = self.production.work_orders.line_mut(part);
             let reserved = std::mem::take(&mut line.reserved);
             if reserved == Quantity(0) {
@@ -361,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn every_refusal_of_a_new_order_has_its_reason() {
+    fn invalid_work_orders_get_the_expected_rejection() {
         let mut shop = Shop::new();
         for (new, reason) in [
             (CreateWorkOrder { plant: PlantId(9), ..cart(1) }, Rejection::UnknownPlant),
@@ -377,14 +377,14 @@ mod tests {
             // The quantity of carts is valid, but the required quantity of wheels is not.
             (cart(CreateWorkOrder::QUANTITY_MAX.0 / 4 + 1), Rejection::Overflow),
         ] {
-            assert_eq!(shop.refuse(Body::CreateWorkOrder(new)), reason);
+            assert_eq!(shop.expect_rejection(Body::CreateWorkOrder(new)), reason);
         }
         assert_eq!(shop.ledger.work_orders(PLANT).count(), 0);
         shop.accept(Body::CreateWorkOrder(cart(CreateWorkOrder::QUANTITY_MAX.0 / 4)));
     }
 
     #[test]
-    fn an_order_that_is_cancelled_gives_back_exactly_what_it_holds() {
+    fn cancellation_frees_exactly_the_reservations() {
         let mut shop = Shop::stocked();
         let books = |shop: &Shop| {
             let balances = shop.ledger.balances.entries.iter().map(|entry| entry.balance);
@@ -399,26 +399,29 @@ mod tests {
         shop.accept(set(id, WorkOrderChange::Cancel));
         shop.accept(Body::SetAccountState(SetAccountState { account: SHELF, state: AccountState::Active }));
         assert_eq!(books(&shop), before);
-        assert_eq!(shop.refuse(set(id, WorkOrderChange::Cancel)), Rejection::WorkOrderNotOpen);
-        assert_eq!(shop.refuse(set(WorkOrderId(u64::MAX), WorkOrderChange::Cancel)), Rejection::UnknownWorkOrder);
+        assert_eq!(shop.expect_rejection(set(id, WorkOrderChange::Cancel)), Rejection::WorkOrderNotOpen);
+        assert_eq!(
+            shop.expect_rejection(set(WorkOrderId(u64::MAX), WorkOrderChange::Cancel)),
+            Rejection::UnknownWorkOrder
+        );
     }
 
     #[test]
-    fn an_order_goes_through_its_states_and_no_other_way() {
+    fn invalid_state_transitions_are_rejected() {
         let mut shop = Shop::stocked();
         let other = Rejection::WorkOrderInOtherState;
         let id = shop.create(cart(1));
         for change in [WorkOrderChange::Start, WorkOrderChange::Close, WorkOrderChange::Resume] {
-            assert_eq!(shop.refuse(set(id, change)), other, "{change:?} on a planned order");
+            assert_eq!(shop.expect_rejection(set(id, change)), other, "{change:?} on a planned order");
         }
         let id = shop.release(cart(1));
         shop.accept(set(id, WorkOrderChange::Hold));
         for change in [WorkOrderChange::Start, WorkOrderChange::Hold] {
-            assert_eq!(shop.refuse(set(id, change)), Rejection::WorkOrderOnHold);
+            assert_eq!(shop.expect_rejection(set(id, change)), Rejection::WorkOrderOnHold);
         }
         shop.accept(set(id, WorkOrderChange::Resume));
         shop.accept(set(id, WorkOrderChange::Start));
-        assert_eq!(shop.refuse(set(id, WorkOrderChange::Start)), other);
+        assert_eq!(shop.expect_rejection(set(id, WorkOrderChange::Start)), other);
         assert_eq!(shop.ledger.work_order(id).map(|view| view.order.state), Some(WorkOrderState::InProgress));
         shop.accept(set(id, WorkOrderChange::Close));
         assert_eq!(shop.balance(SHELF, WHEEL).1, 0);

@@ -19,7 +19,7 @@ use crate::types::{AccountId, AssetId, CancelReason, Quantity, StockMoveKind, Wo
 
 impl StockMoveKind {
     /// Returns whether this kind of movement records a loss, rather than requesting goods.
-    pub(super) const fn finds_gone(self) -> bool {
+    pub(super) const fn is_write_off(self) -> bool {
         matches!(self, Self::Adjustment | Self::Count | Self::Scrap)
     }
 }
@@ -30,10 +30,16 @@ impl Ledger {
     ///
     /// # Errors
     /// Returns a rejection if the account does not have `amount`.
-    pub(super) fn held_and_gone(&self, owner: Slot, asset: Slot, amount: i64, blocked: bool) -> Result<i64, Rejection> {
+    pub(super) fn reserved_to_write_off(
+        &self,
+        owner: Slot,
+        asset: Slot,
+        amount: i64,
+        blocked: bool,
+    ) -> Result<i64, Rejection> {
         let account = &self.accounts[owner].account;
         let balance = self.balance(account.id, self.assets[asset].id);
-        let Some(balance) = balance.filter(|_| !account.issuer && self.has(Rule::GoneThoughHeld)) else {
+        let Some(balance) = balance.filter(|_| !account.issuer && self.has(Rule::WriteOffReserved)) else {
             let spent = if blocked {
                 let slot = self.balances.entries.slot((account.id, self.assets[asset].id));
                 self.balances.check_spend(slot, asset, amount, account.issuer)
@@ -50,22 +56,28 @@ impl Ledger {
         let usable = i128::from(balance.posted.0) + credit - kept;
         let free = (usable - i128::from(balance.reserved.0)).max(0);
         // Both values are at most `amount` and are not negative, so the casts are lossless.
-        let gone = usable.min(amount.into()).max(0) as i64;
-        let spent = free.min(gone.into()) as i64;
+        let written_off = usable.min(amount.into()).max(0) as i64;
+        let spent = free.min(written_off.into()) as i64;
         let slot = self.balances.entries.slot((account.id, balance.asset));
         self.balances.check_spend(slot, asset, spent, false)?;
-        Ok(gone - spent)
+        Ok(written_off - spent)
     }
 
     /// Releases reservations of an asset in a location until `missing` units are freed.
-    pub(super) fn give_up(&mut self, location: AccountId, asset: AssetId, missing: i64, effects: &mut Effects) {
+    pub(super) fn release_reservations(
+        &mut self,
+        location: AccountId,
+        asset: AssetId,
+        missing: i64,
+        effects: &mut Effects,
+    ) {
         let mut missing = missing.unsigned_abs();
         let balance = self.balances.entries.slot((location, asset)).expect("a reservation has a balance");
-        for (order, place) in self.holding_work_orders(location, asset) {
+        for (order, index) in self.holding_work_orders(location, asset) {
             if missing == 0 {
                 return;
             }
-            let part = self.production.work_orders.entries[order].lines[place];
+            let part = self.production.work_orders.entries[order].lines[index];
             let line = self.production.work_orders.line_mut(part);
             let lost = missing.min(line.reserved.0);
             line.reserved.0 -= lost;
@@ -88,7 +100,7 @@ impl Ledger {
             }
         }
         let asset = self.assets.slot(asset).expect("assets are never deleted");
-        self.void_youngest(owner, asset, missing, effects);
+        self.void_newest(owner, asset, missing, effects);
     }
 
     /// Returns the work orders that reserve an asset in a location, each with its line index, latest start first.
@@ -100,7 +112,7 @@ impl Ledger {
         let ids = orders.by_location.range(of_location).map(|(_, id)| id);
         for &order in ids.filter_map(|id| orders.by_id.get(id)) {
             let mut lines = orders.entries[order].lines.iter();
-            holding.extend(lines.position(|&part| holds(orders.line(part))).map(|place| (order, place)));
+            holding.extend(lines.position(|&part| holds(orders.line(part))).map(|index| (order, index)));
         }
         holding.sort_unstable_by_key(|(order, _)| {
             let order = &orders.entries[*order].order;
@@ -133,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn the_work_order_that_begins_last_lacks_what_is_gone() {
+    fn write_off_hits_the_latest_work_order_first() {
         let mut shop = Shop::stocked();
         shop.raise();
         let late = CreateWorkOrder { start: Day(2), ..cart(2) };
@@ -157,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn orders_on_markets_and_pending_transfers_end_when_their_goods_are_gone() {
+    fn write_off_cancels_orders_and_voids_pending_transfers() {
         let mut shop = Shop::stocked();
         shop.raise();
         let market = shop.open_market(WHEEL);
@@ -180,6 +192,10 @@ mod tests {
         let events = shop.accept(count(0));
         assert!(events.iter().any(|event| matches!(event, EventBody::PendingVoided(_))), "{events:?}");
         assert_eq!(shop.balance(SHELF, WHEEL), (0, 0));
-        assert_eq!(shop.refuse(scrap(1)), Rejection::InsufficientAvailable, "there is no stock left to scrap");
+        assert_eq!(
+            shop.expect_rejection(scrap(1)),
+            Rejection::InsufficientAvailable,
+            "there is no stock left to scrap"
+        );
     }
 }

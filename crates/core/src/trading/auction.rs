@@ -101,7 +101,7 @@ impl Ledger {
         let [bids, asks] = [Side::Buy, Side::Sell].map(|side| entry.book.side(side));
         let (bid, ask) = bids.best_price().zip(asks.best_price())?;
         let (bids, asks) = (bids.shown_to(|price| price >= ask), asks.shown_to(|price| price <= bid));
-        clear(&bids, &asks, entry.market.last_price, self.meets_limit(market, ask..=bid))
+        clear(&bids, &asks, entry.market.last_price, self.has_crossing_limit_order(market, ask..=bid))
     }
 
     /// Like [`Self::indication`], but includes hidden quantities.
@@ -111,11 +111,11 @@ impl Ledger {
         let (bid, ask) = bids.best_price().zip(asks.best_price())?;
         let bids = bids.open_to(&self.orders, |price| price >= ask);
         let asks = asks.open_to(&self.orders, |price| price <= bid);
-        clear(&bids, &asks, entry.market.last_price, self.meets_limit(market, ask..=bid))
+        clear(&bids, &asks, entry.market.last_price, self.has_crossing_limit_order(market, ask..=bid))
     }
 
     /// Returns whether a limit order rests within the range of crossing prices.
-    fn meets_limit(&self, market: MarketId, prices: RangeInclusive<Price>) -> bool {
+    fn has_crossing_limit_order(&self, market: MarketId, prices: RangeInclusive<Price>) -> bool {
         let Some(book) = self.book(market) else { return false };
         let meets = |order: &&Order| order.limit().is_some_and(|price| prices.contains(&price));
         let mut meeting = [Side::Buy, Side::Sell].into_iter().flat_map(|side| book.orders(side).take_while(meets));
@@ -187,7 +187,7 @@ impl Ledger {
         }
         let [taker_slot, maker_slot] = if buyer.order.id > seller.order.id { [buy, sell] } else { [sell, buy] };
         if buyer.owner == seller.owner {
-            self.part(market, taker_slot, maker_slot, effects);
+            self.prevent_auction_self_trade(market, taker_slot, maker_slot, effects);
             return 0;
         }
         self.touch(Table::Order, taker_slot);
@@ -204,7 +204,7 @@ impl Ledger {
     }
 
     /// Applies the later order's self-trade prevention mode to two orders of the same account.
-    fn part(&mut self, market: Slot, taker: Slot, maker: Slot, effects: &mut Effects) {
+    fn prevent_auction_self_trade(&mut self, market: Slot, taker: Slot, maker: Slot, effects: &mut Effects) {
         let [newest, oldest] = [taker, maker].map(|slot| self.orders.entries[slot].order);
         let common = newest.open.min(oldest.open);
         let (from_oldest, from_newest) = match newest.self_trade_prevention {
@@ -236,7 +236,7 @@ mod tests {
 
     /// The examples from the Xetra Market Model.
     #[test]
-    fn the_price_is_where_most_trades_and_least_is_left() {
+    fn clearing_price_maximizes_volume_and_minimizes_surplus() {
         assert_eq!(
             price(&[(202, 200), (201, 200), (200, 300)], &[(198, 200), (199, 300), (200, 200)], None),
             Some((200, 700, 0))
@@ -248,7 +248,7 @@ mod tests {
 
     /// One record holds only some of the trades. New orders are collected until the rest have executed.
     #[test]
-    fn an_auction_of_very_many_orders_goes_on_with_the_next_proposal() {
+    fn large_auction_continues_in_the_next_proposal() {
         let mut exchange = Exchange::new();
         let phase = |phase| Body::SetMarketPhase(SetMarketPhase { market: BOLT_USD, phase });
         exchange.accept(phase(Phase::Auction));
@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_price_decides_between_equals() {
+    fn last_price_breaks_ties() {
         let sides = (&[(202, 300)][..], &[(199, 300)][..]);
         for (last, found) in [(None, 199), (Some(150), 199), (Some(200), 200), (Some(300), 202)] {
             assert_eq!(price(sides.0, sides.1, last), Some((found, 300, 0)), "{last:?}");

@@ -16,7 +16,7 @@ use crate::table::Slot;
 use crate::types::{CancelReason, MarketId, Phase, Price, Timestamp};
 
 /// Nanoseconds per second.
-const NANOSECONDS: u64 = 1_000_000_000;
+const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
 impl MarketEntry {
     /// Returns the range of prices at which an order that arrives now may trade.
@@ -53,14 +53,14 @@ impl Ledger {
 
     /// Handles an order that would trade outside the bands: cancels the order or starts an auction.
     #[cold]
-    pub(super) fn meet_band(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
+    pub(super) fn handle_band_breach(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
         let seconds = self.markets[market].market.bands.auction_seconds;
         // An order that cannot rest takes no risk, so it must not be able to interrupt trading.
         if !taker.order.rests() || seconds == 0 {
             self.end_order(taker, CancelReason::PriceBand, effects);
         } else {
             self.change_phase(market, Phase::Auction, effects);
-            let until = Timestamp(self.time().0.saturating_add(u64::from(seconds) * NANOSECONDS));
+            let until = Timestamp(self.time().0.saturating_add(u64::from(seconds) * NANOS_PER_SECOND));
             let entry = &mut self.markets[market].market;
             entry.reopens_at = Some(until);
             self.deadlines.extend(entry.reopening());

@@ -60,7 +60,7 @@ struct Level {
 }
 
 impl Level {
-    fn to_read(&self) -> BookLevel {
+    fn to_book_level(&self) -> BookLevel {
         BookLevel { price: self.price, quantity: Quantity(self.open), orders: self.queue.len() }
     }
 }
@@ -166,18 +166,18 @@ impl BookSide {
     /// Removes an order.
     pub fn remove(&mut self, orders: &mut Orders, slot: Slot) {
         let entry = &orders.entries[slot];
-        let (place, open, hidden) = (entry.level, entry.order.open.0, entry.order.hidden.0);
+        let (level_slot, open, hidden) = (entry.level, entry.order.open.0, entry.order.hidden.0);
         self.open -= open;
         self.hidden -= hidden;
         self.orders -= 1;
-        let level = &mut self.levels[place];
+        let level = &mut self.levels[level_slot];
         level.open -= open - hidden;
         level.queue.remove(&mut orders.of_level, slot);
         if level.queue.len() == 0 {
             let price = level.price;
-            self.levels.remove(place);
+            self.levels.remove(level_slot);
             self.by_price.remove(&price);
-            self.level_of.remove(price, place);
+            self.level_of.remove(price, level_slot);
             if self.best_price() == Some(price) {
                 self.best = self.find_best();
             }
@@ -229,7 +229,7 @@ impl BookSide {
     }
 
     /// Returns the slots of the levels, best price first.
-    fn places(&self) -> impl Iterator<Item = Slot> + '_ {
+    fn level_slots(&self) -> impl Iterator<Item = Slot> + '_ {
         let (falling, rising) = match self.side {
             Side::Buy => (Some(self.by_price.values().rev()), None),
             Side::Sell => (None, Some(self.by_price.values())),
@@ -239,7 +239,7 @@ impl BookSide {
 
     /// Returns the levels, best price first.
     pub fn levels(&self) -> impl Iterator<Item = BookLevel> + '_ {
-        self.places().map(|place| self.levels[place].to_read())
+        self.level_slots().map(|level_slot| self.levels[level_slot].to_book_level())
     }
 
     /// Returns the displayed quantity per price, from the best price until `accepts` fails.
@@ -250,7 +250,8 @@ impl BookSide {
 
     /// Returns the open quantity per price, including hidden quantity, from the best price until `accepts` fails.
     pub fn open_to(&self, orders: &Orders, accepts: impl Fn(Price) -> bool) -> Vec<(Price, u64)> {
-        let levels = self.places().map(|place| &self.levels[place]).take_while(|level| accepts(level.price));
+        let levels =
+            self.level_slots().map(|level_slot| &self.levels[level_slot]).take_while(|level| accepts(level.price));
         let open = |level: &Level| match self.hidden {
             0 => level.open,
             _ => level.queue.iter(&orders.of_level).map(|slot| orders.entries[slot].order.open.0).sum(),
@@ -261,9 +262,9 @@ impl BookSide {
     /// Returns the available quantities in matching order: at each price, first the displayed and then the hidden
     /// quantities. Each item includes the number of slices that it trades in.
     pub fn offers<'a>(&'a self, orders: &'a Orders) -> impl Iterator<Item = (Slot, Quantity, u32)> + 'a {
-        self.places().flat_map(move |place| {
+        self.level_slots().flat_map(move |level_slot| {
             let queue =
-                || self.levels[place].queue.iter(&orders.of_level).map(|slot| (slot, &orders.entries[slot].order));
+                || self.levels[level_slot].queue.iter(&orders.of_level).map(|slot| (slot, &orders.entries[slot].order));
             let hidden = (self.hidden > 0).then(queue).into_iter().flatten().filter(|(_, it)| it.hidden > Quantity(0));
             let slices = |order: &Order| u32::try_from(order.hidden.0.div_ceil(order.display.0)).unwrap_or(u32::MAX);
             let hidden = hidden.map(move |(slot, order)| (slot, order.hidden, slices(order)));
@@ -273,7 +274,7 @@ impl BookSide {
 
     /// Returns the slots of the orders, in matching order.
     pub fn slots<'a>(&'a self, orders: &'a Orders) -> impl Iterator<Item = Slot> + 'a {
-        self.places().flat_map(|place| self.levels[place].queue.iter(&orders.of_level))
+        self.level_slots().flat_map(|level_slot| self.levels[level_slot].queue.iter(&orders.of_level))
     }
 }
 
@@ -281,10 +282,10 @@ impl BookSide {
     /// Checks that the levels and their totals match the orders, and that each queue is in priority order.
     pub fn check(&self, orders: &Orders) -> Result<(), String> {
         let (mut open, mut count) = (u128::from(self.hidden), 0);
-        for (&price, &place) in &self.by_price {
-            let level = self.levels.get(place).filter(|_| self.find_level(price) == Some(place));
+        for (&price, &level_slot) in &self.by_price {
+            let level = self.levels.get(level_slot).filter(|_| self.find_level(price) == Some(level_slot));
             let level = level.ok_or_else(|| format!("price {price} has no level"))?;
-            self.check_level(place, level, orders)?;
+            self.check_level(level_slot, level, orders)?;
             open += u128::from(level.open);
             count += level.queue.len();
         }
@@ -298,12 +299,12 @@ impl BookSide {
         Ok(())
     }
 
-    fn check_level(&self, place: Slot, level: &Level, orders: &Orders) -> Result<(), String> {
+    fn check_level(&self, level_slot: Slot, level: &Level, orders: &Orders) -> Result<(), String> {
         let (mut open, mut count, mut last) = (0_u128, 0, None);
         for slot in level.queue.iter(&orders.of_level) {
             let entry = &orders.entries[slot];
             let order = &entry.order;
-            if (order.limit(), order.side, entry.level) != (Some(level.price), self.side, place) {
+            if (order.limit(), order.side, entry.level) != (Some(level.price), self.side, level_slot) {
                 return Err(format!("order {} is in the wrong level, at price {}", order.id, level.price));
             }
             if last >= Some(order.priority) {

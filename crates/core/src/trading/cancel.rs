@@ -12,7 +12,7 @@ use crate::table::Slot;
 use crate::types::{AccountId, Amount, CancelReason, OrderId, Quantity, TimeInForce, Timestamp};
 
 /// Nanoseconds per second.
-const NANOSECONDS: u64 = 1_000_000_000;
+const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
 impl Ledger {
     /// Cancels an order. This is allowed in every market phase.
@@ -34,11 +34,11 @@ impl Ledger {
         if cancel.market.is_some_and(|market| self.markets.slot(market).is_none()) {
             return Err(Rejection::UnknownMarket);
         }
-        let is_named = |order: &Order| {
+        let is_selected = |order: &Order| {
             cancel.market.is_none_or(|market| market == order.market)
                 && cancel.side.is_none_or(|side| side == order.side)
         };
-        let count = self.cancel_all(owner, is_named, CancelReason::MassCancel, effects);
+        let count = self.cancel_all(owner, is_selected, CancelReason::MassCancel, effects);
         let MassCancel { account, market, side } = *cancel;
         self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
         Ok(())
@@ -47,7 +47,7 @@ impl Ledger {
     /// Sets or clears an account's cancel-all timer.
     pub(crate) fn cancel_all_after(&mut self, set: &CancelAllAfter, effects: &mut Effects) -> Result<(), Rejection> {
         let owner = self.known_account(set.account)?;
-        let time = u64::from(set.seconds) * NANOSECONDS;
+        let time = u64::from(set.seconds) * NANOS_PER_SECOND;
         let at = (set.seconds > 0).then(|| Timestamp(self.time().0.saturating_add(time)));
         self.set_cancel_all(owner, at);
         self.emit(EventBody::CancelAllSet(CancelAllSet { account: set.account, at }), effects);
@@ -67,7 +67,7 @@ impl Ledger {
     }
 
     /// Cancels the open orders of an account whose cancel-all timer has expired.
-    pub(crate) fn cancel_uncalled(&mut self, account: AccountId, effects: &mut Effects) {
+    pub(crate) fn cancel_on_timer_expiry(&mut self, account: AccountId, effects: &mut Effects) {
         let owner = self.accounts.slot(account).expect("accounts are never removed");
         self.set_cancel_all(owner, None);
         let count = self.cancel_all(owner, |_| true, CancelReason::NotCalledAgain, effects);
@@ -75,20 +75,20 @@ impl Ledger {
         self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
     }
 
-    /// Cancels an account's open orders that satisfy `is_named`, in id order. Returns the number cancelled.
+    /// Cancels an account's open orders that satisfy `is_selected`, in id order. Returns the number cancelled.
     pub(crate) fn cancel_all(
         &mut self,
         owner: Slot,
-        is_named: impl Fn(&Order) -> bool,
+        is_selected: impl Fn(&Order) -> bool,
         reason: CancelReason,
         effects: &mut Effects,
     ) -> u32 {
         let open = self.accounts[owner].orders.iter(&self.orders.of_owner);
-        let named: Vec<Slot> = open.filter(|&slot| is_named(&self.orders.entries[slot].order)).collect();
-        for &slot in &named {
+        let selected: Vec<Slot> = open.filter(|&slot| is_selected(&self.orders.entries[slot].order)).collect();
+        for &slot in &selected {
             self.cancel_resting(slot, reason, effects);
         }
-        named.len() as u32
+        selected.len() as u32
     }
 
     /// Removes an order from the book and cancels it.
@@ -101,14 +101,14 @@ impl Ledger {
     /// Cancels an order that is not in the book: releases its reservation and emits the event.
     pub(super) fn end_order(&mut self, entry: &mut OrderEntry, reason: CancelReason, effects: &mut Effects) {
         let Order { id, account, market, open, .. } = entry.order;
-        self.give_back(entry, effects);
+        self.release_reservation(entry, effects);
         entry.order.open = Quantity(0);
         entry.order.reserved = Amount(0);
         self.emit(EventBody::OrderCancelled(OrderCancelled { order: id, account, market, open, reason }), effects);
     }
 
     /// Releases an order's whole reservation.
-    pub(super) fn give_back(&mut self, entry: &OrderEntry, effects: &mut Effects) {
+    pub(super) fn release_reservation(&mut self, entry: &OrderEntry, effects: &mut Effects) {
         let reserved = entry.order.reserved;
         if reserved != Amount(0) && !injected_bugs::is_active(Bug::ReservationKept) {
             self.post(entry.held_in, 0, -reserved.0, effects);
@@ -124,28 +124,28 @@ impl Ledger {
     pub(crate) fn find_open(
         &self,
         account: AccountId,
-        named: OrderRef,
+        selected: OrderRef,
         history: &impl History,
     ) -> Result<Slot, Rejection> {
-        let was_there = || match named {
+        let existed = || match selected {
             OrderRef::OrderId(id) => id > OrderId(0) && id.0 <= self.sequence().0,
             OrderRef::ClientOrderId(id) => history.find(&CommandKey { scope: Scope::Trading, account, id }).is_some(),
         };
-        match self.open_order(account, named) {
+        match self.open_order(account, selected) {
             Some(slot) if self.orders.entries[slot].order.account == account => Ok(slot),
-            None if was_there() => Err(Rejection::OrderNotOpen),
+            None if existed() => Err(Rejection::OrderNotOpen),
             _ => Err(Rejection::UnknownOrder),
         }
     }
 
     /// Adds an order that is still open after matching to the open orders and to the book.
     pub(super) fn enlist(&mut self, market: Slot, entry: OrderEntry, effects: &mut Effects) {
-        let slot = self.keep(entry);
+        let slot = self.register_order(entry);
         self.enqueue(market, slot, effects);
     }
 
     /// Adds an order to the open orders, but not to the book.
-    pub(super) fn keep(&mut self, entry: OrderEntry) -> Slot {
+    pub(super) fn register_order(&mut self, entry: OrderEntry) -> Slot {
         let slot = self.orders.insert(entry);
         self.touch_new(Table::Order, slot);
         self.accounts[entry.owner].orders.push_back(&mut self.orders.of_owner, slot);
@@ -154,13 +154,13 @@ impl Ledger {
     }
 
     /// Returns an existing order to the book after it was matched again, or removes it if nothing is left open.
-    pub(super) fn stay_or_go(&mut self, market: Slot, slot: Slot, matched: &OrderEntry, effects: &mut Effects) {
+    pub(super) fn requeue_or_remove(&mut self, market: Slot, slot: Slot, matched: &OrderEntry, effects: &mut Effects) {
         if matched.order.open > Quantity(0) {
             self.touch(Table::Order, slot);
             self.orders.entries[slot].order = matched.order;
             self.enqueue(market, slot, effects);
         } else {
-            self.forget(slot);
+            self.unregister_order(slot);
         }
     }
 
@@ -193,11 +193,11 @@ impl Ledger {
     /// Removes an order from the book and from the open orders.
     pub(super) fn delist(&mut self, market: Slot, slot: Slot) -> OrderEntry {
         self.dequeue(market, slot);
-        self.forget(slot)
+        self.unregister_order(slot)
     }
 
     /// Removes an order that is not in the book from the open orders.
-    pub(super) fn forget(&mut self, slot: Slot) -> OrderEntry {
+    pub(super) fn unregister_order(&mut self, slot: Slot) -> OrderEntry {
         if self.orders.entries[slot].order.has_stop_leg() {
             self.drop_stop_leg(slot);
         }

@@ -62,8 +62,8 @@ impl Ledger {
         }
         self.accept(id, &enter.order, &mut taker, effects);
         let Order { id: order, account, market: market_id, .. } = taker.order;
-        let told = OrderTermsSet { order, account, market: market_id, terms: enter.terms.clone() };
-        self.emit(EventBody::OrderTermsSet(Box::new(told)), effects);
+        let payload = OrderTermsSet { order, account, market: market_id, terms: enter.terms.clone() };
+        self.emit(EventBody::OrderTermsSet(Box::new(payload)), effects);
         if terms.has_stop() {
             self.enter_stop(market, taker, &terms, effects);
         } else {
@@ -110,7 +110,7 @@ impl Ledger {
         if (waits || order.rests()) && self.accounts[owner].orders.len() >= OPEN_ORDERS_MAX {
             return Err(Rejection::OpenOrdersAboveMax);
         }
-        order.reserved = check_room(entry, &order, Quantity(0))?;
+        order.reserved = check_bounds(entry, &order, Quantity(0))?;
         self.check_spend(owner, entry.given(order.side), order.reserved.0)?;
         self.check_limits(entry, &order, None)?;
         Ok((market, OrderEntry::new(order, owner, NO_SLOT)))
@@ -138,14 +138,14 @@ impl Ledger {
 fn check_stop(entry: &MarketEntry, order: &Order, terms: &OrderTerms) -> Result<(), Rejection> {
     let is_on_tick = |price: Price| price.0 > 0 && price.0.is_multiple_of(entry.market.tick.0);
     // Request validation has already checked everything except the tick size.
-    let is_sound = match (terms.stop, terms.trail) {
+    let is_valid = match (terms.stop, terms.trail) {
         (None, None) => terms.stop_leg.is_none(),
         (Some(price), None) | (None, Some(price)) => is_on_tick(price) && order.limit().is_some(),
         (Some(_), Some(_)) => false,
     };
     match terms.stop_leg {
-        None if is_sound => Ok(()),
-        Some(pricing) if is_sound && order.rests() && order.has_stop_leg() => {
+        None if is_valid => Ok(()),
+        Some(pricing) if is_valid && order.rests() && order.has_stop_leg() => {
             check_terms(entry, &Order { pricing, ..*order })
         }
         _ => Err(Rejection::PriceNotOnTick),
@@ -190,7 +190,7 @@ pub(super) fn check_terms(entry: &MarketEntry, order: &Order) -> Result<(), Reje
 /// The totals are the book's open quantity and the order's filled notional. A sell trades at no more than the best bid,
 /// or at its limit as a maker, so its filled notional plus its open quantity at the higher of these prices must fit in
 /// 63 bits. A buy trades at no more than its limit, which its reservation covers.
-pub(super) fn check_room(entry: &MarketEntry, order: &Order, resting: Quantity) -> Result<Amount, Rejection> {
+pub(super) fn check_bounds(entry: &MarketEntry, order: &Order, resting: Quantity) -> Result<Amount, Rejection> {
     if order.post_only && entry.book.would_trade(order) {
         return Err(Rejection::PostOnlyWouldTrade);
     }
@@ -198,8 +198,8 @@ pub(super) fn check_room(entry: &MarketEntry, order: &Order, resting: Quantity) 
     others.checked_add(order.open.0).ok_or(Rejection::Overflow)?;
     if let Some(limit) = order.limit() {
         let best_bid = entry.book.side(Side::Buy).best_price().filter(|_| order.side == Side::Sell);
-        let dearest = best_bid.map_or(limit, |bid| bid.max(limit));
-        let most = entry.notional(dearest, order.open).ok_or(Rejection::Overflow)?;
+        let highest = best_bid.map_or(limit, |bid| bid.max(limit));
+        let most = entry.notional(highest, order.open).ok_or(Rejection::Overflow)?;
         // Each trade can be rounded up by one unit.
         let rounded = if entry.fractions { order.open.0 / entry.market.lot.0 } else { 0 };
         let most = most.checked_add_unsigned(rounded).ok_or(Rejection::Overflow)?;
@@ -217,22 +217,22 @@ mod tests {
         AccountId, Amount, Code, FeeRate, MarketId, Phase, Price, Quantity, Side, TimeInForce, Timestamp,
     };
 
-    fn refused(exchange: &mut Exchange, order: NewOrder) -> Rejection {
-        exchange.refuse(Body::NewOrder(order))
+    fn rejection_of(exchange: &mut Exchange, order: NewOrder) -> Rejection {
+        exchange.expect_rejection(Body::NewOrder(order))
     }
 
     #[test]
     fn the_last_unit_can_be_spent_and_not_one_more() {
         let mut exchange = Exchange::new();
         exchange.enter(limit(ANN, Side::Buy, 1, FUNDS as u64 - 100));
-        assert_eq!(refused(&mut exchange, limit(ANN, Side::Buy, 1, 101)), Rejection::InsufficientAvailable);
+        assert_eq!(rejection_of(&mut exchange, limit(ANN, Side::Buy, 1, 101)), Rejection::InsufficientAvailable);
         exchange.enter(limit(ANN, Side::Buy, 1, 100));
         exchange.enter(limit(BOB, Side::Sell, FUNDS as u64, FUNDS as u64));
-        assert_eq!(refused(&mut exchange, limit(BOB, Side::Sell, 1, 1_000_001)), Rejection::InsufficientAvailable);
+        assert_eq!(rejection_of(&mut exchange, limit(BOB, Side::Sell, 1, 1_000_001)), Rejection::InsufficientAvailable);
     }
 
     #[test]
-    fn every_refusal_has_its_reason() {
+    fn invalid_orders_get_the_expected_rejection() {
         let mut exchange = Exchange::new();
         exchange.enter(limit(BOB, Side::Sell, 5, 100));
         let buy = || limit(ANN, Side::Buy, 1, 90);
@@ -250,20 +250,20 @@ mod tests {
             (gtd, Rejection::AlreadyExpired),
             (NewOrder { post_only: true, ..limit(ANN, Side::Buy, 1, 100) }, Rejection::PostOnlyWouldTrade),
         ] {
-            assert_eq!(refused(&mut exchange, order), reason);
+            assert_eq!(rejection_of(&mut exchange, order), reason);
         }
         for (phase, reason) in [(Phase::Halted, Rejection::MarketHalted), (Phase::Closed, Rejection::MarketClosed)] {
             exchange.accept(Body::SetMarketPhase(SetMarketPhase { market: BOLT_USD, phase }));
-            assert_eq!(refused(&mut exchange, buy()), reason);
+            assert_eq!(rejection_of(&mut exchange, buy()), reason);
         }
     }
 
     #[test]
-    fn an_account_has_no_more_open_orders_than_one_record_can_end() {
+    fn open_orders_per_account_are_limited() {
         let mut exchange = Exchange::new();
         let orders = vec![Body::NewOrder(limit(ANN, Side::Buy, 1, 1)); super::OPEN_ORDERS_MAX as usize];
         exchange.propose(false, orders);
-        assert_eq!(refused(&mut exchange, limit(ANN, Side::Buy, 1, 1)), Rejection::OpenOrdersAboveMax);
+        assert_eq!(rejection_of(&mut exchange, limit(ANN, Side::Buy, 1, 1)), Rejection::OpenOrdersAboveMax);
         let at_once = NewOrder { time_in_force: TimeInForce::ImmediateOrCancel, ..limit(ANN, Side::Buy, 1, 1) };
         exchange.enter(at_once);
         exchange.enter(limit(BOB, Side::Buy, 1, 1));
@@ -289,42 +289,46 @@ mod tests {
     }
 
     #[test]
-    fn a_market_that_could_round_a_fill_or_pay_more_than_it_takes_is_refused() {
+    fn inexact_tick_or_invalid_fees_are_rejected() {
         let mut exchange = Exchange::new();
         for (tick, lot) in [(1, 1), (10, 5), (0, 100), (100, 0)] {
-            assert_eq!(exchange.refuse(market(tick, lot, 0, 0)), Rejection::TickLotInexact, "{tick} by {lot}");
+            assert_eq!(
+                exchange.expect_rejection(market(tick, lot, 0, 0)),
+                Rejection::TickLotInexact,
+                "{tick} by {lot}"
+            );
         }
         for (maker, taker) in
             [(1_000_001, 0), (0, 1_000_001), (0, -1), (-2, 1), (-1_000_001, 1_000_000), (i32::MIN, i32::MAX)]
         {
-            assert_eq!(exchange.refuse(market(10, 10, maker, taker)), Rejection::FeeOutOfRange);
+            assert_eq!(exchange.expect_rejection(market(10, 10, maker, taker)), Rejection::FeeOutOfRange);
         }
         exchange.accept(market(10, 10, -1, 1));
         let order = |quantity, price| NewOrder { market: MarketId(2), ..limit(ANN, Side::Sell, quantity, price) };
-        assert_eq!(refused(&mut exchange, order(15, 10)), Rejection::QuantityNotInLots);
-        assert_eq!(refused(&mut exchange, order(10, 15)), Rejection::PriceNotOnTick);
-        assert_eq!(refused(&mut exchange, order(1_010, 10)), Rejection::QuantityAboveMax);
-        assert_eq!(refused(&mut exchange, order(1_000, 510)), Rejection::NotionalAboveMax);
+        assert_eq!(rejection_of(&mut exchange, order(15, 10)), Rejection::QuantityNotInLots);
+        assert_eq!(rejection_of(&mut exchange, order(10, 15)), Rejection::PriceNotOnTick);
+        assert_eq!(rejection_of(&mut exchange, order(1_010, 10)), Rejection::QuantityAboveMax);
+        assert_eq!(rejection_of(&mut exchange, order(1_000, 510)), Rejection::NotionalAboveMax);
         exchange.enter(order(1_000, 500));
     }
 
     #[test]
-    fn what_a_sell_could_fill_for_in_all_stays_in_63_bits() {
+    fn maximum_sell_notional_fits_in_63_bits() {
         let mut exchange = Exchange::new();
         let rich = Transfer { amount: Amount(i64::MAX - 3 * FUNDS), ..transfer(ISSUER, BOB, USD, 1) };
         exchange.accept(Body::Transfer(rich));
         exchange.enter(limit(BOB, Side::Buy, 1, 1 << 62));
-        assert_eq!(refused(&mut exchange, limit(ANN, Side::Sell, 2, 1)), Rejection::Overflow);
+        assert_eq!(rejection_of(&mut exchange, limit(ANN, Side::Sell, 2, 1)), Rejection::Overflow);
         exchange.enter(limit(ANN, Side::Sell, 1, 1));
         assert_eq!(exchange.balance(ANN, USD).0, (1 << 62) + FUNDS);
     }
 
     #[test]
-    fn what_is_open_on_one_side_stays_in_64_bits() {
+    fn open_quantity_per_side_fits_in_64_bits() {
         let mut exchange = Exchange::new();
         // An issuer can offer any quantity, but its total reservations are limited to 63 bits.
         exchange.enter(limit(ISSUER, Side::Sell, i64::MAX as u64 - 2 * FUNDS as u64, 1));
-        assert_eq!(refused(&mut exchange, limit(ISSUER, Side::Sell, 1, 1)), Rejection::Overflow);
+        assert_eq!(rejection_of(&mut exchange, limit(ISSUER, Side::Sell, 1, 1)), Rejection::Overflow);
         assert_eq!(exchange.balance(ISSUER, BOLT).1, i64::MAX - 2 * FUNDS);
     }
 }

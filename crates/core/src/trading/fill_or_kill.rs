@@ -9,7 +9,7 @@ use crate::ledger::records::Order;
 use crate::types::{Quantity, SelfTradePrevention};
 
 /// The number of lots that a trade can split: one on each side, and one shared by the maker and the fee account.
-const LOTS_SPLIT: u32 = 3;
+const SPLIT_LOTS_PER_TRADE: u32 = 3;
 
 impl Ledger {
     /// Simulates matching and returns whether the order would be filled. Reaching an order of the same account fails
@@ -39,7 +39,7 @@ impl Ledger {
         let may_be_receipts = buys_purchase || self.production.purchases.are_linked();
         for (slot, offered, slices) in others.offers(&self.orders) {
             let entry = &self.orders.entries[slot];
-            let lots = if tracked { LOTS_SPLIT + self.production.lots.count(entry.held_in) } else { 0 };
+            let lots = if tracked { SPLIT_LOTS_PER_TRADE + self.production.lots.count(entry.held_in) } else { 0 };
             met = slices.saturating_mul(1 + u32::from(may_be_receipts) + lots).saturating_add(met);
             if met > MATCHES_MAX {
                 return false;

@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn the_book_shows_a_slice_and_the_next_one_waits_for_its_turn() {
+    fn next_slice_goes_to_the_back_of_the_queue() {
         let mut exchange = Exchange::new();
         enter(&mut exchange, iceberg(ANN, 25, 100, 10));
         exchange.enter(limit(ISSUER, Side::Sell, 4, 100));
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn who_wants_all_or_nothing_gets_what_is_hidden_too() {
+    fn fill_or_kill_counts_hidden_quantity() {
         let fok =
             |quantity| NewOrder { time_in_force: TimeInForce::FillOrKill, ..limit(BOB, Side::Buy, quantity, 101) };
         let book = || {
@@ -114,14 +114,14 @@ mod tests {
             exchange.enter(limit(ISSUER, Side::Sell, 4, 101));
             exchange
         };
-        assert_eq!(book().refuse(Body::NewOrder(fok(30))), Rejection::NotFillable);
+        assert_eq!(book().expect_rejection(Body::NewOrder(fok(30))), Rejection::NotFillable);
         let mut exchange = book();
         exchange.enter(fok(29));
         assert_eq!(exchange.balance(BOB, BOLT).0, FUNDS + 29);
     }
 
     #[test]
-    fn what_it_loses_is_first_what_nobody_sees() {
+    fn reductions_remove_hidden_quantity_first() {
         let mut exchange = Exchange::new();
         let order = enter(&mut exchange, iceberg(ANN, 25, 100, 10));
         exchange.enter(limit(ISSUER, Side::Sell, 4, 100));
@@ -133,7 +133,7 @@ mod tests {
         assert_eq!(asks(&exchange), [(100, 10), (100, 4)]);
         exchange.accept(to(7));
         assert_eq!(asks(&exchange), [(100, 7), (100, 4)]);
-        assert_eq!(exchange.refuse(to(1_001)), Rejection::DisplayTooSmall);
+        assert_eq!(exchange.expect_rejection(to(1_001)), Rejection::DisplayTooSmall);
         exchange.accept(to(30));
         assert_eq!(asks(&exchange), [(100, 4), (100, 10)], "an increase loses priority");
         let own = NewOrder { self_trade_prevention: SelfTradePrevention::Decrement, ..limit(ANN, Side::Buy, 27, 100) };
@@ -146,7 +146,7 @@ mod tests {
     #[test]
     fn slices_are_whole_lots_and_not_too_many() {
         let mut exchange = Exchange::new();
-        assert_eq!(exchange.refuse(iceberg(ANN, 1_000, 100, 9)), Rejection::DisplayTooSmall);
+        assert_eq!(exchange.expect_rejection(iceberg(ANN, 1_000, 100, 9)), Rejection::DisplayTooSmall);
         enter(&mut exchange, iceberg(ANN, 1_000, 100, 10));
         enter(&mut exchange, iceberg(ANN, 5, 101, 10));
         assert_eq!(asks(&exchange), [(100, 10), (101, 5)]);

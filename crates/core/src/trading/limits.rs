@@ -48,7 +48,7 @@ impl Limits {
 
 impl TradingLimits {
     /// Returns whether `amount` exceeds `limit`. Zero means no limit.
-    fn is_passed(limit: Amount, amount: i128) -> bool {
+    fn is_exceeded(limit: Amount, amount: i128) -> bool {
         limit > Amount(0) && amount > i128::from(limit.0)
     }
 }
@@ -93,7 +93,7 @@ impl Ledger {
             let reserved = self.balance(order.account, given).map_or(0, |balance| i128::from(balance.reserved.0));
             let held = i128::from(order.reserved.0);
             let all = reserved + held - before.map_or(0, |before| i128::from(before.reserved.0));
-            if TradingLimits::is_passed(limits.order_max, held) || TradingLimits::is_passed(limits.open_max, all) {
+            if TradingLimits::is_exceeded(limits.order_max, held) || TradingLimits::is_exceeded(limits.open_max, all) {
                 return Err(Rejection::AboveTradingLimit);
             }
         }
@@ -111,7 +111,7 @@ impl Ledger {
             let coming: i128 = coming.map(|other| i128::from(other.open.0)).sum();
             let has = self.balance(order.account, base).map_or(0, |balance| i128::from(balance.posted.0));
             let Quantity(open) = order.open;
-            if TradingLimits::is_passed(limits.position_max, has + coming + i128::from(open)) {
+            if TradingLimits::is_exceeded(limits.position_max, has + coming + i128::from(open)) {
                 return Err(Rejection::AboveTradingLimit);
             }
         }

@@ -30,7 +30,7 @@ impl Ledger {
             let resting = entry.book.side(taker.order.side.opposite());
             let Some((price, slot)) = resting.first(|price| taker.order.accepts(price)) else { break };
             if !within_bands.contains(&price) {
-                return self.meet_band(market, taker, effects);
+                return self.handle_band_breach(market, taker, effects);
             }
             let maker = &self.orders.entries[slot];
             // First check whether the orders would trade at all: a budget that cannot pay for one lot must not trigger
@@ -119,7 +119,7 @@ impl Ledger {
 
     /// Releases the part of an order's reservation that it no longer needs.
     pub(super) fn release_excess(&mut self, market: Slot, entry: &mut OrderEntry, effects: &mut Effects) {
-        let change = entry.order.reserve_anew(&self.markets[market]);
+        let change = entry.order.recompute_reservation(&self.markets[market]);
         if change != 0 {
             self.post(entry.held_in, 0, change, effects);
         }
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_budget_buys_the_most_that_it_pays_for_with_fees() {
+    fn budget_buys_the_maximum_affordable_quantity_including_fees() {
         for (money, bought) in [(1_009, 9), (1_010, 10), (1_011, 10), (3_050, 29), (3_051, 30), (100, 0)] {
             let mut exchange = Exchange::with_fees(0, 10_000);
             exchange.enter(limit(ANN, Side::Sell, 20, 100));
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_budget_that_pays_for_no_lot_leaves_the_accounts_own_order_alone() {
+    fn insufficient_budget_does_not_trigger_self_trade_prevention() {
         let mut exchange = Exchange::new();
         let (own, _) = exchange.enter(limit(BOB, Side::Sell, 5, 100));
         let order = |money| NewOrder { self_trade_prevention: SelfTradePrevention::CancelBoth, ..budget(5, money) };
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn an_order_meets_no_more_orders_than_one_record_can_hold() {
+    fn matches_per_order_are_limited() {
         let sweep = |time_in_force| {
             let mut exchange = Exchange::new();
             let pair = [ANN, ISSUER].map(|account| Body::NewOrder(limit(account, Side::Sell, 1, 1)));
@@ -237,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn better_prices_trade_first_and_older_orders_before_younger_ones() {
+    fn orders_match_in_price_time_priority() {
         let mut exchange = Exchange::new();
         let entered = [(102, 5), (101, 5), (101, 7), (103, 5)]
             .map(|(price, quantity)| exchange.enter(limit(ANN, Side::Sell, quantity, price)).0);
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fill_or_kill_counts_only_what_it_would_reach() {
+    fn fill_or_kill_counts_only_reachable_quantity() {
         let fok = |quantity, prevention| NewOrder {
             time_in_force: TimeInForce::FillOrKill,
             self_trade_prevention: prevention,
@@ -276,12 +276,12 @@ mod tests {
             assert_eq!(trades(&events).iter().map(|(_, _, quantity)| quantity.0).sum::<u64>(), reachable);
             let mut exchange = book();
             let more = Body::NewOrder(fok(reachable + 1, prevention));
-            assert_eq!(exchange.refuse(more), Rejection::NotFillable, "{prevention:?}");
+            assert_eq!(exchange.expect_rejection(more), Rejection::NotFillable, "{prevention:?}");
         }
     }
 
     #[test]
-    fn a_fill_or_kill_with_a_budget_must_pay_for_the_whole() {
+    fn fill_or_kill_budget_must_cover_the_full_quantity() {
         for (money, is_filled) in [(1_525, false), (1_526, true)] {
             let mut exchange = Exchange::with_fees(0, 10_000);
             exchange.enter(limit(ANN, Side::Sell, 10, 100));

@@ -31,4 +31,4 @@ pub(crate) use markets::MarketEntry;
 pub(crate) use orders::{OF_OWNER, OrderEntry, Orders};
 pub(crate) use reservation::reservation;
 pub(crate) use schedule::Schedule;
-pub(crate) use stops::Reached;
+pub(crate) use stops::ReachedStop;

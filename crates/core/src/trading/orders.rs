@@ -148,8 +148,8 @@ impl Orders {
     #[inline]
     pub fn prefetch_removal(&self, slot: Slot) {
         if let Some(entry) = self.entries.get(slot) {
-            self.of_owner.prefetch_beside(slot);
-            self.of_level.prefetch_beside(slot);
+            self.of_owner.prefetch_neighbours(slot);
+            self.of_level.prefetch_neighbours(slot);
             self.prefetch_client_id(entry.order.account, entry.order.client_order_id);
         }
     }

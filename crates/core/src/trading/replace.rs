@@ -1,7 +1,7 @@
 //! Replaces an open order: in place if that does not disadvantage later orders in the queue, and otherwise as a new
 //! arrival.
 
-use super::entry::{check_room, check_terms};
+use super::entry::{check_bounds, check_terms};
 use super::iceberg::{check_display, displayed};
 use super::orders::OrderEntry;
 use crate::command::ReplaceOrder;
@@ -55,13 +55,13 @@ impl Ledger {
             return Ok(());
         }
         self.check_allowed(owner, entry.received_asset(new.side))?;
-        new.reserved = check_room(entry, &new, old.open)?;
+        new.reserved = check_bounds(entry, &new, old.open)?;
         let more = new.reserved.0 - old.reserved.0;
         if more > 0 {
             self.check_spend(owner, entry.given(new.side), more)?;
         }
         self.check_limits(entry, &new, Some(&old))?;
-        self.arrive_anew(market, slot, new, effects);
+        self.resubmit(market, slot, new, effects);
         Ok(())
     }
 
@@ -69,7 +69,7 @@ impl Ledger {
     fn end_filled(&mut self, slot: Slot, new: Order, effects: &mut Effects) {
         let market = self.markets.slot(new.market).expect("markets are never removed");
         let entry = self.delist(market, slot);
-        self.give_back(&entry, effects);
+        self.release_reservation(&entry, effects);
         self.emit(replaced(&new, new.pricing == entry.order.pricing), effects);
     }
 
@@ -89,7 +89,7 @@ impl Ledger {
     }
 
     /// Removes an order from the book and matches it as a new arrival.
-    fn arrive_anew(&mut self, market: Slot, slot: Slot, mut new: Order, effects: &mut Effects) {
+    fn resubmit(&mut self, market: Slot, slot: Slot, mut new: Order, effects: &mut Effects) {
         self.dequeue(market, slot);
         new.priority = self.next_sequence();
         new.hidden = Quantity(0);
@@ -101,7 +101,7 @@ impl Ledger {
         let mut taker = self.orders.entries[slot];
         taker.order = new;
         self.match_incoming(market, &mut taker, effects);
-        self.stay_or_go(market, slot, &taker, effects);
+        self.requeue_or_remove(market, slot, &taker, effects);
     }
 
     /// Replaces a waiting stop order, which has no queue position to lose.
@@ -115,7 +115,7 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let OrderEntry { order: old, held_in, .. } = self.orders.entries[slot];
         let entry = &self.markets[market];
-        new.reserved = check_room(entry, &new, Quantity(0))?;
+        new.reserved = check_bounds(entry, &new, Quantity(0))?;
         let more = new.reserved.0 - old.reserved.0;
         if more > 0 {
             self.check_allowed(owner, entry.received_asset(new.side))?;
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn only_less_at_the_same_price_keeps_the_place() {
+    fn priority_is_kept_only_without_price_change_or_increase() {
         for (quantity, price, keeps) in
             [(9, None, true), (10, Some(90), true), (11, None, false), (9, Some(89), false), (9, Some(91), false)]
         {
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_filled_is_part_of_the_new_total() {
+    fn new_total_includes_the_filled_quantity() {
         let mut exchange = Exchange::new();
         let (order, _) = exchange.enter(limit(ANN, Side::Buy, 10, 90));
         exchange.enter(limit(BOB, Side::Sell, 4, 90));
@@ -196,11 +196,11 @@ mod tests {
         assert!(matches!(&events[..], [EventBody::OrderCancelled(ended)]
             if ended.open == Quantity(3) && ended.reason == CancelReason::Requested));
         assert_eq!(exchange.balance(ANN, USD), (FUNDS - 360, 0));
-        assert_eq!(exchange.refuse(replace(ANN, order, 9, None)), Rejection::OrderNotOpen);
+        assert_eq!(exchange.expect_rejection(replace(ANN, order, 9, None)), Rejection::OrderNotOpen);
     }
 
     #[test]
-    fn a_new_price_that_crosses_trades_at_once_and_rests_behind() {
+    fn crossing_replace_trades_and_the_remainder_rests() {
         let mut exchange = Exchange::new();
         let (buy, _) = exchange.enter(limit(ANN, Side::Buy, 10, 90));
         exchange.enter(limit(BOB, Side::Sell, 4, 95));
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replace_that_is_refused_leaves_the_order_alone() {
+    fn rejected_replace_leaves_the_order_unchanged() {
         let mut exchange = Exchange::new();
         let post_only = NewOrder { post_only: true, ..limit(ANN, Side::Buy, 10, 90) };
         let (order, _) = exchange.enter(post_only);
@@ -226,19 +226,19 @@ mod tests {
             (replace(BOB, order, 5, None), Rejection::UnknownOrder),
             (replace(ANN, unknown, 5, None), Rejection::UnknownOrder),
         ] {
-            assert_eq!(exchange.refuse(body), reason);
+            assert_eq!(exchange.expect_rejection(body), reason);
         }
     }
 
     #[test]
-    fn an_order_is_found_by_the_client_id_of_its_own_account_alone() {
+    fn client_order_ids_are_scoped_to_the_account() {
         let mut exchange = Exchange::new();
         let record = exchange.send(Body::NewOrder(limit(ANN, Side::Buy, 10, 90)));
         let id = record.origin.expect("a command's record has an origin").key.id;
         let cancel = |account, id| Body::CancelOrder(CancelOrder { account, order: OrderRef::ClientOrderId(id) });
-        assert_eq!(exchange.refuse(cancel(BOB, id)), Rejection::UnknownOrder);
-        assert_eq!(exchange.refuse(cancel(ANN, CommandId(9_999))), Rejection::UnknownOrder);
+        assert_eq!(exchange.expect_rejection(cancel(BOB, id)), Rejection::UnknownOrder);
+        assert_eq!(exchange.expect_rejection(cancel(ANN, CommandId(9_999))), Rejection::UnknownOrder);
         exchange.accept(cancel(ANN, id));
-        assert_eq!(exchange.refuse(cancel(ANN, id)), Rejection::OrderNotOpen);
+        assert_eq!(exchange.expect_rejection(cancel(ANN, id)), Rejection::OrderNotOpen);
     }
 }

@@ -42,7 +42,7 @@ pub fn reservation(order: &Order, market: &MarketEntry) -> Option<Amount> {
 
 impl Order {
     /// Recomputes the order's reservation after a fill or a reduction, and returns the change.
-    pub(super) fn reserve_anew(&mut self, market: &MarketEntry) -> i64 {
+    pub(super) fn recompute_reservation(&mut self, market: &MarketEntry) -> i64 {
         let before = self.reserved;
         self.reserved =
             reservation(self, market).expect("a reservation cannot overflow when the open quantity shrinks");
@@ -57,7 +57,7 @@ mod tests {
     use crate::types::{Amount, Price, Quantity, Side};
 
     #[test]
-    fn a_buy_holds_its_cost_at_the_higher_rate_and_ends_holding_nothing() {
+    fn buy_reserves_at_the_higher_fee_rate_until_filled() {
         let mut exchange = Exchange::with_fees(-1_000, 10_000);
         let (buy, _) = exchange.enter(limit(BOB, Side::Buy, 30, 101));
         // 30 × 101 = 3,030. The 1% fee is 30.3, rounded up.
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sell_pays_a_fee_of_the_whole_out_of_what_it_earns() {
+    fn sell_pays_a_100_percent_fee_from_its_proceeds() {
         let mut exchange = Exchange::with_fees(0, 1_000_000);
         exchange.enter(limit(BOB, Side::Buy, 7, 13));
         exchange.enter(limit(ANN, Side::Sell, 7, 13));
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replaced_order_that_paid_ahead_pays_less_later() {
+    fn replaced_order_is_credited_for_rounded_up_fees() {
         let mut exchange = Exchange::with_fees(0, 5_000);
         exchange.enter(limit(ANN, Side::Sell, 1, 100));
         // Half a unit is due, and one unit is paid.

@@ -26,7 +26,7 @@ use crate::table::Slot;
 use crate::types::{Amount, FeeRate, Price, Quantity, Side};
 
 /// The maximum amount that the fee account refunds in one trade.
-const KEPT_BACK: i64 = 1;
+const ROUNDING_REFUND_MAX: i64 = 1;
 
 impl MarketEntry {
     /// Returns the unrounded fees of all of an order's fills, in 10⁻⁶ quote units.
@@ -79,16 +79,16 @@ impl MarketEntry {
 impl Ledger {
     /// Returns the amount that the fee account of a fractional market can refund in a trade.
     #[cold]
-    pub(super) fn kept_back(&self, market: Slot) -> i64 {
+    pub(super) fn rounding_refund(&self, market: Slot) -> i64 {
         let market = &self.markets[market];
         // With a lot-tracked quote asset, a refund would split the lots of one more account. See `fill_or_kill`.
         let gives = !self.balances.tracks_lots(market.quote)
-            && self.check_spend(market.fee_account, market.quote, KEPT_BACK).is_ok();
-        if gives { KEPT_BACK } else { 0 }
+            && self.check_spend(market.fee_account, market.quote, ROUNDING_REFUND_MAX).is_ok();
+        if gives { ROUNDING_REFUND_MAX } else { 0 }
     }
 }
 
-/// Returns a trade's notional and the taker's and maker's fees. `kept_back` is the amount that the fee account can
+/// Returns a trade's notional and the taker's and maker's fees. `rounding_refund` is the amount that the fee account can
 /// refund.
 #[cold]
 #[inline(never)]
@@ -97,16 +97,16 @@ pub(super) fn terms(
     [taker, maker]: [&Order; 2],
     price: Price,
     quantity: Quantity,
-    kept_back: i64,
+    rounding_refund: i64,
 ) -> (i64, [Fee; 2]) {
     let buyer = if taker.side == Side::Buy { taker } else { maker };
     let notional = market.cost(buyer, price, quantity).expect("the cost is within the buyer's reservation");
     let exact = u128::from(price.0) * u128::from(quantity.0);
     let fill = Fill { market, exact, notional };
     let (taker_rate, maker_rate) = (market.market.taker_fee, market.market.maker_fee);
-    let taker_fee = fill.fee(taker, taker_rate, if taker.side == Side::Sell { -kept_back } else { 0 });
+    let taker_fee = fill.fee(taker, taker_rate, if taker.side == Side::Sell { -rounding_refund } else { 0 });
     let from_taker = taker_fee.paid.0;
-    let least = if maker.side == Side::Sell { -from_taker - kept_back } else { -from_taker.max(0) };
+    let least = if maker.side == Side::Sell { -from_taker - rounding_refund } else { -from_taker.max(0) };
     (notional, [taker_fee, fill.fee(maker, maker_rate, least)])
 }
 
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn bites_gain_nothing_and_cost_the_bitten_less_than_a_unit() {
+    fn small_fills_gain_nothing_and_cost_the_maker_less_than_a_unit() {
         for price in [100_000, 100_001, 150_000, 199_999, 6_432_107] {
             for side in [Side::Buy, Side::Sell] {
                 let mut exchange = coins(0, 0);
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_unit_that_was_kept_back_is_given_later_and_waits_for_an_empty_fee_account() {
+    fn withheld_unit_is_refunded_once_the_fee_account_can_pay() {
         for is_emptied in [false, true] {
             let mut exchange = coins(0, 0);
             // A lot is worth 1.5 cents, so each of the two sells is owed half a cent.
@@ -233,25 +233,25 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_given_for_nothing() {
+    fn orders_worth_less_than_a_unit_are_rejected() {
         let mut exchange = coins(0, 0);
-        let refused = |exchange: &mut Exchange, order| exchange.refuse(Body::NewOrder(order));
+        let rejection_of = |exchange: &mut Exchange, order| exchange.expect_rejection(Body::NewOrder(order));
         let below = crate::rejection::Rejection::NotionalBelowUnit;
-        assert_eq!(refused(&mut exchange, order(ANN, Side::Sell, 1, 99_999)), below);
-        assert_eq!(refused(&mut exchange, order(BOB, Side::Buy, 1, 99_999)), below);
+        assert_eq!(rejection_of(&mut exchange, order(ANN, Side::Sell, 1, 99_999)), below);
+        assert_eq!(rejection_of(&mut exchange, order(BOB, Side::Buy, 1, 99_999)), below);
         let at_market = NewOrder {
             pricing: Pricing::MarketToPrice(Price(1)),
             time_in_force: crate::types::TimeInForce::ImmediateOrCancel,
             ..order(ANN, Side::Sell, 1, 1)
         };
-        assert_eq!(refused(&mut exchange, at_market.clone()), below);
+        assert_eq!(rejection_of(&mut exchange, at_market.clone()), below);
         exchange.enter(order(BOB, Side::Buy, 1, 100_000));
         exchange.enter(at_market);
         assert_eq!(usd(&exchange), [1, -1, 0]);
     }
 
     #[test]
-    fn what_is_left_of_a_buy_can_be_paid_already() {
+    fn rounding_can_prepay_the_remainder_of_a_buy() {
         let mut exchange = coins(0, 0);
         // Six lots are worth 1.8 cents, and four lots 1.2 cents.
         let (id, _) = exchange.enter(order(BOB, Side::Buy, 6, 30_000));
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn fees_are_of_what_is_paid() {
+    fn fees_apply_to_the_rounded_notional() {
         let mut exchange = coins(-1_000, 2_000);
         exchange.enter(order(ANN, Side::Sell, 100, 6_432_107));
         exchange.enter(order(BOB, Side::Buy, 100, 6_432_107));

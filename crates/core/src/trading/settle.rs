@@ -37,10 +37,11 @@ impl Ledger {
     ) -> u32 {
         self.touch(Table::Order, maker_slot);
         self.touch(Table::Market, market);
-        let kept_back = if self.markets[market].fractions { self.kept_back(market) } else { 0 };
+        let rounding_refund = if self.markets[market].fractions { self.rounding_refund(market) } else { 0 };
         let entry = &mut self.markets[market];
         let maker = &mut self.orders.entries[maker_slot];
-        let (notional, [taker_fee, maker_fee]) = terms(entry, [&taker.order, &maker.order], price, quantity, kept_back);
+        let (notional, [taker_fee, maker_fee]) =
+            terms(entry, [&taker.order, &maker.order], price, quantity, rounding_refund);
         let taker_leg = fill(entry, taker, quantity, notional, taker_fee);
         let maker_leg = fill(entry, maker, quantity, notional, maker_fee);
         entry.book.side_mut(maker.order.side).reduce(maker.level, quantity);
@@ -123,7 +124,7 @@ impl Ledger {
     }
 }
 
-/// Returns a trade's notional and the taker's and maker's fees. `kept_back` is the amount that the fee account can
+/// Returns a trade's notional and the taker's and maker's fees. `rounding_refund` is the amount that the fee account can
 /// refund (see [`rounding`]).
 #[inline]
 pub(super) fn terms(
@@ -131,10 +132,10 @@ pub(super) fn terms(
     [taker, maker]: [&Order; 2],
     price: Price,
     quantity: Quantity,
-    kept_back: i64,
+    rounding_refund: i64,
 ) -> (i64, [Fee; 2]) {
     if market.fractions {
-        return rounding::terms(market, [taker, maker], price, quantity, kept_back);
+        return rounding::terms(market, [taker, maker], price, quantity, rounding_refund);
     }
     let notional = market.notional(price, quantity).expect("the maker's notional was checked at order entry");
     (notional, fees::of_trade(&market.market, taker, maker, notional).into())
@@ -153,7 +154,7 @@ impl Order {
         self.filled_notional.0 += notional;
         self.fee_accrued = fee.accrued;
         self.fee_paid.0 += fee.paid.0;
-        self.reserve_anew(market)
+        self.recompute_reservation(market)
     }
 
     /// Returns a buyer's cost for a fill as the taker, including the fee.

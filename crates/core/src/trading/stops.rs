@@ -13,7 +13,7 @@
 
 use std::collections::BTreeMap;
 
-use super::entry::check_room;
+use super::entry::check_bounds;
 use super::orders::OrderEntry;
 use super::trailing::{Trailing, height};
 use crate::command::{OrderTerms, Pricing};
@@ -26,7 +26,7 @@ use crate::types::{CancelReason, OrderId, Phase, Price, Quantity, Sequence, Side
 
 /// The approximate maximum number of events that triggered orders add to the record of the command that reached them.
 /// It keeps the record small enough to store and send.
-const EVENTS_FOLLOWING: u64 = 1 << 12;
+const TRIGGERED_EVENTS_MAX: u64 = 1 << 12;
 
 /// The waiting stop orders of one market.
 #[derive(Debug, Default)]
@@ -41,7 +41,7 @@ pub struct Stops {
 
 /// An order whose stop was reached but that has not been triggered yet. Orders are triggered in this type's sort order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Reached {
+pub struct ReachedStop {
     /// The trade that reached the stop.
     at: Sequence,
     /// A sort key that grows with the distance that the market moved to reach the stop.
@@ -49,7 +49,7 @@ pub struct Reached {
     order: OrderId,
 }
 
-impl Reached {
+impl ReachedStop {
     /// Creates the queue entry for an order whose stop was reached.
     pub fn new(order: &Order, stop: &Stop) -> Self {
         let distance = match order.side {
@@ -125,7 +125,7 @@ impl Ledger {
             // A waiting order is in no queue yet. When triggered, it is queued after all earlier orders.
             entry.order.priority = Sequence(0);
         }
-        let (slot, leg) = (self.keep(entry), terms.stop_leg);
+        let (slot, leg) = (self.register_order(entry), terms.stop_leg);
         if is_past {
             return self.trigger(market, slot, leg, effects);
         }
@@ -134,7 +134,7 @@ impl Ledger {
         self.wait(market, slot, Stop { order, price, reached: Sequence(0), trail, peak, leg });
         if leg.is_some() {
             self.match_incoming(market, &mut entry, effects);
-            self.stay_or_go(market, slot, &entry, effects);
+            self.requeue_or_remove(market, slot, &entry, effects);
         }
     }
 
@@ -159,7 +159,7 @@ impl Ledger {
         } else if stop.reached == Sequence(0) {
             self.markets[market].stops.side_mut(order.side).insert((stop.price, stop.order), slot);
         } else {
-            self.reached.insert(Reached::new(order, &stop));
+            self.reached.insert(ReachedStop::new(order, &stop));
         }
         self.orders.stops.insert(slot, stop);
     }
@@ -174,7 +174,7 @@ impl Ledger {
         } else if stop.reached == Sequence(0) {
             self.markets[market].stops.side_mut(order.side).remove(&(stop.price, stop.order));
         } else {
-            self.reached.remove(&Reached::new(order, &stop));
+            self.reached.remove(&ReachedStop::new(order, &stop));
         }
         stop
     }
@@ -188,22 +188,22 @@ impl Ledger {
             self.touch(Table::Stop, slot);
             let stop = self.orders.stops.get_mut(&slot).expect("a waiting order has a stop");
             stop.reached = at;
-            self.reached.insert(Reached::new(&self.orders.entries[slot].order, stop));
+            self.reached.insert(ReachedStop::new(&self.orders.entries[slot].order, stop));
         }
     }
 
     /// Returns whether any reached orders have not been triggered yet.
     #[inline]
-    pub(crate) fn has_reached(&self) -> bool {
+    pub(crate) fn has_reached_stops(&self) -> bool {
         !self.reached.is_empty()
     }
 
     /// Triggers the orders that the current command reached, within the command's record.
     #[cold]
-    pub(crate) fn follow_up(&mut self, effects: &mut Effects) {
+    pub(crate) fn trigger_reached_stops(&mut self, effects: &mut Effects) {
         let begun = self.sequence();
         while self.uncrossing.is_empty()
-            && self.sequence().0 - begun.0 < EVENTS_FOLLOWING
+            && self.sequence().0 - begun.0 < TRIGGERED_EVENTS_MAX
             && let Some(next) = self.reached.first().copied()
         {
             self.enter_reached(next, effects);
@@ -220,18 +220,18 @@ impl Ledger {
         self.enter_reached(next, effects);
         // An order that goes back to waiting has no record.
         if enters {
-            self.use_up_demand(effects);
+            self.consume_delivered_demand(effects);
         }
         true
     }
 
-    fn market_of(&self, reached: Reached) -> (Slot, Phase) {
+    fn market_of(&self, reached: ReachedStop) -> (Slot, Phase) {
         let order = self.order(reached.order).expect("an order is removed from the reached set when it ends");
         let market = self.markets.slot(order.market).expect("markets are never removed");
         (market, self.markets[market].market.phase)
     }
 
-    fn enter_reached(&mut self, reached: Reached, effects: &mut Effects) {
+    fn enter_reached(&mut self, reached: ReachedStop, effects: &mut Effects) {
         let (market, phase) = self.market_of(reached);
         let slot = self.orders.slot(reached.order).expect("a reached order is open");
         let stop = self.end_wait(market, slot);
@@ -257,14 +257,14 @@ impl Ledger {
         taker.order.priority = self.next_sequence();
         self.emit(triggered(&taker), effects);
         let entry = &self.markets[market];
-        if check_room(entry, &taker.order, Quantity(0)).is_err() {
+        if check_bounds(entry, &taker.order, Quantity(0)).is_err() {
             self.end_order(&mut taker, CancelReason::OutOfRange, effects);
         } else if taker.order.time_in_force == TimeInForce::FillOrKill && !self.can_fill(entry, &taker.order, false) {
             self.end_order(&mut taker, CancelReason::NotFilled, effects);
         } else {
             self.match_incoming(market, &mut taker, effects);
         }
-        self.stay_or_go(market, slot, &taker, effects);
+        self.requeue_or_remove(market, slot, &taker, effects);
     }
 }
 
@@ -293,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_is_followed_by_some_and_the_next_proposal_begins_with_the_rest() {
+    fn excess_triggered_stops_continue_in_the_next_proposal() {
         let mut exchange = waiting(3_000);
         exchange.enter(limit(ISSUER, Side::Sell, 1, 100));
         let left = exchange.ledger.order_count(ANN);
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn in_a_market_that_is_halted_the_rest_waits_for_the_next_trade() {
+    fn halt_makes_remaining_stops_wait_for_the_next_trade() {
         let mut exchange = waiting(3_000);
         let phase = |phase| Body::SetMarketPhase(SetMarketPhase { market: BOLT_USD, phase });
         exchange.propose(false, vec![Body::NewOrder(limit(ISSUER, Side::Sell, 1, 100)), phase(Phase::Halted)]);

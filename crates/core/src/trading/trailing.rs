@@ -63,7 +63,7 @@ impl Trailing {
     }
 
     fn is_peak(&self, at: u64) -> bool {
-        self.cohorts.last_key_value().is_some_and(|(_, youngest)| youngest.peak < at)
+        self.cohorts.last_key_value().is_some_and(|(_, newest)| newest.peak < at)
     }
 
     /// Returns an order that a trade at this height reaches, with the height of its stop.
@@ -145,8 +145,8 @@ impl Ledger {
     pub(super) fn follow_trade(&mut self, market: Slot, price: Price) {
         for side in [Side::Buy, Side::Sell] {
             let at = height(side, price.0);
-            if let Some(youngest) = self.markets[market].stops.trailing_mut(side).rise(at) {
-                self.store_peak(youngest, at);
+            if let Some(newest) = self.markets[market].stops.trailing_mut(side).rise(at) {
+                self.store_peak(newest, at);
             }
             while let Some((slot, reached)) = self.markets[market].stops.trailing(side).reached(at) {
                 let stop = self.end_wait(market, slot);
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trade_moves_all_stops_and_changes_one_record_of_them() {
+    fn trade_moves_all_trailing_stops_by_writing_one_record() {
         let mut exchange = Exchange::new();
         for last in (150..200).rev() {
             trade(&mut exchange, last);

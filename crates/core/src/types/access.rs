@@ -170,7 +170,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_text_that_people_can_read() {
+    fn principal_name_must_be_printable_text() {
         for name in ["alice", "Ana María", "CN of 64 letters".repeat(4).as_str(), "spiffe://bank/desk/7"] {
             let name = PrincipalName::new(name).expect("valid name");
             assert_eq!(PrincipalName::from_bytes(&name.to_bytes()), Ok(name));
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_role_is_over_reads_back() {
+    fn role_resource_round_trips() {
         let all = [
             Over::Everything,
             Over::Account(AccountId(u64::MAX)),

@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lot_rule_reads_back_from_its_bytes() {
+    fn lot_rule_round_trips() {
         let (minimum, multiple) = (Quantity(7), Quantity(5));
         for rule in [LotRule::LotForLot, LotRule::Fixed(Quantity(9)), LotRule::Multiple { minimum, multiple }] {
             assert_eq!(LotRule::from_bytes(&rule.to_bytes()), Ok(rule));

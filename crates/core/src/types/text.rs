@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_reads_back_and_anything_can_be_cut_to_one() {
+    fn line_round_trips_and_any_text_can_be_truncated() {
         for text in ["", "AddMember: node 4", "Ÿ".repeat(128).as_str()] {
             let text = Text::new(text).expect("valid line");
             assert_eq!(Text::from_bytes(&text.to_bytes()), Ok(text));

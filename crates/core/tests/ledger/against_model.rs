@@ -25,7 +25,7 @@ struct Pair {
     bench: Bench,
     model: Model,
     fold: Fold,
-    tally: Coverage,
+    counters: Coverage,
 }
 
 impl Pair {
@@ -37,13 +37,13 @@ impl Pair {
             let record = records.next().expect("the core must process the due deadline");
             assert_eq!((record.origin, bodies(&record)), (None, events), "due at {time}");
             self.fold.add(&record, None);
-            self.tally.record(&record);
+            self.counters.record(&record);
         }
         let mut outcomes = outcomes.iter();
         for chain in commands.split_inclusive(|command| !command.linked) {
             for (command, expected) in chain.iter().zip(self.model.apply(chain)) {
                 let outcome = outcomes.next().expect("one outcome per command");
-                self.tally.outcome(outcome);
+                self.counters.outcome(outcome);
                 self.compare(command, &expected, outcome, &mut records);
             }
         }
@@ -57,7 +57,7 @@ impl Pair {
         self.bench.raise(LEVEL_NEWEST);
         let record = self.bench.records[first].clone();
         self.fold.add(&record, None);
-        self.tally.record(&record);
+        self.counters.record(&record);
         self.model.level = LEVEL_NEWEST;
         self.model.sequence += 1;
     }
@@ -71,18 +71,18 @@ impl Pair {
     ) {
         match (expected, outcome) {
             (Expected::Duplicate(at), Outcome::Duplicate { sequence }) => assert_eq!(*at, sequence.0),
-            (Expected::Taken(at), Outcome::IdReused { sequence }) => assert_eq!(*at, sequence.0),
-            (Expected::Refused(..) | Expected::Done(_), Outcome::Applied { .. }) => {
+            (Expected::IdReused(at), Outcome::IdReused { sequence }) => assert_eq!(*at, sequence.0),
+            (Expected::Rejected(..) | Expected::Applied(_), Outcome::Applied { .. }) => {
                 let record = records.next().expect("an applied command has a record");
                 match (expected, &record.events[0].body) {
-                    (Expected::Refused(reasons, missing), EventBody::Rejected(reason)) => {
+                    (Expected::Rejected(reasons, missing), EventBody::Rejected(reason)) => {
                         assert!(reasons.contains(reason), "{reason} is not one of {reasons:?} for {command:?}");
                         assert_eq!(record.events.get(1).map(|event| &event.body), missing.as_ref(), "{command:?}");
                     }
-                    (Expected::Done(events), _) => assert_eq!(&bodies(&record), events, "{command:?}"),
+                    (Expected::Applied(events), _) => assert_eq!(&bodies(&record), events, "{command:?}"),
                     (expected, event) => panic!("got {event:?}, expected {expected:?} for {command:?}"),
                 }
-                self.tally.record(&record);
+                self.counters.record(&record);
                 self.fold.add(&record, Some(command));
             }
             (expected, outcome) => panic!("got {outcome:?}, expected {expected:?} for {command:?}"),
@@ -115,8 +115,8 @@ fn run(seed: u64) -> Coverage {
     if generator.swarm.huge {
         return Coverage::default(); // The model has no overflow limits; properties.rs covers these.
     }
-    let (bench, model, fold, tally) = (Bench::new(), Model::default(), Fold::default(), Coverage::default());
-    let mut pair = Pair { bench, model, fold, tally };
+    let (bench, model, fold, counters) = (Bench::new(), Model::default(), Fold::default(), Coverage::default());
+    let mut pair = Pair { bench, model, fold, counters };
     if generator.swarm.fractions {
         pair.bench.raise(LEVEL_NEWEST);
         (pair.model.level, pair.fold.level) = (LEVEL_NEWEST, LEVEL_NEWEST);
@@ -132,11 +132,11 @@ fn run(seed: u64) -> Coverage {
         let (time, commands) = generator.proposal(&mut rng, &pair.fold);
         pair.propose(time, commands);
     }
-    pair.tally
+    pair.counters
 }
 
 #[test]
-fn the_core_does_what_the_model_does() {
+fn core_matches_reference_model() {
     let wanted: Option<u64> = std::env::var("MODEL_SEED").ok().and_then(|text| text.parse().ok());
     if let Some(seed) = wanted {
         run(seed);

@@ -8,7 +8,7 @@ use std::cell::RefCell;
 use counterfoil_core::command::{Body, FirmPlan, Proposal};
 use counterfoil_core::digest::RecordDigest;
 use counterfoil_core::event::{Effects, EventBody, Outcome, Record};
-use counterfoil_core::production::{Inquiry, Question, Requirements, RequirementsError};
+use counterfoil_core::production::{Requirements, RequirementsError, RequirementsInput, RequirementsQuery};
 use counterfoil_core::types::{Day, OverIssue, PlanState, Timestamp};
 use counterfoil_core::{Decode, Encode, HashSeed, Ledger, MemoryHistory, RecordKey, Rejection, StateDigest, Table};
 use proptest::prelude::*;
@@ -20,7 +20,7 @@ use counterfoil_testkit::coverage::{Coverage, interesting, interesting_in_produc
 use counterfoil_testkit::generate::Generator;
 use counterfoil_testkit::reads;
 use counterfoil_testkit::scale::{cases, scaled};
-use counterfoil_testkit::session::{Answer, Session};
+use counterfoil_testkit::session::{ResultPosition, Session};
 
 /// The maximum number of proposals per sequence.
 const STEPS_MAX: usize = 48;
@@ -40,11 +40,11 @@ fn for_all_sequences(property: impl Fn(u64, &[u64])) {
 /// transfers; no book is crossed; filled + open + cancelled + reduced = ordered; event sequences have no gaps;
 /// available is within the credit limit; and the stored state is complete.
 #[test]
-fn the_books_add_up_after_every_command() {
+fn invariants_hold_after_every_command() {
     let total = RefCell::new(Coverage::default());
     for_all_sequences(|seed, words| {
         let session = Session::run(seed, words);
-        total.borrow_mut().add(&session.tally);
+        total.borrow_mut().add(&session.counters);
     });
     let total = total.into_inner();
     total.demand(scaled(200), interesting().iter().map(String::as_str));
@@ -86,14 +86,14 @@ fn huge_numbers_never_wrap() {
         let mut session = Session::with(generator);
         words.iter().for_each(|word| session.step(*word));
         session.finish();
-        total.borrow_mut().add(&session.tally);
+        total.borrow_mut().add(&session.counters);
     });
     total.into_inner().demand(scaled(100), ["Rejected OVERFLOW", "Trade", "Rejected INSUFFICIENT_AVAILABLE"]);
 }
 
 /// The same commands with the same stamps produce bit-identical records, state and digest.
 #[test]
-fn a_replay_is_the_same() {
+fn replay_is_deterministic() {
     for_all_sequences(|seed, words| {
         let live = Session::run_unaudited(seed, words).bench;
         let mut replay = Bench::new();
@@ -111,7 +111,7 @@ fn a_replay_is_the_same() {
 
 /// The batching of commands into proposals does not affect their results.
 #[test]
-fn batches_change_nothing() {
+fn batching_does_not_affect_results() {
     for_all_sequences(|seed, words| {
         let live = Session::run_unaudited(seed, words).bench;
         let mut single = Bench::new();
@@ -141,7 +141,7 @@ fn batches_change_nothing() {
 
 /// A ledger restored from its stored state continues as if it had never stopped.
 #[test]
-fn a_snapshot_and_the_rest_are_the_whole() {
+fn restore_and_replay_equals_uninterrupted_run() {
     for_all_sequences(|seed, words| {
         let mut live = Session::new(seed).unaudited();
         let cut = Rng::new(seed).below(words.len() as u64 + 1) as usize;
@@ -178,22 +178,22 @@ fn digest_of(ledger: &Ledger) -> StateDigest {
 /// A stored state with a flipped bit, a missing record or a duplicate record either fails to restore, or restores to a
 /// state that satisfies every invariant and has a different digest. Restoring never panics.
 #[test]
-fn a_damaged_state_is_refused_or_told_apart() {
+fn corrupt_state_fails_to_restore_or_changes_digest() {
     let seen = RefCell::new((0, 0));
     for_all_sequences(|seed, words| {
         let live = Session::run_unaudited(seed, words).bench;
         let rng = &mut Rng::new(!seed);
         let mut pages: Pages = live.pages.clone();
-        let places: Vec<_> = pages.keys().copied().collect();
-        let place = *rng.pick(&places);
+        let record_keys: Vec<_> = pages.keys().copied().collect();
+        let record_key = *rng.pick(&record_keys);
         match rng.below(8) {
-            0 => drop(pages.remove(&place)),
+            0 => drop(pages.remove(&record_key)),
             1 => {
-                let other = rng.pick(&places).slot + 1;
-                pages.insert(RecordKey { slot: other, ..place }, live.pages[&place].clone());
+                let other = rng.pick(&record_keys).slot + 1;
+                pages.insert(RecordKey { slot: other, ..record_key }, live.pages[&record_key].clone());
             }
             _ => {
-                let bytes = pages.get_mut(&place).expect("the record exists");
+                let bytes = pages.get_mut(&record_key).expect("the record exists");
                 let bit = rng.below(bytes.len() as u64 * 8) as usize;
                 bytes[bit / 8] ^= 1 << (bit % 8);
             }
@@ -201,23 +201,26 @@ fn a_damaged_state_is_refused_or_told_apart() {
         let records = pages.iter().map(|(key, bytes)| (*key, bytes.as_slice()));
         let restored = Ledger::restore(records, HashSeed(1, 2));
         if let Ok(ledger) = restored {
-            assert!(pages == live.pages || digest_of(&ledger) != live.digest, "undetected corruption in {place:?}");
+            assert!(
+                pages == live.pages || digest_of(&ledger) != live.digest,
+                "undetected corruption in {record_key:?}"
+            );
             ledger.check_invariants().expect("a restored state satisfies the invariants");
             seen.borrow_mut().1 += 1;
         } else {
             seen.borrow_mut().0 += 1;
         }
     });
-    let (refused, told_apart) = seen.into_inner();
-    assert!(refused > 0 && told_apart > 0, "{refused} failed to restore, {told_apart} had a different digest");
+    let (rejected, detected) = seen.into_inner();
+    assert!(rejected > 0 && detected > 0, "{rejected} failed to restore, {detected} had a different digest");
 }
 
 /// A command retried at any later time returns its original result and has no effect.
 #[test]
-fn a_command_takes_effect_once() {
+fn retried_commands_are_idempotent() {
     for_all_sequences(|seed, words| {
         let mut session = Session::run_unaudited(seed, words);
-        let answers = session.answers.clone();
+        let results = session.results.clone();
         // Process all deadlines first, so that only a command could cause a later change.
         let later = Timestamp(session.generator.now.0 + 1_000);
         session.propose(later, Vec::new());
@@ -226,12 +229,12 @@ fn a_command_takes_effect_once() {
         for (_, proposal) in session.bench.proposals.clone() {
             let (outcomes, _) = session.bench.propose(later, proposal.commands);
             again.extend(outcomes.iter().map(|outcome| match outcome {
-                Outcome::Duplicate { sequence } => Answer::At(sequence.0),
-                Outcome::IdReused { sequence } => Answer::Taken(sequence.0),
+                Outcome::Duplicate { sequence } => ResultPosition::At(sequence.0),
+                Outcome::IdReused { sequence } => ResultPosition::Taken(sequence.0),
                 Outcome::Applied { .. } => panic!("a duplicate was applied again"),
             }));
         }
-        assert_eq!(again, answers);
+        assert_eq!(again, results);
         assert_eq!(session.bench.records.len(), records, "a duplicate leaves no record");
         assert_eq!(session.bench.digest, state, "a duplicate changes nothing");
     });
@@ -239,7 +242,7 @@ fn a_command_takes_effect_once() {
 
 /// A rejected command changes only the last sequence number, and a chain is rejected as a whole.
 #[test]
-fn a_refused_command_changes_nothing() {
+fn rejected_command_changes_nothing() {
     for_all_sequences(|seed, words| {
         let mut generator = Generator::new(seed);
         generator.swarm.batch_max = 1;
@@ -247,15 +250,15 @@ fn a_refused_command_changes_nothing() {
         for word in words {
             let first = session.bench.records.len();
             session.step(*word);
-            let answered: Vec<_> =
+            let produced: Vec<_> =
                 session.bench.records[first..].iter().filter(|record| record.origin.is_some()).collect();
-            let expired = session.bench.records.len() - first - answered.len();
-            let refused =
-                answered.iter().filter(|record| matches!(record.events[0].body, EventBody::Rejected(_))).count();
-            if expired == 0 && refused == answered.len() {
+            let expired = session.bench.records.len() - first - produced.len();
+            let rejected =
+                produced.iter().filter(|record| matches!(record.events[0].body, EventBody::Rejected(_))).count();
+            if expired == 0 && rejected == produced.len() {
                 let changed = session.bench.changed();
                 let header = |key: &RecordKey| key.table == Table::Header;
-                assert!(changed.iter().all(header), "{changed:?} changed by {answered:?}");
+                assert!(changed.iter().all(header), "{changed:?} changed by {produced:?}");
             }
         }
     });
@@ -263,7 +266,7 @@ fn a_refused_command_changes_nothing() {
 
 /// Every record round-trips through its encoding, and appending to effects preserves their records.
 #[test]
-fn records_survive_their_encoding() {
+fn records_round_trip() {
     for_all_sequences(|seed, words| {
         let live = Session::run_unaudited(seed, words).bench;
         for record in &live.records {
@@ -281,7 +284,7 @@ fn records_survive_their_encoding() {
 /// A calculation has no side effects, and after firming nothing is left to order. For any stock, work orders, purchases
 /// and other plans, nothing is ordered twice or omitted.
 #[test]
-fn what_is_firmed_is_ordered_once() {
+fn firming_orders_each_requirement_once() {
     let firmed = RefCell::new(0_u64);
     for_all_sequences(|seed, words| {
         let mut session = Session::run_unaudited(seed, words);
@@ -289,9 +292,9 @@ fn what_is_firmed_is_ordered_once() {
         let Some(plan) = drafts.rfind(|plan| plan.state == PlanState::Draft && plan.lines > 0) else {
             return;
         };
-        let question = Question { draft: Some(plan.id), ..Question::new(plan.plant, Day(9)) };
+        let question = RequirementsQuery { draft: Some(plan.id), ..RequirementsQuery::new(plan.plant, Day(9)) };
         let calculate = |ledger: &Ledger| -> Result<Requirements, RequirementsError> {
-            ledger.inquire(&question).and_then(Inquiry::calculate)
+            ledger.requirements_input(&question).and_then(RequirementsInput::calculate)
         };
         // The calculation can fail on a bought phantom, a product without a bill, or extreme numbers.
         let Ok(found) = calculate(&session.bench.ledger) else {

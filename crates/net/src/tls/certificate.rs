@@ -84,12 +84,12 @@ fn element<'a>(input: &mut &'a [u8]) -> Option<(u8, &'a [u8])> {
     let (&first, mut rest) = rest.split_first()?;
     let mut len = usize::from(first & 0x7f);
     if first & 0x80 != 0 {
-        let (bytes, behind) = rest.split_at_checked(len).filter(|(bytes, _)| bytes.len() <= 4)?;
+        let (bytes, remainder) = rest.split_at_checked(len).filter(|(bytes, _)| bytes.len() <= 4)?;
         len = bytes.iter().fold(0, |len, byte| len << 8 | usize::from(*byte));
-        rest = behind;
+        rest = remainder;
     }
-    let (content, behind) = rest.split_at_checked(len)?;
-    *input = behind;
+    let (content, remainder) = rest.split_at_checked(len)?;
+    *input = remainder;
     Some((tag, content))
 }
 
@@ -129,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_time_of_a_certificate_is_read() {
+    fn parses_the_validity_period() {
         for (from, until, expected) in [
             ((1975, 1, 1), (2049, 12, 31), (157_766_400, 2_524_521_600)),
             ((2024, 2, 29), (2050, 3, 1), (1_709_164_800, 2_529_705_600)),
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn whose_a_certificate_is_is_read() {
+    fn parses_the_subject_name() {
         let signed = |names: Vec<SanType>, common: Option<&str>| {
             let mut params = CertificateParams::default();
             params.distinguished_name = DistinguishedName::new();

@@ -17,7 +17,7 @@ use rustls::version::TLS13;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 
 use super::certificate::{name, validity};
-use super::named::{Admitted, Hosts, Named, is_for};
+use super::host_verifier::{AllowedHosts, HostVerifier, Hosts, is_for};
 use crate::Identity;
 
 /// The reason a certificate, key or CA file cannot be used.
@@ -48,7 +48,7 @@ pub struct TlsFiles {
     /// The known hosts at which this side is reached.
     pub hosts: Vec<String>,
     /// Whether to also accept peers without a certificate. A higher layer must authenticate them.
-    pub admits_uncertified: bool,
+    pub allows_no_client_cert: bool,
 }
 
 impl TlsFiles {
@@ -57,7 +57,7 @@ impl TlsFiles {
         paths.map(|path| std::fs::read(path).map_err(|error| TlsError::new(path, error))).collect()
     }
 
-    fn load(&self, contents: &[Vec<u8>], admitted: &Admitted) -> Result<Loaded, TlsError> {
+    fn load(&self, contents: &[Vec<u8>], allowed_hosts: &AllowedHosts) -> Result<CredentialState, TlsError> {
         let [certificate, key, authorities @ ..] = contents else {
             return Err(TlsError::new(&self.certificate, "a certificate and a key are required"));
         };
@@ -82,10 +82,10 @@ impl TlsFiles {
         let unfit = |error: rustls::Error| TlsError::new(&self.certificate, error);
         let accepts = WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(&provider));
         let accepts = accepts.build().map_err(|error| TlsError::new(&self.certificate, error))?;
-        let verifier = Arc::new(Named {
+        let verifier = Arc::new(HostVerifier {
             chain: Arc::clone(&accepts),
-            admitted: admitted.clone(),
-            is_mandatory: !self.admits_uncertified,
+            allowed_hosts: allowed_hosts.clone(),
+            is_mandatory: !self.allows_no_client_cert,
         });
         let server = ServerConfig::builder_with_provider(Arc::clone(&provider)).with_protocol_versions(&[&TLS13]);
         let server = server.map_err(unfit)?.with_client_cert_verifier(verifier);
@@ -97,9 +97,9 @@ impl TlsFiles {
         let client = client.map_err(unfit)?.with_root_certificates(Arc::clone(&roots));
         let mut client = client.with_client_auth_cert(chain.clone(), key).map_err(unfit)?;
         client.alpn_protocols = vec![PROTOCOL.to_vec()];
-        let judge = Judge { roots, accepts, provider };
+        let own_verifier = OwnCertVerifier { roots, accepts, provider };
         let (server, client) = (Arc::new(server), Arc::new(client));
-        Ok(Loaded { read: digest(contents), chain, judge, expiries, server, client })
+        Ok(CredentialState { read: digest(contents), chain, own_verifier, expiries, server, client })
     }
 }
 
@@ -136,29 +136,33 @@ fn until(certificate: &CertificateDer<'_>) -> Option<u64> {
     validity(certificate).map(|validity| validity.until)
 }
 
-/// Returns the identity of a peer that presented the chain `shown`. `members` decides whether the peer is a node.
-pub(super) fn identity(shown: &[CertificateDer<'static>], members: Option<&Credentials>, address: String) -> Identity {
+/// Returns the identity of a peer that presented the chain `presented`. `members` decides whether the peer is a node.
+pub(super) fn identity(
+    presented: &[CertificateDer<'static>],
+    members: Option<&Credentials>,
+    address: String,
+) -> Identity {
     Identity {
-        name: shown.first().and_then(name),
-        is_certified: !shown.is_empty(),
-        valid_until: shown.iter().filter_map(until).min().unwrap_or(0),
-        is_member: members.is_some_and(|members| members.lets_in(shown)),
+        name: presented.first().and_then(name),
+        is_certified: !presented.is_empty(),
+        valid_until: presented.iter().filter_map(until).min().unwrap_or(0),
+        is_member: members.is_some_and(|members| members.accepts_peer(presented)),
         address,
     }
 }
 
 /// Verifies this side's own certificate as a peer would.
 #[derive(Debug)]
-struct Judge {
+struct OwnCertVerifier {
     roots: Arc<RootCertStore>,
     accepts: Arc<dyn ClientCertVerifier>,
     provider: Arc<CryptoProvider>,
 }
 
-impl Judge {
+impl OwnCertVerifier {
     /// Returns the first reason why a peer would refuse the certificate.
     fn fault(&self, chain: &[CertificateDer<'static>], hosts: &[String], now: UnixTime) -> Option<String> {
-        let (first, between) = chain.split_first()?;
+        let (first, intermediates) = chain.split_first()?;
         for validity in chain.iter().filter_map(validity) {
             if validity.until <= now.as_secs() {
                 return Some("the certificate has expired".to_owned());
@@ -169,9 +173,9 @@ impl Judge {
         }
         let algorithms = self.provider.signature_verification_algorithms.all;
         let as_server = ParsedCertificate::try_from(first).and_then(|parsed| {
-            verify_server_cert_signed_by_trust_anchor(&parsed, &self.roots, between, now, algorithms)
+            verify_server_cert_signed_by_trust_anchor(&parsed, &self.roots, intermediates, now, algorithms)
         });
-        let accepted = as_server.and_then(|()| self.accepts.verify_client_cert(first, between, now).map(drop));
+        let accepted = as_server.and_then(|()| self.accepts.verify_client_cert(first, intermediates, now).map(drop));
         if let Err(error) = accepted {
             return Some(format!("the other nodes would not accept the certificate: {error}"));
         }
@@ -190,21 +194,21 @@ pub struct Credentials(Arc<CredentialsInner>);
 #[derive(Debug)]
 struct CredentialsInner {
     files: TlsFiles,
-    admitted: Admitted,
-    loaded: RwLock<Loaded>,
+    allowed_hosts: AllowedHosts,
+    loaded: RwLock<CredentialState>,
 }
 
 #[derive(Debug)]
-struct Loaded {
+struct CredentialState {
     read: blake3::Hash,
     chain: Vec<CertificateDer<'static>>,
-    judge: Judge,
+    own_verifier: OwnCertVerifier,
     expiries: Vec<(PathBuf, Option<u64>)>,
     server: Arc<ServerConfig>,
     client: Arc<ClientConfig>,
 }
 
-impl Loaded {
+impl CredentialState {
     /// Keeps using the previous certificate.
     fn keep_certificate(&mut self, before: &Self) {
         self.read = before.read;
@@ -223,14 +227,14 @@ impl Credentials {
     /// # Errors
     /// Returns a [`TlsError`] if a file is unreadable or the files do not match each other.
     pub fn load(files: TlsFiles) -> Result<Self, TlsError> {
-        let admitted = Admitted::default();
-        let loaded = files.load(&files.read()?, &admitted)?;
-        Ok(Self(Arc::new(CredentialsInner { files, admitted, loaded: RwLock::new(loaded) })))
+        let allowed_hosts = AllowedHosts::default();
+        let loaded = files.load(&files.read()?, &allowed_hosts)?;
+        Ok(Self(Arc::new(CredentialsInner { files, allowed_hosts, loaded: RwLock::new(loaded) })))
     }
 
     /// Additionally requires a peer's certificate to be valid for one of `hosts`.
     pub fn admit_only(&self, hosts: Box<Hosts>) {
-        self.0.admitted.set(hosts);
+        self.0.allowed_hosts.set(hosts);
     }
 
     /// Reloads the files. Returns whether they had changed.
@@ -239,14 +243,14 @@ impl Credentials {
     /// Returns the errors of [`Self::load`], or an error if peers would refuse the new certificate but accept the old
     /// one. The old certificate then stays in use.
     pub fn renew(&self) -> Result<bool, TlsError> {
-        let CredentialsInner { files, admitted, loaded } = self.0.as_ref();
+        let CredentialsInner { files, allowed_hosts, loaded } = self.0.as_ref();
         let contents = files.read()?;
         if self.with(|loaded| loaded.read == digest(&contents)) {
             return Ok(false);
         }
-        let mut new = files.load(&contents, admitted)?;
+        let mut new = files.load(&contents, allowed_hosts)?;
         let mut loaded = loaded.write().unwrap_or_else(PoisonError::into_inner);
-        let fault = |chain| new.judge.fault(chain, &files.hosts, UnixTime::now());
+        let fault = |chain| new.own_verifier.fault(chain, &files.hosts, UnixTime::now());
         let worse = fault(&new.chain).filter(|_| fault(&loaded.chain).is_none());
         if worse.is_some() {
             new.keep_certificate(&loaded);
@@ -260,7 +264,7 @@ impl Credentials {
     #[must_use]
     pub fn fault(&self) -> Option<TlsError> {
         let files = &self.0.files;
-        let fault = self.with(|loaded| loaded.judge.fault(&loaded.chain, &files.hosts, UnixTime::now()));
+        let fault = self.with(|loaded| loaded.own_verifier.fault(&loaded.chain, &files.hosts, UnixTime::now()));
         fault.map(|reason| TlsError::new(&files.certificate, reason))
     }
 
@@ -271,12 +275,12 @@ impl Credentials {
         self.with(|loaded| loaded.expiries.iter().filter_map(known).collect())
     }
 
-    /// Returns whether this side accepts a peer that presents the chain `shown`.
-    fn lets_in(&self, shown: &[CertificateDer<'static>]) -> bool {
-        let Some((first, between)) = shown.split_first() else { return false };
-        let chain = self.with(|loaded| Arc::clone(&loaded.judge.accepts));
-        let verifier = Named { chain, admitted: self.0.admitted.clone(), is_mandatory: true };
-        verifier.verify_client_cert(first, between, UnixTime::now()).is_ok()
+    /// Returns whether this side accepts a peer that presents the chain `presented`.
+    fn accepts_peer(&self, presented: &[CertificateDer<'static>]) -> bool {
+        let Some((first, intermediates)) = presented.split_first() else { return false };
+        let chain = self.with(|loaded| Arc::clone(&loaded.own_verifier.accepts));
+        let verifier = HostVerifier { chain, allowed_hosts: self.0.allowed_hosts.clone(), is_mandatory: true };
+        verifier.verify_client_cert(first, intermediates, UnixTime::now()).is_ok()
     }
 
     pub(super) fn server(&self) -> Arc<ServerConfig> {
@@ -294,7 +298,7 @@ impl Credentials {
         self.with(|loaded| Arc::clone(&loaded.client))
     }
 
-    fn with<T>(&self, look: impl FnOnce(&Loaded) -> T) -> T {
+    fn with<T>(&self, look: impl FnOnce(&CredentialState) -> T) -> T {
         look(&self.0.loaded.read().unwrap_or_else(PoisonError::into_inner))
     }
 }
@@ -345,12 +349,12 @@ mod tests {
         }
     }
 
-    fn shown(credentials: &Credentials) -> Vec<u8> {
+    fn presented(credentials: &Credentials) -> Vec<u8> {
         credentials.with(|loaded| loaded.chain[0].to_vec())
     }
 
     #[test]
-    fn a_certificate_that_others_refuse_does_not_replace_a_good_one() {
+    fn invalid_certificate_does_not_replace_a_valid_one() {
         let (ours, theirs) = (authority(), authority());
         let node = Node(tempfile::tempdir().expect("a directory"));
         node.write("ca", &ours.pem());
@@ -366,15 +370,15 @@ mod tests {
             let refused = credentials.renew().expect_err(word);
             assert!(refused.reason.contains(word), "{refused}");
             assert_eq!(credentials.renew(), Err(refused), "the error repeats until the file is replaced");
-            assert_eq!((shown(&credentials), credentials.fault()), (good.clone(), None));
+            assert_eq!((presented(&credentials), credentials.fault()), (good.clone(), None));
         }
         let better = node.certify(&ours, "10.0.0.1", 3_001);
-        assert_eq!((credentials.renew(), shown(&credentials)), (Ok(true), better));
+        assert_eq!((credentials.renew(), presented(&credentials)), (Ok(true), better));
         assert_eq!(credentials.expiries()[0].1, 32_535_216_000, "3001-01-01");
     }
 
     #[test]
-    fn a_new_authority_is_taken_over_and_then_what_it_issues() {
+    fn reload_adopts_a_new_ca_and_then_its_certificates() {
         let (old, new) = (authority(), authority());
         let node = Node(tempfile::tempdir().expect("a directory"));
         node.write("ca", &old.pem());
@@ -384,6 +388,6 @@ mod tests {
         assert_eq!(credentials.renew(), Ok(true), "a removed CA is no longer trusted");
         assert!(credentials.fault().is_some_and(|fault| fault.reason.contains("not accept")));
         let issued = node.certify(&new, "10.0.0.1", 3_000);
-        assert_eq!((credentials.renew(), shown(&credentials), credentials.fault()), (Ok(true), issued, None));
+        assert_eq!((credentials.renew(), presented(&credentials), credentials.fault()), (Ok(true), issued, None));
     }
 }

@@ -12,7 +12,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::Instant;
 
 /// Minimum interval between log lines for the same peer and reason.
-const TELL_EVERY: Duration = Duration::from_secs(60);
+const LOG_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Maximum number of peer and reason pairs tracked separately. Further pairs share one entry.
 const KINDS_MAX: usize = 64;
@@ -29,32 +29,32 @@ struct LastReport {
 
 /// The last log line for each peer and reason. Clones share it.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Refusals(Arc<Mutex<BTreeMap<(String, String), LastReport>>>);
+pub(super) struct HandshakeLog(Arc<Mutex<BTreeMap<(String, String), LastReport>>>);
 
-impl Refusals {
+impl HandshakeLog {
     /// Records a failed handshake with `peer`. If it should be logged now, returns the number of failures suppressed
     /// since the last log line.
     pub fn note(&self, peer: &str, reason: &str) -> Option<u64> {
         let now = Instant::now();
-        let mut told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if told.len() >= KINDS_MAX {
-            told.retain(|_, told| now.duration_since(told.at) < TELL_EVERY);
+        let mut logged = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if logged.len() >= KINDS_MAX {
+            logged.retain(|_, logged| now.duration_since(logged.at) < LOG_INTERVAL);
         }
         let mut kind = (peer.to_owned(), reason.to_owned());
-        if told.len() >= KINDS_MAX && !told.contains_key(&kind) {
+        if logged.len() >= KINDS_MAX && !logged.contains_key(&kind) {
             kind = (String::new(), String::new());
         }
-        match told.get_mut(&kind) {
-            Some(told) if now.duration_since(told.at) < TELL_EVERY => {
-                told.since += 1;
+        match logged.get_mut(&kind) {
+            Some(logged) if now.duration_since(logged.at) < LOG_INTERVAL => {
+                logged.since += 1;
                 None
             }
-            Some(told) => {
-                told.at = now;
-                Some(std::mem::take(&mut told.since))
+            Some(logged) => {
+                logged.at = now;
+                Some(std::mem::take(&mut logged.since))
             }
             None => {
-                told.insert(kind, LastReport { at: now, since: 0 });
+                logged.insert(kind, LastReport { at: now, since: 0 });
                 Some(0)
             }
         }
@@ -64,33 +64,33 @@ impl Refusals {
 /// An outgoing connection. In TLS 1.3 the server verifies the client's certificate after the client has finished its
 /// handshake, so its alert only arrives on the first read.
 #[derive(Debug)]
-pub struct Dialled<S> {
+pub struct OutgoingStream<S> {
     stream: S,
     host: String,
-    refusals: Refusals,
+    refusals: HandshakeLog,
     /// Whether nothing has been read yet.
     fresh: bool,
 }
 
-impl<S> Dialled<S> {
-    pub(super) fn new(stream: S, host: String, refusals: Refusals) -> Self {
+impl<S> OutgoingStream<S> {
+    pub(super) fn new(stream: S, host: String, refusals: HandshakeLog) -> Self {
         Self { stream, host, refusals, fresh: true }
     }
 
     /// Wraps a connection without TLS.
     pub fn plain(stream: S) -> Self {
-        Self::new(stream, String::new(), Refusals::default())
+        Self::new(stream, String::new(), HandshakeLog::default())
     }
 }
 
 /// Logs a failed outgoing TLS connection, subject to the rate limit.
-pub(super) fn tell(refusals: &Refusals, host: &str, error: &io::Error) {
+pub(super) fn log_failure(refusals: &HandshakeLog, host: &str, error: &io::Error) {
     if let Some(more) = refusals.note(host, &error.to_string()) {
         tracing::warn!(%error, to = host, more, "failed to establish a TLS connection");
     }
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Dialled<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for OutgoingStream<S> {
     fn poll_read(
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
@@ -104,7 +104,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Dialled<S> {
         self.fresh = false;
         match &read {
             // Only a TLS alert produces this kind of error.
-            Err(error) if error.kind() == io::ErrorKind::InvalidData => tell(&self.refusals, &self.host, error),
+            Err(error) if error.kind() == io::ErrorKind::InvalidData => log_failure(&self.refusals, &self.host, error),
             Ok(()) if buffer.filled()[before..].starts_with(&ALERT) => {
                 return Poll::Ready(Err(io::Error::other(
                     "the server requires TLS, but this connection does not use it: configure certificates",
@@ -116,7 +116,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Dialled<S> {
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for Dialled<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for OutgoingStream<S> {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         Pin::new(&mut self.stream).poll_write(context, bytes)
     }
@@ -147,14 +147,14 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn the_same_is_told_once_in_a_while() {
-        let refusals = Refusals::default();
+    async fn repeated_failures_are_rate_limited() {
+        let refusals = HandshakeLog::default();
         assert_eq!(refusals.note("a", "expired"), Some(0));
         assert_eq!((refusals.note("a", "expired"), refusals.note("a", "expired")), (None, None));
         assert_eq!(refusals.note("a", "another authority"), Some(0), "another reason");
-        tokio::time::advance(TELL_EVERY).await;
+        tokio::time::advance(LOG_INTERVAL).await;
         assert_eq!(refusals.note("a", "expired"), Some(2), "reports the number of suppressed failures");
-        let told = (0..10 * KINDS_MAX).filter(|peer| refusals.note(&peer.to_string(), "expired").is_some()).count();
-        assert!(told <= KINDS_MAX, "{told} lines");
+        let logged = (0..10 * KINDS_MAX).filter(|peer| refusals.note(&peer.to_string(), "expired").is_some()).count();
+        assert!(logged <= KINDS_MAX, "{logged} lines");
     }
 }

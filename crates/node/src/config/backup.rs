@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::{ConfigError, require};
-use counterfoil_replication::backup::{Schedule, Words};
+use counterfoil_replication::backup::{CronExpr, Schedule};
 use counterfoil_store::backup::objects::Options;
 
 /// Backup settings.
@@ -91,7 +91,7 @@ impl BackupConfig {
     pub fn schedule(&self) -> Result<Schedule, ConfigError> {
         let words = |key: &str, text: &str| match text.is_empty() {
             true => Ok(None),
-            false => Words::parse(text)
+            false => CronExpr::parse(text)
                 .map(Some)
                 .map_err(|reason| ConfigError::BadValue { key: format!("backup.{key}"), reason }),
         };

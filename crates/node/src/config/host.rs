@@ -7,7 +7,7 @@ use super::{Config, ConfigError, MemberConfig, NodeConfig, require};
 impl NodeConfig {
     /// Returns whether this node is identified by `host` rather than `id`.
     #[must_use]
-    pub fn goes_by_host(&self) -> bool {
+    pub fn is_identified_by_host(&self) -> bool {
         !self.host.is_empty()
     }
 }
@@ -23,7 +23,7 @@ impl Config {
     /// Returns this node's entry in the member list.
     #[must_use]
     pub fn this_member(&self) -> Option<&MemberConfig> {
-        self.cluster.members.iter().find(|member| match self.node.goes_by_host() {
+        self.cluster.members.iter().find(|member| match self.node.is_identified_by_host() {
             true => member.is_at(&self.node.host),
             false => member.id == self.node.id,
         })
@@ -36,7 +36,7 @@ impl Config {
 
     /// Derives `node.id` from `node.host`, if that is set.
     pub(super) fn resolve_host(&mut self) -> Result<(), ConfigError> {
-        if !self.node.goes_by_host() {
+        if !self.node.is_identified_by_host() {
             return Ok(());
         }
         let (host, members) = (&self.node.host, &self.cluster.members);

@@ -25,7 +25,7 @@ fn flags_override_the_environment_which_overrides_the_file_which_overrides_defau
 }
 
 #[test]
-fn what_is_wrong_is_named() {
+fn errors_name_the_invalid_key() {
     type Case = (&'static str, &'static [(&'static str, &'static str)], &'static [&'static str], &'static str);
     let cases: &[Case] = &[
         ("[raft]\nheart = 1\n", &[], &[], "FILE: unknown key `raft.heart`"),
@@ -111,13 +111,13 @@ fn what_is_wrong_is_named() {
 }
 
 #[test]
-fn the_console_is_opened_to_a_private_network_by_saying_so() {
+fn unprotected_allows_a_non_loopback_console() {
     assert!(load("", &[], &["console.listen=10.0.0.1:7700", "console.unprotected=true"]).is_ok());
 }
 
 /// A mistyped number must be reported, rather than cause a panic or be truncated at startup.
 #[test]
-fn no_number_is_without_a_most() {
+fn every_numeric_key_has_a_maximum() {
     let table = Config::default().to_table();
     let mut numbers = 0;
     for (section, keys) in &table {
@@ -134,7 +134,7 @@ fn no_number_is_without_a_most() {
 }
 
 #[test]
-fn the_timings_that_are_shipped_are_good() {
+fn shipped_timing_profiles_are_valid() {
     let heartbeats = ["fast", "regions"].map(|name| {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../config/{name}.toml"));
         let config = load(&std::fs::read_to_string(file).expect("a file of this repository"), &[], &[]);
@@ -145,7 +145,7 @@ fn the_timings_that_are_shipped_are_good() {
 
 /// Replication accepts exactly the timings that pass the configuration check.
 #[test]
-fn what_is_checked_here_is_not_checked_otherwise_later() {
+fn config_check_agrees_with_replication_validation() {
     for heartbeat in [1, 4, 5, 50, 60_000] {
         for (min, max) in [(3 * heartbeat, 6 * heartbeat), (3 * heartbeat, 3 * heartbeat), (2 * heartbeat, 600_000)] {
             let mut config = Config::default();
@@ -171,7 +171,7 @@ fn members_are_read_and_checked() {
 }
 
 #[test]
-fn a_member_of_a_new_cluster_is_somewhere() {
+fn initial_members_cannot_use_wildcard_addresses() {
     let member = |endpoint: &str| {
         format!("[[cluster.members]]\nid = 1\nclient_endpoint = \"a:1\"\nraft_endpoint = \"{endpoint}\"\n")
     };
@@ -186,7 +186,7 @@ fn a_member_of_a_new_cluster_is_somewhere() {
 }
 
 #[test]
-fn certificates_are_all_named_or_none() {
+fn tls_files_are_all_set_or_none() {
     let keys = ["certificate_file", "key_file", "node_ca_file", "client_ca_file"].map(|key| format!("tls.{key}={key}"));
     load("", &[], &keys.each_ref().map(String::as_str)).unwrap();
     for missing in 0..keys.len() {

@@ -70,9 +70,9 @@ impl TlsConfig {
         &self,
         authorities: impl Iterator<Item = &'a PathBuf>,
         hosts: Vec<String>,
-        admits_uncertified: bool,
+        allows_no_client_cert: bool,
     ) -> TlsFiles {
         let (certificate, key) = (self.certificate_file.clone(), self.key_file.clone());
-        TlsFiles { certificate, key, authorities: authorities.cloned().collect(), hosts, admits_uncertified }
+        TlsFiles { certificate, key, authorities: authorities.cloned().collect(), hosts, allows_no_client_cert }
     }
 }

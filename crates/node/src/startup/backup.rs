@@ -16,7 +16,7 @@ use counterfoil_store::{Disk, TRIAL};
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// Creates the backup manager, if a backup target is configured.
-pub async fn open_keeper(
+pub async fn open_backup_manager(
     config: &Config,
     cluster: ClusterId,
     replica: &Replica,
@@ -45,11 +45,11 @@ pub async fn open_keeper(
     Ok(Some(BackupManager::new(options, cluster, replica.clone(), readers.clone())))
 }
 
-pub fn spawn_keeper(parts: &Tasks, keeper: &BackupManager) {
-    let looking = keeper.clone();
-    parts.infallible_task("backup scheduler", async move { looking.look().await });
-    let working = keeper.clone();
+pub fn spawn_backup_manager(parts: &Tasks, backup_manager: &BackupManager) {
+    let looking = backup_manager.clone();
+    parts.infallible_task("backup scheduler", async move { looking.poll_target().await });
+    let working = backup_manager.clone();
     parts.infallible_task("backup worker", async move { working.work().await });
-    let holding = keeper.clone();
-    parts.task("log purger", async move { holding.tend_log().await });
+    let holding = backup_manager.clone();
+    parts.task("log purger", async move { holding.purge_log_loop().await });
 }

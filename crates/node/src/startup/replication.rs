@@ -26,7 +26,7 @@ pub fn spawn_replication<L: Listener>(parts: &Tasks, replica: &Replica, config: 
     let watching = replica.clone();
     parts.task("Raft supervisor", async move { watching.supervise().await });
     let tending = replica.clone();
-    parts.task("membership maintenance task", async move { tending.tend_membership().await });
+    parts.task("membership maintenance task", async move { tending.maintain_membership().await });
     if config.cluster.auto_replace {
         let replacing = replica.clone();
         parts.task("automatic member replacement task", async move { replacing.replace_by_successors().await });
@@ -34,9 +34,9 @@ pub fn spawn_replication<L: Listener>(parts: &Tasks, replica: &Replica, config: 
     let watching_disk = replica.clone();
     parts.task("disk stall monitor", async move { watching_disk.watch_disk().await });
     let attending = replica.clone();
-    parts.task("leader liveness monitor", async move { attending.attend_leader().await });
+    parts.task("leader liveness monitor", async move { attending.monitor_leader().await });
     let yielding = replica.clone();
-    parts.task("CheckQuorum task", async move { yielding.give_way().await });
+    parts.task("CheckQuorum task", async move { yielding.check_quorum().await });
     let comparing = replica.clone();
     parts.task("digest comparison task", async move { comparing.exchange_digests().await });
     parts.startup_task("cluster bootstrap", async move {
@@ -59,6 +59,6 @@ fn first_commands(config: &Config) -> Vec<Command> {
     let administers = SetRole { principal, role: Role::Administrator, over: Over::Everything, granted: true };
     let bodies = [Body::SetRole(Box::new(administers)), Body::SetAccess(SetAccess { enabled: true })];
     // These ids do not collide with client ids, which are either small (chosen by hand) or random.
-    let id = |place: u8| CommandId(cluster_id_of(&format!("{}, command {place}", config.cluster.name)).0);
-    (1..).zip(bodies).map(|(place, body)| Command { id: id(place), linked: false, body }).collect()
+    let id = |number: u8| CommandId(cluster_id_of(&format!("{}, command {number}", config.cluster.name)).0);
+    (1..).zip(bodies).map(|(number, body)| Command { id: id(number), linked: false, body }).collect()
 }

@@ -1,6 +1,6 @@
 //! Conversion of access control commands, events and state.
 
-use super::shape::{account, chosen, command_id, line, market, time};
+use super::shape::{account, command_id, line, market, required_enum, time};
 use super::{Invalid, Reason, id_bytes, production, wire_number};
 use crate::v1 as pb;
 use counterfoil_core::access::PrincipalEntry;
@@ -11,9 +11,9 @@ use counterfoil_core::types::{AuditAct, Over, PrincipalId, PrincipalName, Role};
 /// The prefix of a token's text form. The token's id and secret follow, both in hexadecimal.
 pub const TOKEN_PREFIX: &str = "cf_";
 
-type Checked<T> = Result<T, Invalid>;
+type Validated<T> = Result<T, Invalid>;
 
-fn principal(text: &str) -> Checked<PrincipalName> {
+fn principal(text: &str) -> Validated<PrincipalName> {
     if text.is_empty() {
         return Err(Invalid::missing("principal"));
     }
@@ -25,10 +25,10 @@ fn principal(text: &str) -> Checked<PrincipalName> {
     PrincipalName::new(text).ok_or_else(wrong)
 }
 
-fn right(wire: Option<&pb::Right>) -> Checked<Right> {
+fn right(wire: Option<&pb::Right>) -> Validated<Right> {
     use pb::right::Over as Wire;
     let wire = wire.ok_or_else(|| Invalid::missing("right"))?;
-    let role = chosen(wire.role, Role::from_number, "right.role")?;
+    let role = required_enum(wire.role, Role::from_number, "right.role")?;
     let over = match wire.over.as_ref().ok_or_else(|| Invalid::missing("right.over"))? {
         Wire::Everything(true) => Over::Everything,
         Wire::Everything(false) => {
@@ -43,7 +43,7 @@ fn right(wire: Option<&pb::Right>) -> Checked<Right> {
     Ok(Right { role, over })
 }
 
-pub(super) fn set_role(wire: &pb::SetRole) -> Checked<Box<SetRole>> {
+pub(super) fn set_role(wire: &pb::SetRole) -> Validated<Box<SetRole>> {
     let Right { role, over } = right(wire.right.as_ref())?;
     if wire.granted && role == Role::Administrator && !matches!(over, Over::Everything | Over::SameAs(_)) {
         return Err(Invalid::not_allowed("right.over", "must be everything for the administrator role"));
@@ -51,29 +51,29 @@ pub(super) fn set_role(wire: &pb::SetRole) -> Checked<Box<SetRole>> {
     Ok(Box::new(SetRole { principal: principal(&wire.principal)?, role, over, granted: wire.granted }))
 }
 
-pub(super) fn suspend_principal(wire: &pb::SuspendPrincipal) -> Checked<Box<SuspendPrincipal>> {
+pub(super) fn suspend_principal(wire: &pb::SuspendPrincipal) -> Validated<Box<SuspendPrincipal>> {
     Ok(Box::new(SuspendPrincipal { principal: principal(&wire.principal)?, suspended: wire.suspended }))
 }
 
-pub(super) fn add_token(wire: &pb::AddToken) -> Checked<Box<AddToken>> {
+pub(super) fn add_token(wire: &pb::AddToken) -> Validated<Box<AddToken>> {
     let length = wire.secret_hash.len();
     let wrong = |_| Invalid::new("secret_hash", Reason::WrongLength, format!("must be 32 bytes, not {length}"));
     let hash = <[u8; 32]>::try_from(&wire.secret_hash[..]).map_err(wrong)?;
     Ok(Box::new(AddToken { principal: principal(&wire.principal)?, hash, expires_at: time(wire.expires_at) }))
 }
 
-pub(super) fn remove_token(wire: &pb::RemoveToken) -> Checked<RemoveToken> {
+pub(super) fn remove_token(wire: &pb::RemoveToken) -> Validated<RemoveToken> {
     Ok(RemoveToken { token: command_id(&wire.token_id, "token_id")? })
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "has the same signature as the other validators")]
-pub(super) fn set_access(wire: &pb::SetAccess) -> Checked<SetAccess> {
+pub(super) fn set_access(wire: &pb::SetAccess) -> Validated<SetAccess> {
     Ok(SetAccess { enabled: wire.enabled })
 }
 
-pub(super) fn add_audit_entry(wire: &pb::AddAuditEntry) -> Checked<Box<AddAuditEntry>> {
+pub(super) fn add_audit_entry(wire: &pb::AddAuditEntry) -> Validated<Box<AddAuditEntry>> {
     Ok(Box::new(AddAuditEntry {
-        act: chosen(wire.act, AuditAct::from_number, "act")?,
+        act: required_enum(wire.act, AuditAct::from_number, "act")?,
         principal: line(&wire.principal, "principal")?,
         address: line(&wire.address, "address")?,
         what: line(&wire.what, "what")?,

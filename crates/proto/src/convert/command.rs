@@ -1,8 +1,8 @@
 //! Validation and conversion of incoming commands.
 
 use super::shape::{
-    account, amount, amount_or_zero, asset, choice, chosen, code, command_id, market, order, price, quantity, time,
-    user_data,
+    account, amount, amount_or_zero, asset, code, command_id, market, optional_enum, order, price, quantity,
+    required_enum, time, user_data,
 };
 use super::{Invalid, Reason, access, lots, market, master_data, planning, production, supply};
 use crate::v1 as pb;
@@ -13,13 +13,13 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::types::{AccountState, AssetKind, FeeRate, Phase, SelfTradePrevention, Side, TimeInForce};
 
-type Checked<T> = Result<T, Invalid>;
+type Validated<T> = Result<T, Invalid>;
 
 /// Validates and converts a command.
 ///
 /// # Errors
 /// Returns [`Invalid`] for the first invalid field.
-pub fn command(wire: &pb::Command) -> Checked<Command> {
+pub fn command(wire: &pb::Command) -> Validated<Command> {
     let id = command_id(&wire.id, "id")?;
     let body = body(wire.body.as_ref().ok_or_else(|| Invalid::missing("body"))?)?;
     if wire.linked
@@ -42,7 +42,7 @@ macro_rules! checked {
     };
 }
 
-fn body(wire: &pb::command::Body) -> Checked<Body> {
+fn body(wire: &pb::command::Body) -> Validated<Body> {
     checked! { wire;
         CreateAsset => create_asset as "create_asset",
         CreateAccount => create_account as "create_account",
@@ -107,7 +107,7 @@ fn body(wire: &pb::command::Body) -> Checked<Body> {
     }
 }
 
-fn create_asset(wire: &pb::CreateAsset) -> Checked<CreateAsset> {
+fn create_asset(wire: &pb::CreateAsset) -> Validated<CreateAsset> {
     let too_fine = || {
         let message = format!("must be between 0 and {}", CreateAsset::SCALE_MAX);
         Invalid::new("scale", Reason::OutOfRange, message)
@@ -116,11 +116,11 @@ fn create_asset(wire: &pb::CreateAsset) -> Checked<CreateAsset> {
         asset: asset(wire.asset_id, "asset_id")?,
         code: code(&wire.code, "code")?,
         scale: u8::try_from(wire.scale).ok().filter(|&scale| scale <= CreateAsset::SCALE_MAX).ok_or_else(too_fine)?,
-        kind: chosen(wire.kind, AssetKind::from_number, "kind")?,
+        kind: required_enum(wire.kind, AssetKind::from_number, "kind")?,
     })
 }
 
-fn create_account(wire: &pb::CreateAccount) -> Checked<CreateAccount> {
+fn create_account(wire: &pb::CreateAccount) -> Validated<CreateAccount> {
     Ok(CreateAccount {
         account: account(wire.account_id, "account_id")?,
         issuer: wire.issuer,
@@ -129,14 +129,14 @@ fn create_account(wire: &pb::CreateAccount) -> Checked<CreateAccount> {
     })
 }
 
-fn set_account_state(wire: &pb::SetAccountState) -> Checked<SetAccountState> {
+fn set_account_state(wire: &pb::SetAccountState) -> Validated<SetAccountState> {
     Ok(SetAccountState {
         account: account(wire.account_id, "account_id")?,
-        state: chosen(wire.state, AccountState::from_number, "state")?,
+        state: required_enum(wire.state, AccountState::from_number, "state")?,
     })
 }
 
-fn set_account_asset(wire: &pb::SetAccountAsset) -> Checked<SetAccountAsset> {
+fn set_account_asset(wire: &pb::SetAccountAsset) -> Validated<SetAccountAsset> {
     Ok(SetAccountAsset {
         account: account(wire.account_id, "account_id")?,
         asset: asset(wire.asset_id, "asset_id")?,
@@ -145,7 +145,7 @@ fn set_account_asset(wire: &pb::SetAccountAsset) -> Checked<SetAccountAsset> {
     })
 }
 
-fn create_market(wire: &pb::CreateMarket) -> Checked<CreateMarket> {
+fn create_market(wire: &pb::CreateMarket) -> Validated<CreateMarket> {
     Ok(CreateMarket {
         market: market(wire.market_id, "market_id")?,
         symbol: code(&wire.symbol, "symbol")?,
@@ -158,18 +158,18 @@ fn create_market(wire: &pb::CreateMarket) -> Checked<CreateMarket> {
         fee_account: account(wire.fee_account_id, "fee_account_id")?,
         quantity_max: quantity(wire.quantity_max, "quantity_max")?,
         notional_max: amount(wire.notional_max, "notional_max")?,
-        phase: choice(wire.phase, Phase::from_number, "phase")?.unwrap_or(Phase::Continuous),
+        phase: optional_enum(wire.phase, Phase::from_number, "phase")?.unwrap_or(Phase::Continuous),
     })
 }
 
-fn set_market_phase(wire: &pb::SetMarketPhase) -> Checked<SetMarketPhase> {
+fn set_market_phase(wire: &pb::SetMarketPhase) -> Validated<SetMarketPhase> {
     Ok(SetMarketPhase {
         market: market(wire.market_id, "market_id")?,
-        phase: chosen(wire.phase, Phase::from_number, "phase")?,
+        phase: required_enum(wire.phase, Phase::from_number, "phase")?,
     })
 }
 
-fn transfer(wire: &pb::Transfer) -> Checked<Transfer> {
+fn transfer(wire: &pb::Transfer) -> Validated<Transfer> {
     let mode = match (wire.pending, time(wire.expires_at)) {
         (true, expires_at) => TransferMode::Pending { expires_at },
         (false, None) => TransferMode::Immediate,
@@ -186,12 +186,12 @@ fn transfer(wire: &pb::Transfer) -> Checked<Transfer> {
     })
 }
 
-fn post_pending(wire: &pb::PostPending) -> Checked<PostPending> {
+fn post_pending(wire: &pb::PostPending) -> Validated<PostPending> {
     let part = if wire.amount == 0 { None } else { Some(amount(wire.amount, "amount")?) };
     Ok(PostPending { transfer: command_id(&wire.transfer_id, "transfer_id")?, amount: part })
 }
 
-fn reverse_transfer(wire: &pb::ReverseTransfer) -> Checked<Box<ReverseTransfer>> {
+fn reverse_transfer(wire: &pb::ReverseTransfer) -> Validated<Box<ReverseTransfer>> {
     let original = command_id(&wire.original_id, "original_id")?;
     let back = wire.transfer.as_ref().ok_or_else(|| Invalid::missing("transfer"))?;
     if back.pending {
@@ -200,13 +200,13 @@ fn reverse_transfer(wire: &pb::ReverseTransfer) -> Checked<Box<ReverseTransfer>>
     Ok(Box::new(ReverseTransfer { original, transfer: transfer(back).map_err(|error| error.within("transfer"))? }))
 }
 
-fn void_pending(wire: &pb::VoidPending) -> Checked<VoidPending> {
+fn void_pending(wire: &pb::VoidPending) -> Validated<VoidPending> {
     Ok(VoidPending { transfer: command_id(&wire.transfer_id, "transfer_id")? })
 }
 
 /// Converts an order. An order without extra terms keeps its original encoding, so a retry is still recognized as the
 /// same command.
-fn enter_order(wire: &pb::NewOrder) -> Checked<Body> {
+fn enter_order(wire: &pb::NewOrder) -> Validated<Body> {
     let order = new_order(wire)?;
     if first_term(wire).is_none() {
         return Ok(Body::NewOrder(order));
@@ -231,7 +231,7 @@ const fn has_stop(wire: &pb::NewOrder) -> bool {
     wire.stop_price != 0 || wire.trail != 0
 }
 
-fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Checked<Vec<OrderTerm>> {
+fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Vec<OrderTerm>> {
     if has_stop(wire) && wire.post_only {
         return Err(Invalid::not_allowed("post_only", "is not allowed for stop orders"));
     }
@@ -258,7 +258,7 @@ fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Checked<Vec<OrderTerm>> {
     Ok(terms)
 }
 
-fn stop_leg(wire: &pb::NewOrder, order: &NewOrder) -> Checked<Option<Pricing>> {
+fn stop_leg(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Option<Pricing>> {
     let (field, pricing) = match (wire.stop_limit_price, wire.stop_worst_price) {
         (0, 0) => return Ok(None),
         (limit, 0) => ("stop_limit_price", Pricing::Limit(price(limit, "stop_limit_price")?)),
@@ -280,8 +280,8 @@ const fn stays(time_in_force: TimeInForce) -> bool {
     !matches!(time_in_force, TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill)
 }
 
-fn new_order(wire: &pb::NewOrder) -> Checked<NewOrder> {
-    let side = chosen(wire.side, Side::from_number, "side")?;
+fn new_order(wire: &pb::NewOrder) -> Validated<NewOrder> {
+    let side = required_enum(wire.side, Side::from_number, "side")?;
     let pricing = pricing(wire.pricing.as_ref().ok_or_else(|| Invalid::missing("pricing"))?, side)?;
     let time_in_force = time_in_force(wire.time_in_force, &pricing, has_stop(wire))?;
     let expires_at = time(wire.expires_at);
@@ -293,7 +293,8 @@ fn new_order(wire: &pb::NewOrder) -> Checked<NewOrder> {
     if wire.post_only && !stays(time_in_force) {
         return Err(Invalid::not_allowed("post_only", "is allowed only for limit orders that can rest"));
     }
-    let prevention = choice(wire.self_trade_prevention, SelfTradePrevention::from_number, "self_trade_prevention")?;
+    let prevention =
+        optional_enum(wire.self_trade_prevention, SelfTradePrevention::from_number, "self_trade_prevention")?;
     Ok(NewOrder {
         account: account(wire.account_id, "account_id")?,
         market: market(wire.market_id, "market_id")?,
@@ -307,7 +308,7 @@ fn new_order(wire: &pb::NewOrder) -> Checked<NewOrder> {
     })
 }
 
-fn buy_purchase(wire: &pb::BuyPurchase) -> Checked<BuyPurchase> {
+fn buy_purchase(wire: &pb::BuyPurchase) -> Validated<BuyPurchase> {
     let purchase = planning::purchase(wire.purchase_id)?;
     let order = wire.order.as_ref().ok_or_else(|| Invalid::missing("order"))?;
     if let Some(field) = first_term(order) {
@@ -317,7 +318,7 @@ fn buy_purchase(wire: &pb::BuyPurchase) -> Checked<BuyPurchase> {
     Ok(BuyPurchase { purchase, order })
 }
 
-fn pricing(wire: &pb::new_order::Pricing, side: Side) -> Checked<Pricing> {
+fn pricing(wire: &pb::new_order::Pricing, side: Side) -> Validated<Pricing> {
     use pb::new_order::Pricing as Wire;
     match *wire {
         Wire::LimitPrice(limit) => price(limit, "limit_price").map(Pricing::Limit),
@@ -329,16 +330,16 @@ fn pricing(wire: &pb::new_order::Pricing, side: Side) -> Checked<Pricing> {
     }
 }
 
-fn time_in_force(wire: i32, pricing: &Pricing, waits: bool) -> Checked<TimeInForce> {
-    let asked = choice(wire, TimeInForce::from_number, "time_in_force")?;
+fn time_in_force(wire: i32, pricing: &Pricing, waits: bool) -> Validated<TimeInForce> {
+    let requested = optional_enum(wire, TimeInForce::from_number, "time_in_force")?;
     // A stop market order waits for its trigger, so it needs the same time-in-force options as a limit order.
     if waits || matches!(pricing, Pricing::Limit(_)) {
-        if waits && asked == Some(TimeInForce::GoodForAuction) {
+        if waits && requested == Some(TimeInForce::GoodForAuction) {
             return Err(Invalid::not_allowed("time_in_force", "cannot be good-for-auction for a stop order"));
         }
-        return Ok(asked.unwrap_or(TimeInForce::GoodTillCancel));
+        return Ok(requested.unwrap_or(TimeInForce::GoodTillCancel));
     }
-    match asked.unwrap_or(TimeInForce::ImmediateOrCancel) {
+    match requested.unwrap_or(TimeInForce::ImmediateOrCancel) {
         TimeInForce::GoodForAuction if matches!(pricing, Pricing::MarketToPrice(_)) => Ok(TimeInForce::GoodForAuction),
         immediate if !stays(immediate) => Ok(immediate),
         _ => Err(Invalid::not_allowed(
@@ -352,7 +353,7 @@ fn time_in_force(wire: i32, pricing: &Pricing, waits: bool) -> Checked<TimeInFor
 ///
 /// # Errors
 /// Returns [`Invalid`] if the reference is missing or its id is invalid.
-pub fn order_reference(wire: Option<&pb::OrderReference>) -> Checked<OrderRef> {
+pub fn order_reference(wire: Option<&pb::OrderReference>) -> Validated<OrderRef> {
     use pb::order_reference::Reference;
     let reference = wire.and_then(|wire| wire.reference.as_ref()).ok_or_else(|| Invalid::missing("order"))?;
     match reference {
@@ -362,7 +363,7 @@ pub fn order_reference(wire: Option<&pb::OrderReference>) -> Checked<OrderRef> {
     .map_err(|e| e.within("order"))
 }
 
-fn replace_order(wire: &pb::ReplaceOrder) -> Checked<ReplaceOrder> {
+fn replace_order(wire: &pb::ReplaceOrder) -> Validated<ReplaceOrder> {
     let limit = if wire.limit_price == 0 { None } else { Some(price(wire.limit_price, "limit_price")?) };
     Ok(ReplaceOrder {
         account: account(wire.account_id, "account_id")?,
@@ -372,11 +373,11 @@ fn replace_order(wire: &pb::ReplaceOrder) -> Checked<ReplaceOrder> {
     })
 }
 
-fn cancel_order(wire: &pb::CancelOrder) -> Checked<CancelOrder> {
+fn cancel_order(wire: &pb::CancelOrder) -> Validated<CancelOrder> {
     Ok(CancelOrder { account: account(wire.account_id, "account_id")?, order: order_reference(wire.order.as_ref())? })
 }
 
-fn cancel_all_after(wire: &pb::CancelAllAfter) -> Checked<CancelAllAfter> {
+fn cancel_all_after(wire: &pb::CancelAllAfter) -> Validated<CancelAllAfter> {
     if wire.seconds > CancelAllAfter::SECONDS_MAX {
         let message = format!("must be at most {}", CancelAllAfter::SECONDS_MAX);
         return Err(Invalid::new("seconds", Reason::OutOfRange, message));
@@ -384,10 +385,10 @@ fn cancel_all_after(wire: &pb::CancelAllAfter) -> Checked<CancelAllAfter> {
     Ok(CancelAllAfter { account: account(wire.account_id, "account_id")?, seconds: wire.seconds })
 }
 
-fn mass_cancel(wire: &pb::MassCancel) -> Checked<MassCancel> {
+fn mass_cancel(wire: &pb::MassCancel) -> Validated<MassCancel> {
     Ok(MassCancel {
         account: account(wire.account_id, "account_id")?,
         market: (wire.market_id != 0).then_some(counterfoil_core::types::MarketId(wire.market_id)),
-        side: choice(wire.side, Side::from_number, "side")?,
+        side: optional_enum(wire.side, Side::from_number, "side")?,
     })
 }

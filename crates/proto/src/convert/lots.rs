@@ -45,8 +45,8 @@ pub(super) fn set(set: &LotSet) -> pb::LotSet {
         LotChange::Release(reason) => Change::Release(reason.to_string()),
     };
     let known = terms(&set.terms);
-    let said = pb::SetLot { asset_id: known.asset_id, lot: known.lot.clone(), change: Some(change) };
-    pb::LotSet { terms: Some(known), set: Some(said) }
+    let command = pb::SetLot { asset_id: known.asset_id, lot: known.lot.clone(), change: Some(change) };
+    pb::LotSet { terms: Some(known), set: Some(command) }
 }
 
 /// Converts a location's holding of a lot to protobuf.

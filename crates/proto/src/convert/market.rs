@@ -1,7 +1,7 @@
 //! Validation and conversion of market schedules, price bands and trading limits.
 
 use super::event::unsigned;
-use super::shape::{account, amount_or_zero, asset, chosen, market};
+use super::shape::{account, amount_or_zero, asset, market, required_enum};
 use super::{Invalid, Reason, wire_number};
 use crate::v1 as pb;
 use counterfoil_core::command::{
@@ -9,21 +9,21 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::types::{Phase, Timestamp};
 
-type Checked<T> = Result<T, Invalid>;
+type Validated<T> = Result<T, Invalid>;
 
 /// Validates and converts a market's schedule.
 ///
 /// # Errors
 /// Returns [`Invalid`] if there are too many changes or their times are not strictly ascending.
-pub fn set_schedule(wire: &pb::SetMarketSchedule) -> Checked<Box<SetMarketSchedule>> {
+pub fn set_schedule(wire: &pb::SetMarketSchedule) -> Validated<Box<SetMarketSchedule>> {
     if wire.changes.len() > SetMarketSchedule::CHANGES_MAX {
         let message = format!("must have at most {} items", SetMarketSchedule::CHANGES_MAX);
         return Err(Invalid::new("changes", Reason::TooMany, message));
     }
     let change = |wire: &pb::PhaseChange| {
-        Ok(PhaseChange { at: Timestamp(wire.time), phase: chosen(wire.phase, Phase::from_number, "phase")? })
+        Ok(PhaseChange { at: Timestamp(wire.time), phase: required_enum(wire.phase, Phase::from_number, "phase")? })
     };
-    let changes: Checked<Vec<PhaseChange>> = wire.changes.iter().map(change).collect();
+    let changes: Validated<Vec<PhaseChange>> = wire.changes.iter().map(change).collect();
     let changes = changes.map_err(|error| error.within("changes"))?;
     if !changes.is_sorted_by(|one, next| one.at < next.at) {
         return Err(Invalid::not_allowed("changes", "must be in strictly ascending order of time"));
@@ -35,7 +35,7 @@ pub fn set_schedule(wire: &pb::SetMarketSchedule) -> Checked<Box<SetMarketSchedu
 ///
 /// # Errors
 /// Returns [`Invalid`] if a value is too large.
-pub fn set_price_bands(wire: &pb::SetPriceBands) -> Checked<SetPriceBands> {
+pub fn set_price_bands(wire: &pb::SetPriceBands) -> Validated<SetPriceBands> {
     let bands = wire.bands.unwrap_or_default();
     for (value, most, field) in [
         (bands.static_band, PriceBands::UNIT, "bands.static_band"),
@@ -55,7 +55,7 @@ pub fn set_price_bands(wire: &pb::SetPriceBands) -> Checked<SetPriceBands> {
 ///
 /// # Errors
 /// Returns [`Invalid`] if an id is missing or a limit is too large.
-pub fn set_trading_limits(wire: &pb::SetTradingLimits) -> Checked<SetTradingLimits> {
+pub fn set_trading_limits(wire: &pb::SetTradingLimits) -> Validated<SetTradingLimits> {
     let limits = wire.limits.unwrap_or_default();
     let limits = TradingLimits {
         order_max: amount_or_zero(limits.order_max, "limits.order_max")?,

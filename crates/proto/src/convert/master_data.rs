@@ -11,18 +11,18 @@ use counterfoil_core::command::{
 use counterfoil_core::production::records::ItemDetails;
 use counterfoil_core::types::{AccountId, Day};
 
-type Checked<T> = Result<T, Invalid>;
+type Validated<T> = Result<T, Invalid>;
 
-fn ensure(holds: bool, field: &str, message: &str) -> Checked<()> {
+fn ensure(holds: bool, field: &str, message: &str) -> Validated<()> {
     if holds { Ok(()) } else { Err(Invalid::new(field, Reason::OutOfRange, message)) }
 }
 
 /// Converts an optional nested message, prefixing errors with `field`.
-fn part<W, T>(wire: Option<&W>, field: &str, read: impl FnOnce(&W) -> Checked<T>) -> Checked<Option<T>> {
+fn part<W, T>(wire: Option<&W>, field: &str, read: impl FnOnce(&W) -> Validated<T>) -> Validated<Option<T>> {
     wire.map(read).transpose().map_err(|invalid| invalid.within(field))
 }
 
-pub(super) fn describe_item(wire: &pb::DescribeItem) -> Checked<Box<DescribeItem>> {
+pub(super) fn describe_item(wire: &pb::DescribeItem) -> Validated<Box<DescribeItem>> {
     let substitutes =
         |it: &pb::Substitutes| list(&it.substitutes, DescribeItem::SUBSTITUTES_MAX, "substitutes", substitute);
     let suppliers = |it: &pb::Suppliers| list(&it.suppliers, DescribeItem::SUPPLIERS_MAX, "suppliers", supplier);
@@ -41,7 +41,7 @@ pub(super) fn describe_item(wire: &pb::DescribeItem) -> Checked<Box<DescribeItem
 ///
 /// # Errors
 /// Returns [`Invalid`] for the first invalid field.
-pub fn units(wire: &pb::Units) -> Checked<Units> {
+pub fn units(wire: &pb::Units) -> Validated<Units> {
     let conversion = |it: &pb::UnitConversion| {
         Ok(Conversion { unit: line(&it.unit, "unit")?, quantity: quantity(it.quantity, "quantity")? })
     };
@@ -50,7 +50,7 @@ pub fn units(wire: &pb::Units) -> Checked<Units> {
     ensure(units.is_whole(), "conversions", "must each have a unique, non-empty unit name").map(|()| units)
 }
 
-fn substitute(wire: &pb::Substitute) -> Checked<Substitute> {
+fn substitute(wire: &pb::Substitute) -> Validated<Substitute> {
     Ok(Substitute {
         item: asset(wire.item_id, "item_id")?,
         quantity: quantity(wire.quantity, "quantity")?,
@@ -58,7 +58,7 @@ fn substitute(wire: &pb::Substitute) -> Checked<Substitute> {
     })
 }
 
-fn supplier(wire: &pb::Supplier) -> Checked<Supplier> {
+fn supplier(wire: &pb::Supplier) -> Validated<Supplier> {
     let price_break = |it: &pb::PriceBreak| {
         Ok(PriceBreak { from: quantity_or_zero(it.quantity, "quantity")?, price: price(it.unit_price, "unit_price")? })
     };
@@ -82,7 +82,7 @@ fn location(id: u64) -> Option<AccountId> {
     (id != 0).then_some(AccountId(id))
 }
 
-pub(super) fn set_stock_policy(wire: &pb::SetStockPolicy) -> Checked<Box<SetStockPolicy>> {
+pub(super) fn set_stock_policy(wire: &pb::SetStockPolicy) -> Validated<Box<SetStockPolicy>> {
     let key = PolicyKey {
         plant: plant(wire.plant_id)?,
         item: asset(wire.item_id, "item_id")?,
@@ -105,7 +105,7 @@ pub(super) fn set_stock_policy(wire: &pb::SetStockPolicy) -> Checked<Box<SetStoc
     Ok(Box::new(SetStockPolicy { key, policy: part(wire.policy.as_ref(), "policy", policy)? }))
 }
 
-pub(super) fn set_work_centre(wire: &pb::SetWorkCentre) -> Checked<Box<SetWorkCentre>> {
+pub(super) fn set_work_centre(wire: &pb::SetWorkCentre) -> Validated<Box<SetWorkCentre>> {
     let key = WorkCentreKey { plant: plant(wire.plant_id)?, name: code(&wire.work_centre, "work_centre")? };
     let capacity = |it: &pb::Capacity| {
         let day = |it: &pb::DayCapacity| Ok(DayCapacity { day: Day(it.on_day), seconds: it.working_seconds });

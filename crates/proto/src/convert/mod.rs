@@ -48,7 +48,7 @@ macro_rules! wire_number {
 use wire_number;
 
 #[cfg(test)]
-mod words {
+mod enum_tests {
     use crate::v1 as pb;
     use counterfoil_core::types::{
         AccountState, AssetKind, CancelReason, OrderStatus, OverIssue, Phase, PlanState, Role, SelfTradePrevention,
@@ -80,7 +80,7 @@ mod words {
     }
 
     #[test]
-    fn the_core_and_the_wire_have_the_same_words() {
+    fn core_and_protobuf_enums_match() {
         same!(AssetKind, pb::AssetKind, "ASSET_KIND");
         same!(AccountState, pb::AccountState, "ACCOUNT_STATE");
         same!(Side, pb::Side, "SIDE");

@@ -1,7 +1,7 @@
 //! Validation and conversion of the commands, events and state of plans and planned purchases.
 
 use super::production::{list, lot, plant};
-use super::shape::{account, asset, choice, code, command_id, quantity};
+use super::shape::{account, asset, code, command_id, optional_enum, quantity};
 use super::{Invalid, id_bytes, wire_number};
 use crate::v1 as pb;
 use counterfoil_core::command::{
@@ -15,13 +15,13 @@ use counterfoil_core::event::{
 use counterfoil_core::production::records::{PlanLine, ProductionPlan, Purchase, PurchaseTerms};
 use counterfoil_core::types::{AccountId, BomVersion, Day, OverIssue, PlanId, PlanLineId, PurchaseId, Sequence};
 
-type Checked<T> = Result<T, Invalid>;
+type Validated<T> = Result<T, Invalid>;
 
 /// Validates a plan id.
 ///
 /// # Errors
 /// Returns [`Invalid`] if the id is zero.
-pub fn plan(number: u64) -> Checked<PlanId> {
+pub fn plan(number: u64) -> Validated<PlanId> {
     if number == 0 { Err(Invalid::missing("plan_id")) } else { Ok(PlanId(number)) }
 }
 
@@ -29,17 +29,17 @@ pub fn plan(number: u64) -> Checked<PlanId> {
 ///
 /// # Errors
 /// Returns [`Invalid`] if the id is zero.
-pub fn purchase(number: u64) -> Checked<PurchaseId> {
+pub fn purchase(number: u64) -> Validated<PurchaseId> {
     if number == 0 { Err(Invalid::missing("purchase_id")) } else { Ok(PurchaseId(number)) }
 }
 
 /// Validates and converts a `CreatePlan` command.
-pub(super) fn create_plan(wire: &pb::CreatePlan) -> Checked<CreatePlan> {
+pub(super) fn create_plan(wire: &pb::CreatePlan) -> Validated<CreatePlan> {
     Ok(CreatePlan { plant: plant(wire.plant_id)?, name: code(&wire.name, "name")? })
 }
 
 /// Validates and converts a `PlaceCustomerOrder` command.
-pub(super) fn place_customer_order(wire: &pb::PlaceCustomerOrder) -> Checked<PlaceCustomerOrder> {
+pub(super) fn place_customer_order(wire: &pb::PlaceCustomerOrder) -> Validated<PlaceCustomerOrder> {
     if wire.lines.is_empty() {
         return Err(Invalid::missing("lines"));
     }
@@ -52,7 +52,7 @@ pub(super) fn place_customer_order(wire: &pb::PlaceCustomerOrder) -> Checked<Pla
 }
 
 /// Validates and converts a `SetPlanLines` command.
-pub(super) fn set_plan_lines(wire: &pb::SetPlanLines) -> Checked<SetPlanLines> {
+pub(super) fn set_plan_lines(wire: &pb::SetPlanLines) -> Validated<SetPlanLines> {
     Ok(SetPlanLines {
         plan: plan(wire.plan_id)?,
         set: list(&wire.set, SetPlanLines::LINES_MAX, "set", demand_line)?,
@@ -64,7 +64,7 @@ pub(super) fn set_plan_lines(wire: &pb::SetPlanLines) -> Checked<SetPlanLines> {
 ///
 /// # Errors
 /// Returns [`Invalid`] for the first invalid field.
-pub fn demand_line(wire: &pb::DemandLine) -> Checked<DemandLine> {
+pub fn demand_line(wire: &pb::DemandLine) -> Validated<DemandLine> {
     Ok(DemandLine {
         line: PlanLineId(wire.line_id),
         product: asset(wire.product_id, "product_id")?,
@@ -74,7 +74,7 @@ pub fn demand_line(wire: &pb::DemandLine) -> Checked<DemandLine> {
 }
 
 /// Validates and converts a `FirmPlan` command.
-pub(super) fn firm_plan(wire: &pb::FirmPlan) -> Checked<FirmPlan> {
+pub(super) fn firm_plan(wire: &pb::FirmPlan) -> Validated<FirmPlan> {
     let location = account(wire.location_id, "location_id")?;
     Ok(FirmPlan {
         plan: plan(wire.plan_id)?,
@@ -85,13 +85,13 @@ pub(super) fn firm_plan(wire: &pb::FirmPlan) -> Checked<FirmPlan> {
         location,
         output: if wire.output_id == 0 { location } else { account(wire.output_id, "output_id")? },
         backflush: wire.backflush,
-        over_issue: choice(wire.over_issue, OverIssue::from_number, "over_issue")?.unwrap_or(OverIssue::Refuse),
+        over_issue: optional_enum(wire.over_issue, OverIssue::from_number, "over_issue")?.unwrap_or(OverIssue::Refuse),
         orders: list(&wire.orders, FirmPlan::ORDERS_MAX, "orders", order_to_firm)?,
         more: wire.more,
     })
 }
 
-fn order_to_firm(wire: &pb::OrderToFirm) -> Checked<OrderToFirm> {
+fn order_to_firm(wire: &pb::OrderToFirm) -> Validated<OrderToFirm> {
     Ok(OrderToFirm {
         item: asset(wire.item_id, "item_id")?,
         version: wire.version.map(BomVersion),
@@ -102,18 +102,18 @@ fn order_to_firm(wire: &pb::OrderToFirm) -> Checked<OrderToFirm> {
     })
 }
 
-fn demand_peg(wire: &pb::DemandPeg) -> Checked<DemandPeg> {
+fn demand_peg(wire: &pb::DemandPeg) -> Validated<DemandPeg> {
     let quantity = quantity(wire.quantity, "quantity")?;
     Ok(DemandPeg { plan: plan(wire.plan_id)?, line: PlanLineId(wire.line_id), quantity })
 }
 
 /// Validates and converts a `ClosePlan` command.
-pub(super) fn close_plan(wire: &pb::ClosePlan) -> Checked<ClosePlan> {
+pub(super) fn close_plan(wire: &pb::ClosePlan) -> Validated<ClosePlan> {
     Ok(ClosePlan { plan: plan(wire.plan_id)? })
 }
 
 /// Validates and converts a `ReceivePurchase` command.
-pub(super) fn receive_purchase(wire: &pb::ReceivePurchase) -> Checked<ReceivePurchase> {
+pub(super) fn receive_purchase(wire: &pb::ReceivePurchase) -> Validated<ReceivePurchase> {
     Ok(ReceivePurchase {
         purchase: purchase(wire.purchase_id)?,
         quantity: quantity(wire.quantity, "quantity")?,
@@ -121,18 +121,18 @@ pub(super) fn receive_purchase(wire: &pb::ReceivePurchase) -> Checked<ReceivePur
     })
 }
 
-fn receipt(wire: &pb::PurchaseReceipt) -> Checked<PurchaseReceipt> {
+fn receipt(wire: &pb::PurchaseReceipt) -> Validated<PurchaseReceipt> {
     Ok(PurchaseReceipt { from: account(wire.from_account_id, "from_account_id")?, lot: lot(&wire.lot, "lot")? })
 }
 
 /// Validates and converts a `LinkPurchase` command.
-pub(super) fn link_purchase(wire: &pb::LinkPurchase) -> Checked<LinkPurchase> {
+pub(super) fn link_purchase(wire: &pb::LinkPurchase) -> Validated<LinkPurchase> {
     let named = (!wire.client_order_id.is_empty()).then(|| command_id(&wire.client_order_id, "client_order_id"));
     Ok(LinkPurchase { purchase: purchase(wire.purchase_id)?, order: named.transpose()? })
 }
 
 /// Validates and converts a `ClosePurchase` command.
-pub(super) fn close_purchase(wire: &pb::ClosePurchase) -> Checked<ClosePurchase> {
+pub(super) fn close_purchase(wire: &pb::ClosePurchase) -> Validated<ClosePurchase> {
     Ok(ClosePurchase { purchase: purchase(wire.purchase_id)? })
 }
 

@@ -1,6 +1,6 @@
 //! Validation and conversion of production and inventory commands.
 
-use super::shape::{account, amount_or_zero, asset, choice, chosen, code, price, quantity};
+use super::shape::{account, amount_or_zero, asset, code, optional_enum, price, quantity, required_enum};
 use super::{Invalid, Reason};
 use crate::v1 as pb;
 use counterfoil_core::command::{
@@ -14,42 +14,42 @@ use counterfoil_core::types::{
     WorkOrderId,
 };
 
-type Checked<T> = Result<T, Invalid>;
+type Validated<T> = Result<T, Invalid>;
 
 /// Validates a plant id.
-pub(super) fn plant(number: u32) -> Checked<PlantId> {
+pub(super) fn plant(number: u32) -> Validated<PlantId> {
     if number == 0 { Err(Invalid::missing("plant_id")) } else { Ok(PlantId(number)) }
 }
 
 /// Validates a work order id.
-pub(super) fn work_order(number: u64) -> Checked<WorkOrderId> {
+pub(super) fn work_order(number: u64) -> Validated<WorkOrderId> {
     if number == 0 { Err(Invalid::missing("work_order_id")) } else { Ok(WorkOrderId(number)) }
 }
 
 /// Validates an optional lot number.
-pub(super) fn lot(text: &str, field: &str) -> Checked<Option<Code>> {
+pub(super) fn lot(text: &str, field: &str) -> Validated<Option<Code>> {
     if text.is_empty() { Ok(None) } else { code(text, field).map(Some) }
 }
 
 /// Validates a quantity that may be zero.
-pub(super) fn quantity_or_zero(number: u64, field: &str) -> Checked<Quantity> {
+pub(super) fn quantity_or_zero(number: u64, field: &str) -> Validated<Quantity> {
     amount_or_zero(number, field).map(|amount| Quantity(amount.0.unsigned_abs()))
 }
 
-fn at_most<T>(list: &[T], most: usize, field: &str) -> Checked<()> {
+fn at_most<T>(list: &[T], most: usize, field: &str) -> Validated<()> {
     let too_many = || Invalid::new(field, Reason::TooMany, format!("must have at most {most} items"));
     if list.len() > most { Err(too_many()) } else { Ok(()) }
 }
 
 /// Converts a list of at most `most` elements, adding the element's index to the path of an error.
-pub fn list<W, T>(wire: &[W], most: usize, field: &str, item: impl Fn(&W) -> Checked<T>) -> Checked<Vec<T>> {
+pub fn list<W, T>(wire: &[W], most: usize, field: &str, item: impl Fn(&W) -> Validated<T>) -> Validated<Vec<T>> {
     at_most(wire, most, field)?;
-    let items = wire.iter().enumerate().map(|(place, wire)| item(wire).map_err(|e| e.within_item(field, place)));
+    let items = wire.iter().enumerate().map(|(index, wire)| item(wire).map_err(|e| e.within_item(field, index)));
     items.collect()
 }
 
 /// Validates and converts a `DefinePlant` command.
-pub(super) fn define_plant(wire: &pb::DefinePlant) -> Checked<DefinePlant> {
+pub(super) fn define_plant(wire: &pb::DefinePlant) -> Validated<DefinePlant> {
     at_most(&wire.location_ids, DefinePlant::LOCATIONS_MAX, "location_ids")?;
     let locations = wire.location_ids.iter().map(|number| account(*number, "location_ids"));
     Ok(DefinePlant {
@@ -58,12 +58,12 @@ pub(super) fn define_plant(wire: &pb::DefinePlant) -> Checked<DefinePlant> {
         production: account(wire.production_account_id, "production_account_id")?,
         scrap: account(wire.scrap_account_id, "scrap_account_id")?,
         adjustment: account(wire.adjustment_account_id, "adjustment_account_id")?,
-        locations: locations.collect::<Checked<_>>()?,
+        locations: locations.collect::<Validated<_>>()?,
     })
 }
 
 /// Validates and converts a `SetCalendar` command.
-pub(super) fn set_calendar(wire: &pb::SetCalendar) -> Checked<SetCalendar> {
+pub(super) fn set_calendar(wire: &pb::SetCalendar) -> Validated<SetCalendar> {
     at_most(&wire.holidays, SetCalendar::HOLIDAYS_MAX, "holidays")?;
     let out_of_range = |field, message: &str| Invalid::new(field, Reason::OutOfRange, message);
     let weekdays = u8::try_from(wire.weekdays).ok().filter(|days| (1..=SetCalendar::EVERY_DAY).contains(days));
@@ -82,10 +82,10 @@ pub(super) fn set_calendar(wire: &pb::SetCalendar) -> Checked<SetCalendar> {
 }
 
 /// Validates and converts a `DefineItem` command.
-pub(super) fn define_item(wire: &pb::DefineItem) -> Checked<DefineItem> {
+pub(super) fn define_item(wire: &pb::DefineItem) -> Validated<DefineItem> {
     Ok(DefineItem {
         asset: asset(wire.asset_id, "asset_id")?,
-        source: chosen(wire.source, Source::from_number, "source")?,
+        source: required_enum(wire.source, Source::from_number, "source")?,
         lead_days: wire.lead_days,
         lot_rule: lot_rule(wire.lot_rule.as_ref()).map_err(|e| e.within("lot_rule"))?,
         safety_stock: quantity_or_zero(wire.safety_stock, "safety_stock")?,
@@ -100,7 +100,7 @@ pub(super) fn define_item(wire: &pb::DefineItem) -> Checked<DefineItem> {
     })
 }
 
-fn lot_rule(wire: Option<&pb::LotRule>) -> Checked<LotRule> {
+fn lot_rule(wire: Option<&pb::LotRule>) -> Validated<LotRule> {
     use pb::lot_rule::Rule;
     match wire.and_then(|wire| wire.rule) {
         None => Ok(LotRule::LotForLot),
@@ -113,7 +113,7 @@ fn lot_rule(wire: Option<&pb::LotRule>) -> Checked<LotRule> {
 }
 
 /// Validates and converts a `DefineBom` command.
-pub(super) fn define_bom(wire: &pb::DefineBom) -> Checked<DefineBom> {
+pub(super) fn define_bom(wire: &pb::DefineBom) -> Validated<DefineBom> {
     Ok(DefineBom {
         product: asset(wire.product_id, "product_id")?,
         version: BomVersion(wire.version),
@@ -125,7 +125,7 @@ pub(super) fn define_bom(wire: &pb::DefineBom) -> Checked<DefineBom> {
     })
 }
 
-fn bom_line(wire: &pb::BomLine) -> Checked<BomLine> {
+fn bom_line(wire: &pb::BomLine) -> Validated<BomLine> {
     if wire.attrition > Attrition::UNIT {
         let message = format!("must be at most {}", Attrition::UNIT);
         return Err(Invalid::new("attrition", Reason::OutOfRange, message));
@@ -140,11 +140,11 @@ fn bom_line(wire: &pb::BomLine) -> Checked<BomLine> {
     })
 }
 
-fn by_product(wire: &pb::ByProduct) -> Checked<ByProduct> {
+fn by_product(wire: &pb::ByProduct) -> Validated<ByProduct> {
     Ok(ByProduct { asset: asset(wire.asset_id, "asset_id")?, quantity: quantity(wire.quantity, "quantity")? })
 }
 
-fn operation(wire: &pb::Operation) -> Checked<Operation> {
+fn operation(wire: &pb::Operation) -> Validated<Operation> {
     Ok(Operation {
         work_centre: code(&wire.work_centre, "work_centre")?,
         setup_seconds: wire.setup_seconds,
@@ -155,7 +155,7 @@ fn operation(wire: &pb::Operation) -> Checked<Operation> {
 }
 
 /// Validates and converts a `ReceiveStock` command.
-pub(super) fn receive_stock(wire: &pb::ReceiveStock) -> Checked<ReceiveStock> {
+pub(super) fn receive_stock(wire: &pb::ReceiveStock) -> Validated<ReceiveStock> {
     Ok(ReceiveStock {
         location: account(wire.location_id, "location_id")?,
         asset: asset(wire.asset_id, "asset_id")?,
@@ -166,7 +166,7 @@ pub(super) fn receive_stock(wire: &pb::ReceiveStock) -> Checked<ReceiveStock> {
 }
 
 /// Validates and converts an `IssueStock` command.
-pub(super) fn issue_stock(wire: &pb::IssueStock) -> Checked<IssueStock> {
+pub(super) fn issue_stock(wire: &pb::IssueStock) -> Validated<IssueStock> {
     Ok(IssueStock {
         location: account(wire.location_id, "location_id")?,
         asset: asset(wire.asset_id, "asset_id")?,
@@ -177,7 +177,7 @@ pub(super) fn issue_stock(wire: &pb::IssueStock) -> Checked<IssueStock> {
 }
 
 /// Validates and converts an `AdjustStock` command.
-pub(super) fn adjust_stock(wire: &pb::AdjustStock) -> Checked<AdjustStock> {
+pub(super) fn adjust_stock(wire: &pb::AdjustStock) -> Validated<AdjustStock> {
     if wire.difference == 0 || wire.difference == i64::MIN {
         return Err(Invalid::new("difference", Reason::OutOfRange, "must be non-zero and fit in 63 bits"));
     }
@@ -191,7 +191,7 @@ pub(super) fn adjust_stock(wire: &pb::AdjustStock) -> Checked<AdjustStock> {
 }
 
 /// Validates and converts a `CountStock` command.
-pub(super) fn count_stock(wire: &pb::CountStock) -> Checked<CountStock> {
+pub(super) fn count_stock(wire: &pb::CountStock) -> Validated<CountStock> {
     Ok(CountStock {
         location: account(wire.location_id, "location_id")?,
         asset: asset(wire.asset_id, "asset_id")?,
@@ -202,7 +202,7 @@ pub(super) fn count_stock(wire: &pb::CountStock) -> Checked<CountStock> {
 }
 
 /// Validates and converts a `ScrapStock` command.
-pub(super) fn scrap_stock(wire: &pb::ScrapStock) -> Checked<ScrapStock> {
+pub(super) fn scrap_stock(wire: &pb::ScrapStock) -> Validated<ScrapStock> {
     Ok(ScrapStock {
         location: account(wire.location_id, "location_id")?,
         asset: asset(wire.asset_id, "asset_id")?,
@@ -213,7 +213,7 @@ pub(super) fn scrap_stock(wire: &pb::ScrapStock) -> Checked<ScrapStock> {
 }
 
 /// Validates and converts a `MoveStock` command.
-pub(super) fn move_stock(wire: &pb::MoveStock) -> Checked<MoveStock> {
+pub(super) fn move_stock(wire: &pb::MoveStock) -> Validated<MoveStock> {
     Ok(MoveStock {
         from: account(wire.from_location_id, "from_location_id")?,
         to: account(wire.to_location_id, "to_location_id")?,
@@ -224,7 +224,7 @@ pub(super) fn move_stock(wire: &pb::MoveStock) -> Checked<MoveStock> {
 }
 
 /// Validates and converts a `CreateWorkOrder` command.
-pub(super) fn create_work_order(wire: &pb::CreateWorkOrder) -> Checked<CreateWorkOrder> {
+pub(super) fn create_work_order(wire: &pb::CreateWorkOrder) -> Validated<CreateWorkOrder> {
     let location = account(wire.location_id, "location_id")?;
     if wire.due_day < wire.start_day {
         return Err(Invalid::new("due_day", Reason::OutOfRange, "must not be before start_day"));
@@ -240,24 +240,24 @@ pub(super) fn create_work_order(wire: &pb::CreateWorkOrder) -> Checked<CreateWor
         due: Day(wire.due_day),
         backflush: wire.backflush,
         optional: wire.optional,
-        over_issue: choice(wire.over_issue, OverIssue::from_number, "over_issue")?.unwrap_or(OverIssue::Refuse),
+        over_issue: optional_enum(wire.over_issue, OverIssue::from_number, "over_issue")?.unwrap_or(OverIssue::Refuse),
     })
 }
 
 /// Validates and converts a `ReleaseWorkOrder` command.
-pub(super) fn release_work_order(wire: &pb::ReleaseWorkOrder) -> Checked<ReleaseWorkOrder> {
+pub(super) fn release_work_order(wire: &pb::ReleaseWorkOrder) -> Validated<ReleaseWorkOrder> {
     Ok(ReleaseWorkOrder { work_order: work_order(wire.work_order_id)?, partial: wire.partial })
 }
 
 /// Validates and converts a `SetWorkOrder` command.
-pub(super) fn set_work_order(wire: &pb::SetWorkOrder) -> Checked<SetWorkOrder> {
+pub(super) fn set_work_order(wire: &pb::SetWorkOrder) -> Validated<SetWorkOrder> {
     Ok(SetWorkOrder {
         work_order: work_order(wire.work_order_id)?,
-        change: chosen(wire.change, WorkOrderChange::from_number, "change")?,
+        change: required_enum(wire.change, WorkOrderChange::from_number, "change")?,
     })
 }
 
-pub(super) fn material(wire: &pb::Material) -> Checked<Material> {
+pub(super) fn material(wire: &pb::Material) -> Validated<Material> {
     Ok(Material {
         component: asset(wire.component_id, "component_id")?,
         quantity: quantity(wire.quantity, "quantity")?,
@@ -266,7 +266,7 @@ pub(super) fn material(wire: &pb::Material) -> Checked<Material> {
 }
 
 /// Validates and converts an `IssueMaterials` command.
-pub(super) fn issue_materials(wire: &pb::IssueMaterials) -> Checked<IssueMaterials> {
+pub(super) fn issue_materials(wire: &pb::IssueMaterials) -> Validated<IssueMaterials> {
     Ok(IssueMaterials {
         work_order: work_order(wire.work_order_id)?,
         materials: list(&wire.materials, EXPLOSION_MAX, "materials", material)?,
@@ -274,7 +274,7 @@ pub(super) fn issue_materials(wire: &pb::IssueMaterials) -> Checked<IssueMateria
 }
 
 /// Validates and converts a `ReturnMaterials` command.
-pub(super) fn return_materials(wire: &pb::ReturnMaterials) -> Checked<ReturnMaterials> {
+pub(super) fn return_materials(wire: &pb::ReturnMaterials) -> Validated<ReturnMaterials> {
     let returned = wire.material.as_ref().ok_or_else(|| Invalid::missing("material"))?;
     Ok(ReturnMaterials {
         work_order: work_order(wire.work_order_id)?,
@@ -283,13 +283,13 @@ pub(super) fn return_materials(wire: &pb::ReturnMaterials) -> Checked<ReturnMate
 }
 
 /// Checks that at least one of the quantities is positive.
-pub(super) fn some(quantities: &[Quantity], field: &str) -> Checked<()> {
+pub(super) fn some(quantities: &[Quantity], field: &str) -> Validated<()> {
     let nothing = quantities.iter().all(|quantity| quantity.0 == 0);
     if nothing { Err(Invalid::new(field, Reason::Missing, "or another quantity must be positive")) } else { Ok(()) }
 }
 
 /// Validates and converts a `ReportOperation` command.
-pub(super) fn report_operation(wire: &pb::ReportOperation) -> Checked<ReportOperation> {
+pub(super) fn report_operation(wire: &pb::ReportOperation) -> Validated<ReportOperation> {
     let (good, scrap) = (quantity_or_zero(wire.good, "good")?, quantity_or_zero(wire.scrap, "scrap")?);
     some(&[good, scrap], "good")?;
     let work_order = work_order(wire.work_order_id)?;
@@ -297,7 +297,7 @@ pub(super) fn report_operation(wire: &pb::ReportOperation) -> Checked<ReportOper
 }
 
 /// Validates and converts a `CompleteWorkOrder` command.
-pub(super) fn complete_work_order(wire: &pb::CompleteWorkOrder) -> Checked<CompleteWorkOrder> {
+pub(super) fn complete_work_order(wire: &pb::CompleteWorkOrder) -> Validated<CompleteWorkOrder> {
     let good = quantity_or_zero(wire.good, "good")?;
     let scrap = quantity_or_zero(wire.scrap, "scrap")?;
     let loss = quantity_or_zero(wire.loss, "loss")?;

@@ -11,7 +11,7 @@ use counterfoil_core::production::records::{
     Bom, Calendar, Item, ItemDetails, Lot, LotTerms, OperationProgress, OrderYield, Plant, Requirement, WorkOrder,
     cost_rounded,
 };
-use counterfoil_core::production::{BomView, GrossNeed, ItemStock, Shortage, StockCause, StockValue, Worth};
+use counterfoil_core::production::{BomView, GrossNeed, ItemStock, Shortage, StockCause, StockValue, Valuation};
 use counterfoil_core::types::{AssetId, Day, Quantity, WorkOrderId};
 
 /// A total for this item is too large for its response field.
@@ -130,13 +130,13 @@ pub fn stock_level(
 ///
 /// # Errors
 /// Returns [`TooLarge`] if a total quantity or its value does not fit in 63 bits.
-pub fn stock_value(item: &Item, value: &StockValue, days: &[(Day, Worth)]) -> Result<pb::StockValue, TooLarge> {
+pub fn stock_value(item: &Item, value: &StockValue, days: &[(Day, Valuation)]) -> Result<pb::StockValue, TooLarge> {
     let number = |number: i128| i64::try_from(number).map_err(|_| TooLarge(item.asset));
-    let change = |(cause, worth): &(StockCause, Worth)| {
+    let change = |(cause, worth): &(StockCause, Valuation)| {
         let (quantity, value) = (number(worth.quantity)?, number(worth.value)?);
         Ok(pb::StockChange { cause: stock_cause(*cause).into(), quantity, value })
     };
-    let day = |(day, worth): &(Day, Worth)| {
+    let day = |(day, worth): &(Day, Valuation)| {
         Ok(pb::DayValue { on_day: day.0, quantity: number(worth.quantity)?, value: number(worth.value)? })
     };
     Ok(pb::StockValue {

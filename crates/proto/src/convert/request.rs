@@ -1,6 +1,6 @@
 //! Validation of query parameters: consistency levels, ids, page sizes and filters.
 
-use super::shape::choice;
+use super::shape::optional_enum;
 use super::{Invalid, Reason, production, shape};
 use crate::v1 as pb;
 use counterfoil_core::command::{CommandKey, Scope};
@@ -109,7 +109,7 @@ pub fn work_order_id(number: u64) -> Result<WorkOrderId, Invalid> {
 /// # Errors
 /// Returns [`Invalid`] if the value is unknown.
 pub fn work_order_state_or_all(number: i32, field: &str) -> Result<Option<WorkOrderState>, Invalid> {
-    choice(number, WorkOrderState::from_number, field)
+    optional_enum(number, WorkOrderState::from_number, field)
 }
 
 /// Validates a lot number.
@@ -141,7 +141,7 @@ pub fn user_data(bytes: &[u8], field: &str) -> Result<u128, Invalid> {
 /// # Errors
 /// Returns [`Invalid`] if the value is unknown.
 pub fn side_or_both(number: i32, field: &str) -> Result<Option<Side>, Invalid> {
-    choice(number, Side::from_number, field)
+    optional_enum(number, Side::from_number, field)
 }
 
 /// Validates the idempotency key in a `GetCommandResult` request.
@@ -149,7 +149,7 @@ pub fn side_or_both(number: i32, field: &str) -> Result<Option<Side>, Invalid> {
 /// # Errors
 /// Returns [`Invalid`] if the scope, account or id is invalid.
 pub fn command_key(wire: &pb::GetCommandResultRequest) -> Result<CommandKey, Invalid> {
-    let scope = shape::chosen(wire.scope, Scope::from_number, "scope")?;
+    let scope = shape::required_enum(wire.scope, Scope::from_number, "scope")?;
     let account = match scope {
         Scope::Trading => shape::account(wire.account_id, "account_id")?,
         Scope::Admin | Scope::Transfer | Scope::Production if wire.account_id != 0 => {

@@ -92,10 +92,10 @@ impl WithResults for pb::SessionResponse {
 /// memory before the first is encoded.
 #[derive(Debug)]
 pub struct ResultWriter<M> {
-    answer: Vec<u8>,
+    response: Vec<u8>,
     /// A scratch buffer sized for the largest result so far. prost writes integers byte by byte, and a `Vec` would
     /// check its capacity for every byte.
-    room: Vec<u8>,
+    scratch: Vec<u8>,
     message: PhantomData<fn() -> M>,
 }
 
@@ -112,34 +112,34 @@ impl<M: WithResults> ResultWriter<M> {
     /// Starts a response with the fields of `head` and capacity for `count` results.
     #[must_use]
     pub fn new(head: &M, count: usize) -> Self {
-        let mut answer = Vec::with_capacity(head.encoded_len() + count * RESULT_BYTES);
-        head.encode_raw(&mut answer);
-        Self { answer, room: Vec::new(), message: PhantomData }
+        let mut response = Vec::with_capacity(head.encoded_len() + count * RESULT_BYTES);
+        head.encode_raw(&mut response);
+        Self { response, scratch: Vec::new(), message: PhantomData }
     }
 
     /// Appends the result of the command with this id.
     pub fn result(&mut self, id: &Bytes, summary: &Summary, duplicate: bool) {
         let enough = RESULT_BYTES_MAX + id.len() + (summary.balances.len() + summary.lacking.len()) * PART_BYTES_MAX;
-        if self.room.len() < enough {
-            self.room.resize(enough, 0);
+        if self.scratch.len() < enough {
+            self.scratch.resize(enough, 0);
         }
-        let mut rest = &mut self.room[..enough];
+        let mut rest = &mut self.scratch[..enough];
         write_result(id, summary, duplicate, &mut rest);
         let len = enough - rest.len();
-        encoding::encode_key(M::RESULTS_TAG, WireType::LengthDelimited, &mut self.answer);
-        encoding::encode_varint(len as u64, &mut self.answer);
-        self.answer.extend_from_slice(&self.room[..len]);
+        encoding::encode_key(M::RESULTS_TAG, WireType::LengthDelimited, &mut self.response);
+        encoding::encode_varint(len as u64, &mut self.response);
+        self.response.extend_from_slice(&self.scratch[..len]);
     }
 
     /// Appends the result of a command whose id was already used by the command whose record starts at `sequence`.
     pub fn id_reused(&mut self, id: Bytes, sequence: Sequence) {
-        message::encode(M::RESULTS_TAG, &id_reused(id, sequence), &mut self.answer);
+        message::encode(M::RESULTS_TAG, &id_reused(id, sequence), &mut self.response);
     }
 
     /// Returns the encoded response.
     #[must_use]
     pub fn finish(self) -> Encoded<M> {
-        Encoded::new(self.answer)
+        Encoded::new(self.response)
     }
 }
 
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_result_has_room() {
+    fn largest_result_fits_the_scratch_buffer() {
         for number in [u64::MAX, u64::MAX - 1] {
             let mut longest = summary(&[number; 64]);
             let mut even = summary(&[u64::MAX - 1; 64]);
@@ -303,13 +303,13 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_written_is_what_the_messages_are_encoded_to(
+        fn writer_output_matches_message_encoding(
             given in vec((vec(any::<u8>(), 0..17).prop_map(Bytes::from), numbers(), any::<bool>()), 0..5),
             reused in proptest::option::of(any::<u64>().prop_map(Sequence)),
             request_number in any::<u64>(),
         ) {
             let given: Vec<_> = given.into_iter().map(|(id, numbers, again)| (id, summary(&numbers), again)).collect();
-            let mut results: Vec<_> = given.iter().map(|(id, told, again)| result(id.clone(), told, *again)).collect();
+            let mut results: Vec<_> = given.iter().map(|(id, summary_of, again)| result(id.clone(), summary_of, *again)).collect();
             results.extend(reused.map(|sequence| id_reused(Bytes::from_static(&[9; 16]), sequence)));
 
             let batch = pb::SubmitResponse { results: results.clone() }.encode_to_vec();
@@ -319,10 +319,10 @@ mod tests {
                 prop_assert_eq!(written(&pb::ExecuteResponse::default(), &given, reused).encode_to_vec(), single);
             }
             let head = pb::SessionResponse { request_number, ..Default::default() };
-            let answer = pb::SessionResponse { results, ..head.clone() }.encode_to_vec();
-            prop_assert_eq!(written(&head, &given, reused).encode_to_vec(), &answer[..]);
-            let read = Encoded::<pb::SessionResponse>::decode(&answer[..]).expect("the response is valid");
-            prop_assert_eq!(read.encode_to_vec(), answer);
+            let response = pb::SessionResponse { results, ..head.clone() }.encode_to_vec();
+            prop_assert_eq!(written(&head, &given, reused).encode_to_vec(), &response[..]);
+            let read = Encoded::<pb::SessionResponse>::decode(&response[..]).expect("the response is valid");
+            prop_assert_eq!(read.encode_to_vec(), response);
         }
     }
 }

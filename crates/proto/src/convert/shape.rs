@@ -76,10 +76,10 @@ impl Invalid {
         self
     }
 
-    /// Prefixes the path with the parent message's list `field` and the index `place`.
+    /// Prefixes the path with the parent message's list `field` and the index `index`.
     #[must_use]
-    pub fn within_item(mut self, field: &str, place: usize) -> Self {
-        self.field = format!("{field}[{place}].{}", self.field);
+    pub fn within_item(mut self, field: &str, index: usize) -> Self {
+        self.field = format!("{field}[{index}].{}", self.field);
         self
     }
 }
@@ -184,7 +184,7 @@ pub(super) fn code(text: &str, field: &str) -> Result<Code, Invalid> {
 }
 
 /// Validates an optional enum value.
-pub(super) fn choice<T>(number: i32, from: fn(u8) -> Option<T>, field: &str) -> Result<Option<T>, Invalid> {
+pub(super) fn optional_enum<T>(number: i32, from: fn(u8) -> Option<T>, field: &str) -> Result<Option<T>, Invalid> {
     if number == 0 {
         return Ok(None);
     }
@@ -193,6 +193,6 @@ pub(super) fn choice<T>(number: i32, from: fn(u8) -> Option<T>, field: &str) -> 
 }
 
 /// Validates a required enum value.
-pub(super) fn chosen<T>(number: i32, from: fn(u8) -> Option<T>, field: &str) -> Result<T, Invalid> {
-    choice(number, from, field)?.ok_or_else(|| Invalid::missing(field))
+pub(super) fn required_enum<T>(number: i32, from: fn(u8) -> Option<T>, field: &str) -> Result<T, Invalid> {
+    optional_enum(number, from, field)?.ok_or_else(|| Invalid::missing(field))
 }

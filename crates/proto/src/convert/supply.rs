@@ -14,10 +14,10 @@ use counterfoil_core::event::{CompletionUndone, MaterialsChanged, WorkOrderRepla
 use counterfoil_core::production::EXPLOSION_MAX;
 use counterfoil_core::types::{Day, Price, PurchaseId};
 
-type Checked<T> = Result<T, Invalid>;
+type Validated<T> = Result<T, Invalid>;
 
 /// Validates and converts a `PlacePurchaseOrder` command.
-pub(super) fn place_purchase_order(wire: &pb::PlacePurchaseOrder) -> Checked<PlacePurchaseOrder> {
+pub(super) fn place_purchase_order(wire: &pb::PlacePurchaseOrder) -> Validated<PlacePurchaseOrder> {
     if wire.lines.is_empty() {
         return Err(Invalid::missing("lines"));
     }
@@ -30,7 +30,7 @@ pub(super) fn place_purchase_order(wire: &pb::PlacePurchaseOrder) -> Checked<Pla
     })
 }
 
-fn order_line(wire: &pb::PurchaseOrderLine) -> Checked<PurchaseOrderLine> {
+fn order_line(wire: &pb::PurchaseOrderLine) -> Validated<PurchaseOrderLine> {
     Ok(PurchaseOrderLine {
         planned: (wire.purchase_id != 0).then_some(PurchaseId(wire.purchase_id)),
         item: asset(wire.item_id, "item_id")?,
@@ -41,13 +41,13 @@ fn order_line(wire: &pb::PurchaseOrderLine) -> Checked<PurchaseOrderLine> {
 }
 
 /// Validates and converts a `ConfirmPurchase` command.
-pub(super) fn confirm_purchase(wire: &pb::ConfirmPurchase) -> Checked<ConfirmPurchase> {
+pub(super) fn confirm_purchase(wire: &pb::ConfirmPurchase) -> Validated<ConfirmPurchase> {
     let quantity = quantity(wire.quantity, "quantity")?;
     Ok(ConfirmPurchase { purchase: purchase(wire.purchase_id)?, quantity, due: Day(wire.due_day) })
 }
 
 /// Validates and converts a `ReturnPurchase` command.
-pub(super) fn return_purchase(wire: &pb::ReturnPurchase) -> Checked<ReturnPurchase> {
+pub(super) fn return_purchase(wire: &pb::ReturnPurchase) -> Validated<ReturnPurchase> {
     Ok(ReturnPurchase {
         purchase: purchase(wire.purchase_id)?,
         quantity: quantity(wire.quantity, "quantity")?,
@@ -58,7 +58,7 @@ pub(super) fn return_purchase(wire: &pb::ReturnPurchase) -> Checked<ReturnPurcha
 }
 
 /// Validates and converts a `ReplanWorkOrder` command.
-pub(super) fn replan_work_order(wire: &pb::ReplanWorkOrder) -> Checked<ReplanWorkOrder> {
+pub(super) fn replan_work_order(wire: &pb::ReplanWorkOrder) -> Validated<ReplanWorkOrder> {
     if wire.due_day < wire.start_day {
         return Err(Invalid::new("due_day", Reason::OutOfRange, "must not be before start_day"));
     }
@@ -71,7 +71,7 @@ pub(super) fn replan_work_order(wire: &pb::ReplanWorkOrder) -> Checked<ReplanWor
 }
 
 /// Validates and converts an `UndoCompletion` command.
-pub(super) fn undo_completion(wire: &pb::UndoCompletion) -> Checked<UndoCompletion> {
+pub(super) fn undo_completion(wire: &pb::UndoCompletion) -> Validated<UndoCompletion> {
     let good = quantity_or_zero(wire.good, "good")?;
     let scrap = quantity_or_zero(wire.scrap, "scrap")?;
     let loss = quantity_or_zero(wire.loss, "loss")?;
@@ -101,7 +101,7 @@ pub(super) fn undone(undone: &CompletionUndone) -> pb::CompletionUndone {
 }
 
 /// Validates and converts a `ChangeMaterials` command.
-pub(super) fn change_materials(wire: &pb::ChangeMaterials) -> Checked<ChangeMaterials> {
+pub(super) fn change_materials(wire: &pb::ChangeMaterials) -> Validated<ChangeMaterials> {
     use pb::change_materials::Change;
     let (work_order, component) = (work_order(wire.work_order_id)?, asset(wire.component_id, "component_id")?);
     let change = match wire.change.ok_or_else(|| Invalid::missing("change"))? {
@@ -135,7 +135,7 @@ pub(super) fn materials_changed(changed: &MaterialsChanged) -> pb::MaterialsChan
 }
 
 /// Validates and converts a `Disassemble` command.
-pub(super) fn disassemble(wire: &pb::Disassemble) -> Checked<Box<Disassemble>> {
+pub(super) fn disassemble(wire: &pb::Disassemble) -> Validated<Box<Disassemble>> {
     let location = account(wire.location_id, "location_id")?;
     let product = wire.product.as_ref().ok_or_else(|| Invalid::missing("product"))?;
     let product = material(product).map_err(|invalid| invalid.within("product"))?;

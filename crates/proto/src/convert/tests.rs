@@ -64,7 +64,7 @@ fn with<T>(mut message: T, change: impl FnOnce(&mut T)) -> T {
 const TOO_LARGE: u64 = i64::MAX as u64 + 1;
 
 #[test]
-fn every_wrong_shape_is_named() {
+fn invalid_fields_are_reported_with_path_and_reason() {
     use Reason::{Malformed, Missing, NotAllowed, OutOfRange, UnknownValue, WrongLength};
     use pb::new_order::Pricing::{LimitPrice, QuoteBudget, WorstPrice};
     use pb::order_reference::Reference;
@@ -216,7 +216,7 @@ fn set_time_in_force(command: &mut pb::Command, number: i32) {
 }
 
 #[test]
-fn what_is_left_out_has_its_default() {
+fn unset_fields_get_defaults() {
     let Ok(Body::NewOrder(limit)) = command(&of(Wire::NewOrder(order()))).map(|it| it.body) else {
         panic!("expected a valid order");
     };
@@ -250,25 +250,25 @@ fn what_is_left_out_has_its_default() {
 
 /// Converting a command to core types and back yields the client's original message.
 #[test]
-fn content_survives_the_way_in_and_out() {
-    let asked = with(order(), |it| {
+fn commands_survive_a_round_trip() {
+    let requested = with(order(), |it| {
         it.time_in_force = pb::TimeInForce::GoodTillDate.into();
         it.expires_at = 77;
         it.post_only = true;
         it.self_trade_prevention = pb::SelfTradePrevention::Decrement.into();
     });
-    let Ok(Body::NewOrder(inside)) = command(&of(Wire::NewOrder(asked))).map(|it| it.body) else {
+    let Ok(Body::NewOrder(inside)) = command(&of(Wire::NewOrder(requested))).map(|it| it.body) else {
         panic!("expected a valid order");
     };
-    assert_eq!(super::event::new_order(&inside), asked);
-    let asked = with(transfer(), |it| {
+    assert_eq!(super::event::new_order(&inside), requested);
+    let requested = with(transfer(), |it| {
         it.pending = true;
         it.expires_at = 5;
         it.user_data = id(9);
         it.code = 11;
     });
-    let Ok(Body::Transfer(inside)) = command(&of(Wire::Transfer(asked.clone()))).map(|it| it.body) else {
+    let Ok(Body::Transfer(inside)) = command(&of(Wire::Transfer(requested.clone()))).map(|it| it.body) else {
         panic!("expected a valid transfer");
     };
-    assert_eq!(super::event::transfer(&inside), asked);
+    assert_eq!(super::event::transfer(&inside), requested);
 }

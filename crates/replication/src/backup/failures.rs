@@ -45,25 +45,25 @@ impl Failures {
     /// backup.
     pub fn note(&self, failure: Failure) -> bool {
         let mut all = self.lock();
-        let is_news = all.back().is_none_or(|last| !last.stands || last.text() != failure.text());
+        let is_new = all.back().is_none_or(|last| !last.stands || last.text() != failure.text());
         // Polls of the target repeat constantly and no client waits for them, so skip duplicates.
-        if !is_news && failure.backup.is_empty() {
+        if !is_new && failure.backup.is_empty() {
             return false;
         }
         if all.len() == FAILURES_MAX {
             all.pop_front();
         }
         all.push_back(failure);
-        is_news
+        is_new
     }
 
     /// Marks all failures as resolved, after a job succeeded.
-    pub fn settle(&self) {
+    pub fn resolve_all(&self) {
         self.lock().iter_mut().for_each(|failure| failure.stands = false);
     }
 
     /// Returns the last failure, unless a job has succeeded since.
-    pub fn standing(&self) -> Option<Failure> {
+    pub fn unresolved(&self) -> Option<Failure> {
         self.lock().back().filter(|failure| failure.stands).cloned()
     }
 
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn each_is_kept_for_who_waits_and_told_once() {
+    fn failures_are_kept_per_backup_and_logged_once() {
         let failures = Failures::default();
         assert!(failures.note(failure("a", "full")));
         assert!(!failures.note(failure("b", "full")), "a repeated failure is not new");
@@ -108,9 +108,9 @@ mod tests {
         assert!(failures.note(failure("", "away")));
         assert!(!failures.note(failure("", "away")));
         assert_eq!(failures.all().len(), 3);
-        assert_eq!(failures.standing().map(|failure| failure.reason), Some("away".to_owned()));
-        failures.settle();
-        assert_eq!((failures.standing(), failures.all().len()), (None, 3));
+        assert_eq!(failures.unresolved().map(|failure| failure.reason), Some("away".to_owned()));
+        failures.resolve_all();
+        assert_eq!((failures.unresolved(), failures.all().len()), (None, 3));
         assert!(failures.note(failure("c", "away")), "a job succeeded in between");
         for number in 0..20 {
             failures.note(failure(&number.to_string(), "x"));

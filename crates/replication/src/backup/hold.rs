@@ -15,10 +15,10 @@ use counterfoil_core::types::LogIndex;
 use tokio::time::{MissedTickBehavior, interval};
 
 /// Interval between checks for purgeable entries.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const PURGE_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Sentinel value: no entries are retained.
-const NOTHING: u64 = u64::MAX;
+const NO_HOLD: u64 = u64::MAX;
 
 /// The part of the log that is retained for a backup.
 #[derive(Debug)]
@@ -44,24 +44,24 @@ impl Hold {
 
     /// Stops retaining entries.
     pub fn release(&self) {
-        self.from.store(NOTHING, Ordering::Relaxed);
+        self.from.store(NO_HOLD, Ordering::Relaxed);
     }
 
     /// Retains the whole log while a backup is written, until the returned guard is dropped.
-    pub fn write(&self) -> Writing<'_> {
+    pub fn write(&self) -> WriteGuard<'_> {
         self.writing.store(true, Ordering::Relaxed);
-        Writing(self)
+        WriteGuard(self)
     }
 
     /// Returns the index of the first retained entry.
     #[must_use]
     pub fn from(&self) -> Option<LogIndex> {
-        Some(self.from.load(Ordering::Relaxed)).filter(|from| *from != NOTHING).map(LogIndex)
+        Some(self.from.load(Ordering::Relaxed)).filter(|from| *from != NO_HOLD).map(LogIndex)
     }
 
     /// Returns whether a log of `log_bytes` should be backed up soon, so that it can be purged.
     #[must_use]
-    pub fn presses(&self, log_bytes: u64) -> bool {
+    pub fn is_near_limit(&self, log_bytes: u64) -> bool {
         let waits = self.from().is_some() || self.writing.load(Ordering::Relaxed);
         waits && log_bytes > self.bytes_max / 2
     }
@@ -82,9 +82,9 @@ impl Hold {
 /// A guard that retains the log while a backup is written.
 #[derive(Debug)]
 #[must_use]
-pub struct Writing<'a>(&'a Hold);
+pub struct WriteGuard<'a>(&'a Hold);
 
-impl Drop for Writing<'_> {
+impl Drop for WriteGuard<'_> {
     fn drop(&mut self) {
         self.0.writing.store(false, Ordering::Relaxed);
     }
@@ -95,9 +95,9 @@ impl Replica {
     ///
     /// # Errors
     /// Returns [`Fault::Raft`] if Raft has stopped.
-    pub async fn tend_log(&self, hold: &Hold) -> Result<(), Fault> {
+    pub async fn purge_log_loop(&self, hold: &Hold) -> Result<(), Fault> {
         let kept = self.shared.peers.config().keep_entries;
-        let mut tick = interval(LOOK_EVERY);
+        let mut tick = interval(PURGE_INTERVAL);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tick.tick().await;
@@ -126,21 +126,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_waits_is_kept_until_the_log_outgrows_its_bound() {
+    fn entries_are_retained_until_the_log_exceeds_its_limit() {
         let hold = Hold::new(1_000);
         assert_eq!(hold.purge_end(500, 100, 900), 0, "the start of the next backup is not known yet");
         hold.release();
-        assert_eq!((hold.from(), hold.presses(900)), (None, false));
+        assert_eq!((hold.from(), hold.is_near_limit(900)), (None, false));
         assert_eq!(hold.purge_end(500, 100, 900), 400, "as openraft would");
         hold.keep_from(LogIndex(250));
         assert_eq!(hold.purge_end(500, 100, 900), 250);
         assert_eq!(hold.purge_end(300, 100, 900), 200, "only entries covered by a snapshot are purged");
         assert_eq!(hold.purge_end(50, 100, 900), 0);
-        assert!(hold.presses(501) && !hold.presses(500));
+        assert!(hold.is_near_limit(501) && !hold.is_near_limit(500));
         hold.release();
         let writing = hold.write();
         assert_eq!(hold.purge_end(500, 100, 900), 0, "a backup is reading the log");
-        assert!(hold.presses(501));
+        assert!(hold.is_near_limit(501));
         assert_eq!(hold.purge_end(500, 100, 1_001), 400, "a full disk is worse than one failed backup");
         drop(writing);
         assert_eq!(hold.purge_end(500, 100, 900), 400);

@@ -11,8 +11,8 @@ use tokio::time::{sleep, timeout};
 use super::failures::Failure;
 use super::hold::Hold;
 use super::log::RaftLog;
-use super::schedule::{Schedule, Seen};
-use super::work::{Declined, Job, Work};
+use super::schedule::{Schedule, ScheduleInput};
+use super::work::{DeclineReason, Job, Work};
 use crate::errors::ReadError;
 use crate::health::status::Role;
 use crate::replica::Replica;
@@ -34,13 +34,13 @@ use counterfoil_store::snapshot::{Outbox, SnapshotMeta};
 use counterfoil_store::{Disk, StoreError};
 
 /// Interval between polls of the target.
-const LOOK_EVERY: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// How long the leader waits for the result of an assigned job before it assigns the job again.
-const ASK_AGAIN: Duration = Duration::from_secs(60);
+const REASSIGN_AFTER: Duration = Duration::from_secs(60);
 
 /// A follower that lags by more entries than this is assigned no jobs.
-const BEHIND_MAX: u64 = 10_000;
+const LAG_MAX: u64 = 10_000;
 
 /// Settings of the backup manager.
 #[derive(Debug, Clone)]
@@ -70,7 +70,7 @@ pub struct BackupManagerOptions {
 pub enum RunError {
     /// This node declined the job.
     #[error(transparent)]
-    Declined(#[from] Declined),
+    DeclineReason(#[from] DeclineReason),
 }
 
 /// The status of the backups, as seen by one node.
@@ -96,7 +96,7 @@ pub struct BackupStatus {
 
 /// The cached contents of the target, and the jobs in progress.
 #[derive(Debug, Default)]
-struct Known {
+struct ManagerState {
     catalogue: Catalogue,
     /// Check results by backup id, each with the time it was written.
     findings: BTreeMap<String, (u64, Finding)>,
@@ -106,16 +106,16 @@ struct Known {
     /// Failed backups that may have left objects in the target.
     abandoned: BTreeSet<String>,
     /// The last assigned job, its node, and the time of assignment.
-    given: Option<(Work, NodeId, Instant)>,
+    assigned: Option<(Work, NodeId, Instant)>,
     /// Whether the target has been read at least once.
     seen: bool,
     /// Since when the target has been unreadable, and the error.
-    unread: Option<(Instant, String)>,
+    unreadable: Option<(Instant, String)>,
     /// The backups that the target held before it was found empty. Cleared if any of them reappears.
-    gone: Vec<String>,
+    vanished: Vec<String>,
 }
 
-impl Known {
+impl ManagerState {
     fn findings(&self) -> Vec<Finding> {
         self.findings.values().map(|(_, finding)| finding.clone()).collect()
     }
@@ -124,54 +124,54 @@ impl Known {
     fn compare(&mut self, found: &Catalogue) {
         let old = &self.catalogue.backups;
         if found.backups.is_empty() && !old.is_empty() {
-            self.gone = old.iter().map(|manifest| manifest.id.clone()).collect();
-        } else if self.gone.iter().any(|id| found.find(id).is_some()) {
-            self.gone.clear();
+            self.vanished = old.iter().map(|manifest| manifest.id.clone()).collect();
+        } else if self.vanished.iter().any(|id| found.find(id).is_some()) {
+            self.vanished.clear();
         }
     }
 
     /// Returns a problem with the target itself that needs an operator's attention.
     fn target_alarm(&self, grace: Duration) -> Option<String> {
-        if let Some(newest) = self.gone.last() {
-            let count = self.gone.len();
+        if let Some(newest) = self.vanished.last() {
+            let count = self.vanished.len();
             return Some(format!(
                 "{count} backup(s), up to {newest}, have disappeared from the target: check whether it was \
                  replaced"
             ));
         }
-        let (since, reason) = self.unread.as_ref()?;
+        let (since, reason) = self.unreadable.as_ref()?;
         (since.elapsed() > grace).then(|| format!("the target cannot be read: {reason}"))
     }
 }
 
 #[derive(Debug)]
-struct KeeperInner {
+struct ManagerInner {
     options: BackupManagerOptions,
     replica: Replica,
     readers: Readers,
     cluster: ClusterId,
     hold: Hold,
-    known: Mutex<Known>,
+    known: Mutex<ManagerState>,
     changed: Notify,
 }
 
 /// Schedules, runs and monitors backups. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct BackupManager {
-    shared: Arc<KeeperInner>,
+    shared: Arc<ManagerInner>,
 }
 
 impl BackupManager {
-    /// Starts accepting jobs. The node must run [`Self::look`], [`Self::work`] and [`Self::tend_log`].
+    /// Starts accepting jobs. The node must run [`Self::poll_target`], [`Self::work`] and [`Self::purge_log_loop`].
     #[must_use]
     pub fn new(options: BackupManagerOptions, cluster: ClusterId, replica: Replica, readers: Readers) -> Self {
         replica.backup_jobs().open(identity::NodeId(replica.status().node));
         let hold = Hold::new(options.log_bytes_max);
         let (known, changed) = (Mutex::default(), Notify::new());
-        Self { shared: Arc::new(KeeperInner { options, replica, readers, cluster, hold, known, changed }) }
+        Self { shared: Arc::new(ManagerInner { options, replica, readers, cluster, hold, known, changed }) }
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, ManagerState> {
         self.shared.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -179,32 +179,33 @@ impl BackupManager {
     ///
     /// # Errors
     /// Returns a fault if Raft has stopped.
-    pub async fn tend_log(&self) -> Result<(), crate::Fault> {
-        self.shared.replica.tend_log(&self.shared.hold).await
+    pub async fn purge_log_loop(&self) -> Result<(), crate::Fault> {
+        self.shared.replica.purge_log_loop(&self.shared.hold).await
     }
 
     /// Polls the target in a loop, retains the log for the next backup and, on the leader, assigns jobs that are due.
-    pub async fn look(&self) {
+    pub async fn poll_target(&self) {
         loop {
-            let keeper = self.clone();
-            match machine::blocking(move || keeper.refresh()).await {
+            let manager = self.clone();
+            match machine::blocking(move || manager.refresh()).await {
                 Ok(Ok(())) => {
                     self.hold();
                     self.pace();
-                    self.give_out_what_is_due().await;
+                    self.assign_due_job().await;
                 }
                 Ok(Err(error)) => {
-                    self.complain("listing of backups", "", &error);
-                    self.known().unread.get_or_insert_with(|| (Instant::now(), String::new())).1 = error.to_string();
+                    self.record_failure("listing of backups", "", &error);
+                    self.known().unreadable.get_or_insert_with(|| (Instant::now(), String::new())).1 =
+                        error.to_string();
                 }
                 // The node is stopping.
                 Err(_) => return,
             }
-            let _ = timeout(LOOK_EVERY, self.shared.changed.notified()).await;
+            let _ = timeout(POLL_INTERVAL, self.shared.changed.notified()).await;
         }
     }
 
-    fn complain(&self, work: &str, backup: &str, error: &BackupError) {
+    fn record_failure(&self, work: &str, backup: &str, error: &BackupError) {
         // An orderly shutdown is not a failure.
         if matches!(error, BackupError::Stopped) {
             return;
@@ -220,7 +221,7 @@ impl BackupManager {
     pub async fn failures(&self) -> Vec<(NodeId, Failure)> {
         let replica = &self.shared.replica;
         let own = replica.backup_jobs().failures.all().into_iter().map(|failure| (replica.status().node, failure));
-        own.chain(replica.backup_failures_elsewhere().await).collect()
+        own.chain(replica.peer_backup_failures().await).collect()
     }
 
     /// Removes the leftovers of backups that failed while the target was unavailable.
@@ -254,7 +255,7 @@ impl BackupManager {
         self.clear_abandoned(&catalogue);
         let mut known = self.known();
         known.compare(&catalogue);
-        known.unread = None;
+        known.unreadable = None;
         known.problems = problems.iter().map(ToString::to_string).collect();
         known.catalogue = catalogue;
         known.findings = findings;
@@ -272,18 +273,18 @@ impl BackupManager {
         }
     }
 
-    fn log_presses(&self) -> bool {
-        self.shared.hold.presses(self.shared.replica.log_bytes())
+    fn log_near_limit(&self) -> bool {
+        self.shared.hold.is_near_limit(self.shared.replica.log_bytes())
     }
 
     /// Lifts the rate limit of the running job while the retained log approaches its size limit.
     fn pace(&self) {
         if let Some((_, control)) = &self.known().work {
-            control.hurry(self.log_presses());
+            control.hurry(self.log_near_limit());
         }
     }
 
-    async fn give_out_what_is_due(&self) {
+    async fn assign_due_job(&self) {
         let published = *self.shared.replica.published().borrow();
         if !self.shared.replica.leadership().borrow().serving || published.sequence == Sequence(0) {
             return;
@@ -291,20 +292,27 @@ impl BackupManager {
         let due = {
             let known = self.known();
             let findings = known.findings();
-            let log_presses = self.log_presses();
-            let seen =
-                Seen { catalogue: &known.catalogue, findings: &findings, log_presses, now_ms: machine::unix_ms() };
-            let due = self.shared.options.schedule.due(&seen);
-            let given = |work: &Work| {
-                known.given.as_ref().is_some_and(|(given, _, at)| given == work && at.elapsed() < ASK_AGAIN)
+            let log_near_limit = self.log_near_limit();
+            let seen = ScheduleInput {
+                catalogue: &known.catalogue,
+                findings: &findings,
+                log_near_limit,
+                now_ms: machine::unix_ms(),
             };
-            due.filter(|work| !given(work))
+            let due = self.shared.options.schedule.due(&seen);
+            let assigned = |work: &Work| {
+                known
+                    .assigned
+                    .as_ref()
+                    .is_some_and(|(assigned, _, at)| assigned == work && at.elapsed() < REASSIGN_AFTER)
+            };
+            due.filter(|work| !assigned(work))
         };
         let Some(work) = due else { return };
         match self.run(work.clone()).await {
             Ok((node, backup)) => {
                 tracing::info!(%work, node, backup, "assigned backup job");
-                self.known().given = Some((work, node, Instant::now()));
+                self.known().assigned = Some((work, node, Instant::now()));
             }
             Err(error) => tracing::warn!(%work, %error, "no node accepted the backup job"),
         }
@@ -319,14 +327,14 @@ impl BackupManager {
         let status = self.shared.replica.status();
         if status.role == Role::Leader {
             let last = status.last.map_or(0, |last| last.0);
-            let near = |matched: Option<u64>| matched.is_some_and(|matched| last.saturating_sub(matched) <= BEHIND_MAX);
+            let near = |matched: Option<u64>| matched.is_some_and(|matched| last.saturating_sub(matched) <= LAG_MAX);
             let followers = status.members.iter().filter(|(id, _)| **id != status.node);
             let mut able: Vec<(NodeId, Node)> = followers
                 .filter(|(_, peer)| near(peer.matched.map(|matched| matched.0)))
                 .map(|(id, peer)| (*id, peer.node.clone()))
                 .collect();
             // Prefer the previous assignee: if it is still running this job, it will not start a duplicate.
-            let before = self.known().given.as_ref().map(|(_, node, _)| *node);
+            let before = self.known().assigned.as_ref().map(|(_, node, _)| *node);
             able.sort_by_key(|(id, _)| (Some(*id) != before, *id));
             for (id, node) in able {
                 match self.assign(id, &node, &work).await {
@@ -336,7 +344,7 @@ impl BackupManager {
             }
         }
         match self.shared.replica.backup_jobs().put(work, machine::unix_ms()) {
-            Ok(backup) | Err(Declined::AtIt { backup }) => Ok((status.node, backup)),
+            Ok(backup) | Err(DeclineReason::Duplicate { backup }) => Ok((status.node, backup)),
             Err(declined) => Err(declined.into()),
         }
     }
@@ -346,8 +354,11 @@ impl BackupManager {
         let peers = &self.shared.replica.shared.peers;
         let request =
             pb::AssignBackupWorkRequest { header: Some(peers.route(id).header()), work: Some(wire::backup_work(work)) };
-        let ask = |mut client: Client| async move { client.assign_backup_work(request).await };
-        let answer = peers.ask(id, node, peers.config().call_timeout, ask).await.map_err(|error| error.to_string())?;
+        let request_peer = |mut client: Client| async move { client.assign_backup_work(request).await };
+        let answer = peers
+            .request_peer(id, node, peers.config().call_timeout, request_peer)
+            .await
+            .map_err(|error| error.to_string())?;
         if answer.accepted { Ok(answer.backup_id) } else { Err(answer.reason) }
     }
 
@@ -365,9 +376,9 @@ impl BackupManager {
                 Some(Ok(())) => {
                     let (bytes, took) = (control.bytes(), begun.elapsed());
                     tracing::info!(%work, bytes, ?took, "backup job finished");
-                    self.shared.replica.backup_jobs().failures.settle();
+                    self.shared.replica.backup_jobs().failures.resolve_all();
                 }
-                Some(Err(error)) => self.complain(&work.to_string(), &backup, &error),
+                Some(Err(error)) => self.record_failure(&work.to_string(), &backup, &error),
                 None => return,
             }
             self.shared.changed.notify_one();
@@ -394,11 +405,11 @@ impl BackupManager {
 
     /// Runs one job. Returns `None` if the node is stopping.
     async fn run_job(&self, job: Job, control: Arc<Control>) -> Option<Result<(), BackupError>> {
-        let keeper = self.clone();
+        let manager = self.clone();
         let kind = match job.work {
             Work::BackUp(kind) => kind,
             Work::Check(id, depth) => {
-                let check = move || keeper.check(&keeper.read_catalogue()?, &id, depth, &control);
+                let check = move || manager.check(&manager.read_catalogue()?, &id, depth, &control);
                 return machine::blocking(check).await.ok();
             }
         };
@@ -414,7 +425,7 @@ impl BackupManager {
             Ok(point) => point,
             Err(error) => return Some(Err(BackupError::NotCaughtUp { reason: error.to_string() })),
         };
-        let work = move || keeper.back_up((kind, &job.backup), image.as_ref(), point, &control);
+        let work = move || manager.back_up((kind, &job.backup), image.as_ref(), point, &control);
         machine::blocking(work).await.ok()
     }
 
@@ -434,11 +445,16 @@ impl BackupManager {
         control: &Control,
     ) -> Result<(), BackupError> {
         let (catalogue, findings) = (self.read_catalogue()?, self.known().findings());
-        let seen = Seen { catalogue: &catalogue, findings: &findings, log_presses: false, now_ms: machine::unix_ms() };
+        let seen = ScheduleInput {
+            catalogue: &catalogue,
+            findings: &findings,
+            log_near_limit: false,
+            now_ms: machine::unix_ms(),
+        };
         let made = self.write(&seen.sound(), (kind, id), image, end, control)?;
         let catalogue = self.read_catalogue()?;
         self.check(&catalogue, &made.id, Depth::Parts, control)?;
-        self.retire(&catalogue)
+        self.remove_expired(&catalogue)
     }
 
     fn write(
@@ -449,7 +465,7 @@ impl BackupManager {
         end: Point,
         control: &Control,
     ) -> Result<Manifest, BackupError> {
-        let KeeperInner { options, replica, readers, cluster, .. } = self.shared.as_ref();
+        let ManagerInner { options, replica, readers, cluster, .. } = self.shared.as_ref();
         let node = identity::NodeId(replica.status().node);
         let log = RaftLog(replica.shared.log.clone());
         let origin = Origin { cluster: *cluster, node, image, journal: &readers.journal, log: &log };
@@ -462,7 +478,7 @@ impl BackupManager {
             now_ms: machine::unix_ms,
         };
         let made = match write(options.vault.as_ref(), &origin, &order(kind), control) {
-            Err(error @ BackupError::LogGone { .. }) if kind == Kind::Incremental => {
+            Err(error @ BackupError::LogPurged { .. }) if kind == Kind::Incremental => {
                 tracing::warn!(%error, "cannot create an incremental backup; creating a differential backup instead");
                 write(options.vault.as_ref(), &origin, &order(Kind::Differential), control)
             }
@@ -475,7 +491,7 @@ impl BackupManager {
         if let Err(BackupError::Store(error @ StoreError::Corrupt { .. })) = &made
             && replica.status().members.len() > 1
         {
-            replica.shared.apply.faults().report_unread(error.clone());
+            replica.shared.apply.faults().report_read_error(error.clone());
         }
         made
     }
@@ -496,7 +512,7 @@ impl BackupManager {
         let log_applied = matches!(checked, Ok(true));
         let (problem, kept) = match checked {
             Ok(_) => (None, manifest.end.sequence),
-            Err(error) if error.is_damage() || matches!(error, BackupError::NotRestorable { .. }) => {
+            Err(error) if error.is_corruption() || matches!(error, BackupError::NotRestorable { .. }) => {
                 let survey = check::survey(vault, catalogue, control)?;
                 self.note(catalogue, &survey)?;
                 (Some(error), survey.newest.map_or(0, |mark| mark.sequence))
@@ -521,7 +537,7 @@ impl BackupManager {
     }
 
     /// Removes expired backups.
-    fn retire(&self, catalogue: &Catalogue) -> Result<(), BackupError> {
+    fn remove_expired(&self, catalogue: &Catalogue) -> Result<(), BackupError> {
         let vault = self.shared.options.vault.as_ref();
         let mut good = Vec::new();
         for manifest in &catalogue.backups {
@@ -544,8 +560,8 @@ impl BackupManager {
     /// # Errors
     /// Returns a [`BackupError`] if the target cannot be read or the node is stopping.
     pub async fn list(&self) -> Result<(Vec<(Manifest, Option<Finding>)>, Vec<String>), BackupError> {
-        let keeper = self.clone();
-        machine::blocking(move || keeper.refresh()).await.unwrap_or(Err(BackupError::Stopped))?;
+        let manager = self.clone();
+        machine::blocking(move || manager.refresh()).await.unwrap_or(Err(BackupError::Stopped))?;
         let known = self.known();
         let found = |manifest: &Manifest| known.findings.get(&manifest.id).map(|(_, finding)| finding.clone());
         let backups = known.catalogue.backups.iter().map(|manifest| (manifest.clone(), found(manifest))).collect();
@@ -556,9 +572,9 @@ impl BackupManager {
     #[must_use]
     pub fn status(&self) -> BackupStatus {
         let known = self.known();
-        let Known { catalogue, work, problems, .. } = &*known;
+        let ManagerState { catalogue, work, problems, .. } = &*known;
         let (findings, now_ms) = (known.findings(), machine::unix_ms());
-        let seen = Seen { catalogue, findings: &findings, log_presses: false, now_ms };
+        let seen = ScheduleInput { catalogue, findings: &findings, log_near_limit: false, now_ms };
         let found_good = |id: &str| findings.iter().any(|finding| finding.backup == id && finding.problem.is_none());
         let sound = seen.sound();
         let newest_good = sound.backups.iter().rev().find(|manifest| found_good(&manifest.id));
@@ -574,7 +590,7 @@ impl BackupManager {
             recovery_rate: trials.max_by_key(|finding| finding.at_ms).map(Finding::recovery_rate),
             alarm: known.target_alarm(self.shared.options.schedule.grace).or(problems.first().cloned()).or(alarm),
             work: work.as_ref().map(|(work, control)| (work.to_string(), control.bytes())),
-            last_problem: self.shared.replica.backup_jobs().failures.standing().map(|failure| failure.text()),
+            last_problem: self.shared.replica.backup_jobs().failures.unresolved().map(|failure| failure.text()),
             held_from: self.shared.hold.from().map(|from| from.0),
         }
     }

@@ -8,11 +8,11 @@
 //! [`manager`] ties these parts together, [`failures`] records failed jobs, and [`restore`] turns a restored state into
 //! a new cluster. The backup format is in [`counterfoil_store::backup`].
 
-mod elsewhere;
 pub mod failures;
 pub mod hold;
 mod log;
 pub mod manager;
+mod peer_failures;
 pub mod restore;
 pub mod schedule;
 pub mod work;
@@ -20,5 +20,5 @@ pub mod work;
 pub use failures::Failure;
 pub use hold::Hold;
 pub use manager::{BackupManager, BackupManagerOptions, BackupStatus, RunError};
-pub use schedule::{Schedule, Words};
+pub use schedule::{CronExpr, Schedule};
 pub use work::Work;

@@ -16,7 +16,7 @@ use crate::raft::codec;
 use crate::types::{Membership, Node, Vote};
 use counterfoil_core::types::{LogIndex, Term};
 use counterfoil_store::backup::restore::{Restored, finish};
-use counterfoil_store::identity::{ClusterId, DataFolder, DiskId, NodeId};
+use counterfoil_store::identity::{ClusterId, DataDir, DiskId, NodeId};
 use counterfoil_store::log::{Done, Log, LogEntry, LogOptions, LogWriter};
 use counterfoil_store::{Disk, Position, StoreError};
 
@@ -34,12 +34,12 @@ pub fn found(
 ) -> Result<(), Fault> {
     let disk = Disk::real();
     let (id, node) = node;
-    let mut folder = DataFolder::open(&disk, dir)?;
+    let mut folder = DataDir::open(&disk, dir)?;
     folder.check(cluster, id)?;
     let log_dir = dir.join("log");
     if folder.identity.is_none() && disk.exists(&log_dir)? {
         // Left over from an interrupted attempt. No node can have started from it.
-        disk.remove_folder(&log_dir)?;
+        disk.remove_dir_all(&log_dir)?;
     }
     if folder.identity.is_none() {
         let disk_id = DiskId::random();

@@ -16,9 +16,9 @@ use counterfoil_store::backup::plan::Catalogue;
 
 /// A cron expression.
 #[derive(Debug, Clone)]
-pub struct Words(Cron);
+pub struct CronExpr(Cron);
 
-impl Words {
+impl CronExpr {
     /// Parses a cron expression: minute, hour, day of the month, month, day of the week.
     ///
     /// # Errors
@@ -28,9 +28,9 @@ impl Words {
             return Err(format!("a cron expression must have {FIELDS} fields: minute, hour, day, month, weekday"));
         }
         let cron = Cron::from_str(text).map_err(|error| error.to_string())?;
-        let words = Self(cron);
-        match words.last_before(DateTime::<Utc>::from_timestamp_millis(REFERENCE_MS).unwrap_or_default()) {
-            Some(_) => Ok(words),
+        let cron_expr = Self(cron);
+        match cron_expr.last_before(DateTime::<Utc>::from_timestamp_millis(REFERENCE_MS).unwrap_or_default()) {
+            Some(_) => Ok(cron_expr),
             None => Err("the cron expression never matches".to_owned()),
         }
     }
@@ -57,31 +57,31 @@ const REFERENCE_MS: i64 = 1_767_225_600_000;
 #[derive(Debug, Clone, Default)]
 pub struct Schedule {
     /// Full backups.
-    pub full: Option<Words>,
+    pub full: Option<CronExpr>,
     /// Differential backups.
-    pub differential: Option<Words>,
+    pub differential: Option<CronExpr>,
     /// Incremental backups.
-    pub incremental: Option<Words>,
+    pub incremental: Option<CronExpr>,
     /// Test restores of the newest backup.
-    pub trial: Option<Words>,
+    pub trial: Option<CronExpr>,
     /// How long a backup may be overdue before an alarm is raised.
     pub grace: Duration,
 }
 
 /// The inputs of a scheduling decision.
 #[derive(Debug, Clone, Copy)]
-pub struct Seen<'a> {
+pub struct ScheduleInput<'a> {
     /// The complete backups.
     pub catalogue: &'a Catalogue,
     /// The latest check results, in any order.
     pub findings: &'a [Finding],
     /// Whether the log has grown so large that it should be backed up and purged.
-    pub log_presses: bool,
+    pub log_near_limit: bool,
     /// The current time, in milliseconds since the Unix epoch.
     pub now_ms: u64,
 }
 
-impl Seen<'_> {
+impl ScheduleInput<'_> {
     fn finding(&self, id: &str) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.backup == id)
     }
@@ -101,7 +101,7 @@ impl Seen<'_> {
 }
 
 impl Schedule {
-    fn backups(&self) -> [(Kind, Option<&Words>); 3] {
+    fn backups(&self) -> [(Kind, Option<&CronExpr>); 3] {
         [
             (Kind::Full, self.full.as_ref()),
             (Kind::Differential, self.differential.as_ref()),
@@ -112,12 +112,12 @@ impl Schedule {
     /// Returns whether no backups are scheduled.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.backups().iter().all(|(_, words)| words.is_none())
+        self.backups().iter().all(|(_, cron_expr)| cron_expr.is_none())
     }
 
     /// Returns the most urgent job that is due.
     #[must_use]
-    pub fn due(&self, seen: &Seen<'_>) -> Option<Work> {
+    pub fn due(&self, seen: &ScheduleInput<'_>) -> Option<Work> {
         if self.is_empty() {
             return None;
         }
@@ -127,21 +127,21 @@ impl Schedule {
             return Some(Work::BackUp(Kind::Full));
         }
         let late = self.late(seen, &sound, Duration::ZERO, false).map(Work::BackUp);
-        let pressed = || seen.log_presses.then_some(Work::BackUp(Kind::Incremental));
-        late.or_else(pressed).or_else(|| self.due_trial(seen, &sound))
+        let pressed = || seen.log_near_limit.then_some(Work::BackUp(Kind::Incremental));
+        late.or_else(pressed).or_else(|| self.due_test_restore(seen, &sound))
     }
 
     /// Returns the first kind for which no backup has started since its last scheduled time more than `grace` ago.
-    fn late(&self, seen: &Seen<'_>, sound: &Catalogue, grace: Duration, good: bool) -> Option<Kind> {
+    fn late(&self, seen: &ScheduleInput<'_>, sound: &Catalogue, grace: Duration, good: bool) -> Option<Kind> {
         let by = seen.now_ms.saturating_sub(u64::try_from(grace.as_millis()).unwrap_or(u64::MAX));
-        let late = |(kind, words): &(Kind, Option<&Words>)| {
-            let moment = words.and_then(|words| words.last_ms(by));
+        let late = |(kind, cron_expr): &(Kind, Option<&CronExpr>)| {
+            let moment = cron_expr.and_then(|cron_expr| cron_expr.last_ms(by));
             moment.is_some_and(|moment| seen.newest_ms(sound, *kind, good).is_none_or(|begun| begun < moment))
         };
         self.backups().into_iter().find(late).map(|(kind, _)| kind)
     }
 
-    fn due_trial(&self, seen: &Seen<'_>, sound: &Catalogue) -> Option<Work> {
+    fn due_test_restore(&self, seen: &ScheduleInput<'_>, sound: &Catalogue) -> Option<Work> {
         let moment = self.trial.as_ref()?.last_ms(seen.now_ms)?;
         let tried =
             seen.findings.iter().filter(|finding| finding.depth == Depth::Trial).map(|finding| finding.at_ms).max();
@@ -151,7 +151,7 @@ impl Schedule {
 
     /// Returns an alarm message if a backup is overdue or the newest backup failed its check.
     #[must_use]
-    pub fn alarm(&self, seen: &Seen<'_>) -> Option<String> {
+    pub fn alarm(&self, seen: &ScheduleInput<'_>) -> Option<String> {
         let sound = seen.sound();
         // A newer backup that does not depend on the corrupt ones clears the alarm.
         let is_sound = sound.newest() == seen.catalogue.newest();
@@ -184,12 +184,12 @@ mod tests {
     const START: u64 = 1_767_225_600_000;
 
     fn schedule() -> Schedule {
-        let words = |text| Some(Words::parse(text).expect("a valid cron expression"));
+        let cron_expr = |text| Some(CronExpr::parse(text).expect("a valid cron expression"));
         Schedule {
-            full: words("0 3 * * sun"),
-            differential: words("0 3 * * *"),
-            incremental: words("*/10 * * * *"),
-            trial: words("0 5 * * *"),
+            full: cron_expr("0 3 * * sun"),
+            differential: cron_expr("0 3 * * *"),
+            incremental: cron_expr("*/10 * * * *"),
+            trial: cron_expr("0 5 * * *"),
             grace: Duration::from_secs(30 * 60),
         }
     }
@@ -212,11 +212,11 @@ mod tests {
     }
 
     fn due(catalogue: &Catalogue, findings: &[Finding], now_ms: u64) -> Option<Work> {
-        schedule().due(&Seen { catalogue, findings, log_presses: false, now_ms })
+        schedule().due(&ScheduleInput { catalogue, findings, log_near_limit: false, now_ms })
     }
 
     #[test]
-    fn what_was_missed_is_made_up_for_once_and_more_stands_for_less() {
+    fn missed_backup_runs_once_and_fuller_kinds_count_for_lesser_ones() {
         let tried = [good("f", Depth::Trial, START + 5 * HOUR)];
         assert_eq!(due(&Catalogue::default(), &[], START), Some(Work::BackUp(Kind::Full)), "the first backup");
         let one = |kind, begun| Catalogue::new(vec![backup("f", Kind::Full, START - DAY), backup("x", kind, begun)]);
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trial_is_due_once_a_day_and_a_log_that_grows_presses() {
+    fn test_restore_is_due_daily_and_a_large_log_triggers_a_backup() {
         let now = START + 6 * HOUR;
         let catalogue = Catalogue::new(vec![backup("f", Kind::Full, now)]);
         let trial = Some(Work::Check("f".to_owned(), Depth::Trial));
@@ -239,17 +239,17 @@ mod tests {
         assert_eq!(due(&catalogue, &[good("f", Depth::Trial, START)], now), trial);
         assert_eq!(due(&catalogue, &[good("f", Depth::Trial, now)], now), None);
         let findings = [good("f", Depth::Trial, now)];
-        let seen = Seen { catalogue: &catalogue, findings: &findings, log_presses: true, now_ms: now };
+        let seen = ScheduleInput { catalogue: &catalogue, findings: &findings, log_near_limit: true, now_ms: now };
         assert_eq!(schedule().due(&seen), Some(Work::BackUp(Kind::Incremental)));
         assert_eq!(Schedule::default().due(&seen), None, "an empty schedule runs nothing");
     }
 
     #[test]
-    fn an_alarm_waits_for_its_grace_and_only_good_backups_count() {
+    fn alarm_respects_the_grace_period_and_counts_only_verified_backups() {
         let now = START + 6 * HOUR;
         let catalogue = Catalogue::new(vec![backup("f", Kind::Full, now)]);
         let alarm = |findings: &[Finding], now_ms| {
-            schedule().alarm(&Seen { catalogue: &catalogue, findings, log_presses: false, now_ms })
+            schedule().alarm(&ScheduleInput { catalogue: &catalogue, findings, log_near_limit: false, now_ms })
         };
         let fine = [good("f", Depth::Parts, now)];
         assert_eq!(alarm(&fine, now + 25 * MINUTE), None);
@@ -260,12 +260,12 @@ mod tests {
     }
 
     #[test]
-    fn what_is_damaged_is_followed_by_a_full_backup_which_ends_the_alarm() {
+    fn corrupt_backup_triggers_a_full_backup_that_clears_the_alarm() {
         let now = START + 6 * HOUR;
         let bad = |id: &str| Finding { problem: Some("a bit".to_owned()), ..good(id, Depth::Trial, now) };
         let one = Catalogue::new(vec![backup("f", Kind::Full, now)]);
-        fn seen<'a>(catalogue: &'a Catalogue, findings: &'a [Finding]) -> Seen<'a> {
-            Seen { catalogue, findings, log_presses: false, now_ms: START + 6 * HOUR }
+        fn seen<'a>(catalogue: &'a Catalogue, findings: &'a [Finding]) -> ScheduleInput<'a> {
+            ScheduleInput { catalogue, findings, log_near_limit: false, now_ms: START + 6 * HOUR }
         }
         let findings = [bad("f")];
         assert_eq!(due(&one, &findings, now), Some(Work::BackUp(Kind::Full)));
@@ -277,12 +277,12 @@ mod tests {
     }
 
     #[test]
-    fn words_that_are_none_are_refused() {
+    fn invalid_cron_expressions_are_refused() {
         for bad in ["", "* * * *", "* * * * * *", "61 * * * *", "0 3 * * funday", "0 0 31 feb *"] {
-            assert!(Words::parse(bad).is_err(), "{bad:?}");
+            assert!(CronExpr::parse(bad).is_err(), "{bad:?}");
         }
         for good in ["0 3 * * sun", "*/10 * * * *", "5,35 8-18 * * mon-fri", "@daily"] {
-            assert!(Words::parse(good).is_ok(), "{good:?}");
+            assert!(CronExpr::parse(good).is_ok(), "{good:?}");
         }
     }
 }

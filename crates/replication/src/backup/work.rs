@@ -30,7 +30,7 @@ impl std::fmt::Display for Work {
 }
 
 /// Capacity of a node's job queue. Further jobs are declined, and the leader retries.
-const WAITING_MAX: usize = 8;
+const QUEUED_MAX: usize = 8;
 
 /// An accepted job.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,13 +44,13 @@ pub struct Job {
 
 /// The reason a job was declined.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Declined {
+pub enum DeclineReason {
     /// No backup manager runs on this node.
     #[error("this node has no backup target in its configuration")]
     NoTarget,
     /// The same job is already running or queued.
     #[error("the same backup job is already running or queued on this node")]
-    AtIt {
+    Duplicate {
         /// The id of the backup being created or checked.
         backup: String,
     },
@@ -60,45 +60,45 @@ pub enum Declined {
 }
 
 #[derive(Debug, Default)]
-struct Waiting {
+struct QueueState {
     /// This node's id, once a backup manager runs on it.
-    staffed: Option<NodeId>,
+    node_id: Option<NodeId>,
     queue: VecDeque<Job>,
-    under_way: Option<Job>,
+    running: Option<Job>,
 }
 
 /// A node's queue of backup jobs.
 #[derive(Debug, Default)]
 pub struct BackupJobs {
-    waiting: Mutex<Waiting>,
-    came: Notify,
+    waiting: Mutex<QueueState>,
+    queued: Notify,
     /// Recent job failures.
     pub failures: Failures,
 }
 
 impl BackupJobs {
-    fn lock(&self) -> MutexGuard<'_, Waiting> {
+    fn lock(&self) -> MutexGuard<'_, QueueState> {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Starts accepting jobs.
     pub fn open(&self, node: NodeId) {
-        self.lock().staffed = Some(node);
+        self.lock().node_id = Some(node);
     }
 
     /// Queues a job. `now_ms` is the current time in milliseconds since the Unix epoch. Returns the id of the backup
     /// being created or checked.
     ///
     /// # Errors
-    /// Returns [`Declined`] if there is no backup target, the job is a duplicate, or the queue is full.
-    pub fn put(&self, work: Work, now_ms: u64) -> Result<String, Declined> {
+    /// Returns [`DeclineReason`] if there is no backup target, the job is a duplicate, or the queue is full.
+    pub fn put(&self, work: Work, now_ms: u64) -> Result<String, DeclineReason> {
         let mut waiting = self.lock();
-        let node = waiting.staffed.ok_or(Declined::NoTarget)?;
-        if let Some(same) = waiting.under_way.iter().chain(&waiting.queue).find(|job| job.work == work) {
-            return Err(Declined::AtIt { backup: same.backup.clone() });
+        let node = waiting.node_id.ok_or(DeclineReason::NoTarget)?;
+        if let Some(same) = waiting.running.iter().chain(&waiting.queue).find(|job| job.work == work) {
+            return Err(DeclineReason::Duplicate { backup: same.backup.clone() });
         }
-        if waiting.queue.len() >= WAITING_MAX {
-            return Err(Declined::Busy);
+        if waiting.queue.len() >= QUEUED_MAX {
+            return Err(DeclineReason::Busy);
         }
         let backup = match &work {
             Work::BackUp(kind) => new_id(*kind, node, now_ms),
@@ -106,7 +106,7 @@ impl BackupJobs {
         };
         waiting.queue.push_back(Job { work, backup: backup.clone() });
         drop(waiting);
-        self.came.notify_one();
+        self.queued.notify_one();
         Ok(backup)
     }
 
@@ -115,12 +115,12 @@ impl BackupJobs {
         loop {
             {
                 let mut waiting = self.lock();
-                waiting.under_way = waiting.queue.pop_front();
-                if let Some(job) = &waiting.under_way {
+                waiting.running = waiting.queue.pop_front();
+                if let Some(job) = &waiting.running {
                     return job.clone();
                 }
             }
-            self.came.notified().await;
+            self.queued.notified().await;
         }
     }
 
@@ -128,7 +128,7 @@ impl BackupJobs {
     #[must_use]
     pub fn is_busy(&self) -> bool {
         let waiting = self.lock();
-        waiting.under_way.is_some() || !waiting.queue.is_empty()
+        waiting.running.is_some() || !waiting.queue.is_empty()
     }
 }
 
@@ -137,22 +137,22 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn work_is_taken_once_in_order_and_within_bounds() {
+    async fn job_queue_is_deduplicated_ordered_and_bounded() {
         let jobs = BackupJobs::default();
         let full = Work::BackUp(Kind::Full);
-        assert_eq!(jobs.put(full.clone(), 1), Err(Declined::NoTarget));
+        assert_eq!(jobs.put(full.clone(), 1), Err(DeclineReason::NoTarget));
         jobs.open(NodeId(3));
         let backup = jobs.put(full.clone(), 1).expect("accepted");
-        let at_it = Err(Declined::AtIt { backup: backup.clone() });
-        assert_eq!(jobs.put(full.clone(), 2), at_it, "already queued");
+        let duplicate = Err(DeclineReason::Duplicate { backup: backup.clone() });
+        assert_eq!(jobs.put(full.clone(), 2), duplicate, "already queued");
         assert_eq!(jobs.next().await, Job { work: full.clone(), backup: backup.clone() });
-        assert_eq!(jobs.put(full, 3), at_it, "already running");
+        assert_eq!(jobs.put(full, 3), duplicate, "already running");
         let check = |number: usize| Work::Check(number.to_string(), Depth::Parts);
-        for number in 0..WAITING_MAX {
+        for number in 0..QUEUED_MAX {
             assert_eq!(jobs.put(check(number), 4), Ok(number.to_string()));
         }
-        assert_eq!(jobs.put(check(WAITING_MAX), 4), Err(Declined::Busy));
-        for number in 0..WAITING_MAX {
+        assert_eq!(jobs.put(check(QUEUED_MAX), 4), Err(DeclineReason::Busy));
+        for number in 0..QUEUED_MAX {
             assert_eq!(jobs.next().await.work, check(number));
         }
         assert!(jobs.is_busy());

@@ -8,7 +8,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval};
 
 use crate::config::ReplicationConfig;
 use crate::fault::Fault;
-use crate::health::failure_detector::Sign;
+use crate::health::failure_detector::SignalKind;
 use crate::health::status;
 use crate::replica::Replica;
 use crate::transport::peers::Client;
@@ -33,7 +33,7 @@ enum Verdict {
 }
 
 /// Compares this node's digests with its peers', in a cluster of `members` nodes.
-fn judge(mine: &Digests, peers: &[Digests], members: usize) -> Verdict {
+fn compare_digests(mine: &Digests, peers: &[Digests], members: usize) -> Verdict {
     let mut verdict = Verdict::Equal;
     for (&index, &own) in mine {
         let others: Vec<StateDigest> = peers.iter().filter_map(|peer| peer.get(&index)).copied().collect();
@@ -66,7 +66,7 @@ impl Replica {
             let others = members.iter().filter(|(id, _)| **id != self.shared.peers.me());
             let peers: Vec<Digests> =
                 join_all(others.map(|(id, node)| self.digests_of(*id, node))).await.into_iter().flatten().collect();
-            match judge(&mine.into_iter().collect(), &peers, members.len()) {
+            match compare_digests(&mine.into_iter().collect(), &peers, members.len()) {
                 Verdict::Equal => {}
                 Verdict::Disagreement(index) => {
                     tracing::error!(
@@ -88,13 +88,13 @@ impl Replica {
     async fn digests_of(&self, id: NodeId, node: &Node) -> Option<Digests> {
         let peers = &self.shared.peers;
         let request = pb::GetDigestsRequest { header: Some(peers.route(id).header()) };
-        let ask = |mut client: Client| async move { client.get_digests(request).await };
+        let request_peer = |mut client: Client| async move { client.get_digests(request).await };
         let asked = Instant::now();
-        let response = peers.ask(id, node, peers.config().call_timeout, ask).await.ok()?;
-        if let Some(round_trip) = peers.figures().answered_within(id, asked.elapsed()) {
+        let response = peers.request_peer(id, node, peers.config().call_timeout, request_peer).await.ok()?;
+        if let Some(round_trip) = peers.cluster_metrics().record_round_trip(id, asked.elapsed()) {
             check_distance(peers.config(), id, round_trip);
         }
-        peers.figures().heard(id, Sign::Digest);
+        peers.cluster_metrics().heard(id, SignalKind::Digest);
         let digest = |digest: pb::StateDigest| {
             let bytes = <[u8; 16]>::try_from(digest.digest.as_ref()).ok()?;
             Some((LogIndex(digest.index), StateDigest::from_u128(u128::from_le_bytes(bytes))))
@@ -127,21 +127,21 @@ mod tests {
     }
 
     #[test]
-    fn only_a_majority_at_the_same_index_proves_a_node_wrong() {
+    fn divergence_requires_a_majority_at_the_same_index() {
         let mine = digests(&[(256, 1), (512, 2)]);
         let same = digests(&[(512, 2), (768, 3)]);
         let other = digests(&[(512, 9)]);
-        assert_eq!(judge(&mine, &[same.clone(), digests(&[])], 3), Verdict::Equal);
-        assert_eq!(judge(&mine, &[same, other.clone()], 3), Verdict::Disagreement(LogIndex(512)));
-        assert_eq!(judge(&mine, &[other.clone(), other.clone()], 5), Verdict::Disagreement(LogIndex(512)));
+        assert_eq!(compare_digests(&mine, &[same.clone(), digests(&[])], 3), Verdict::Equal);
+        assert_eq!(compare_digests(&mine, &[same, other.clone()], 3), Verdict::Disagreement(LogIndex(512)));
+        assert_eq!(compare_digests(&mine, &[other.clone(), other.clone()], 5), Verdict::Disagreement(LogIndex(512)));
         assert_eq!(
-            judge(&mine, &[other.clone(), other], 3),
+            compare_digests(&mine, &[other.clone(), other], 3),
             Verdict::Wrong {
                 index: LogIndex(512),
                 mine: StateDigest::from_u128(2),
                 majority: StateDigest::from_u128(9)
             }
         );
-        assert_eq!(judge(&mine, &[digests(&[(500, 9)]), digests(&[(500, 9)])], 3), Verdict::Equal);
+        assert_eq!(compare_digests(&mine, &[digests(&[(500, 9)]), digests(&[(500, 9)])], 3), Verdict::Equal);
     }
 }

@@ -25,7 +25,7 @@ pub(crate) const PHI_MAX: f64 = 300.0;
 
 /// The source of a liveness signal. Each source has its own interval, so their samples are not mixed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Sign {
+pub(crate) enum SignalKind {
     /// A response to the periodic request for state digests, which every pair of nodes exchanges.
     Digest,
     /// A heartbeat or its response, which only a leader and its followers exchange.
@@ -35,7 +35,7 @@ pub(crate) enum Sign {
 /// The failure detector for one peer.
 #[derive(Debug)]
 pub(crate) struct Detector {
-    sign: Sign,
+    sign: SignalKind,
     last: Instant,
     /// Recent inter-arrival times, in seconds, followed by their sum and the sum of their squares.
     times: VecDeque<f64>,
@@ -45,15 +45,15 @@ pub(crate) struct Detector {
 
 impl Detector {
     /// Creates a detector from a first signal.
-    pub fn new(sign: Sign, at: Instant) -> Self {
+    pub fn new(sign: SignalKind, at: Instant) -> Self {
         Self { sign, last: at, times: VecDeque::with_capacity(WINDOW), sum: 0.0, squares: 0.0 }
     }
 
     /// Records a signal. The detector switches to heartbeats immediately. It falls back to digest responses once
-    /// heartbeats have been missing for `patience`, as after a leader change.
-    pub fn heard(&mut self, sign: Sign, at: Instant, patience: Duration) {
+    /// heartbeats have been missing for `fallback_after`, as after a leader change.
+    pub fn heard(&mut self, sign: SignalKind, at: Instant, fallback_after: Duration) {
         if sign != self.sign {
-            if sign < self.sign && at.saturating_duration_since(self.last) < patience {
+            if sign < self.sign && at.saturating_duration_since(self.last) < fallback_after {
                 return;
             }
             *self = Self::new(sign, at);
@@ -112,15 +112,15 @@ mod tests {
 
     fn steady(count: u32) -> (Detector, Instant) {
         let start = Instant::now();
-        let mut detector = Detector::new(Sign::Heartbeat, start);
+        let mut detector = Detector::new(SignalKind::Heartbeat, start);
         for beat in 1..=count {
-            detector.heard(Sign::Heartbeat, start + BEAT * beat, TIMEOUT);
+            detector.heard(SignalKind::Heartbeat, start + BEAT * beat, TIMEOUT);
         }
         (detector, start + BEAT * count)
     }
 
     #[test]
-    fn phi_is_the_probability_of_such_a_silence() {
+    fn phi_matches_the_normal_distribution() {
         // In a normal distribution, 50% lies above the mean, 2.275% above 2σ and 0.135% above 3σ.
         for (y, above) in [(0.0, 0.5), (2.0, 0.022_75), (3.0, 0.001_35)] {
             assert!((phi(y) + f64::log10(above)).abs() < 0.05, "{y}: {}", phi(y));
@@ -130,12 +130,12 @@ mod tests {
     }
 
     #[test]
-    fn suspicion_grows_with_silence_and_goes_with_a_sign() {
+    fn phi_grows_with_silence_and_resets_on_a_heartbeat() {
         let (mut detector, last) = steady(300);
         assert!(detector.phi(last + BEAT).expect("enough samples") < 1.0);
         let phis: Vec<f64> = (1..20).map(|beats| detector.phi(last + BEAT * beats).expect("enough samples")).collect();
         assert!(phis.is_sorted() && phis[4] > 8.0, "{phis:?}");
-        detector.heard(Sign::Heartbeat, last + BEAT * 4, TIMEOUT);
+        detector.heard(SignalKind::Heartbeat, last + BEAT * 4, TIMEOUT);
         assert!(detector.phi(last + BEAT * 5).expect("enough samples") < 1.0);
         assert_eq!(steady(5).0.phi(last), None, "too few samples");
     }
@@ -143,11 +143,11 @@ mod tests {
     #[test]
     fn an_irregular_peer_is_given_more_time() {
         let start = Instant::now();
-        let mut irregular = Detector::new(Sign::Heartbeat, start);
+        let mut irregular = Detector::new(SignalKind::Heartbeat, start);
         let mut at = start;
         for beat in 0..100 {
             at += if beat % 2 == 0 { BEAT / 10 } else { BEAT * 19 / 10 };
-            irregular.heard(Sign::Heartbeat, at, TIMEOUT);
+            irregular.heard(SignalKind::Heartbeat, at, TIMEOUT);
         }
         let (regular, last) = steady(100);
         let silence = BEAT * 3;
@@ -155,13 +155,13 @@ mod tests {
     }
 
     #[test]
-    fn the_rhythms_of_two_kinds_of_signs_are_not_mixed() {
+    fn heartbeat_and_digest_samples_are_not_mixed() {
         let (mut detector, last) = steady(100);
-        detector.heard(Sign::Digest, last + BEAT, TIMEOUT);
+        detector.heard(SignalKind::Digest, last + BEAT, TIMEOUT);
         assert_eq!(detector.silence(last + BEAT), BEAT, "only heartbeats count");
-        detector.heard(Sign::Digest, last + TIMEOUT, TIMEOUT);
+        detector.heard(SignalKind::Digest, last + TIMEOUT, TIMEOUT);
         assert_eq!((detector.silence(last + TIMEOUT), detector.phi(last + TIMEOUT)), (Duration::ZERO, None));
-        detector.heard(Sign::Heartbeat, last + TIMEOUT + BEAT, TIMEOUT);
-        assert_eq!(detector.sign, Sign::Heartbeat);
+        detector.heard(SignalKind::Heartbeat, last + TIMEOUT + BEAT, TIMEOUT);
+        assert_eq!(detector.sign, SignalKind::Heartbeat);
     }
 }

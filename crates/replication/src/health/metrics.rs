@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use crate::health::failure_detector::{Detector, Sign};
+use crate::health::failure_detector::{Detector, SignalKind};
 use crate::leadership::history::{TermLeader, Terms};
 use crate::types::NodeId;
 use counterfoil_core::types::Term;
@@ -18,11 +18,11 @@ use counterfoil_store::log::SyncTimes;
 pub const IN_SYNC_LAG_MAX: u64 = 100;
 
 /// How long a new leader waits for a follower's first response before it counts the follower as down.
-const FIRST_WORD: Duration = Duration::from_secs(1);
+const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The count and durations of a recurring condition.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Spans {
+pub struct DurationStats {
     /// Number of occurrences.
     pub count: u64,
     /// Duration of the last occurrence.
@@ -31,7 +31,7 @@ pub struct Spans {
     pub total: Duration,
 }
 
-impl Spans {
+impl DurationStats {
     fn add(&mut self, span: Duration) {
         self.count += 1;
         self.last = span;
@@ -41,7 +41,7 @@ impl Spans {
 
 /// The liveness of one peer, as seen by this node.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Life {
+pub struct PeerLiveness {
     /// Time since the last contact.
     pub silence: Duration,
     /// The suspicion level: −log₁₀ of the probability that a live peer is silent for this long. `None` while there are
@@ -51,19 +51,19 @@ pub struct Life {
 
 /// The metrics that a node has collected since it started.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Measured {
+pub struct ReplicaMetrics {
     /// Periods without a leader: leader changes, and gaps between heartbeats longer than the leader lease.
-    pub leaderless: Spans,
+    pub leaderless: DurationStats,
     /// Time since the last contact with a leader, if that exceeds the leader lease.
     pub leaderless_now: Option<Duration>,
     /// Catch-up times of peers that were down, from their return until they were in sync. Measured by the leader.
-    pub resyncs: Spans,
+    pub resyncs: DurationStats,
     /// Number of members whose log is in sync, including this node. Only known on the leader.
     pub copies_in_sync: Option<usize>,
     /// Number of members.
     pub copies_wanted: usize,
     /// The liveness of each peer that this node has had contact with.
-    pub peers: BTreeMap<NodeId, Life>,
+    pub peers: BTreeMap<NodeId, PeerLiveness>,
     /// Durations of the log's fsyncs.
     pub log_syncs: SyncTimes,
     /// The leaders since this node started, oldest first.
@@ -81,42 +81,44 @@ pub(crate) struct Sample {
 
 /// The catch-up state of a follower.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Way {
+enum CatchUpState {
     /// No response yet since this node became leader or the follower was added.
     New(Instant),
     InSync,
-    Away,
-    Back(Instant),
+    Down,
+    CatchingUp(Instant),
 }
 
-impl Way {
+impl CatchUpState {
     /// Returns the next state, and the catch-up time if this transition completes a catch-up.
     fn next(self, sample: Sample, now: Instant) -> (Self, Option<Duration>) {
         let near = sample.reachable && sample.behind <= IN_SYNC_LAG_MAX;
         match self {
-            Self::New(since) if !sample.reachable && now.saturating_duration_since(since) < FIRST_WORD => (self, None),
+            Self::New(since) if !sample.reachable && now.saturating_duration_since(since) < FIRST_RESPONSE_TIMEOUT => {
+                (self, None)
+            }
             // A follower that is in sync at first contact was not down.
             Self::New(_) if near => (Self::InSync, None),
-            _ if !sample.reachable => (Self::Away, None),
-            Self::New(_) | Self::Away if !near => (Self::Back(now), None),
-            Self::Away => (Self::InSync, Some(Duration::ZERO)),
-            Self::Back(since) if near => (Self::InSync, Some(now.saturating_duration_since(since))),
-            way => (way, None),
+            _ if !sample.reachable => (Self::Down, None),
+            Self::New(_) | Self::Down if !near => (Self::CatchingUp(now), None),
+            Self::Down => (Self::InSync, Some(Duration::ZERO)),
+            Self::CatchingUp(since) if near => (Self::InSync, Some(now.saturating_duration_since(since))),
+            state => (state, None),
         }
     }
 }
 
 #[derive(Debug)]
-struct FiguresState {
+struct ClusterMetricsState {
     peers: BTreeMap<NodeId, Detector>,
     /// The last known leader.
     leader: Option<NodeId>,
     /// When that leader was last known to be active. Before the first leader, the node's start time.
     led: Instant,
-    leaderless: Spans,
+    leaderless: DurationStats,
     terms: Terms,
-    ways: BTreeMap<NodeId, Way>,
-    resyncs: Spans,
+    catch_up: BTreeMap<NodeId, CatchUpState>,
+    resyncs: DurationStats,
     copies_in_sync: Option<usize>,
     copies_wanted: usize,
     /// For each peer, the number of round-trip samples taken and the shortest of them.
@@ -128,44 +130,44 @@ const ROUND_TRIPS: u32 = 3;
 
 /// Collects the metrics. Shared by all code that observes peer activity.
 #[derive(Debug)]
-pub(crate) struct Figures {
+pub(crate) struct ClusterMetrics {
     /// A gap in leader contact longer than this counts as time without a leader.
     lease: Duration,
     /// How long heartbeats may be missing before a failure detector falls back to digest responses.
-    patience: Duration,
-    inner: Mutex<FiguresState>,
+    fallback_after: Duration,
+    inner: Mutex<ClusterMetricsState>,
 }
 
-impl Figures {
-    pub fn new(lease: Duration, patience: Duration) -> Self {
-        let inner = FiguresState {
+impl ClusterMetrics {
+    pub fn new(lease: Duration, fallback_after: Duration) -> Self {
+        let inner = ClusterMetricsState {
             peers: BTreeMap::new(),
             leader: None,
             led: Instant::now(),
-            leaderless: Spans::default(),
+            leaderless: DurationStats::default(),
             terms: Terms::default(),
-            ways: BTreeMap::new(),
-            resyncs: Spans::default(),
+            catch_up: BTreeMap::new(),
+            resyncs: DurationStats::default(),
             copies_in_sync: None,
             copies_wanted: 0,
             round_trips: BTreeMap::new(),
         };
-        Self { lease, patience, inner: Mutex::new(inner) }
+        Self { lease, fallback_after, inner: Mutex::new(inner) }
     }
 
-    fn lock(&self) -> MutexGuard<'_, FiguresState> {
+    fn lock(&self) -> MutexGuard<'_, ClusterMetricsState> {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records a liveness signal from a peer.
-    pub fn heard(&self, peer: NodeId, sign: Sign) {
+    pub fn heard(&self, peer: NodeId, sign: SignalKind) {
         let now = Instant::now();
         let mut inner = self.lock();
-        inner.peers.entry(peer).or_insert_with(|| Detector::new(sign, now)).heard(sign, now, self.patience);
+        inner.peers.entry(peer).or_insert_with(|| Detector::new(sign, now)).heard(sign, now, self.fallback_after);
     }
 
     /// Records the latency of a small request. Returns the round-trip estimate once, when enough samples are in.
-    pub fn answered_within(&self, peer: NodeId, time: Duration) -> Option<Duration> {
+    pub fn record_round_trip(&self, peer: NodeId, time: Duration) -> Option<Duration> {
         let mut inner = self.lock();
         let (count, fastest) = inner.round_trips.entry(peer).or_insert((0, Duration::MAX));
         if *count == ROUND_TRIPS {
@@ -206,31 +208,31 @@ impl Figures {
         inner.copies_wanted = members;
         let Some(followers) = followers else {
             inner.copies_in_sync = None;
-            inner.ways.clear();
+            inner.catch_up.clear();
             return;
         };
-        let FiguresState { ways, resyncs, .. } = &mut *inner;
-        ways.retain(|id, _| followers.contains_key(id));
+        let ClusterMetricsState { catch_up, resyncs, .. } = &mut *inner;
+        catch_up.retain(|id, _| followers.contains_key(id));
         let mut in_sync = 1;
         for (id, sample) in followers {
             in_sync += usize::from(sample.reachable && sample.behind <= IN_SYNC_LAG_MAX);
-            let way = ways.entry(*id).or_insert(Way::New(now));
-            let (next, took) = way.next(*sample, now);
-            *way = next;
+            let state = catch_up.entry(*id).or_insert(CatchUpState::New(now));
+            let (next, took) = state.next(*sample, now);
+            *state = next;
             took.into_iter().for_each(|took| resyncs.add(took));
         }
         inner.copies_in_sync = Some(in_sync);
     }
 
     /// Returns the current values of all metrics.
-    pub fn measured(&self) -> Measured {
+    pub fn measured(&self) -> ReplicaMetrics {
         self.measured_at(Instant::now())
     }
 
-    fn measured_at(&self, now: Instant) -> Measured {
+    fn measured_at(&self, now: Instant) -> ReplicaMetrics {
         let inner = self.lock();
         let silence = now.saturating_duration_since(inner.led);
-        Measured {
+        ReplicaMetrics {
             leaderless: inner.leaderless,
             leaderless_now: (silence > self.lease).then_some(silence),
             resyncs: inner.resyncs,
@@ -239,7 +241,7 @@ impl Figures {
             peers: inner
                 .peers
                 .iter()
-                .map(|(id, detector)| (*id, Life { silence: detector.silence(now), phi: detector.phi(now) }))
+                .map(|(id, detector)| (*id, PeerLiveness { silence: detector.silence(now), phi: detector.phi(now) }))
                 .collect(),
             log_syncs: SyncTimes::default(),
             terms: inner.terms.list(),
@@ -258,51 +260,51 @@ impl Figures {
 mod tests {
     use super::*;
 
-    fn figures() -> Figures {
-        Figures::new(Duration::from_millis(300), Duration::from_secs(3))
+    fn cluster_metrics() -> ClusterMetrics {
+        ClusterMetrics::new(Duration::from_millis(300), Duration::from_secs(3))
     }
 
     #[test]
-    fn a_long_silence_and_a_new_leader_are_times_without_one() {
-        let figures = figures();
+    fn heartbeat_gaps_and_leader_changes_count_as_leaderless_time() {
+        let cluster_metrics = cluster_metrics();
         let start = Instant::now();
         let at = |millis| start + Duration::from_millis(millis);
         for (leader, millis) in [(1, 0), (1, 50), (1, 100), (2, 180), (2, 230), (2, 1_230)] {
-            figures.led_by_at(leader, at(millis));
+            cluster_metrics.led_by_at(leader, at(millis));
         }
-        let gone = |millis| figures.measured_at(at(millis)).leaderless_now.map(|gone| gone.as_millis());
+        let gone = |millis| cluster_metrics.measured_at(at(millis)).leaderless_now.map(|gone| gone.as_millis());
         assert_eq!((gone(1_530), gone(1_531)), (None, Some(301)), "a leader counts until its lease expires");
-        let leaderless = figures.measured().leaderless;
+        let leaderless = cluster_metrics.measured().leaderless;
         assert_eq!((leaderless.count, leaderless.last.as_millis(), leaderless.total.as_millis()), (2, 1_000, 1_080));
     }
 
     #[test]
-    fn a_round_trip_is_the_fastest_of_the_first_answers_and_told_once() {
-        let figures = figures();
-        let told = [90, 41, 43, 1].map(|millis| figures.answered_within(2, Duration::from_millis(millis)));
+    fn round_trip_is_the_fastest_initial_sample_and_is_reported_once() {
+        let cluster_metrics = cluster_metrics();
+        let told = [90, 41, 43, 1].map(|millis| cluster_metrics.record_round_trip(2, Duration::from_millis(millis)));
         assert_eq!(told, [None, None, Some(Duration::from_millis(41)), None]);
-        figures.keep(|_| false);
-        assert_eq!(figures.answered_within(2, Duration::ZERO), None, "a returning member is measured again");
+        cluster_metrics.keep(|_| false);
+        assert_eq!(cluster_metrics.record_round_trip(2, Duration::ZERO), None, "a returning member is measured again");
     }
 
     #[test]
-    fn before_the_first_leader_there_is_none() {
-        let figures = figures();
-        let gone = |millis| figures.measured_at(Instant::now() + Duration::from_millis(millis)).leaderless_now;
+    fn node_is_leaderless_before_the_first_leader() {
+        let cluster_metrics = cluster_metrics();
+        let gone = |millis| cluster_metrics.measured_at(Instant::now() + Duration::from_millis(millis)).leaderless_now;
         assert!(gone(0).is_none(), "the first heartbeat may still be on its way");
         assert!(gone(301).is_some());
-        assert_eq!(figures.measured().leaderless, Spans::default());
+        assert_eq!(cluster_metrics.measured().leaderless, DurationStats::default());
     }
 
     #[test]
-    fn a_return_is_measured_until_the_copy_is_in_sync() {
-        let figures = figures();
+    fn catch_up_is_timed_until_the_replica_is_in_sync() {
+        let cluster_metrics = cluster_metrics();
         let start = Instant::now();
         let look = |millis, reachable, behind| {
             let followers =
                 BTreeMap::from([(2, Sample { reachable, behind }), (3, Sample { reachable: true, behind: 5 })]);
-            figures.sample_at(Some(&followers), 3, start + Duration::from_millis(millis));
-            let measured = figures.measured();
+            cluster_metrics.sample_at(Some(&followers), 3, start + Duration::from_millis(millis));
+            let measured = cluster_metrics.measured();
             (measured.copies_in_sync, measured.resyncs.count)
         };
         assert_eq!(look(0, false, 9), (Some(2), 0), "no response yet");
@@ -312,8 +314,8 @@ mod tests {
         assert_eq!(look(1_000, false, 0), (Some(2), 0));
         assert_eq!(look(2_000, true, 5_000), (Some(2), 0));
         assert_eq!(look(2_400, true, 90), (Some(3), 1));
-        assert_eq!(figures.measured().resyncs.last, Duration::from_millis(400));
-        figures.sample_at(None, 3, start);
-        assert_eq!((figures.measured().copies_in_sync, figures.measured().copies_wanted), (None, 3));
+        assert_eq!(cluster_metrics.measured().resyncs.last, Duration::from_millis(400));
+        cluster_metrics.sample_at(None, 3, start);
+        assert_eq!((cluster_metrics.measured().copies_in_sync, cluster_metrics.measured().copies_wanted), (None, 3));
     }
 }

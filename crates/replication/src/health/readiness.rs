@@ -8,7 +8,7 @@ use crate::replica::Replica;
 
 /// The reason a node cannot serve requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Unready {
+pub enum NotReadyReason {
     /// The node is shutting down.
     Stopping,
     /// The node is being repaired from the other nodes.
@@ -19,7 +19,7 @@ pub enum Unready {
     Learner,
 }
 
-impl fmt::Display for Unready {
+impl fmt::Display for NotReadyReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Stopping => "this node is stopping",
@@ -31,12 +31,12 @@ impl fmt::Display for Unready {
 }
 
 /// Returns why a node cannot serve, if it cannot. `is_led` means that it is, or follows, a leader with a quorum.
-fn unready(role: Role, is_under_repair: bool, is_led: bool) -> Option<Unready> {
+fn unready(role: Role, is_under_repair: bool, is_led: bool) -> Option<NotReadyReason> {
     match role {
-        Role::Stopped => Some(Unready::Stopping),
-        _ if is_under_repair => Some(Unready::UnderRepair),
-        _ if !is_led => Some(Unready::NoLeader),
-        Role::Learner => Some(Unready::Learner),
+        Role::Stopped => Some(NotReadyReason::Stopping),
+        _ if is_under_repair => Some(NotReadyReason::UnderRepair),
+        _ if !is_led => Some(NotReadyReason::NoLeader),
+        Role::Learner => Some(NotReadyReason::Learner),
         // A normal election does not make a node unready.
         Role::Leader | Role::Follower | Role::Candidate => None,
     }
@@ -45,9 +45,9 @@ fn unready(role: Role, is_under_repair: bool, is_led: bool) -> Option<Unready> {
 impl Replica {
     /// Returns why this node should not receive requests now, or `None` if it can serve them.
     #[must_use]
-    pub fn unready(&self) -> Option<Unready> {
+    pub fn unready(&self) -> Option<NotReadyReason> {
         if self.shared.stopping.load(Ordering::Relaxed) {
-            return Some(Unready::Stopping);
+            return Some(NotReadyReason::Stopping);
         }
         let status = self.status();
         unready(status.role, status.repair.now.is_some(), self.can_serve())
@@ -59,16 +59,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_cannot_serve_says_the_first_thing_to_look_at() {
+    fn readiness_reports_the_most_important_reason() {
         for (role, is_under_repair, is_led, why) in [
             (Role::Leader, false, true, None),
             (Role::Follower, false, true, None),
             (Role::Candidate, false, true, None),
-            (Role::Candidate, false, false, Some(Unready::NoLeader)),
-            (Role::Learner, false, false, Some(Unready::NoLeader)),
-            (Role::Learner, false, true, Some(Unready::Learner)),
-            (Role::Follower, true, false, Some(Unready::UnderRepair)),
-            (Role::Stopped, true, false, Some(Unready::Stopping)),
+            (Role::Candidate, false, false, Some(NotReadyReason::NoLeader)),
+            (Role::Learner, false, false, Some(NotReadyReason::NoLeader)),
+            (Role::Learner, false, true, Some(NotReadyReason::Learner)),
+            (Role::Follower, true, false, Some(NotReadyReason::UnderRepair)),
+            (Role::Stopped, true, false, Some(NotReadyReason::Stopping)),
         ] {
             assert_eq!(unready(role, is_under_repair, is_led), why, "{role:?}");
         }

@@ -7,8 +7,8 @@ use openraft::async_runtime::watch::WatchReceiver;
 use openraft::metrics::RaftMetrics;
 use openraft::{Instant as _, ServerState};
 
-use crate::health::metrics::{Measured, Sample};
-use crate::membership::absence::Absent;
+use crate::health::metrics::{ReplicaMetrics, Sample};
+use crate::membership::absence::MissingNode;
 use crate::raft::state_machine::Raft;
 use crate::repair::log_repair::RepairStatus;
 use crate::types::{LogId, Node, NodeId, TypeConfig};
@@ -80,11 +80,11 @@ pub struct Status {
     /// All members, including this node.
     pub members: BTreeMap<NodeId, PeerStatus>,
     /// This node's metrics.
-    pub measured: Measured,
+    pub measured: ReplicaMetrics,
     /// This node's own repairs.
     pub repair: RepairStatus,
     /// Nodes that are missing.
-    pub absent: BTreeMap<NodeId, Absent>,
+    pub absent: BTreeMap<NodeId, MissingNode>,
 }
 
 type Metrics = RaftMetrics<TypeConfig>;
@@ -122,10 +122,10 @@ pub(crate) fn leadership(raft: &Raft, quorum_loss: Duration) -> Leadership {
 pub(crate) fn status(
     raft: &Raft,
     sequence: Sequence,
-    measured: Measured,
+    measured: ReplicaMetrics,
     repair: RepairStatus,
     under_repair: &BTreeSet<NodeId>,
-    absent: BTreeMap<NodeId, Absent>,
+    absent: BTreeMap<NodeId, MissingNode>,
 ) -> Status {
     let metrics = metrics(raft);
     let index = |id: Option<LogId>| id.map(|id| LogIndex(id.index));

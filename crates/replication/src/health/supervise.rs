@@ -28,12 +28,12 @@ impl Replica {
             shared.repair.release(&shared.raft);
             let mut now = status::leadership(&shared.raft, config.quorum_loss);
             now.serving &= shared.level_settled.load(Ordering::Relaxed);
-            let (figures, members) = (shared.peers.figures(), shared.peers.roster().len());
+            let (cluster_metrics, members) = (shared.peers.cluster_metrics(), shared.peers.roster().len());
             if now.serving {
-                figures.led_by(shared.peers.me(), now.term);
+                cluster_metrics.led_by(shared.peers.me(), now.term);
             }
-            figures.keep(|id| shared.peers.roster().node(id).is_some());
-            figures.sample(status::followers(&shared.raft, config.quorum_loss).as_ref(), members);
+            cluster_metrics.keep(|id| shared.peers.roster().node(id).is_some());
+            cluster_metrics.sample(status::followers(&shared.raft, config.quorum_loss).as_ref(), members);
             // A new leader is confirmed by the first heartbeat responses, so wake up for those.
             let unconfirmed = !now.serving && now.leader.as_ref().is_some_and(|(id, _)| *id == shared.peers.me());
             shared.leadership.send_if_modified(|known| {

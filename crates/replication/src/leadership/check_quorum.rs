@@ -10,41 +10,41 @@ use crate::health::status::Leadership;
 use crate::replica::Replica;
 
 /// Length of the pause, in maximum election timeouts: one for the election to start and one for it to finish.
-const SILENCE_WAITS: u32 = 2;
+const PAUSE_ELECTION_TIMEOUTS: u32 = 2;
 
 impl Replica {
     /// Runs CheckQuorum until the node shuts down.
     ///
     /// # Errors
     /// Never fails. It returns a `Result` so that it can be supervised like the other tasks.
-    pub async fn give_way(&self) -> Result<(), Fault> {
+    pub async fn check_quorum(&self) -> Result<(), Fault> {
         let me = self.shared.peers.me();
         let config = self.shared.peers.config();
         let leads = |now: &Leadership| now.leader.as_ref().is_some_and(|(id, _)| *id == me);
         let mut leadership = self.leadership();
         loop {
-            let is_alone = |now: &Leadership| leads(now) && !now.serving;
-            let alone = is_alone(&leadership.borrow_and_update());
+            let has_lost_quorum = |now: &Leadership| leads(now) && !now.serving;
+            let alone = has_lost_quorum(&leadership.borrow_and_update());
             if alone {
                 // Wait first: a new leader is not confirmed yet, and a leader that stalled briefly will soon be
                 // confirmed again. An election would cost more than it gains.
-                let regained = leadership.wait_for(|now| !is_alone(now));
+                let regained = leadership.wait_for(|now| !has_lost_quorum(now));
                 if tokio::time::timeout(config.quorum_loss, regained).await.is_err() {
-                    self.shared.peers.set_alone(true);
-                    self.fall_silent().await;
+                    self.shared.peers.set_quorum_lost(true);
+                    self.pause_heartbeats().await;
                 }
             } else {
-                self.shared.peers.set_alone(false);
+                self.shared.peers.set_quorum_lost(false);
             }
             // A stopping node publishes no more changes. This task is then aborted by its supervisor.
             let _ = tokio::time::timeout(config.quorum_loss, leadership.changed()).await;
         }
     }
 
-    async fn fall_silent(&self) {
+    async fn pause_heartbeats(&self) {
         tracing::warn!("no response from a majority; pausing heartbeats so that the other nodes can elect a leader");
-        self.shared.peers.set_silent(true);
-        tokio::time::sleep(self.shared.peers.config().election_max * SILENCE_WAITS).await;
-        self.shared.peers.set_silent(false);
+        self.shared.peers.set_paused(true);
+        tokio::time::sleep(self.shared.peers.config().election_max * PAUSE_ELECTION_TIMEOUTS).await;
+        self.shared.peers.set_paused(false);
     }
 }

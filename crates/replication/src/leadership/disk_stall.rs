@@ -11,25 +11,31 @@ use crate::replica::Replica;
 use counterfoil_store::StoreError;
 
 /// Number of disk checks per `sync_slow` period.
-const LOOKS: u32 = 4;
+const CHECKS_PER_PERIOD: u32 = 4;
 
 /// Minimum time between two transfers caused by a slow disk, so that leadership does not rotate when all disks are
 /// slow.
-const HANDOVER_PAUSE: Duration = Duration::from_secs(30);
+const TRANSFER_COOLDOWN: Duration = Duration::from_secs(30);
 
 /// The action to take for the fsync in progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
     Nothing,
-    HandOver,
+    Transfer,
     End,
 }
 
-fn step(running: Option<Duration>, slow: Duration, hung: Duration, leads: bool, handed_over: Option<Duration>) -> Step {
+fn step(
+    running: Option<Duration>,
+    slow: Duration,
+    hung: Duration,
+    leads: bool,
+    last_transfer: Option<Duration>,
+) -> Step {
     match running {
         Some(running) if running >= hung => Step::End,
-        Some(running) if running >= slow && leads && handed_over.is_none_or(|ago| ago >= HANDOVER_PAUSE) => {
-            Step::HandOver
+        Some(running) if running >= slow && leads && last_transfer.is_none_or(|ago| ago >= TRANSFER_COOLDOWN) => {
+            Step::Transfer
         }
         _ => Step::Nothing,
     }
@@ -42,19 +48,19 @@ impl Replica {
     /// Returns a fault if an fsync hangs. The node must stop.
     pub async fn watch_disk(&self) -> Result<(), Fault> {
         let config = self.shared.peers.config();
-        let mut tick = interval((config.sync_slow / LOOKS).max(Duration::from_millis(1)));
+        let mut tick = interval((config.sync_slow / CHECKS_PER_PERIOD).max(Duration::from_millis(1)));
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let mut handed_over: Option<Instant> = None;
+        let mut last_transfer: Option<Instant> = None;
         loop {
             tick.tick().await;
             let running = self.shared.log.sync_running();
             let leads = self.shared.raft.is_leader();
-            let ago = handed_over.map(|at| at.elapsed());
+            let ago = last_transfer.map(|at| at.elapsed());
             match step(running, config.sync_slow, config.sync_hung, leads, ago) {
                 Step::Nothing => {}
-                Step::HandOver => {
+                Step::Transfer => {
                     tracing::warn!(?running, "the disk is slow; transferring leadership");
-                    handed_over = Some(Instant::now());
+                    last_transfer = Some(Instant::now());
                     match self.transfer_leadership(None).await {
                         Ok(leader) => tracing::info!(leader, "leadership transferred"),
                         Err(TransferError::ShuttingDown) => return Ok(()),
@@ -78,15 +84,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slow_disk_costs_the_leadership_and_a_hung_one_the_node() {
+    fn slow_disk_transfers_leadership_and_hung_disk_stops_the_node() {
         let (slow, hung) = (Duration::from_secs(1), Duration::from_secs(10));
         let at = |millis, leads, ago| step(Some(Duration::from_millis(millis)), slow, hung, leads, ago);
         assert_eq!(step(None, slow, hung, true, None), Step::Nothing);
         assert_eq!(at(999, true, None), Step::Nothing);
-        assert_eq!(at(1_000, true, None), Step::HandOver);
+        assert_eq!(at(1_000, true, None), Step::Transfer);
         assert_eq!(at(1_000, false, None), Step::Nothing, "a follower has no leadership to transfer");
         assert_eq!(at(2_000, true, Some(Duration::from_secs(29))), Step::Nothing, "leadership must not rotate");
-        assert_eq!(at(2_000, true, Some(HANDOVER_PAUSE)), Step::HandOver);
+        assert_eq!(at(2_000, true, Some(TRANSFER_COOLDOWN)), Step::Transfer);
         for leads in [false, true] {
             assert_eq!(at(10_000, leads, None), Step::End);
         }

@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_term_lasts_from_its_leaders_first_sign_to_the_last() {
+    fn term_spans_the_first_to_the_last_leader_contact() {
         let mut terms = Terms::default();
         for (leader, term, now) in [(1, 1, 10), (1, 1, 20), (2, 4, 50), (1, 1, 55), (2, 4, 60)] {
             terms.led_by(leader, Term(term), now);

@@ -41,7 +41,7 @@ const ROUND: Duration = Duration::from_millis(60);
 
 /// The result of probing a leader whose liveness stream ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Sign {
+enum ProbeResult {
     /// The leader is alive.
     Alive,
     /// Nothing listens at its address.
@@ -49,29 +49,29 @@ enum Sign {
     /// The connection failed immediately.
     Broken,
     /// No response: the leader may be slow, paused or partitioned.
-    Silent,
+    NoResponse,
 }
 
 /// Classifies the response to a probe. An error status sent by the node itself proves that it is alive.
-fn sign(answer: &Result<pb::GetStateResponse, Status>) -> Sign {
-    let Err(status) = answer else { return Sign::Alive };
+fn classify_probe(answer: &Result<pb::GetStateResponse, Status>) -> ProbeResult {
+    let Err(status) = answer else { return ProbeResult::Alive };
     let mut cause = status.source();
     let mut broken = false;
     while let Some(error) = cause {
         broken = true;
         if let Some(io) = error.downcast_ref::<std::io::Error>() {
             match io.kind() {
-                std::io::ErrorKind::ConnectionRefused => return Sign::Refused,
-                std::io::ErrorKind::TimedOut => return Sign::Silent,
+                std::io::ErrorKind::ConnectionRefused => return ProbeResult::Refused,
+                std::io::ErrorKind::TimedOut => return ProbeResult::NoResponse,
                 _ => {}
             }
         }
         cause = error.source();
     }
     match status.code() {
-        tonic::Code::DeadlineExceeded => Sign::Silent,
-        _ if broken => Sign::Broken,
-        _ => Sign::Alive,
+        tonic::Code::DeadlineExceeded => ProbeResult::NoResponse,
+        _ if broken => ProbeResult::Broken,
+        _ => ProbeResult::Alive,
     }
 }
 
@@ -80,7 +80,7 @@ impl Replica {
     ///
     /// # Errors
     /// Returns [`Fault::Raft`] if Raft has stopped.
-    pub async fn attend_leader(&self) -> Result<(), Fault> {
+    pub async fn monitor_leader(&self) -> Result<(), Fault> {
         let me = self.shared.peers.me();
         let mut leadership = self.leadership();
         loop {
@@ -107,14 +107,14 @@ impl Replica {
     async fn attend(&self, id: NodeId, node: &Node) -> bool {
         let peers = &self.shared.peers;
         let request = pb::AttendRequest { header: Some(peers.route(id).header()) };
-        let ask = |mut client: Client| async move { client.attend(request).await };
-        match peers.ask(id, node, peers.config().call_timeout, ask).await {
+        let request_peer = |mut client: Client| async move { client.attend(request).await };
+        match peers.request_peer(id, node, peers.config().call_timeout, request_peer).await {
             Ok(mut open) => {
                 // The leader never sends a message, so any result means that the stream ended.
                 let _ = open.message().await;
                 true
             }
-            Err(status) => matches!(sign(&Err(status)), Sign::Refused | Sign::Broken),
+            Err(status) => matches!(classify_probe(&Err(status)), ProbeResult::Refused | ProbeResult::Broken),
         }
     }
 
@@ -124,11 +124,11 @@ impl Replica {
         let mut broken = 0;
         for _ in 0..PROBES_MAX {
             let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-            let ask = |mut client: Client| async move { client.get_state(request).await };
-            match sign(&peers.ask(id, node, peers.config().heartbeat, ask).await) {
-                Sign::Refused => return true,
-                Sign::Broken => broken += 1,
-                Sign::Alive | Sign::Silent => return false,
+            let request_peer = |mut client: Client| async move { client.get_state(request).await };
+            match classify_probe(&peers.request_peer(id, node, peers.config().heartbeat, request_peer).await) {
+                ProbeResult::Refused => return true,
+                ProbeResult::Broken => broken += 1,
+                ProbeResult::Alive | ProbeResult::NoResponse => return false,
             }
             if broken >= FAILURES {
                 return true;
@@ -181,13 +181,13 @@ mod tests {
     }
 
     #[test]
-    fn only_a_connection_that_fails_at_once_is_a_sign_of_death() {
+    fn only_an_immediate_connection_failure_indicates_a_dead_leader() {
         use std::io::ErrorKind;
-        assert_eq!(sign(&Ok(pb::GetStateResponse::default())), Sign::Alive);
-        assert_eq!(sign(&caused(ErrorKind::ConnectionRefused)), Sign::Refused);
-        assert_eq!(sign(&caused(ErrorKind::ConnectionReset)), Sign::Broken);
-        assert_eq!(sign(&caused(ErrorKind::TimedOut)), Sign::Silent);
-        assert_eq!(sign(&Err(Status::deadline_exceeded("late"))), Sign::Silent);
-        assert_eq!(sign(&Err(Status::failed_precondition("another disk"))), Sign::Alive);
+        assert_eq!(classify_probe(&Ok(pb::GetStateResponse::default())), ProbeResult::Alive);
+        assert_eq!(classify_probe(&caused(ErrorKind::ConnectionRefused)), ProbeResult::Refused);
+        assert_eq!(classify_probe(&caused(ErrorKind::ConnectionReset)), ProbeResult::Broken);
+        assert_eq!(classify_probe(&caused(ErrorKind::TimedOut)), ProbeResult::NoResponse);
+        assert_eq!(classify_probe(&Err(Status::deadline_exceeded("late"))), ProbeResult::NoResponse);
+        assert_eq!(classify_probe(&Err(Status::failed_precondition("another disk"))), ProbeResult::Alive);
     }
 }

@@ -22,11 +22,11 @@ use crate::transport::peers::{Client, Peers};
 use counterfoil_core::types::LogIndex;
 use counterfoil_proto::raft::v1 as pb;
 
-type Confirmed = Result<LogIndex, ReadError>;
+type ReadIndexResult = Result<LogIndex, ReadError>;
 
 /// Batches concurrent callers into one request per round.
 struct Rounds {
-    ask: Box<dyn Fn() -> BoxFuture<'static, Confirmed> + Send + Sync>,
+    request_peer: Box<dyn Fn() -> BoxFuture<'static, ReadIndexResult> + Send + Sync>,
     state: Mutex<RoundState>,
 }
 
@@ -35,11 +35,11 @@ struct RoundState {
     /// Whether a task is running a round. That task also runs the next round for the waiting callers.
     busy: bool,
     /// The callers waiting for the next round.
-    waiting: Option<watch::Sender<Option<Confirmed>>>,
+    waiting: Option<watch::Sender<Option<ReadIndexResult>>>,
 }
 
 impl Rounds {
-    async fn join(self: &Arc<Self>) -> Confirmed {
+    async fn join(self: &Arc<Self>) -> ReadIndexResult {
         let mut answer = {
             let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
             let waiting = state.waiting.get_or_insert_with(|| watch::Sender::new(None));
@@ -73,7 +73,7 @@ impl Rounds {
                     }
                 }
             };
-            let answer = (self.ask)().await;
+            let answer = (self.request_peer)().await;
             round.send_replace(Some(answer));
         }
     }
@@ -98,21 +98,21 @@ impl ReadIndex {
     }
 
     /// Confirms that this node is the leader, and returns the index to wait for.
-    pub async fn confirm_here(&self) -> Confirmed {
+    pub async fn confirm_here(&self) -> ReadIndexResult {
         self.here.join().await
     }
 
     /// Obtains a confirmed read index from the current leader, which may be this node.
-    pub async fn confirm(&self) -> Confirmed {
+    pub async fn confirm(&self) -> ReadIndexResult {
         if self.raft.is_leader() { self.here.join().await } else { self.anywhere.join().await }
     }
 }
 
-fn rounds(ask: impl Fn() -> BoxFuture<'static, Confirmed> + Send + Sync + 'static) -> Arc<Rounds> {
-    Arc::new(Rounds { ask: Box::new(ask), state: Mutex::default() })
+fn rounds(request_peer: impl Fn() -> BoxFuture<'static, ReadIndexResult> + Send + Sync + 'static) -> Arc<Rounds> {
+    Arc::new(Rounds { request_peer: Box::new(request_peer), state: Mutex::default() })
 }
 
-async fn confirm_as_leader(raft: Raft) -> Confirmed {
+async fn confirm_as_leader(raft: Raft) -> ReadIndexResult {
     match raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
         Ok(linearizer) => Ok(LogIndex(linearizer.read_log_id().index())),
         Err(RaftError::APIError(
@@ -122,17 +122,17 @@ async fn confirm_as_leader(raft: Raft) -> Confirmed {
     }
 }
 
-async fn confirm_anywhere(raft: Raft, here: Arc<Rounds>, peers: Peers) -> Confirmed {
+async fn confirm_anywhere(raft: Raft, here: Arc<Rounds>, peers: Peers) -> ReadIndexResult {
     let leader = leader(&raft);
     match leader {
         None => Err(ReadError::NoLeader),
         Some((id, _)) if id == peers.me() => here.join().await,
         Some((id, node)) => {
             let request = pb::GetReadIndexRequest { header: Some(peers.route(id).header()) };
-            let ask = |mut client: Client| async move { client.get_read_index(request).await };
+            let request_peer = |mut client: Client| async move { client.get_read_index(request).await };
             // The leader itself waits at most one lease for its quorum.
             let limit = peers.config().call_timeout.max(peers.config().election_max);
-            let answer = timeout(limit, peers.ask(id, &node, limit, ask)).await;
+            let answer = timeout(limit, peers.request_peer(id, &node, limit, request_peer)).await;
             match answer {
                 Ok(Ok(response)) => Ok(LogIndex(response.index)),
                 Ok(Err(status)) if status.code() == tonic::Code::ResourceExhausted => Err(ReadError::Overloaded),

@@ -44,7 +44,7 @@ impl Replica {
     /// See [`TransferError`]. After [`TransferError::TimedOut`] the transfer may still complete.
     pub async fn transfer_leadership(&self, to: Option<NodeId>) -> Result<NodeId, TransferError> {
         let target = self.successor(to)?;
-        let moves = tokio::spawn(self.clone().hand_over(target));
+        let moves = tokio::spawn(self.clone().run_transfer(target));
         match timeout(self.shared.peers.config().transfer_timeout * TRIES, moves).await {
             Ok(Ok(moved)) => moved,
             Ok(Err(_)) => Err(TransferError::ShuttingDown),
@@ -52,7 +52,7 @@ impl Replica {
         }
     }
 
-    async fn hand_over(self, mut target: NodeId) -> Result<NodeId, TransferError> {
+    async fn run_transfer(self, mut target: NodeId) -> Result<NodeId, TransferError> {
         let me = self.shared.peers.me();
         let mut leadership = self.leadership();
         let mut tries = 0;

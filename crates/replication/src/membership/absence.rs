@@ -11,11 +11,11 @@ pub enum Absence {
     /// The node is configured but is not a member, because the cluster formed without it.
     NotMember,
     /// This node is waiting to be added to a cluster that has already formed.
-    NotTakenIn,
+    AwaitingAdd,
     /// The node is configured but does not respond, and the cluster has not formed yet.
     Awaited,
     /// The node is a member, but there has been no contact with it since this node started.
-    NeverHeard,
+    NeverContacted,
     /// The node is a member, but contact with it was lost.
     Lost,
 }
@@ -27,12 +27,12 @@ impl std::fmt::Display for Absence {
                 "it is configured here but is not a member, because the cluster formed without it. Add it with \
                  `ctl cluster add`, or remove it from cluster.members"
             }
-            Self::NotTakenIn => {
+            Self::AwaitingAdd => {
                 "it is waiting to be added: the other nodes formed a cluster without it. Add it with `ctl \
                  cluster add`"
             }
             Self::Awaited => "it does not respond; the cluster forms once enough of its members are running",
-            Self::NeverHeard => "it has not responded since this node started",
+            Self::NeverContacted => "it has not responded since this node started",
             Self::Lost => "it has stopped responding",
         })
     }
@@ -40,7 +40,7 @@ impl std::fmt::Display for Absence {
 
 /// A node that is missing.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Absent {
+pub struct MissingNode {
     /// Its expected addresses.
     pub node: Node,
     /// Why it is missing.
@@ -49,17 +49,17 @@ pub struct Absent {
 
 /// The nodes that are missing, as this one sees it.
 #[derive(Debug, Default)]
-pub(crate) struct Presence(Mutex<BTreeMap<NodeId, Absent>>);
+pub(crate) struct MissingNodes(Mutex<BTreeMap<NodeId, MissingNode>>);
 
-impl Presence {
-    pub fn absent(&self) -> BTreeMap<NodeId, Absent> {
+impl MissingNodes {
+    pub fn absent(&self) -> BTreeMap<NodeId, MissingNode> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Replaces the set of missing nodes and logs the changes.
-    pub fn set(&self, now: BTreeMap<NodeId, Absent>) {
+    pub fn set(&self, now: BTreeMap<NodeId, MissingNode>) {
         let before = std::mem::replace(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner), now.clone());
-        for (id, Absent { node, why }) in &now {
+        for (id, MissingNode { node, why }) in &now {
             if before.get(id).map(|absent| absent.why) != Some(*why) {
                 tracing::warn!(node = id, at = node.raft, "a node is missing: {why}");
             }

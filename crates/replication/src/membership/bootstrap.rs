@@ -88,15 +88,16 @@ impl Replica {
     pub(crate) async fn contact(&self, id: NodeId, node: &Node) -> Result<Contact, Status> {
         let peers = &self.shared.peers;
         let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-        let ask = |mut client: Client| async move { client.get_state(request).await };
-        let answer = peers.ask(id, node, peers.config().call_timeout, ask).await.and_then(|response| {
-            Ok(Contact {
-                initialized: response.initialized,
-                disk: wire::parse_disk(&response.disk)?,
-                // The first release does not report its level.
-                level: response.feature_level.max(LEVEL_FIRST),
-            })
-        });
+        let request_peer = |mut client: Client| async move { client.get_state(request).await };
+        let answer =
+            peers.request_peer(id, node, peers.config().call_timeout, request_peer).await.and_then(|response| {
+                Ok(Contact {
+                    initialized: response.initialized,
+                    disk: wire::parse_disk(&response.disk)?,
+                    // The first release does not report its level.
+                    level: response.feature_level.max(LEVEL_FIRST),
+                })
+            });
         answer.inspect_err(|status| tracing::debug!(id, %node, %status, "node did not respond"))
     }
 }

@@ -25,11 +25,11 @@ use counterfoil_core::Ledger;
 pub const PROMOTION_LAG_MAX: u64 = 1_000;
 
 /// Interval between checks for an incomplete membership.
-const TEND_INTERVAL: Duration = Duration::from_millis(250);
+const MAINTENANCE_INTERVAL: Duration = Duration::from_millis(250);
 
 type Change = ChangeMembers<NodeId, Node>;
-type Written = Result<ClientWriteResponse<TypeConfig>, RaftError<TypeConfig, ClientWriteError<TypeConfig>>>;
-type Changed = Result<(), MembershipError>;
+type WriteResult = Result<ClientWriteResponse<TypeConfig>, RaftError<TypeConfig, ClientWriteError<TypeConfig>>>;
+type ChangeResult = Result<(), MembershipError>;
 
 pub(crate) fn refused<T>(reason: String) -> Result<T, MembershipError> {
     Err(MembershipError::Refused(reason))
@@ -65,7 +65,7 @@ impl View {
     }
 
     /// Refuses addresses that another member uses.
-    fn check_addresses(&self, id: NodeId, node: &Node) -> Changed {
+    fn check_addresses(&self, id: NodeId, node: &Node) -> ChangeResult {
         let mut others = self.membership.nodes().filter(|(other, _)| **other != id);
         match others.find(|(_, other)| other.raft == node.raft || other.client == node.client) {
             Some((other, at)) => refused(format!("node {other} already uses the address {at}")),
@@ -78,7 +78,7 @@ impl View {
     }
 
     /// Refuses a change unless a majority of the voters is reachable, both now and after the change.
-    fn check_majorities(&self, voters: &BTreeSet<NodeId>) -> Changed {
+    fn check_majorities(&self, voters: &BTreeSet<NodeId>) -> ChangeResult {
         if voters.is_empty() {
             return refused("cannot remove the last voter of the cluster".to_owned());
         }
@@ -98,7 +98,7 @@ impl View {
         Ok(())
     }
 
-    fn check_in_sync(&self, id: NodeId) -> Changed {
+    fn check_in_sync(&self, id: NodeId) -> ChangeResult {
         let behind = self.last.saturating_sub(self.matched.get(&id).copied().unwrap_or(0));
         if behind <= PROMOTION_LAG_MAX && self.reachable.contains(&id) {
             return Ok(());
@@ -112,7 +112,7 @@ impl Replica {
     ///
     /// # Errors
     /// See [`MembershipError`].
-    pub async fn add_member(&self, id: NodeId, node: Node) -> Changed {
+    pub async fn add_member(&self, id: NodeId, node: Node) -> ChangeResult {
         let view = self.view().await?;
         if let Some(known) = view.membership.get_node(&id) {
             if (&known.raft, &known.client) == (&node.raft, &node.client) {
@@ -157,7 +157,7 @@ impl Replica {
     ///
     /// # Errors
     /// See [`MembershipError`].
-    pub async fn promote(&self, id: NodeId) -> Changed {
+    pub async fn promote(&self, id: NodeId) -> ChangeResult {
         let view = self.view().await?;
         view.member(id)?;
         let mut voters = view.voters();
@@ -173,7 +173,7 @@ impl Replica {
     ///
     /// # Errors
     /// See [`MembershipError`].
-    pub async fn remove(&self, id: NodeId) -> Changed {
+    pub async fn remove(&self, id: NodeId) -> ChangeResult {
         let view = self.view().await?;
         if view.membership.get_node(&id).is_none() && view.used.contains(&id) {
             return Ok(());
@@ -184,7 +184,7 @@ impl Replica {
             return self.change(&view, ChangeMembers::RemoveNodes([id].into())).await;
         }
         view.check_majorities(&voters)?;
-        self.hand_over_if_leading(id).await?;
+        self.transfer_if_leader(id).await?;
         self.change(&view, ChangeMembers::RemoveVoters([id].into())).await
     }
 
@@ -192,7 +192,7 @@ impl Replica {
     ///
     /// # Errors
     /// See [`MembershipError`].
-    pub async fn replace(&self, old: NodeId, new: NodeId) -> Changed {
+    pub async fn replace(&self, old: NodeId, new: NodeId) -> ChangeResult {
         let view = self.view().await?;
         let mut voters = view.voters();
         if voters.contains(&new) && view.membership.get_node(&old).is_none() && view.used.contains(&old) {
@@ -211,7 +211,7 @@ impl Replica {
         }
         view.check_in_sync(new)?;
         view.check_majorities(&voters)?;
-        self.hand_over_if_leading(old).await?;
+        self.transfer_if_leader(old).await?;
         let both = vec![ChangeMembers::AddVoterIds([new].into()), ChangeMembers::RemoveVoters([old].into())];
         self.change(&view, ChangeMembers::Batch(both)).await
     }
@@ -220,7 +220,7 @@ impl Replica {
     ///
     /// # Errors
     /// See [`MembershipError`].
-    pub async fn set_address(&self, id: NodeId, node: Node) -> Changed {
+    pub async fn set_address(&self, id: NodeId, node: Node) -> ChangeResult {
         let view = self.view().await?;
         let known = view.member(id)?;
         view.check_addresses(id, &node)?;
@@ -240,8 +240,8 @@ impl Replica {
     ///
     /// # Errors
     /// Never fails. The task ends with the node.
-    pub async fn tend_membership(&self) -> Result<(), Fault> {
-        let mut tick = interval(TEND_INTERVAL);
+    pub async fn maintain_membership(&self) -> Result<(), Fault> {
+        let mut tick = interval(MAINTENANCE_INTERVAL);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut joint_since = None;
         loop {
@@ -260,7 +260,7 @@ impl Replica {
             } else if joint {
                 None
             } else {
-                self.unnamed_disks(membership).await
+                self.missing_disk_ids(membership).await
             };
             joint_since = joint.then_some(set_by);
             let Some(change) = change else { continue };
@@ -272,7 +272,7 @@ impl Replica {
     }
 
     /// Returns a change that records the disk ids still missing from the membership.
-    async fn unnamed_disks(&self, membership: &Membership) -> Option<Change> {
+    async fn missing_disk_ids(&self, membership: &Membership) -> Option<Change> {
         let peers = &self.shared.peers;
         let unnamed = |(_, node): &(&NodeId, &Node)| node.disk.is_none();
         let mut named = BTreeMap::new();
@@ -281,7 +281,7 @@ impl Replica {
                 Some(peers.disk())
             } else {
                 let said = self.contact(id, node).await.ok().map(|contact| contact.disk);
-                said.filter(|disk| peers.roster().meet(id, *disk).is_ok())
+                said.filter(|disk| peers.roster().check_disk(id, *disk).is_ok())
             };
             if disk.is_some() {
                 named.insert(id, Node { disk, ..node.clone() });
@@ -299,7 +299,7 @@ impl Replica {
                 Err(status) if Instant::now() >= until => {
                     return refused(format!("node {id} does not respond at {}: {}", node.raft, status.message()));
                 }
-                Err(_) => sleep(TEND_INTERVAL).await,
+                Err(_) => sleep(MAINTENANCE_INTERVAL).await,
             }
         }
     }
@@ -320,7 +320,7 @@ impl Replica {
             return Err(not_leader());
         }
         let membership = metrics.membership_config.membership().clone();
-        let mut used = self.shared.apply.roll().used;
+        let mut used = self.shared.apply.member_ids().used;
         used.extend(membership.nodes().map(|(id, _)| *id));
         let fresh = self.shared.peers.config().quorum_loss;
         let heard = metrics.heartbeat.iter().flatten();
@@ -339,7 +339,7 @@ impl Replica {
     }
 
     /// Transfers leadership if the node to be removed is the leader.
-    async fn hand_over_if_leading(&self, id: NodeId) -> Changed {
+    async fn transfer_if_leader(&self, id: NodeId) -> ChangeResult {
         if id != self.shared.peers.me() {
             return Ok(());
         }
@@ -349,18 +349,18 @@ impl Replica {
         }
     }
 
-    async fn change(&self, view: &View, change: Change) -> Changed {
+    async fn change(&self, view: &View, change: Change) -> ChangeResult {
         tracing::info!(%change, "changing the membership");
         self.propose_change(view.set_by, change).await
     }
 
-    async fn propose_change(&self, set_by: Option<LogId>, change: Change) -> Changed {
+    async fn propose_change(&self, set_by: Option<LogId>, change: Change) -> ChangeResult {
         let guard = Precondition::LastMembershipLogId { last_membership_log_id: set_by };
         changed(self.shared.raft.change_membership_if(change, false, [guard]).await)
     }
 
     /// Initializes a new cluster with `members`. This node must be pristine.
-    pub(crate) async fn initialize(&self, members: BTreeMap<NodeId, Node>) -> Changed {
+    pub(crate) async fn initialize(&self, members: BTreeMap<NodeId, Node>) -> ChangeResult {
         match self.shared.raft.initialize(members).await {
             Ok(()) => Ok(()),
             Err(RaftError::APIError(error)) => refused(error.to_string()),
@@ -369,7 +369,7 @@ impl Replica {
     }
 }
 
-pub(crate) fn changed(written: Written) -> Changed {
+pub(crate) fn changed(written: WriteResult) -> ChangeResult {
     match written {
         Ok(_) => Ok(()),
         Err(RaftError::Fatal(_)) => Err(MembershipError::ShuttingDown),
@@ -401,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_that_loses_the_majority_of_the_reachable_is_refused() {
+    fn change_without_a_reachable_quorum_is_refused() {
         let three = view(&[&[1, 2, 3]], &[1, 2]);
         assert_eq!(three.check_majorities(&[1, 2].into()), Ok(()));
         assert_eq!(three.check_majorities(&[1, 2, 4].into()), Ok(()));
@@ -420,7 +420,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_goes_to_a_member_that_is_reachable_and_nearly_up_to_date() {
+    fn promotion_requires_a_reachable_caught_up_learner() {
         let view = view(&[&[1, 2, 3]], &[1, 2, 3, 4, 5]);
         assert_eq!(view.check_in_sync(4), Err(MembershipError::NotInSync { node: 4, behind: 1_001 }));
         assert_eq!(view.check_in_sync(5), Ok(()));
@@ -428,7 +428,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_no_member_is_told_why() {
+    fn error_distinguishes_removed_and_unknown_nodes() {
         let view = view(&[&[1, 2, 3]], &[]);
         assert!(view.member(5).is_ok());
         assert_eq!(view.member(6).expect_err("removed").to_string(), "node 6 was removed from the cluster");

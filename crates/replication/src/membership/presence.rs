@@ -13,15 +13,15 @@ use tokio::time::{Instant, sleep};
 
 use crate::fault::Fault;
 use crate::health::status::{self, Status};
-use crate::membership::absence::{Absence, Absent};
+use crate::membership::absence::{Absence, MissingNode};
 use crate::replica::Replica;
 use crate::types::{Node, NodeId};
 
 /// Interval between checks.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Number of digest requests that a member may miss before it counts as missing. Every node polls every other node.
-const ANSWERS_MISSED: u32 = 5;
+const MISSED_RESPONSES_MAX: u32 = 5;
 
 /// Grace period for nodes that start together to find each other.
 const START: Duration = Duration::from_secs(5);
@@ -33,20 +33,20 @@ fn missing(
     configured: &BTreeMap<NodeId, Node>,
     removed: impl Fn(NodeId) -> bool,
     (silence_max, since_start): (Duration, Duration),
-) -> BTreeMap<NodeId, Absent> {
+) -> BTreeMap<NodeId, MissingNode> {
     let others = status.members.iter().filter(|(id, _)| **id != status.node);
     let silent = others.filter_map(|(id, member)| {
         let why = match status.measured.peers.get(id) {
             Some(life) if life.silence <= silence_max => return None,
             Some(_) => Absence::Lost,
             None if since_start <= START + silence_max => return None,
-            None => Absence::NeverHeard,
+            None => Absence::NeverContacted,
         };
-        Some((*id, Absent { node: member.node.clone(), why }))
+        Some((*id, MissingNode { node: member.node.clone(), why }))
     });
-    let strange = configured.iter().filter(|(id, _)| !status.members.contains_key(id) && !removed(**id));
-    let strange = strange.map(|(id, node)| (*id, Absent { node: node.clone(), why: Absence::NotMember }));
-    silent.chain(strange).collect()
+    let non_members = configured.iter().filter(|(id, _)| !status.members.contains_key(id) && !removed(**id));
+    let non_members = non_members.map(|(id, node)| (*id, MissingNode { node: node.clone(), why: Absence::NotMember }));
+    silent.chain(non_members).collect()
 }
 
 impl Replica {
@@ -56,9 +56,9 @@ impl Replica {
     /// Never fails. It returns a `Result` so that it can be supervised like the other tasks.
     pub async fn watch_presence(&self, configured: &BTreeMap<NodeId, Node>) -> Result<(), Fault> {
         let started = Instant::now();
-        let silence_max = self.shared.peers.config().digest_interval * ANSWERS_MISSED;
+        let silence_max = self.shared.peers.config().digest_interval * MISSED_RESPONSES_MAX;
         loop {
-            sleep(LOOK_EVERY).await;
+            sleep(CHECK_INTERVAL).await;
             let status = self.status();
             let absent = if !status.members.is_empty() {
                 let removed = |id| self.shared.apply.removed(id);
@@ -73,7 +73,7 @@ impl Replica {
     }
 
     /// Returns the nodes that this node is waiting for while it belongs to no cluster.
-    async fn awaited(&self, configured: &BTreeMap<NodeId, Node>) -> BTreeMap<NodeId, Absent> {
+    async fn awaited(&self, configured: &BTreeMap<NodeId, Node>) -> BTreeMap<NodeId, MissingNode> {
         let me = self.shared.peers.me();
         let others = configured.iter().filter(|(id, _)| **id != me);
         let answers = join_all(others.map(|(&id, node)| async move { (id, node, self.contact(id, node).await) })).await;
@@ -83,17 +83,17 @@ impl Replica {
         }
         let has_formed = answers.iter().any(|(.., contact)| contact.as_ref().is_ok_and(|contact| contact.initialized));
         if let Some(node) = configured.get(&me).filter(|_| has_formed) {
-            return BTreeMap::from([(me, Absent { node: node.clone(), why: Absence::NotTakenIn })]);
+            return BTreeMap::from([(me, MissingNode { node: node.clone(), why: Absence::AwaitingAdd })]);
         }
         let silent = answers.into_iter().filter(|(.., contact)| contact.is_err());
-        silent.map(|(id, node, _)| (id, Absent { node: node.clone(), why: Absence::Awaited })).collect()
+        silent.map(|(id, node, _)| (id, MissingNode { node: node.clone(), why: Absence::Awaited })).collect()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::health::metrics::{Life, Measured};
+    use crate::health::metrics::{PeerLiveness, ReplicaMetrics};
     use crate::health::status::{PeerStatus, Role};
     use crate::repair::log_repair::RepairStatus;
     use counterfoil_core::types::{Sequence, Term};
@@ -103,7 +103,7 @@ mod tests {
             let node = Node::at(format!("n{id}:2"), format!("n{id}:1"));
             (*id, PeerStatus { node, voter: true, matched: None, under_repair: false })
         };
-        let life = |(id, secs): &(NodeId, u64)| (*id, Life { silence: Duration::from_secs(*secs), phi: None });
+        let life = |(id, secs): &(NodeId, u64)| (*id, PeerLiveness { silence: Duration::from_secs(*secs), phi: None });
         Status {
             node: 1,
             role: Role::Follower,
@@ -116,14 +116,14 @@ mod tests {
             purged: None,
             sequence: Sequence(0),
             members: members.iter().map(member).collect(),
-            measured: Measured { peers: silences.iter().map(life).collect(), ..Measured::default() },
+            measured: ReplicaMetrics { peers: silences.iter().map(life).collect(), ..ReplicaMetrics::default() },
             repair: RepairStatus::default(),
             absent: BTreeMap::new(),
         }
     }
 
     #[test]
-    fn who_is_missing_is_told_with_the_reason() {
+    fn missing_nodes_are_reported_with_a_reason() {
         let configured = (1..=5).map(|id| (id, Node::at(format!("n{id}:2"), format!("n{id}:1")))).collect();
         let look = |started| {
             let status = status(&[1, 2, 3, 6], &[(2, 1), (3, 9)]);
@@ -136,6 +136,6 @@ mod tests {
             [(3, Absence::Lost), (4, Absence::NotMember)],
             "node 5 was removed; node 6 may still start"
         );
-        assert_eq!(whys(11), [(3, Absence::Lost), (4, Absence::NotMember), (6, Absence::NeverHeard)]);
+        assert_eq!(whys(11), [(3, Absence::Lost), (4, Absence::NotMember), (6, Absence::NeverContacted)]);
     }
 }

@@ -15,7 +15,7 @@ use crate::fault::Fault;
 use crate::raft::codec;
 use crate::types::{Membership, Node, NodeId, Vote};
 use counterfoil_core::types::{LogIndex, Term};
-use counterfoil_store::identity::{ClusterId, DataFolder, Identity};
+use counterfoil_store::identity::{ClusterId, DataDir, Identity};
 use counterfoil_store::log::{Log, LogEntry, LogOptions};
 use counterfoil_store::{Disk, Position, StoreError, repair, snapshot, vote};
 
@@ -41,7 +41,7 @@ pub struct Survivor {
     /// The id of the new cluster, if an earlier recovery was interrupted.
     pub broken_off: Option<ClusterId>,
     dir: PathBuf,
-    folder: DataFolder,
+    folder: DataDir,
     snapshots: PathBuf,
     log: Log,
     writer: counterfoil_store::log::LogWriter,
@@ -62,7 +62,7 @@ impl Survivor {
                 StoreError::Missing { path: dir.to_owned(), reason: "there is no data directory to recover" }.into()
             );
         }
-        let folder = DataFolder::open(&disk, dir)?;
+        let folder = DataDir::open(&disk, dir)?;
         let broken_off = match disk.read_file(&founding)? {
             None => None,
             Some(bytes) => {
@@ -131,7 +131,7 @@ impl Survivor {
         // No other leader exists to complete a repair, and no other node can vote.
         repair::abandon(&disk, &dir)?;
         disk.remove_file(&founding)?;
-        Ok(disk.sync_folder(&dir)?)
+        Ok(disk.sync_dir(&dir)?)
     }
 }
 
@@ -148,7 +148,7 @@ pub(crate) fn last_membership(disk: &Disk, snapshots: &Path, log: Option<&Log>) 
         return Ok(None);
     }
     let kept = snapshot::newest_membership(disk, snapshots)?;
-    Ok(kept.and_then(|bytes| codec::decode_roll(&bytes).ok()).map(|(membership, _)| membership))
+    Ok(kept.and_then(|bytes| codec::decode_stored_membership(&bytes).ok()).map(|(membership, _)| membership))
 }
 
 fn last_in_log(log: &Log) -> Result<Option<Membership>, Fault> {

@@ -14,7 +14,7 @@ use counterfoil_store::identity::DiskId;
 
 /// The reason a peer is not accepted under its node id.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Stranger {
+pub(crate) enum IdentityError {
     /// The peer's disk id differs from the recorded one.
     #[error(
         "node {node} is registered with disk {:032x} but has disk {:032x}: its data was lost or belongs to \
@@ -44,16 +44,16 @@ pub(crate) struct Roster {
 struct RosterState {
     members: BTreeMap<NodeId, Node>,
     /// Observed disk ids that the membership does not record yet.
-    met: BTreeMap<NodeId, DiskId>,
+    observed_disks: BTreeMap<NodeId, DiskId>,
     /// The last entry that each follower acknowledged to this node as leader, with the term.
-    acknowledged: BTreeMap<NodeId, Acknowledged>,
+    acknowledged: BTreeMap<NodeId, Acknowledgement>,
     /// Members that reported being under repair.
-    under_repair: BTreeMap<NodeId, Patient>,
+    under_repair: BTreeMap<NodeId, FollowerRepair>,
 }
 
 /// The tracked state of a member under repair.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-struct Patient {
+struct FollowerRepair {
     /// The term in which this node, as leader, learned of the repair; 0 if it learned of it as a candidate.
     term: u64,
     /// The number of the repair attempt.
@@ -63,11 +63,11 @@ struct Patient {
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Acknowledged {
+struct Acknowledgement {
     term: u64,
     last: LogId,
     /// Whether the follower's loss of this entry has been logged.
-    told: bool,
+    loss_logged: bool,
 }
 
 impl Roster {
@@ -79,8 +79,8 @@ impl Roster {
     pub fn set_members(&self, membership: &Membership) {
         let mut inner = self.lock();
         inner.members = membership.nodes().map(|(id, node)| (*id, node.clone())).collect();
-        let RosterState { members, met, acknowledged, under_repair } = &mut *inner;
-        met.retain(|id, _| members.contains_key(id));
+        let RosterState { members, observed_disks, acknowledged, under_repair } = &mut *inner;
+        observed_disks.retain(|id, _| members.contains_key(id));
         acknowledged.retain(|id, _| members.contains_key(id));
         under_repair.retain(|id, _| members.contains_key(id));
     }
@@ -98,26 +98,26 @@ impl Roster {
     /// Returns a member's recorded disk id.
     pub fn disk(&self, id: NodeId) -> Option<DiskId> {
         let inner = self.lock();
-        inner.members.get(&id).and_then(|node| node.disk).or_else(|| inner.met.get(&id).copied())
+        inner.members.get(&id).and_then(|node| node.disk).or_else(|| inner.observed_disks.get(&id).copied())
     }
 
     /// Checks a peer's disk id. If the member has no recorded disk id yet, records this one.
-    pub fn meet(&self, id: NodeId, disk: DiskId) -> Result<(), Stranger> {
+    pub fn check_disk(&self, id: NodeId, disk: DiskId) -> Result<(), IdentityError> {
         let mut inner = self.lock();
-        let RosterState { members, met, .. } = &mut *inner;
+        let RosterState { members, observed_disks, .. } = &mut *inner;
         // A peer that this node does not know as a member is checked once it becomes one.
         let Some(node) = members.get(&id) else { return Ok(()) };
-        let known = node.disk.unwrap_or_else(|| *met.entry(id).or_insert(disk));
-        if known == disk { Ok(()) } else { Err(Stranger::OtherDisk { node: id, known, found: disk }) }
+        let known = node.disk.unwrap_or_else(|| *observed_disks.entry(id).or_insert(disk));
+        if known == disk { Ok(()) } else { Err(IdentityError::OtherDisk { node: id, known, found: disk }) }
     }
 
     /// Records the last entry that a follower acknowledged to this node as the leader of `term`.
     pub fn acknowledge(&self, id: NodeId, term: u64, last: Option<LogId>) {
         let Some(last) = last else { return };
         let mut inner = self.lock();
-        let known = inner.acknowledged.entry(id).or_insert(Acknowledged { term, last, told: false });
+        let known = inner.acknowledged.entry(id).or_insert(Acknowledgement { term, last, loss_logged: false });
         if (known.term, known.last) < (term, last) {
-            *known = Acknowledged { term, last, told: false };
+            *known = Acknowledgement { term, last, loss_logged: false };
         }
     }
 
@@ -136,12 +136,12 @@ impl Roster {
         let known = inner.under_repair.get(&id).is_some_and(|known| (known.term, known.repair) == (term, repair));
         if !known {
             tracing::warn!(node = id, goal = last, "a follower is under repair; replicating its missing entries");
-            inner.under_repair.insert(id, Patient { term, repair, goal: last });
+            inner.under_repair.insert(id, FollowerRepair { term, repair, goal: last });
         }
     }
 
     /// Discards the acknowledgements of a follower under repair that reported a missing entry.
-    pub fn forgive(&self, id: NodeId) {
+    pub fn reset_acknowledged(&self, id: NodeId) {
         self.lock().acknowledged.remove(&id);
     }
 
@@ -156,7 +156,7 @@ impl Roster {
     }
 
     /// Records that a follower is not under repair.
-    pub fn is_well(&self, id: NodeId) {
+    pub fn clear_repair(&self, id: NodeId) {
         if self.lock().under_repair.remove(&id).is_some() {
             tracing::info!(node = id, "a follower completed its repair");
         }
@@ -182,7 +182,7 @@ impl Roster {
         if known.term != term || conflict.index > known.last.index {
             return false;
         }
-        if !std::mem::replace(&mut known.told, true) {
+        if !std::mem::replace(&mut known.loss_logged, true) {
             let (acknowledged, missing) = (codec::position(known.last), codec::position(conflict));
             tracing::error!(
                 node = id,
@@ -215,22 +215,22 @@ mod tests {
     }
 
     #[test]
-    fn a_member_is_known_by_its_first_disk() {
+    fn member_is_bound_to_its_first_disk_id() {
         let (first, second) = (DiskId(1), DiskId(2));
         let named = roster(Some(first));
-        assert_eq!(named.meet(1, first), Ok(()));
-        assert_eq!(named.meet(1, second), Err(Stranger::OtherDisk { node: 1, known: first, found: second }));
+        assert_eq!(named.check_disk(1, first), Ok(()));
+        assert_eq!(named.check_disk(1, second), Err(IdentityError::OtherDisk { node: 1, known: first, found: second }));
         let unnamed = roster(None);
         assert_eq!(unnamed.disk(1), None);
-        assert_eq!(unnamed.meet(1, first), Ok(()));
-        assert!(unnamed.meet(1, second).is_err());
+        assert_eq!(unnamed.check_disk(1, first), Ok(()));
+        assert!(unnamed.check_disk(1, second).is_err());
         assert_eq!(unnamed.disk(1), Some(first));
-        assert_eq!(unnamed.meet(7, first), Ok(()), "not a member yet");
+        assert_eq!(unnamed.check_disk(7, first), Ok(()), "not a member yet");
         assert_eq!(unnamed.disk(7), None);
     }
 
     #[test]
-    fn a_follower_may_lack_only_what_it_never_acknowledged_in_the_term() {
+    fn losing_an_entry_acknowledged_in_this_term_is_detected() {
         let id = LogId::new_term_index;
         let roster = roster(None);
         assert!(!roster.reverted(1, 3, id(2, 5)), "nothing was acknowledged");
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_in_the_state_need_not_be_in_the_log() {
+    fn applied_entries_need_not_be_in_the_log() {
         let at = |term, index| Position { term: Term(term), index: LogIndex(index) };
         assert!(still_has(at(2, 5), Some(at(2, 5)), at(1, 1)));
         assert!(still_has(at(2, 5), None, at(2, 9)), "a snapshot was installed");

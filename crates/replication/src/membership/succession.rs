@@ -59,8 +59,8 @@ impl Peers {
     /// Queries whichever node runs at the address of member `id`.
     async fn discover(&self, id: NodeId, node: &Node) -> Option<pb::DiscoverResponse> {
         let request = pb::DiscoverRequest { header: Some(self.route(id).header()) };
-        let ask = |mut client: Client| async move { client.discover(request).await };
-        let answer = self.ask(id, node, self.config().call_timeout, ask).await;
+        let request_peer = |mut client: Client| async move { client.discover(request).await };
+        let answer = self.request_peer(id, node, self.config().call_timeout, request_peer).await;
         answer.inspect_err(|status| tracing::debug!(%node, %status, "discovery request failed")).ok()
     }
 }
@@ -77,7 +77,7 @@ impl Service {
             node: self.peers.me(),
             membership_id: membership.log_id().map(wire::log_id),
             members: membership.nodes().map(known).collect(),
-            used_ids: self.receiver.apply().roll().used.into_iter().collect(),
+            used_ids: self.receiver.apply().member_ids().used.into_iter().collect(),
         }
     }
 }
@@ -121,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_id_is_kept_unless_it_was_another_disks() {
+    fn id_is_kept_unless_it_belongs_to_another_disk() {
         let (mine, lost) = (DiskId(1), DiskId(2));
         let chosen = |id, members: &[(NodeId, Option<DiskId>)], used: &[NodeId]| {
             let known = |&(node, disk): &(_, Option<_>)| pb::KnownMember {
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_later_id_of_the_same_member_succeeds() {
+    fn successor_is_a_later_id_of_the_same_member() {
         assert!(succeeds(103, 3) && succeeds(203, 3) && succeeds(203, 103));
         assert!(!succeeds(3, 3) && !succeeds(3, 103) && !succeeds(102, 3));
     }

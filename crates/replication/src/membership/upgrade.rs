@@ -22,7 +22,7 @@ use counterfoil_core::types::Sequence;
 
 /// The result of raising the feature level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Upgraded {
+pub struct LevelChange {
     /// The previous level.
     pub from: u32,
     /// The new level.
@@ -35,10 +35,10 @@ impl Replica {
     /// # Errors
     /// Returns a [`MembershipError`] if a member does not support that level or does not respond, or if this node is
     /// not a leader with a quorum.
-    pub async fn upgrade(&self) -> Result<Upgraded, MembershipError> {
+    pub async fn upgrade(&self) -> Result<LevelChange, MembershipError> {
         let view = self.view().await?;
         let known = self.shared.peers.config().level_known;
-        let lacking: Vec<String> = self
+        let unsupported: Vec<String> = self
             .levels(&view.membership)
             .await
             .into_iter()
@@ -48,8 +48,8 @@ impl Replica {
                 Some(_) => None,
             })
             .collect();
-        if !lacking.is_empty() && !injected_bugs::is_active(Bug::LevelUnasked) {
-            return refused(format!("every member must support feature level {known}: {}", lacking.join(", ")));
+        if !unsupported.is_empty() && !injected_bugs::is_active(Bug::LevelUnchecked) {
+            return refused(format!("every member must support feature level {known}: {}", unsupported.join(", ")));
         }
         self.raise(known, &[]).await
     }
@@ -92,7 +92,7 @@ impl Replica {
         join_all(others.map(ask)).await
     }
 
-    async fn raise(&self, to: u32, first: &[Command]) -> Result<Upgraded, MembershipError> {
+    async fn raise(&self, to: u32, first: &[Command]) -> Result<LevelChange, MembershipError> {
         let now = self.state().read(|ledger| (ledger.feature_level(), ledger.time())).await;
         let (from, time) = now.map_err(|_| MembershipError::Unavailable)?;
         if from < to {
@@ -100,6 +100,6 @@ impl Replica {
             changed(self.shared.raft.client_write(ProposalBytes::new(&proposal.to_bytes())).await)?;
             tracing::info!(from, to, "feature level raised");
         }
-        Ok(Upgraded { from, to: to.max(from) })
+        Ok(LevelChange { from, to: to.max(from) })
     }
 }

@@ -96,13 +96,13 @@ pub(crate) fn decode_membership(bytes: &[u8]) -> Result<Membership, DecodeError>
 }
 
 /// Appends the membership as the state stores it, together with every node id that was ever used.
-pub(crate) fn encode_roll(membership: &Membership, used: &BTreeSet<NodeId>, out: &mut Vec<u8>) {
+pub(crate) fn encode_stored_membership(membership: &Membership, used: &BTreeSet<NodeId>, out: &mut Vec<u8>) {
     used.iter().copied().collect::<Vec<u64>>().encode(out);
     encode_membership(membership, out);
 }
 
-/// Decodes the output of `encode_roll`, consuming all of `bytes`.
-pub(crate) fn decode_roll(bytes: &[u8]) -> Result<(Membership, BTreeSet<NodeId>), DecodeError> {
+/// Decodes the output of `encode_stored_membership`, consuming all of `bytes`.
+pub(crate) fn decode_stored_membership(bytes: &[u8]) -> Result<(Membership, BTreeSet<NodeId>), DecodeError> {
     let mut input = Reader::new(bytes);
     let used = Vec::<u64>::decode(&mut input)?.into_iter().collect();
     Ok((decode_membership(input.remaining())?, used))
@@ -136,9 +136,9 @@ pub(crate) fn decode_vote(bytes: &[u8]) -> Result<Vote, DecodeError> {
 /// Encodes a log id.
 pub(crate) fn encode_log_id(id: LogId) -> Bytes {
     let mut out = Vec::with_capacity(16);
-    let place = position(id);
-    place.term.0.encode(&mut out);
-    place.index.0.encode(&mut out);
+    let pos = position(id);
+    pos.term.0.encode(&mut out);
+    pos.index.0.encode(&mut out);
     out.into()
 }
 
@@ -163,25 +163,25 @@ mod tests {
     }
 
     #[test]
-    fn every_kind_of_entry_survives_its_bytes() {
-        let place = Position { term: Term(3), index: LogIndex(7) };
+    fn every_entry_kind_round_trips() {
+        let pos = Position { term: Term(3), index: LogIndex(7) };
         for payload in [
             EntryPayload::Blank,
             EntryPayload::Normal(ProposalBytes::new(b"proposal")),
             EntryPayload::Membership(membership()),
         ] {
             let bytes = encode_payload(&payload);
-            let entry = decode_entry(place, bytes).unwrap();
-            assert_eq!(entry.log_id, log_id(place));
+            let entry = decode_entry(pos, bytes).unwrap();
+            assert_eq!(entry.log_id, log_id(pos));
             assert_eq!(entry.payload, payload);
         }
         for bad in [&b""[..], b"\x00x", b"\x09", b"\x02", b"\x02\x01\0\0\0"] {
-            assert!(decode_entry(place, Bytes::copy_from_slice(bad)).is_err(), "{bad:?}");
+            assert!(decode_entry(pos, Bytes::copy_from_slice(bad)).is_err(), "{bad:?}");
         }
     }
 
     #[test]
-    fn a_cut_membership_is_refused_everywhere() {
+    fn truncated_membership_fails_to_decode() {
         let mut bytes = Vec::new();
         encode_membership(&membership(), &mut bytes);
         assert_eq!(decode_membership(&bytes).unwrap(), membership());
@@ -190,15 +190,15 @@ mod tests {
         }
         let used = BTreeSet::from([1, 2, 3, 4, 5, 9]);
         let mut bytes = Vec::new();
-        encode_roll(&membership(), &used, &mut bytes);
-        assert_eq!(decode_roll(&bytes).unwrap(), (membership(), used));
+        encode_stored_membership(&membership(), &used, &mut bytes);
+        assert_eq!(decode_stored_membership(&bytes).unwrap(), (membership(), used));
         for len in 0..bytes.len() {
-            assert!(decode_roll(&bytes[..len]).is_err(), "truncated at {len}");
+            assert!(decode_stored_membership(&bytes[..len]).is_err(), "truncated at {len}");
         }
     }
 
     #[test]
-    fn votes_and_log_ids_survive_their_bytes() {
+    fn votes_and_log_ids_round_trip() {
         for committed in [false, true] {
             let vote = Vote { leader_id: RaftLeaderId::new(9, 2), committed };
             assert_eq!(decode_vote(&encode_vote(&vote)).unwrap(), vote);

@@ -18,11 +18,11 @@ use openraft::raft::{
 };
 use tonic::{Response, Status};
 
-use crate::health::failure_detector::Sign;
+use crate::health::failure_detector::SignalKind;
 use crate::raft::state_machine::{RaftSnapshot, SnapshotData};
 use crate::snapshot::send;
 use crate::transport::append;
-use crate::transport::peers::{Client, Lane, Peers, unreachable};
+use crate::transport::peers::{Client, ConnectionKind, Peers, unreachable};
 use crate::transport::purged;
 use crate::transport::wire::{self, Route};
 use crate::types::{Node, NodeId, TypeConfig, Vote};
@@ -49,7 +49,7 @@ impl Peer {
         self.peers.roster().node(self.target).unwrap_or_else(|| self.node.clone())
     }
 
-    async fn ask<T, F>(
+    async fn request_peer<T, F>(
         &self,
         action: RPCTypes,
         option: &RPCOption,
@@ -59,7 +59,7 @@ impl Peer {
         F: Future<Output = Result<Response<T>, Status>>,
     {
         let limit = option.soft_ttl();
-        let answer = self.peers.ask(self.target, &self.node(), limit, call).await;
+        let answer = self.peers.request_peer(self.target, &self.node(), limit, call).await;
         answer.map_err(|status| self.error(action, limit, &status))
     }
 
@@ -106,10 +106,11 @@ impl NetStreamAppend<TypeConfig> for Peer {
             if self.heartbeats {
                 return Ok(self.heartbeats(input, option).boxed());
             }
-            if injected_bugs::is_active(Bug::MinorityAnswers) && crate::injected_bugs::is_granted() {
+            if injected_bugs::is_active(Bug::MinorityCommits) && crate::injected_bugs::is_granted() {
                 return Ok(crate::injected_bugs::has_everything(input));
             }
-            let client = self.peers.client(self.target, &self.node(), Lane::Entries).map_err(|e| unreachable(&e))?;
+            let client =
+                self.peers.client(self.target, &self.node(), ConnectionKind::Entries).map_err(|e| unreachable(&e))?;
             let peers = self.peers.clone();
             match self.peers.log().cloned() {
                 Some(log) => purged::open(client, peers, self.target, input, log).await,
@@ -124,7 +125,7 @@ impl Peer {
     fn read_ballot(&self, answer: Option<pb::BallotAnswer>) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let under_repair = answer.as_ref().is_some_and(|answer| answer.under_repair);
         self.peers.roster().note_repair(self.target, under_repair);
-        wire::parse_ballot_answer(answer).map_err(|error| unreachable(&error))
+        wire::parse_vote_response(answer).map_err(|error| unreachable(&error))
     }
 
     /// Sends each request as a unary call, in order.
@@ -139,20 +140,20 @@ impl Peer {
         input.then(move |request| {
             let option = option.clone();
             async move {
-                self.peers.check_may_speak()?;
+                self.peers.check_not_paused()?;
                 let term = request.vote.leader_id.term;
                 let acknowledged = self.peers.roster().acknowledged(self.target, term);
                 let goal = self.peers.roster().repair_goal(self.target, term);
                 let goal = goal.map(|(repair, index)| pb::RepairGoal { repair, index });
-                let without_majority = self.peers.is_alone();
+                let without_majority = self.peers.has_lost_quorum();
                 let append = wire::append(&self.route(), request, acknowledged, goal);
                 let append = pb::AppendRequest { without_majority, ..append };
                 let request = pb::HeartbeatRequest { append: Some(append) };
-                let ask = |mut client: Client| async move { client.heartbeat(request).await };
-                let response = self.ask(RPCTypes::AppendEntries, &option, ask).await?;
-                self.peers.figures().heard(self.target, Sign::Heartbeat);
+                let request_peer = |mut client: Client| async move { client.heartbeat(request).await };
+                let response = self.request_peer(RPCTypes::AppendEntries, &option, request_peer).await?;
+                self.peers.cluster_metrics().heard(self.target, SignalKind::Heartbeat);
                 let answer = response.append.unwrap_or_default();
-                append::read_answer(answer, self.peers.roster(), (self.target, term), self.peers.last_index())
+                append::read_response(answer, self.peers.roster(), (self.target, term), self.peers.last_index())
             }
         })
     }
@@ -166,8 +167,8 @@ impl NetVote<TypeConfig> for Peer {
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let rpc = crate::injected_bugs::ballot(rpc);
         let request = pb::VoteRequest { header: Some(self.route().header()), ballot: Some(wire::ballot(&rpc)) };
-        let ask = |mut client: Client| async move { client.vote(request).await };
-        let response = self.ask(RPCTypes::Vote, &option, ask).await?;
+        let request_peer = |mut client: Client| async move { client.vote(request).await };
+        let response = self.request_peer(RPCTypes::Vote, &option, request_peer).await?;
         self.read_ballot(response.answer)
     }
 
@@ -178,8 +179,8 @@ impl NetVote<TypeConfig> for Peer {
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let rpc = crate::injected_bugs::ballot(rpc);
         let request = pb::PreVoteRequest { header: Some(self.route().header()), ballot: Some(wire::ballot(&rpc)) };
-        let ask = |mut client: Client| async move { client.pre_vote(request).await };
-        let response = self.ask(RPCTypes::Vote, &option, ask).await?;
+        let request_peer = |mut client: Client| async move { client.pre_vote(request).await };
+        let response = self.request_peer(RPCTypes::Vote, &option, request_peer).await?;
         self.read_ballot(response.answer)
     }
 }
@@ -191,9 +192,9 @@ impl NetTransferLeader<TypeConfig> for Peer {
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RPCError<TypeConfig>> {
         let request = wire::transfer(&self.route(), &rpc);
-        let ask = |mut client: Client| async move { client.transfer_leader(request).await };
-        let response = self.ask(RPCTypes::TransferLeader, &option, ask).await?;
-        wire::parse_transfer_answer(response).map_err(|error| unreachable(&error))
+        let request_peer = |mut client: Client| async move { client.transfer_leader(request).await };
+        let response = self.request_peer(RPCTypes::TransferLeader, &option, request_peer).await?;
+        wire::parse_transfer_response(response).map_err(|error| unreachable(&error))
     }
 }
 
@@ -207,7 +208,7 @@ impl NetSnapshot<TypeConfig> for Peer {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
-        let client = self.peers.client(self.target, &self.node(), Lane::Snapshots);
+        let client = self.peers.client(self.target, &self.node(), ConnectionKind::Snapshots);
         let client = client.map_err(|status| StreamingError::Unreachable(Unreachable::new(&status)))?;
         let send = send::send(client, self.route(), &self.peers, vote, snapshot);
         tokio::select! {

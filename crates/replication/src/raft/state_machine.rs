@@ -40,7 +40,7 @@ pub enum SnapshotData {
 pub struct Received {
     /// The snapshot.
     pub snapshot: ReceivedSnapshot,
-    pub(crate) turn: OwnedMutexGuard<()>,
+    pub(crate) transfer_lock: OwnedMutexGuard<()>,
 }
 
 /// A snapshot file of this node, and the journal that belongs to it.
@@ -121,9 +121,9 @@ impl StateMachine {
         }
         let mut next = self.apply.readers().journal.last().unwrap_or_default().plus(1);
         while next <= incoming.sequence {
-            let (records, behind) = read_journal(&local.journal, next, incoming.sequence)?;
+            let (records, after) = read_journal(&local.journal, next, incoming.sequence)?;
             inbox.append_journal(&records)?;
-            next = behind;
+            next = after;
         }
         inbox.finish()
     }
@@ -144,7 +144,7 @@ fn stored_membership(stored: Option<&(Position, bytes::Bytes)>) -> io::Result<St
     match stored {
         None => Ok(StoredMembership::default()),
         Some((position, bytes)) => {
-            let (membership, _) = codec::decode_roll(bytes).map_err(io::Error::other)?;
+            let (membership, _) = codec::decode_stored_membership(bytes).map_err(io::Error::other)?;
             Ok(StoredMembership::new(Some(codec::log_id(*position)), membership))
         }
     }
@@ -211,7 +211,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         match snapshot {
             SnapshotData::Empty => Ok(()),
             SnapshotData::Received(received) => {
-                let Received { snapshot, turn: _turn } = *received;
+                let Received { snapshot, transfer_lock: _turn } = *received;
                 self.apply.install(snapshot).await?;
                 tracing::info!(last = ?meta.last_log_id, "snapshot installed");
                 Ok(())

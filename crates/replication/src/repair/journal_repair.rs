@@ -20,7 +20,7 @@ use counterfoil_core::types::Sequence;
 use counterfoil_machine::blocking;
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::Disk;
-use counterfoil_store::journal::{DamagedBlock, JournalReader, mend};
+use counterfoil_store::journal::{CorruptBlock, JournalReader, mend};
 
 /// How long to try fetching the records before falling back to a full repair.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -32,28 +32,28 @@ const ROUND: Duration = Duration::from_millis(250);
 ///
 /// # Errors
 /// Returns the reason if no node supplied the correct records in time, or if the disk failed.
-pub async fn mend_from(
+pub async fn repair_from_peers(
     peers: &Peers,
     others: &BTreeMap<NodeId, Node>,
     disk: &Disk,
-    blocks: Vec<DamagedBlock>,
+    blocks: Vec<CorruptBlock>,
 ) -> Result<u64, String> {
     let until = Instant::now() + TIMEOUT;
     let mut came = 0;
     for block in blocks {
         let damage = block.to_string();
-        let (from, bytes) = mend_one(peers, others, disk, block, until).await?;
+        let (from, bytes) = repair_block(peers, others, disk, block, until).await?;
         came += bytes;
         tracing::info!(damage, node = from, bytes, "repaired a journal block from another node");
     }
     Ok(came)
 }
 
-async fn mend_one(
+async fn repair_block(
     peers: &Peers,
     others: &BTreeMap<NodeId, Node>,
     disk: &Disk,
-    block: DamagedBlock,
+    block: CorruptBlock,
     until: Instant,
 ) -> Result<(NodeId, u64), String> {
     let mut reason = "there is no other node".to_owned();
@@ -80,8 +80,8 @@ async fn mend_one(
 async fn fetch(peers: &Peers, id: NodeId, node: &Node, (first, last): (Sequence, Sequence)) -> Result<Vec<u8>, Status> {
     let limit = peers.config().call_timeout;
     let request = pb::GetJournalRequest { header: Some(peers.route(id).header()), first: first.0, last: last.0 };
-    let ask = |mut client: Client| async move { client.get_journal(request).await };
-    let mut parts = peers.ask(id, node, limit, ask).await?;
+    let request_peer = |mut client: Client| async move { client.get_journal(request).await };
+    let mut parts = peers.request_peer(id, node, limit, request_peer).await?;
     let mut records = Vec::new();
     loop {
         let late = |_| Status::deadline_exceeded("the journal transfer stalled");
@@ -111,7 +111,7 @@ pub(crate) fn records(
                 }
                 let read = blocking(move || read_journal(&journal, next, last)).await;
                 match read.map_err(|error| error.to_string()).and_then(|read| read.map_err(|error| error.to_string())) {
-                    Ok((bytes, behind)) => (batch, next) = (bytes.into(), behind),
+                    Ok((bytes, after)) => (batch, next) = (bytes.into(), after),
                     Err(reason) => return Some((Err(Status::unavailable(reason)), None)),
                 }
             }

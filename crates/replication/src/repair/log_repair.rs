@@ -41,7 +41,7 @@ use crate::types::{Node, NodeId, TypeConfig};
 use counterfoil_machine as machine;
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::log::Log;
-use counterfoil_store::repair::{self as store, Came, RepairHistory};
+use counterfoil_store::repair::{self as store, RepairHistory, RepairTraffic};
 use counterfoil_store::{Disk, Position, StoreError};
 
 /// A node's repair status.
@@ -106,14 +106,14 @@ struct RepairInner {
 
 #[derive(Debug)]
 struct RepairState {
-    book: RepairHistory,
-    came: Came,
+    history: RepairHistory,
+    came: RepairTraffic,
     goal: Option<u64>,
     matched: u64,
     /// Whether the completion is being written to disk.
     ending: bool,
     /// Whether elections are disabled in openraft.
-    restrained: bool,
+    elections_disabled: bool,
 }
 
 /// The parts of a leader's heartbeat that matter to a node under repair.
@@ -128,11 +128,18 @@ pub(crate) struct Heartbeat {
 }
 
 impl Repair {
-    /// Creates the repair state from `book`, the repair history of the data directory `dir`.
+    /// Creates the repair state from `history`, the repair history of the data directory `dir`.
     #[must_use]
-    pub fn new(disk: Disk, dir: &Path, book: RepairHistory) -> Self {
-        let restrained = book.mark.is_some();
-        let inner = RepairState { book, came: Came::default(), goal: None, matched: 0, ending: false, restrained };
+    pub fn new(disk: Disk, dir: &Path, history: RepairHistory) -> Self {
+        let elections_disabled = history.mark.is_some();
+        let inner = RepairState {
+            history,
+            came: RepairTraffic::default(),
+            goal: None,
+            matched: 0,
+            ending: false,
+            elections_disabled,
+        };
         let number = machine::random().max(1);
         Self { shared: Arc::new(RepairInner { disk, dir: dir.to_owned(), number, inner: Mutex::new(inner) }) }
     }
@@ -144,7 +151,7 @@ impl Repair {
     /// Returns whether this node is under repair, in which case it must not become leader.
     #[must_use]
     pub fn stands(&self) -> bool {
-        self.lock().book.mark.is_some()
+        self.lock().history.mark.is_some()
     }
 
     /// Returns the attempt number to include in every response, or 0 if no repair is in progress.
@@ -155,27 +162,27 @@ impl Repair {
     /// Returns whether this node may vote for a candidate whose log ends at `candidate`.
     pub(crate) fn may_vote(&self, candidate: Option<Position>) -> bool {
         let inner = self.lock();
-        match &inner.book.mark {
+        match &inner.history.mark {
             None => true,
             Some(mark) => mark.last.is_some_and(|last| candidate.is_some_and(|candidate| candidate >= last)),
         }
     }
 
     /// Counts entries received from a leader.
-    pub(crate) fn took_entries(&self, from: NodeId, entries: usize, bytes: usize) {
-        self.took(Came { from, entries: entries as u64, bytes: bytes as u64 });
+    pub(crate) fn count_entries(&self, from: NodeId, entries: usize, bytes: usize) {
+        self.took(RepairTraffic { from, entries: entries as u64, bytes: bytes as u64 });
     }
 
     /// Counts a snapshot and its journal records received from a leader.
-    pub(crate) fn took_snapshot(&self, from: NodeId, bytes: u64) {
-        self.took(Came { from, entries: 0, bytes });
+    pub(crate) fn count_snapshot(&self, from: NodeId, bytes: u64) {
+        self.took(RepairTraffic { from, entries: 0, bytes });
     }
 
-    fn took(&self, more: Came) {
+    fn took(&self, more: RepairTraffic) {
         let mut inner = self.lock();
-        if inner.book.mark.is_some() && (more.entries, more.bytes) != (0, 0) {
-            let Came { entries, bytes, .. } = inner.came;
-            inner.came = Came { from: more.from, entries: entries + more.entries, bytes: bytes + more.bytes };
+        if inner.history.mark.is_some() && (more.entries, more.bytes) != (0, 0) {
+            let RepairTraffic { entries, bytes, .. } = inner.came;
+            inner.came = RepairTraffic { from: more.from, entries: entries + more.entries, bytes: bytes + more.bytes };
         }
     }
 
@@ -183,7 +190,7 @@ impl Repair {
     /// must persist the completion with [`Self::finish`].
     pub(crate) fn heard(&self, heartbeat: Heartbeat) -> bool {
         let mut inner = self.lock();
-        if inner.book.mark.is_none() {
+        if inner.history.mark.is_none() {
             return false;
         }
         let Some(goal) = heartbeat.goal.filter(|goal| goal.repair == self.shared.number) else { return false };
@@ -199,26 +206,26 @@ impl Repair {
     /// # Errors
     /// Returns a fault on an I/O error. The node must stop.
     pub(crate) async fn finish(&self) -> Result<(), Fault> {
-        let Some((book, came)) = self.begin_end() else { return Ok(()) };
+        let Some((history, came)) = self.begin_completion() else { return Ok(()) };
         let ending = self.clone();
-        let ended = machine::blocking(move || ending.write_end(book, came)).await;
+        let ended = machine::blocking(move || ending.write_completion(history, came)).await;
         let failed = |error| Fault::Store(StoreError::io("complete the repair in", &self.shared.dir, error));
         Ok(ended.map_err(failed)??)
     }
 
     /// Returns the data to persist, unless there is no repair or another task is already completing it.
-    fn begin_end(&self) -> Option<(RepairHistory, Came)> {
+    fn begin_completion(&self) -> Option<(RepairHistory, RepairTraffic)> {
         let mut inner = self.lock();
-        if inner.book.mark.is_none() || std::mem::replace(&mut inner.ending, true) {
+        if inner.history.mark.is_none() || std::mem::replace(&mut inner.ending, true) {
             return None;
         }
-        Some((inner.book.clone(), inner.came))
+        Some((inner.history.clone(), inner.came))
     }
 
     /// Persists the completion. Blocks, without holding the lock.
-    fn write_end(&self, book: RepairHistory, came: Came) -> Result<(), StoreError> {
-        let book = store::finish(&self.shared.disk, &self.shared.dir, book, came, machine::unix_ms())?;
-        if let Some(done) = &book.last {
+    fn write_completion(&self, history: RepairHistory, came: RepairTraffic) -> Result<(), StoreError> {
+        let history = store::finish(&self.shared.disk, &self.shared.dir, history, came, machine::unix_ms())?;
+        if let Some(done) = &history.last {
             tracing::info!(
                 damage = done.case.cause(),
                 leader = done.from,
@@ -229,15 +236,15 @@ impl Repair {
                 "repair completed: this node votes again"
             );
         }
-        self.lock().book = book;
+        self.lock().history = history;
         Ok(())
     }
 
     /// Re-enables elections once the repair is complete. Must be called periodically.
     pub(crate) fn release(&self, raft: &Raft) {
         let mut inner = self.lock();
-        if inner.restrained && inner.book.mark.is_none() {
-            inner.restrained = false;
+        if inner.elections_disabled && inner.history.mark.is_none() {
+            inner.elections_disabled = false;
             raft.runtime_config().elect(true);
         }
     }
@@ -252,15 +259,15 @@ impl Repair {
     pub fn status(&self) -> RepairStatus {
         let inner = self.lock();
         RepairStatus {
-            count: inner.book.count,
-            now: inner.book.mark.as_ref().map(|mark| UnderRepair {
+            count: inner.history.count,
+            now: inner.history.mark.as_ref().map(|mark| UnderRepair {
                 cause: mark.case.cause(),
                 aside: mark.case.aside(),
                 begun_ms: mark.case.begun_ms,
                 goal: inner.goal,
                 matched: inner.matched,
             }),
-            last: inner.book.last.as_ref().map(|done| LastRepair {
+            last: inner.history.last.as_ref().map(|done| LastRepair {
                 cause: done.case.cause(),
                 aside: done.case.aside(),
                 begun_ms: done.case.begun_ms,
@@ -323,11 +330,11 @@ mod tests {
 
     fn repair(last: Option<Position>) -> Repair {
         let disk = SimDisk::default().disk();
-        disk.create_folder(Path::new("/data")).expect("created");
+        disk.create_dir(Path::new("/data")).expect("created");
         let damage = Damage { scope: Scope::Log, cause: "damaged".to_owned(), vote: bytes::Bytes::new(), last };
-        let book = store::begin(&disk, Path::new("/data"), RepairHistory::new(), &damage, 5, SEGMENT_BYTES_MIN)
+        let history = store::begin(&disk, Path::new("/data"), RepairHistory::new(), &damage, 5, SEGMENT_BYTES_MIN)
             .expect("begun");
-        Repair::new(disk, Path::new("/data"), book)
+        Repair::new(disk, Path::new("/data"), history)
     }
 
     fn heartbeat(matched: u64, goal: Option<(u64, u64)>) -> Heartbeat {
@@ -336,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_under_repair_votes_for_nobody_unless_it_knows_how_far_its_log_went() {
+    fn node_under_repair_votes_only_if_its_last_entry_is_known() {
         let blind = repair(None);
         assert!(!blind.may_vote(Some(at(9, 9_000))));
         let knows = repair(Some(at(3, 40)));
@@ -349,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_goal_of_this_start_ends_it_and_only_when_the_log_matches_up_to_there() {
+    fn repair_completes_only_at_the_goal_of_this_attempt() {
         let repair = repair(None);
         let number = repair.number();
         assert_ne!(number, 0);
@@ -358,12 +365,12 @@ mod tests {
         assert!(!repair.heard(heartbeat(9, Some((number, 10)))));
         assert_eq!(repair.status().now.and_then(|now| now.goal), Some(10));
         assert!(!repair.heard(heartbeat(10, Some((number, 11)))), "another leader, with a longer log");
-        repair.took_entries(2, 4, 300);
+        repair.count_entries(2, 4, 300);
         assert!(repair.heard(heartbeat(11, Some((number, 11)))));
         assert!(repair.stands(), "under repair until the completion is persisted");
-        let (book, came) = repair.begin_end().expect("the completion is pending");
-        assert!(repair.begin_end().is_none(), "the completion is written only once");
-        repair.write_end(book, came).expect("written");
+        let (history, came) = repair.begin_completion().expect("the completion is pending");
+        assert!(repair.begin_completion().is_none(), "the completion is written only once");
+        repair.write_completion(history, came).expect("written");
         assert!(!repair.stands() && repair.may_vote(None) && repair.number() == 0);
         let LastRepair { from, entries, bytes, .. } = repair.status().last.expect("done");
         assert_eq!((from, entries, bytes), (2, 4, 300));
@@ -372,7 +379,7 @@ mod tests {
     }
 
     #[test]
-    fn the_newer_of_two_votes_is_of_a_higher_term_or_was_granted() {
+    fn votes_are_ordered_by_term_then_committed() {
         let vote = |term, committed| codec::encode_vote(&Vote { leader_id: RaftLeaderId::new(term, 1), committed });
         assert!(is_newer_vote(&vote(3, false), &vote(2, true)));
         assert!(is_newer_vote(&vote(3, true), &vote(3, false)));

@@ -23,12 +23,12 @@ use counterfoil_store::StoreError;
 use counterfoil_store::snapshot::{Inbox, Incoming};
 
 /// A fully received transfer.
-pub(crate) struct Arrived {
+pub(crate) struct CompleteTransfer {
     vote: Vote,
     meta: SnapshotMeta,
     /// `None` if the state was already at least as new as the snapshot.
     inbox: Option<Inbox>,
-    turn: OwnedMutexGuard<()>,
+    transfer_lock: OwnedMutexGuard<()>,
 }
 
 /// Receives snapshots. Clones share it.
@@ -37,14 +37,14 @@ pub(crate) struct Receiver {
     apply: ApplyHandle,
     config: Arc<ReplicationConfig>,
     /// Held from the start of a transfer until its snapshot is installed.
-    turn: Arc<Mutex<()>>,
+    transfer_lock: Arc<Mutex<()>>,
     /// The number of the newest transfer. Older transfers abort when it changes.
     newest: watch::Sender<u64>,
 }
 
 impl Receiver {
     pub fn new(apply: ApplyHandle, config: Arc<ReplicationConfig>) -> Self {
-        Self { apply, config, turn: Arc::default(), newest: watch::Sender::new(0) }
+        Self { apply, config, transfer_lock: Arc::default(), newest: watch::Sender::new(0) }
     }
 
     pub fn apply(&self) -> &ApplyHandle {
@@ -61,7 +61,7 @@ impl Receiver {
         &self,
         mut parts: Streaming<InstallSnapshotRequest>,
         check: impl FnOnce(Option<&pb::Header>) -> Result<(), Status>,
-    ) -> Result<Arrived, Status> {
+    ) -> Result<CompleteTransfer, Status> {
         let Some(Part::Begin(offer)) = self.next(&mut parts).await? else {
             return Err(WireError("a snapshot transfer must start with its offer").into());
         };
@@ -82,28 +82,28 @@ impl Receiver {
             number = *newest;
         });
         let mut newer = self.newest.subscribe();
-        let turn = Arc::clone(&self.turn).lock_owned().await;
+        let transfer_lock = Arc::clone(&self.transfer_lock).lock_owned().await;
         // The previous transfer may have installed this snapshot after its sender stopped waiting.
         if self.apply.position() >= incoming.position {
-            return Ok(Arrived { vote, meta, inbox: None, turn });
+            return Ok(CompleteTransfer { vote, meta, inbox: None, transfer_lock });
         }
         tokio::select! {
             biased;
             _ = newer.wait_for(|newest| *newest != number) => {
                 Err(Status::aborted("superseded by a newer snapshot transfer"))
             }
-            inbox = self.receive_parts(parts, incoming) => Ok(Arrived { vote, meta, inbox: Some(inbox?), turn }),
+            inbox = self.receive_parts(parts, incoming) => Ok(CompleteTransfer { vote, meta, inbox: Some(inbox?), transfer_lock }),
         }
     }
 
     /// Verifies a received transfer.
-    pub async fn verify(&self, arrived: Arrived) -> Result<(Vote, RaftSnapshot), Status> {
-        let Arrived { vote, meta, inbox, turn } = arrived;
+    pub async fn verify(&self, arrived: CompleteTransfer) -> Result<(Vote, RaftSnapshot), Status> {
+        let CompleteTransfer { vote, meta, inbox, transfer_lock } = arrived;
         let snapshot = match inbox {
             None => SnapshotData::Empty,
             Some(inbox) => {
                 let snapshot = self.blocking(move || inbox.finish()).await?;
-                SnapshotData::Received(Box::new(Received { snapshot, turn }))
+                SnapshotData::Received(Box::new(Received { snapshot, transfer_lock }))
             }
         };
         Ok((vote, Snapshot { meta, snapshot }))
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_transfer_that_is_tried_again_leaves_the_one_that_is_installed_alone() {
+    async fn retried_transfer_waits_for_the_pending_installation() {
         let dirs = [(); 2].map(|()| tempfile::tempdir().expect("a directory"));
         let mut from = StateMachine::new(node(dirs[0].path(), 3));
         from.get_snapshot_builder().await.build_snapshot().await.expect("written");

@@ -28,10 +28,16 @@ use counterfoil_proto::raft::v1::{self as pb, InstallSnapshotRequest};
 use counterfoil_store::StoreError;
 use counterfoil_store::snapshot::Outbox;
 
-type Sent = Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>>;
+type SendResult = Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>>;
 
 /// Sends a snapshot and waits until it is installed, or refused because the receiver has a newer vote.
-pub(crate) async fn send(mut client: Client, route: Route, peers: &Peers, vote: Vote, snapshot: RaftSnapshot) -> Sent {
+pub(crate) async fn send(
+    mut client: Client,
+    route: Route,
+    peers: &Peers,
+    vote: Vote,
+    snapshot: RaftSnapshot,
+) -> SendResult {
     let SnapshotData::Local(local) = snapshot.snapshot else {
         return Err(StreamingError::Network(NetworkError::from_string("there is no snapshot file to send")));
     };
@@ -65,16 +71,16 @@ async fn stream(
     offer: pb::OfferSnapshotRequest,
     local: LocalSnapshot,
     journal_next: Sequence,
-) -> Sent {
-    let pulse = Pulse::default();
-    let parts = parts(offer, local, journal_next, pulse.clone());
+) -> SendResult {
+    let progress = TransferProgress::default();
+    let parts = parts(offer, local, journal_next, progress.clone());
     let install = client.install_snapshot(parts);
     tokio::pin!(install);
     loop {
         let outcome = timeout(Duration::from_millis(200), &mut install).await;
-        if let Some(error) = pulse.failure() {
-            faults.report_unread(error.clone());
-            if error.is_damage() {
+        if let Some(error) = progress.failure() {
+            faults.report_read_error(error.clone());
+            if error.is_corruption() {
                 return Err(unreachable(&error));
             }
             let source = TypeConfig::err_from_string(error);
@@ -87,7 +93,7 @@ async fn stream(
             }
             Ok(Err(status)) => return Err(unreachable(&status)),
             Err(_) => {
-                let (silence, all_sent) = pulse.silence();
+                let (silence, all_sent) = progress.silence();
                 let limit = if all_sent { config.install_timeout } else { config.snapshot_timeout };
                 if silence > limit {
                     return Err(unreachable(&"the snapshot transfer stalled"));
@@ -103,18 +109,18 @@ fn unreachable(error: &dyn std::fmt::Display) -> StreamingError<TypeConfig> {
 
 /// Transfer progress: when the last part was consumed, whether it was the final part, and any read error.
 #[derive(Debug, Clone)]
-struct Pulse(Arc<Mutex<(Instant, bool, Option<StoreError>)>>);
+struct TransferProgress(Arc<Mutex<(Instant, bool, Option<StoreError>)>>);
 
-impl Default for Pulse {
+impl Default for TransferProgress {
     fn default() -> Self {
         Self(Arc::new(Mutex::new((Instant::now(), false, None))))
     }
 }
 
-impl Pulse {
+impl TransferProgress {
     fn beat(&self, all_sent: bool) {
-        let mut pulse = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        (pulse.0, pulse.1) = (Instant::now(), all_sent);
+        let mut progress = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        (progress.0, progress.1) = (Instant::now(), all_sent);
     }
 
     fn fail(&self, error: StoreError) {
@@ -126,8 +132,8 @@ impl Pulse {
     }
 
     fn silence(&self) -> (Duration, bool) {
-        let pulse = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        (pulse.0.elapsed(), pulse.1)
+        let progress = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        (progress.0.elapsed(), progress.1)
     }
 }
 
@@ -145,19 +151,19 @@ fn parts(
     offer: pb::OfferSnapshotRequest,
     local: LocalSnapshot,
     journal_next: Sequence,
-    pulse: Pulse,
+    progress: TransferProgress,
 ) -> impl Stream<Item = InstallSnapshotRequest> + Send + 'static {
     let stages = unfold(Stage::Begin(offer), move |stage| {
-        let (local, pulse) = (local.clone(), pulse.clone());
+        let (local, progress) = (local.clone(), progress.clone());
         async move {
             match next_part(stage, &local, journal_next).await {
                 Ok(Some((part, stage))) => {
-                    pulse.beat(matches!(stage, Stage::Done));
+                    progress.beat(matches!(stage, Stage::Done));
                     Some((part, stage))
                 }
                 Ok(None) => None,
                 Err(error) => {
-                    pulse.fail(error);
+                    progress.fail(error);
                     None
                 }
             }

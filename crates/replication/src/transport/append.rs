@@ -19,7 +19,7 @@ use counterfoil_proto::raft::v1 as pb;
 
 /// The requests in flight.
 #[derive(Debug, Default)]
-struct Unanswered {
+struct InFlight {
     count: u64,
     /// Since when the next response has been outstanding. Meaningless if no request is in flight.
     since: Option<Instant>,
@@ -27,19 +27,19 @@ struct Unanswered {
 
 /// The requests in flight, shared by both directions of a stream.
 #[derive(Debug, Clone, Default)]
-struct Progress(Arc<Mutex<Unanswered>>);
+struct Progress(Arc<Mutex<InFlight>>);
 
 impl Progress {
     fn sent(&self, now: Instant) {
-        let mut unanswered = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        unanswered.count += 1;
-        unanswered.since.get_or_insert(now);
+        let mut in_flight = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        in_flight.count += 1;
+        in_flight.since.get_or_insert(now);
     }
 
-    fn answered(&self, now: Instant) {
-        let mut unanswered = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        unanswered.count = unanswered.count.saturating_sub(1);
-        unanswered.since = (unanswered.count > 0).then_some(now);
+    fn responded(&self, now: Instant) {
+        let mut in_flight = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        in_flight.count = in_flight.count.saturating_sub(1);
+        in_flight.since = (in_flight.count > 0).then_some(now);
     }
 
     /// Returns how much of `limit` remains for the next response, or `None` if the response is overdue.
@@ -67,14 +67,14 @@ where
     S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
 {
     let Some(first) = input.next().await else { return Ok(futures::stream::empty().boxed()) };
-    peers.check_may_speak()?;
+    peers.check_not_paused()?;
     let (route, term) = (peers.route(target), first.vote.leader_id.term);
     let progress = Progress::default();
     let sent = progress.clone();
     // Only the first request carries the follower's last acknowledgement. After that, the stream's own responses are
     // the acknowledgements.
     let mut acknowledged = peers.roster().acknowledged(target, term);
-    let input = commit_piggyback::with_next_entries(input, peers.commits_wanted().clone());
+    let input = commit_piggyback::piggyback_commits(input, peers.commit_flush().clone());
     let requests = futures::stream::iter([first]).chain(input).map(move |request| {
         sent.sent(Instant::now());
         wire::append(&route, request, acknowledged.take(), None)
@@ -88,12 +88,12 @@ where
         }
         Err(_) => return Err(unreachable(&"timed out opening the append stream")),
     };
-    let state = Some(Answers { answers, progress, peers, target, term });
-    Ok(unfold(state, next_answer).boxed())
+    let state = Some(ResponseStream { answers, progress, peers, target, term });
+    Ok(unfold(state, next_response).boxed())
 }
 
 /// The responses of one stream, all from one term.
-struct Answers {
+struct ResponseStream {
     answers: Streaming<pb::AppendResponse>,
     progress: Progress,
     peers: Peers,
@@ -101,24 +101,29 @@ struct Answers {
     term: u64,
 }
 
-type Answer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
+type AppendOutcome = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
 /// Parses a follower's response to an append, and hides it from openraft if it is unsafe.
 ///
 /// Only a follower under repair may be missing entries that it acknowledged. openraft would accept that from any
 /// follower, so for all others such a response becomes an error. `last` is the last index of this leader's log.
-pub(crate) fn read_answer(response: pb::AppendResponse, roster: &Roster, from: (NodeId, u64), last: u64) -> Answer {
+pub(crate) fn read_response(
+    response: pb::AppendResponse,
+    roster: &Roster,
+    from: (NodeId, u64),
+    last: u64,
+) -> AppendOutcome {
     let (from, term) = from;
     let repair = response.repair;
-    let answer = wire::parse_append_answer(response).map_err(|error| unreachable(&error))?;
+    let answer = wire::parse_append_response(response).map_err(|error| unreachable(&error))?;
     match &answer {
         Err(StreamAppendError::HigherVote(_)) => return Ok(answer),
-        _ if repair == 0 => roster.is_well(from),
+        _ if repair == 0 => roster.clear_repair(from),
         _ => roster.under_repair(from, term, repair, last),
     }
     match &answer {
         Ok(matched) => roster.acknowledge(from, term, *matched),
-        Err(StreamAppendError::Conflict(_)) if repair != 0 => roster.forgive(from),
+        Err(StreamAppendError::Conflict(_)) if repair != 0 => roster.reset_acknowledged(from),
         Err(StreamAppendError::Conflict(conflict)) if roster.reverted(from, term, *conflict) => {
             return Err(unreachable(&"the follower is missing entries that it acknowledged"));
         }
@@ -127,7 +132,7 @@ pub(crate) fn read_answer(response: pb::AppendResponse, roster: &Roster, from: (
     Ok(answer)
 }
 
-async fn next_answer(state: Option<Answers>) -> Option<(Answer, Option<Answers>)> {
+async fn next_response(state: Option<ResponseStream>) -> Option<(AppendOutcome, Option<ResponseStream>)> {
     let mut state = state?;
     let limit = state.peers.config().append_timeout;
     loop {
@@ -139,9 +144,9 @@ async fn next_answer(state: Option<Answers>) -> Option<(Answer, Option<Answers>)
             Err(_) => {}
             Ok(Ok(None)) => return None,
             Ok(Ok(Some(response))) => {
-                state.progress.answered(Instant::now());
+                state.progress.responded(Instant::now());
                 let answer =
-                    read_answer(response, state.peers.roster(), (state.target, state.term), state.peers.last_index());
+                    read_response(response, state.peers.roster(), (state.target, state.term), state.peers.last_index());
                 let state = answer.is_ok().then_some(state);
                 return Some((answer, state));
             }
@@ -158,7 +163,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_unanswered_requests_make_a_stall() {
+    fn only_requests_in_flight_can_stall() {
         let limit = Duration::from_secs(1);
         let progress = Progress::default();
         let start = Instant::now();
@@ -166,10 +171,10 @@ mod tests {
         assert!(progress.left(limit, at(9_000)).is_some(), "no request is in flight");
         progress.sent(at(9_000));
         progress.sent(at(9_000));
-        progress.answered(at(9_900));
+        progress.responded(at(9_900));
         assert!(progress.left(limit, at(10_800)).is_some(), "a response arrived in the meantime");
         assert!(progress.left(limit, at(10_901)).is_none(), "the second request is overdue");
-        progress.answered(at(10_901));
+        progress.responded(at(10_901));
         assert!(progress.left(limit, at(10_901)).is_some());
     }
 }

@@ -20,22 +20,22 @@ use crate::types::TypeConfig;
 type Request = AppendEntriesRequest<TypeConfig>;
 
 /// Maximum delay of an empty request.
-const HELD_MAX: Duration = Duration::from_millis(1);
+const DELAY_MAX: Duration = Duration::from_millis(1);
 
-/// Filters a stream's requests, dropping empty ones that the next request supersedes. `wanted` flushes a delayed
+/// Filters a stream's requests, dropping empty ones that the next request supersedes. `flush` flushes a delayed
 /// request.
-pub(crate) fn with_next_entries<S>(requests: S, wanted: Arc<Notify>) -> impl Stream<Item = Request> + Send + 'static
+pub(crate) fn piggyback_commits<S>(requests: S, flush: Arc<Notify>) -> impl Stream<Item = Request> + Send + 'static
 where
     S: Stream<Item = Request> + Send + Unpin + 'static,
 {
-    unfold((requests.fuse(), wanted), async |(mut requests, wanted)| {
+    unfold((requests.fuse(), flush), async |(mut requests, flush)| {
         let mut request = requests.next().await?;
-        let deadline = Instant::now() + HELD_MAX;
+        let deadline = Instant::now() + DELAY_MAX;
         while request.entries.is_empty() {
             let later = tokio::select! {
                 biased;
                 later = requests.next() => later,
-                () = wanted.notified() => None,
+                () = flush.notified() => None,
                 () = sleep_until(deadline) => None,
             };
             match later {
@@ -43,7 +43,7 @@ where
                 None => break,
             }
         }
-        Some((request, (requests, wanted)))
+        Some((request, (requests, flush)))
     })
 }
 
@@ -71,32 +71,32 @@ mod tests {
         }
     }
 
-    fn told(request: Option<Request>) -> Option<(u64, usize)> {
+    fn summary(request: Option<Request>) -> Option<(u64, usize)> {
         request.map(|request| (request.leader_commit.map_or(0, |id| id.index), request.entries.len()))
     }
 
     #[tokio::test]
-    async fn entries_take_along_what_was_held() {
+    async fn entries_carry_the_delayed_commit_index() {
         let requests = [request(1, 0, 1), request(2, 1, 0), request(2, 2, 0), request(2, 2, 1), request(3, 3, 0)];
-        let requests = with_next_entries(iter(requests), Arc::new(Notify::new()));
-        let sent: Vec<_> = requests.map(|request| told(Some(request))).collect().await;
+        let requests = piggyback_commits(iter(requests), Arc::new(Notify::new()));
+        let sent: Vec<_> = requests.map(|request| summary(Some(request))).collect().await;
         assert_eq!(sent, [Some((0, 1)), Some((2, 1)), Some((3, 0))], "the last notification is sent on its own");
     }
 
     #[tokio::test]
-    async fn what_is_held_goes_by_itself_or_when_it_is_wanted() {
-        let wanted = Arc::new(Notify::new());
+    async fn delayed_commit_is_sent_on_timeout_or_flush() {
+        let flush = Arc::new(Notify::new());
         let requests = iter([request(2, 1, 0)]).chain(pending());
-        let mut requests = pin!(with_next_entries(requests, wanted.clone()));
+        let mut requests = pin!(piggyback_commits(requests, flush.clone()));
         let start = Instant::now();
-        assert_eq!(told(requests.next().await), Some((1, 0)));
-        assert!(start.elapsed() >= HELD_MAX);
+        assert_eq!(summary(requests.next().await), Some((1, 0)));
+        assert!(start.elapsed() >= DELAY_MAX);
 
         let requests = iter([request(2, 1, 0)]).chain(pending());
-        let mut requests = pin!(with_next_entries(requests, wanted.clone()));
+        let mut requests = pin!(piggyback_commits(requests, flush.clone()));
         let mut next = requests.next();
         assert!(poll!(&mut next).is_pending());
-        wanted.notify_waiters();
+        flush.notify_waiters();
         assert!(poll!(next).is_ready());
     }
 }

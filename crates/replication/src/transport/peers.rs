@@ -16,7 +16,7 @@ use tonic::{Response, Status};
 
 use crate::config::{CONNECTION_WINDOW_BYTES, ConfigError, MESSAGE_BYTES_MAX, ReplicationConfig, STREAM_WINDOW_BYTES};
 use crate::fault::{Fault, FaultCell};
-use crate::health::metrics::Figures;
+use crate::health::metrics::ClusterMetrics;
 use crate::membership::roster::Roster;
 use crate::transport::wire::Route;
 use crate::types::{Node, NodeId, TypeConfig};
@@ -29,12 +29,12 @@ use counterfoil_store::log::Log;
 pub(crate) type Client = RaftServiceClient<Channel>;
 
 /// The metadata key of a status that refuses the caller's identity. See
-/// [`Stranger`](crate::membership::roster::Stranger).
-pub(crate) const STRANGER_METADATA: &str = "counterfoil-stranger";
+/// [`IdentityError`](crate::membership::roster::Stranger).
+pub(crate) const IDENTITY_ERROR_METADATA: &str = "counterfoil-stranger";
 
 /// One of the three connections to a peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Lane {
+pub(crate) enum ConnectionKind {
     /// Small, urgent messages: heartbeats, votes and queries.
     Control,
     /// Append streams.
@@ -57,16 +57,16 @@ struct PeersInner {
     dial: Dial,
     faults: FaultCell,
     roster: Roster,
-    figures: Figures,
+    cluster_metrics: ClusterMetrics,
     /// The log that entries are sent from.
     log: OnceLock<Log>,
-    clients: Mutex<BTreeMap<(NodeId, Lane), (String, Client)>>,
+    clients: Mutex<BTreeMap<(NodeId, ConnectionKind), (String, Client)>>,
     /// Whether heartbeats are paused so that the other nodes can elect a leader. See `leadership::check_quorum`.
-    silent: AtomicBool,
+    paused: AtomicBool,
     /// Whether this node is nominally the leader but has lost its quorum.
-    alone: AtomicBool,
+    quorum_lost: AtomicBool,
     /// Flushes delayed commit notifications. See `transport::commit_piggyback`.
-    commits_wanted: Arc<Notify>,
+    commit_flush: Arc<Notify>,
 }
 
 impl std::fmt::Debug for Peers {
@@ -90,7 +90,7 @@ impl Peers {
     ) -> Result<Self, ConfigError> {
         config.validate()?;
         let (roster, log, clients) = (Roster::default(), OnceLock::new(), Mutex::default());
-        let figures = Figures::new(config.election_max, config.digest_interval * 3);
+        let cluster_metrics = ClusterMetrics::new(config.election_max, config.digest_interval * 3);
         let shared = PeersInner {
             cluster,
             me,
@@ -99,12 +99,12 @@ impl Peers {
             dial,
             faults,
             roster,
-            figures,
+            cluster_metrics,
             log,
             clients,
-            silent: AtomicBool::new(false),
-            alone: AtomicBool::new(false),
-            commits_wanted: Arc::default(),
+            paused: AtomicBool::new(false),
+            quorum_lost: AtomicBool::new(false),
+            commit_flush: Arc::default(),
         };
         Ok(Self { shared: Arc::new(shared) })
     }
@@ -156,30 +156,30 @@ impl Peers {
     }
 
     /// Pauses or resumes heartbeats and the opening of append streams.
-    pub(crate) fn set_silent(&self, silent: bool) {
-        self.shared.silent.store(silent, Ordering::Relaxed);
+    pub(crate) fn set_paused(&self, paused: bool) {
+        self.shared.paused.store(paused, Ordering::Relaxed);
     }
 
     /// Sets whether this leader has lost its quorum, which every heartbeat reports to the followers.
-    pub(crate) fn set_alone(&self, alone: bool) {
-        self.shared.alone.store(alone, Ordering::Relaxed);
+    pub(crate) fn set_quorum_lost(&self, quorum_lost: bool) {
+        self.shared.quorum_lost.store(quorum_lost, Ordering::Relaxed);
     }
 
     /// Returns whether this leader has lost its quorum.
-    pub(crate) fn is_alone(&self) -> bool {
-        self.shared.alone.load(Ordering::Relaxed)
+    pub(crate) fn has_lost_quorum(&self) -> bool {
+        self.shared.quorum_lost.load(Ordering::Relaxed)
     }
 
     /// Fails while CheckQuorum has paused this leader.
-    pub(crate) fn check_may_speak(&self) -> Result<(), RPCError<TypeConfig>> {
-        match self.shared.silent.load(Ordering::Relaxed) {
+    pub(crate) fn check_not_paused(&self) -> Result<(), RPCError<TypeConfig>> {
+        match self.shared.paused.load(Ordering::Relaxed) {
             true => Err(unreachable(&"this leader lost its quorum and has paused replication")),
             false => Ok(()),
         }
     }
 
-    pub(crate) fn commits_wanted(&self) -> &Arc<Notify> {
-        &self.shared.commits_wanted
+    pub(crate) fn commit_flush(&self) -> &Arc<Notify> {
+        &self.shared.commit_flush
     }
 
     pub(crate) fn faults(&self) -> &FaultCell {
@@ -190,8 +190,8 @@ impl Peers {
         &self.shared.roster
     }
 
-    pub(crate) fn figures(&self) -> &Figures {
-        &self.shared.figures
+    pub(crate) fn cluster_metrics(&self) -> &ClusterMetrics {
+        &self.shared.cluster_metrics
     }
 
     pub(crate) fn route(&self, target: NodeId) -> Route {
@@ -201,13 +201,13 @@ impl Peers {
 
     /// Handles an error status from a peer. If the peer refuses this node's identity, this node stops.
     pub(crate) fn refused(&self, by: NodeId, status: &Status) {
-        if status.metadata().contains_key(STRANGER_METADATA) {
-            self.faults().report(Fault::Expelled { by, reason: status.message().to_owned() });
+        if status.metadata().contains_key(IDENTITY_ERROR_METADATA) {
+            self.faults().report(Fault::IdentityRefused { by, reason: status.message().to_owned() });
         }
     }
 
     /// Returns the client for a peer, recreating it if the peer's address has changed.
-    pub(crate) fn client(&self, target: NodeId, node: &Node, lane: Lane) -> Result<Client, Status> {
+    pub(crate) fn client(&self, target: NodeId, node: &Node, lane: ConnectionKind) -> Result<Client, Status> {
         let mut clients = self.shared.clients.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((address, client)) = clients.get(&(target, lane))
             && *address == node.raft
@@ -234,7 +234,7 @@ impl Peers {
     }
 
     /// Makes a call to a peer on the control connection, with the timeout `limit`.
-    pub(crate) async fn ask<T, F>(
+    pub(crate) async fn request_peer<T, F>(
         &self,
         target: NodeId,
         node: &Node,
@@ -244,7 +244,7 @@ impl Peers {
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        let client = self.client(target, node, Lane::Control)?;
+        let client = self.client(target, node, ConnectionKind::Control)?;
         match tokio::time::timeout(limit, call(client)).await {
             Ok(answer) => answer.map(Response::into_inner).inspect_err(|status| self.refused(target, status)),
             Err(_) => Err(Status::deadline_exceeded(format!("node {target} did not respond within {limit:?}"))),

@@ -21,10 +21,10 @@ use crate::types::{NodeId, TypeConfig};
 use counterfoil_store::log::Log;
 
 type Request = AppendEntriesRequest<TypeConfig>;
-type Answer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
+type AppendOutcome = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
 /// Returns whether the log still has the entries after the request's previous entry.
-fn is_served(request: &Request, log: &Log) -> bool {
+fn has_next_entries(request: &Request, log: &Log) -> bool {
     let next = request.prev_log_id.map_or(0, |id| id.index + 1);
     let purged = log.bounds().purged;
     !request.entries.is_empty() || purged.is_none_or(|purged| next > purged.index.0)
@@ -37,14 +37,14 @@ pub(crate) async fn open<S>(
     target: NodeId,
     input: S,
     log: Log,
-) -> Result<BoxStream<'static, Answer>, RPCError<TypeConfig>>
+) -> Result<BoxStream<'static, AppendOutcome>, RPCError<TypeConfig>>
 where
     S: Stream<Item = Request> + Send + Unpin + 'static,
 {
     let cut = Cut::default();
-    let requests = Served { requests: input, log, cut: cut.clone() };
+    let requests = UntilPurged { requests: input, log, cut: cut.clone() };
     let answers = append::open(client, peers, target, requests).await?;
-    Ok(CutAnswers { answers, cut }.boxed())
+    Ok(ResponsesThenError { answers, cut }.boxed())
 }
 
 /// Whether the request stream was cut off because the follower lags too far.
@@ -52,13 +52,13 @@ where
 struct Cut(Arc<AtomicBool>);
 
 /// The requests up to, and excluding, the first one whose entries were purged.
-struct Served<S> {
+struct UntilPurged<S> {
     requests: S,
     log: Log,
     cut: Cut,
 }
 
-impl<S: Stream<Item = Request> + Unpin> Stream for Served<S> {
+impl<S: Stream<Item = Request> + Unpin> Stream for UntilPurged<S> {
     type Item = Request;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Request>> {
@@ -66,7 +66,7 @@ impl<S: Stream<Item = Request> + Unpin> Stream for Served<S> {
             return Poll::Ready(None);
         }
         let Some(request) = ready!(self.requests.poll_next_unpin(context)) else { return Poll::Ready(None) };
-        if is_served(&request, &self.log) {
+        if has_next_entries(&request, &self.log) {
             return Poll::Ready(Some(request));
         }
         self.cut.0.store(true, Ordering::Relaxed);
@@ -75,15 +75,15 @@ impl<S: Stream<Item = Request> + Unpin> Stream for Served<S> {
 }
 
 /// The responses, followed by an error if the request stream was cut off.
-struct CutAnswers {
-    answers: BoxStream<'static, Answer>,
+struct ResponsesThenError {
+    answers: BoxStream<'static, AppendOutcome>,
     cut: Cut,
 }
 
-impl Stream for CutAnswers {
-    type Item = Answer;
+impl Stream for ResponsesThenError {
+    type Item = AppendOutcome;
 
-    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Answer>> {
+    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<AppendOutcome>> {
         let answer = ready!(self.answers.poll_next_unpin(context));
         // Yield the error once; the stream then ends.
         let lags = answer.is_none() && self.cut.0.swap(false, Ordering::Relaxed);
@@ -132,16 +132,16 @@ mod tests {
         for (prev, served) in [(3, false), (4, false), (5, true), (9, true)] {
             let cut = Cut::default();
             let requests = iter([request(9), request(prev), request(9)]);
-            let requests = Served { requests, log: log.clone(), cut: cut.clone() };
+            let requests = UntilPurged { requests, log: log.clone(), cut: cut.clone() };
             let sent: Vec<_> = requests.collect().await;
             assert_eq!(sent.len(), if served { 3 } else { 1 }, "after {prev}");
-            let told: Vec<Answer> = CutAnswers { answers: iter([]).boxed(), cut }.collect().await;
+            let told: Vec<AppendOutcome> = ResponsesThenError { answers: iter([]).boxed(), cut }.collect().await;
             assert_eq!(told.iter().filter(|answer| answer.is_err()).count(), usize::from(!served), "after {prev}");
         }
     }
 
     #[tokio::test]
-    async fn entries_are_read_from_where_they_were_asked_for_or_not_at_all() {
+    async fn read_from_a_purged_index_returns_nothing() {
         use openraft::storage::RaftLogReader as _;
         let mut store = crate::LogStore::new(purged_log().await, Default::default());
         assert!(store.limited_get_log_entries(4, 9).await.expect("read").is_empty());

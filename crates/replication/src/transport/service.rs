@@ -16,21 +16,21 @@ use tonic::transport::Server;
 use tonic::transport::server::Router;
 use tonic::{Request, Response, Status, Streaming};
 
-use crate::backup::work::{BackupJobs, Declined};
+use crate::backup::work::{BackupJobs, DeclineReason};
 use crate::config::{
     CONNECTION_WINDOW_BYTES, MESSAGE_BYTES_MAX, ReplicationConfig, STREAM_WINDOW_BYTES, STREAMS_PER_CONNECTION_MAX,
 };
 use crate::errors::ReadError;
 use crate::fault::Fault;
-use crate::health::failure_detector::Sign;
+use crate::health::failure_detector::SignalKind;
 use crate::leadership::read_index::ReadIndex;
-use crate::membership::roster::{Stranger, still_has};
+use crate::membership::roster::{IdentityError, still_has};
 use crate::raft::codec;
 use crate::raft::state_machine::{Raft, SnapshotData};
 use crate::repair::journal_repair;
 use crate::repair::log_repair::{self, Heartbeat, Repair};
 use crate::snapshot::receive::Receiver;
-use crate::transport::peers::{Peers, STRANGER_METADATA};
+use crate::transport::peers::{IDENTITY_ERROR_METADATA, Peers};
 use crate::transport::wire::{self, Route, check_header};
 use crate::types::{NodeId, TypeConfig};
 use counterfoil_core::injected_bugs::{self, Bug};
@@ -52,7 +52,7 @@ pub struct Service {
     pub(crate) receiver: Receiver,
     pub(crate) backup_jobs: Arc<BackupJobs>,
     pub(crate) repair: Repair,
-    pub(crate) answers_peers: watch::Receiver<bool>,
+    pub(crate) serves_peers: watch::Receiver<bool>,
 }
 
 impl std::fmt::Debug for Service {
@@ -88,7 +88,7 @@ impl Service {
     /// Refuses a request that is addressed to another node, or whose sender fails the identity check. Stops this node
     /// if the sender knows it by a different disk id.
     fn check(&self, header: Option<&pb::Header>) -> Result<NodeId, Status> {
-        if !*self.answers_peers.borrow() {
+        if !*self.serves_peers.borrow() {
             return Err(Status::unavailable("the node is stopping"));
         }
         let Route { source, source_disk, target_disk, .. } =
@@ -97,17 +97,18 @@ impl Service {
             return Ok(source);
         }
         if let Some(known) = target_disk.filter(|disk| *disk != self.peers.disk()) {
-            let reason = Stranger::OtherDisk { node: self.peers.me(), known, found: self.peers.disk() }.to_string();
-            self.peers.faults().report(Fault::Expelled { by: source, reason: reason.clone() });
+            let reason =
+                IdentityError::OtherDisk { node: self.peers.me(), known, found: self.peers.disk() }.to_string();
+            self.peers.faults().report(Fault::IdentityRefused { by: source, reason: reason.clone() });
             return Err(Status::failed_precondition(reason));
         }
-        let removed = self.receiver.apply().removed(source).then_some(Stranger::Removed(source));
-        match removed.map_or_else(|| self.peers.roster().meet(source, source_disk), Err) {
+        let removed = self.receiver.apply().removed(source).then_some(IdentityError::Removed(source));
+        match removed.map_or_else(|| self.peers.roster().check_disk(source, source_disk), Err) {
             Ok(()) => Ok(source),
-            Err(stranger) => {
-                tracing::warn!(%stranger, "refused a request from a peer");
-                let mut status = Status::failed_precondition(stranger.to_string());
-                status.metadata_mut().insert(STRANGER_METADATA, MetadataValue::from_static("1"));
+            Err(identity_error) => {
+                tracing::warn!(%identity_error, "refused a request from a peer");
+                let mut status = Status::failed_precondition(identity_error.to_string());
+                status.metadata_mut().insert(IDENTITY_ERROR_METADATA, MetadataValue::from_static("1"));
                 Err(status)
             }
         }
@@ -119,7 +120,7 @@ impl Service {
         let source = request.header.as_ref().map_or(0, |header| header.source);
         let bytes = request.entries.iter().map(|entry| entry.payload.len()).sum();
         let append = wire::parse_append(request)?;
-        self.repair.took_entries(source, append.entries.len(), bytes);
+        self.repair.count_entries(source, append.entries.len(), bytes);
         // A node under repair is already known to be missing entries.
         if let Some(acknowledged) = acknowledged.filter(|_| !self.repair.stands()) {
             self.check_acknowledged(append.vote.leader_id.term, codec::position(acknowledged))?;
@@ -147,7 +148,7 @@ impl Service {
     }
 
     /// Runs a handler with a short timeout.
-    async fn soon<T>(&self, answer: impl Future<Output = Result<T, Status>>) -> Result<Response<T>, Status> {
+    async fn with_timeout<T>(&self, answer: impl Future<Output = Result<T, Status>>) -> Result<Response<T>, Status> {
         let limit = self.config.call_timeout.max(self.config.election_max);
         match timeout(limit, answer).await {
             Ok(answer) => answer.map(Response::new),
@@ -163,9 +164,9 @@ pub(crate) fn stopped(error: impl std::fmt::Display) -> Status {
 
 /// The first error in a stream's requests. It is returned to the peer after all responses have been sent.
 #[derive(Debug, Clone, Default)]
-struct Refusal(Arc<Mutex<Option<Status>>>);
+struct StreamError(Arc<Mutex<Option<Status>>>);
 
-impl Refusal {
+impl StreamError {
     fn set(&self, status: Status) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(status);
     }
@@ -176,14 +177,14 @@ impl Refusal {
 }
 
 /// Interval between checks for room in the log's write queue.
-const ROOM_PAUSE: Duration = Duration::from_millis(5);
+const BACKPRESSURE_POLL: Duration = Duration::from_millis(5);
 
 /// Yields a stream's requests until it ends, is idle for too long, or carries a request that must be refused.
 fn requests(
     service: Service,
     messages: Streaming<pb::AppendRequest>,
     idle: Duration,
-    refusal: Refusal,
+    refusal: StreamError,
 ) -> impl Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + 'static {
     unfold((service, messages, refusal), move |(service, mut messages, refusal)| async move {
         let message = match timeout(idle, messages.message()).await {
@@ -199,7 +200,7 @@ fn requests(
             Ok(request) => {
                 // Apply backpressure here: if openraft waited, it could not respond to heartbeats.
                 while !request.entries.is_empty() && service.log.is_full() {
-                    sleep(ROOM_PAUSE).await;
+                    sleep(BACKPRESSURE_POLL).await;
                 }
                 Some((request, (service, messages, refusal)))
             }
@@ -212,30 +213,30 @@ fn requests(
 }
 
 /// The liveness stream, which stays open until this process exits.
-type Attending = Pin<Box<dyn Stream<Item = Result<pb::AttendResponse, Status>> + Send>>;
+type LivenessStream = Pin<Box<dyn Stream<Item = Result<pb::AttendResponse, Status>> + Send>>;
 
-type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
+type ResponseStream<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
 #[tonic::async_trait]
 impl RaftService for Service {
-    type AppendStream = Answers<pb::AppendResponse>;
-    type AttendStream = Attending;
-    type GetJournalStream = Answers<pb::JournalPart>;
+    type AppendStream = ResponseStream<pb::AppendResponse>;
+    type AttendStream = LivenessStream;
+    type GetJournalStream = ResponseStream<pb::JournalPart>;
 
     async fn append(
         &self,
         request: Request<Streaming<pb::AppendRequest>>,
     ) -> Result<Response<Self::AppendStream>, Status> {
-        let refusal = Refusal::default();
+        let refusal = StreamError::default();
         let requests = requests(self.clone(), request.into_inner(), self.config.append_idle, refusal.clone());
-        let mut answers_peers = self.answers_peers.clone();
-        let requests = requests.take_until(async move { answers_peers.wait_for(|answers| !answers).await.is_ok() });
+        let mut serves_peers = self.serves_peers.clone();
+        let requests = requests.take_until(async move { serves_peers.wait_for(|answers| !answers).await.is_ok() });
         let (repair, begun) = (self.repair.clone(), self.repair.number());
         let answers = self.raft.stream_append(requests).map(move |answer| match answer {
             Ok(answer) => {
                 // A conflict may have been detected before the repair completed.
                 let number = if answer.is_ok() { repair.number() } else { begun };
-                Ok(wire::append_answer(answer, number))
+                Ok(wire::encode_append_response(answer, number))
             }
             Err(fatal) => Err(stopped(fatal)),
         });
@@ -257,13 +258,13 @@ impl RaftService for Service {
             return Err(wire::WireError("a heartbeat must not carry entries").into());
         }
         let (previous, term) = (append.prev_log_id, Term(append.vote.leader_id.term));
-        self.soon(async {
+        self.with_timeout(async {
             let answer = self.raft.append_entries(append).await.map_err(stopped)?;
-            self.peers.figures().heard(source, Sign::Heartbeat);
+            self.peers.cluster_metrics().heard(source, SignalKind::Heartbeat);
             if leads && !matches!(answer, AppendEntriesResponse::HigherVote(_)) {
-                self.peers.figures().led_by(source, term);
+                self.peers.cluster_metrics().led_by(source, term);
             }
-            let answer = wire::heartbeat_answer(answer, previous);
+            let answer = wire::heartbeat_response(answer, previous);
             if let (Ok(Some(matched)), true) = (&answer, self.repair.stands()) {
                 let heartbeat = Heartbeat { leader: source, matched: matched.index, goal };
                 if self.repair.heard(heartbeat) {
@@ -276,7 +277,7 @@ impl RaftService for Service {
                 }
             }
             let number = if answer.is_ok() { self.repair.number() } else { repair };
-            let answer = wire::append_answer(answer, number);
+            let answer = wire::encode_append_response(answer, number);
             Ok(pb::HeartbeatResponse { append: Some(answer) })
         })
         .await
@@ -286,12 +287,12 @@ impl RaftService for Service {
         let request = request.into_inner();
         self.check(request.header.as_ref())?;
         let ballot = wire::parse_ballot(request.ballot)?;
-        self.soon(async {
+        self.with_timeout(async {
             let answer = match self.repair.may_vote(log_repair::last_of(&ballot)) {
                 true => self.raft.vote(ballot).await.map_err(stopped)?,
                 false => Repair::refusal(&self.raft),
             };
-            Ok(pb::VoteResponse { answer: Some(wire::ballot_answer(&answer, self.repair.stands())) })
+            Ok(pb::VoteResponse { answer: Some(wire::vote_response(&answer, self.repair.stands())) })
         })
         .await
     }
@@ -300,12 +301,12 @@ impl RaftService for Service {
         let request = request.into_inner();
         self.check(request.header.as_ref())?;
         let ballot = wire::parse_ballot(request.ballot)?;
-        self.soon(async {
+        self.with_timeout(async {
             let answer = match self.repair.may_vote(log_repair::last_of(&ballot)) {
                 true => self.raft.pre_vote(ballot).await.map_err(stopped)?,
                 false => Repair::refusal(&self.raft),
             };
-            Ok(pb::PreVoteResponse { answer: Some(wire::ballot_answer(&answer, self.repair.stands())) })
+            Ok(pb::PreVoteResponse { answer: Some(wire::vote_response(&answer, self.repair.stands())) })
         })
         .await
     }
@@ -320,9 +321,9 @@ impl RaftService for Service {
         if self.repair.stands() {
             return Err(Status::failed_precondition("this node is under repair and cannot become leader"));
         }
-        self.soon(async {
+        self.with_timeout(async {
             let answer = self.raft.handle_transfer_leader(transfer).await.map_err(stopped)?;
-            Ok(wire::transfer_answer(answer))
+            Ok(wire::transfer_response(answer))
         })
         .await
     }
@@ -354,7 +355,7 @@ impl RaftService for Service {
         let installing = tokio::spawn(async move {
             let (vote, snapshot) = receiver.verify(arrived).await?;
             if let SnapshotData::Received(received) = &snapshot.snapshot {
-                repair.took_snapshot(source, received.snapshot.bytes());
+                repair.count_snapshot(source, received.snapshot.bytes());
             }
             raft.install_full_snapshot(vote, snapshot).await.map_err(stopped)
         });
@@ -372,13 +373,13 @@ impl RaftService for Service {
             _ => Status::unavailable(error.to_string()),
         })?;
         // The caller will wait until it has applied this index, so flush delayed commit notifications.
-        self.peers.commits_wanted().notify_waiters();
+        self.peers.commit_flush().notify_waiters();
         Ok(Response::new(pb::GetReadIndexResponse { index: index.0 }))
     }
 
     async fn get_state(&self, request: Request<pb::GetStateRequest>) -> Result<Response<pb::GetStateResponse>, Status> {
         self.check(request.into_inner().header.as_ref())?;
-        self.soon(async {
+        self.with_timeout(async {
             let initialized = self.raft.is_initialized().await.map_err(stopped)?;
             Ok(pb::GetStateResponse {
                 initialized,
@@ -396,7 +397,7 @@ impl RaftService for Service {
         Ok(Response::new(self.known_members()))
     }
 
-    async fn attend(&self, request: Request<pb::AttendRequest>) -> Result<Response<Attending>, Status> {
+    async fn attend(&self, request: Request<pb::AttendRequest>) -> Result<Response<LivenessStream>, Status> {
         self.check(request.into_inner().header.as_ref())?;
         Ok(Response::new(Box::pin(futures::stream::pending())))
     }
@@ -428,7 +429,7 @@ impl RaftService for Service {
         }
         let answer = match self.backup_jobs.put(work, machine::unix_ms()) {
             // If the same job is already running or queued, the request counts as accepted.
-            Ok(backup_id) | Err(Declined::AtIt { backup: backup_id }) => {
+            Ok(backup_id) | Err(DeclineReason::Duplicate { backup: backup_id }) => {
                 pb::AssignBackupWorkResponse { accepted: true, backup_id, ..Default::default() }
             }
             Err(declined) => pb::AssignBackupWorkResponse { reason: declined.to_string(), ..Default::default() },
@@ -441,7 +442,7 @@ impl RaftService for Service {
         request: Request<pb::GetDigestsRequest>,
     ) -> Result<Response<pb::GetDigestsResponse>, Status> {
         self.check(request.into_inner().header.as_ref())?;
-        self.soon(async {
+        self.with_timeout(async {
             let digests = self.receiver.apply().digests().await.map_err(stopped)?;
             let digest =
                 |(index, digest): (counterfoil_core::types::LogIndex, counterfoil_core::StateDigest)| pb::StateDigest {

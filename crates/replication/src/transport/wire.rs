@@ -162,10 +162,10 @@ pub(crate) fn parse_append(request: pb::AppendRequest) -> Result<AppendEntriesRe
 }
 
 /// A follower's response to one append request of a stream.
-pub(crate) type AppendAnswer = Result<Option<LogId>, StreamAppendError<TypeConfig>>;
+pub(crate) type AppendResult = Result<Option<LogId>, StreamAppendError<TypeConfig>>;
 
 /// Encodes an append response. `repair` is the responding node's repair attempt number, or 0.
-pub(crate) fn append_answer(answer: AppendAnswer, repair: u64) -> pb::AppendResponse {
+pub(crate) fn encode_append_response(answer: AppendResult, repair: u64) -> pb::AppendResponse {
     use pb::append_response::Result as Answer;
     let result = match answer {
         Ok(id) => Answer::Matched(pb::Matched { id: id.map(log_id) }),
@@ -175,7 +175,7 @@ pub(crate) fn append_answer(answer: AppendAnswer, repair: u64) -> pb::AppendResp
     pb::AppendResponse { result: Some(result), repair }
 }
 
-pub(crate) fn parse_append_answer(response: pb::AppendResponse) -> Result<AppendAnswer, WireError> {
+pub(crate) fn parse_append_response(response: pb::AppendResponse) -> Result<AppendResult, WireError> {
     use pb::append_response::Result as Answer;
     Ok(match response.result.ok_or(WireError("missing result"))? {
         Answer::Matched(matched) => Ok(matched.id.map(parse_log_id)),
@@ -185,7 +185,7 @@ pub(crate) fn parse_append_answer(response: pb::AppendResponse) -> Result<Append
 }
 
 /// Converts a heartbeat response to the form used in streams. `previous` is the heartbeat's previous log id.
-pub(crate) fn heartbeat_answer(answer: AppendEntriesResponse<TypeConfig>, previous: Option<LogId>) -> AppendAnswer {
+pub(crate) fn heartbeat_response(answer: AppendEntriesResponse<TypeConfig>, previous: Option<LogId>) -> AppendResult {
     match (answer, previous) {
         (AppendEntriesResponse::Success, previous) => Ok(previous),
         (AppendEntriesResponse::PartialSuccess(upto), _) => Ok(upto),
@@ -211,7 +211,7 @@ pub(crate) fn parse_ballot(ballot: Option<pb::Ballot>) -> Result<VoteRequest<Typ
     Ok(request)
 }
 
-pub(crate) fn ballot_answer(response: &VoteResponse<TypeConfig>, under_repair: bool) -> pb::BallotAnswer {
+pub(crate) fn vote_response(response: &VoteResponse<TypeConfig>, under_repair: bool) -> pb::BallotAnswer {
     pb::BallotAnswer {
         under_repair,
         vote: Some(vote(&response.vote)),
@@ -220,7 +220,7 @@ pub(crate) fn ballot_answer(response: &VoteResponse<TypeConfig>, under_repair: b
     }
 }
 
-pub(crate) fn parse_ballot_answer(answer: Option<pb::BallotAnswer>) -> Result<VoteResponse<TypeConfig>, WireError> {
+pub(crate) fn parse_vote_response(answer: Option<pb::BallotAnswer>) -> Result<VoteResponse<TypeConfig>, WireError> {
     let answer = answer.ok_or(WireError("missing vote response"))?;
     let vote = parse_vote(answer.vote)?;
     Ok(VoteResponse { vote, vote_granted: answer.granted, last_log_id: answer.last.map(parse_log_id) })
@@ -241,7 +241,7 @@ pub(crate) fn parse_transfer(
     Ok(TransferLeaderRequest::new(parse_vote(request.from)?, request.to, request.last.map(parse_log_id)))
 }
 
-pub(crate) fn transfer_answer(answer: Result<(), TransferLeaderError<TypeConfig>>) -> pb::TransferLeaderResponse {
+pub(crate) fn transfer_response(answer: Result<(), TransferLeaderError<TypeConfig>>) -> pb::TransferLeaderResponse {
     use pb::transfer_leader_response::Refusal;
     let refusal = answer.err().map(|error| match error {
         TransferLeaderError::VoteChanged { expected, actual } => {
@@ -254,7 +254,7 @@ pub(crate) fn transfer_answer(answer: Result<(), TransferLeaderError<TypeConfig>
     pb::TransferLeaderResponse { refusal }
 }
 
-pub(crate) fn parse_transfer_answer(
+pub(crate) fn parse_transfer_response(
     response: pb::TransferLeaderResponse,
 ) -> Result<Result<(), TransferLeaderError<TypeConfig>>, WireError> {
     use pb::transfer_leader_response::Refusal;
@@ -352,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_for_another_is_refused() {
+    fn header_for_another_node_or_cluster_is_refused() {
         let route =
             Route { cluster: ClusterId(7), source: 1, target: 2, source_disk: DiskId(8), target_disk: Some(DiskId(9)) };
         assert_eq!(check_header(Some(&route.header()), ClusterId(7), 2).unwrap(), route);
@@ -368,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_must_follow_each_other() {
+    fn entries_must_be_consecutive() {
         assert!(parse_append(request(None, &[(0, 0), (1, 1), (3, 2)])).is_ok());
         assert!(parse_append(request(Some((1, 4)), &[(1, 5)])).is_ok());
         assert!(parse_append(request(Some((1, 4)), &[(1, 6)])).is_err(), "a gap");
@@ -394,7 +394,7 @@ mod tests {
             }
             "Append answer" => {
                 let it: pb::AppendResponse = read(bytes);
-                append_answer(parse_append_answer(it).unwrap(), it.repair).encode_to_vec()
+                encode_append_response(parse_append_response(it).unwrap(), it.repair).encode_to_vec()
             }
             "Vote request" => {
                 let it: pb::VoteRequest = read(bytes);
@@ -403,7 +403,7 @@ mod tests {
             }
             "Vote answer" => {
                 let answer = read::<pb::VoteResponse>(bytes).answer;
-                let answer = ballot_answer(&parse_ballot_answer(answer).unwrap(), answer.unwrap().under_repair);
+                let answer = vote_response(&parse_vote_response(answer).unwrap(), answer.unwrap().under_repair);
                 pb::VoteResponse { answer: Some(answer) }.encode_to_vec()
             }
             "TransferLeader request" => {
@@ -424,7 +424,7 @@ mod tests {
 
     /// The messages were captured in a cluster of that release, during leader changes and a catch-up by snapshot.
     #[test]
-    fn messages_of_the_first_release_are_understood_and_written_alike() {
+    fn first_release_messages_round_trip() {
         for line in include_str!("../../../../tests/released/9098fec/raft-messages.txt").lines() {
             let (message, hex) = line.rsplit_once(' ').unwrap();
             let digits = hex.as_bytes().chunks(2).map(|digits| std::str::from_utf8(digits).unwrap());
@@ -434,14 +434,14 @@ mod tests {
     }
 
     #[test]
-    fn answers_survive_the_wire() {
+    fn append_responses_round_trip() {
         let id = LogId::new_term_index(2, 9);
         let vote = Vote { leader_id: RaftLeaderId::new(5, 3), committed: false };
-        let answers: [AppendAnswer; 4] =
+        let answers: [AppendResult; 4] =
             [Ok(Some(id)), Ok(None), Err(StreamAppendError::Conflict(id)), Err(StreamAppendError::HigherVote(vote))];
         for answer in answers {
-            assert_eq!(parse_append_answer(append_answer(answer.clone(), 0)).unwrap(), answer);
+            assert_eq!(parse_append_response(encode_append_response(answer.clone(), 0)).unwrap(), answer);
         }
-        assert!(parse_append_answer(pb::AppendResponse::default()).is_err());
+        assert!(parse_append_response(pb::AppendResponse::default()).is_err());
     }
 }

@@ -1,6 +1,6 @@
 //! The table of RPCs: the purpose of each, which sets the permission that it requires, and whether it is a stream.
 
-use crate::auth::authenticate::Need;
+use crate::auth::authenticate::Permission;
 
 /// The purpose of an RPC. It sets the permission that every request to the RPC requires, whatever its content.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -10,11 +10,11 @@ pub enum Purpose {
     /// Reads the ledger, its history and its streams.
     Read,
     /// Reads the cluster status. A node's health check does this with the node's own certificate.
-    Inquire,
+    ReadStatus,
     /// Submits commands.
     Command,
     /// Monitors the cluster, such as its backups.
-    Oversee,
+    Monitor,
     /// Operates the cluster.
     Operate,
     /// Manages access control.
@@ -24,13 +24,13 @@ pub enum Purpose {
 }
 
 impl Purpose {
-    pub(super) const fn need(self) -> Need {
+    pub(super) const fn permission(self) -> Permission {
         match self {
-            Self::Probe => Need::Nothing,
-            Self::Read | Self::Inquire | Self::Command => Need::AnyRole,
-            Self::Oversee | Self::Audit => Need::TO_READ_ALL,
-            Self::Operate => Need::TO_OPERATE,
-            Self::Administer => Need::TO_ADMINISTER,
+            Self::Probe => Permission::Nothing,
+            Self::Read | Self::ReadStatus | Self::Command => Permission::AnyRole,
+            Self::Monitor | Self::Audit => Permission::TO_READ_ALL,
+            Self::Operate => Permission::TO_OPERATE,
+            Self::Administer => Permission::TO_ADMINISTER,
         }
     }
 }
@@ -102,7 +102,7 @@ pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.MarketDataService/ListCandles", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.MarketDataService/StreamCandles", Purpose::Read, Kind::Stream),
     ("/counterfoil.v1.EventService/Watch", Purpose::Read, Kind::Stream),
-    ("/counterfoil.v1.ClusterService/GetStatus", Purpose::Inquire, Kind::Call),
+    ("/counterfoil.v1.ClusterService/GetStatus", Purpose::ReadStatus, Kind::Call),
     ("/counterfoil.v1.ClusterService/TransferLeadership", Purpose::Operate, Kind::Call),
     ("/counterfoil.v1.ClusterService/AddMember", Purpose::Operate, Kind::Call),
     ("/counterfoil.v1.ClusterService/PromoteMember", Purpose::Operate, Kind::Call),
@@ -111,8 +111,8 @@ pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.ClusterService/SetMemberAddress", Purpose::Operate, Kind::Call),
     ("/counterfoil.v1.ClusterService/UpgradeCluster", Purpose::Operate, Kind::Call),
     ("/counterfoil.v1.ClusterService/SetLogFilter", Purpose::Operate, Kind::Call),
-    ("/counterfoil.v1.BackupService/GetBackupStatus", Purpose::Oversee, Kind::Call),
-    ("/counterfoil.v1.BackupService/ListBackups", Purpose::Oversee, Kind::Call),
+    ("/counterfoil.v1.BackupService/GetBackupStatus", Purpose::Monitor, Kind::Call),
+    ("/counterfoil.v1.BackupService/ListBackups", Purpose::Monitor, Kind::Call),
     ("/counterfoil.v1.BackupService/RunBackup", Purpose::Operate, Kind::Call),
     ("/counterfoil.v1.BackupService/CheckBackup", Purpose::Operate, Kind::Call),
     ("/counterfoil.v1.AccessService/GetCaller", Purpose::Probe, Kind::Call),

@@ -26,16 +26,16 @@ use tonic::{Code, Status};
 
 use self::deadline::requested_timeout;
 use self::stream_permit::Permits;
-use crate::auth::audit::{Audit, AuditedCall};
+use crate::auth::audit::{Audit, CallAudit};
 use crate::auth::authenticate::Caller;
 use crate::auth::quota::Quotas;
 use crate::connection::Link;
-use crate::errors::{Refusal, of_transport};
+use crate::errors::{ApiError, of_transport};
 use crate::forward::FORWARDED_METADATA;
 use crate::ledger_id::LedgerId;
 use crate::limits::{QUOTA_PAUSE, ServerConfig};
 use crate::load::Load;
-use crate::metrics::counters::CountedCall;
+use crate::metrics::counters::CallGuard;
 use crate::slow_reader::SlowReaderWatchdog;
 use crate::trace::{OpenSpan, Tracer};
 use counterfoil_machine::Instant;
@@ -63,7 +63,7 @@ struct Gate {
     load: Load,
     tracer: Tracer,
     stopping: CancellationToken,
-    patrol: SlowReaderWatchdog,
+    watchdog: SlowReaderWatchdog,
     call_timeout: Duration,
 }
 
@@ -74,14 +74,14 @@ pub struct AccessLayer {
 }
 
 impl AccessLayer {
-    /// Creates the layer for this ledger. `stopping` ends its streams, and `patrol` checks them for slow readers.
+    /// Creates the layer for this ledger. `stopping` ends its streams, and `watchdog` checks them for slow readers.
     #[must_use]
     pub fn new(
         (cluster, ledger): (ClusterId, LedgerId),
         (principals, audit): (Principals, Audit),
         (config, load, tracer): (&ServerConfig, Load, Tracer),
         stopping: CancellationToken,
-        patrol: SlowReaderWatchdog,
+        watchdog: SlowReaderWatchdog,
     ) -> Self {
         let gate = Gate {
             cluster: format!("{:032x}", cluster.0),
@@ -92,7 +92,7 @@ impl AccessLayer {
             load,
             tracer,
             stopping,
-            patrol,
+            watchdog,
             call_timeout: config.call_timeout,
         };
         Self { gate: Arc::new(gate) }
@@ -131,7 +131,7 @@ where
     fn call(&mut self, mut request: http::Request<Body>) -> Self::Future {
         // A client that sends the ledger id does not need it in the response.
         let id = if request.headers().contains_key(LEDGER_METADATA) { None } else { self.gate.ledger.header() };
-        let Admitted { place, counted, audited, span, pause } = self.gate.admit(&mut request);
+        let AdmissionOutcome { admission, counted, audited, span, pause } = self.gate.admit(&mut request);
         let ended = move |mut response: http::Response<Body>| {
             let code = code_of(&response);
             if let Some(counted) = counted {
@@ -148,27 +148,27 @@ where
             }
             response
         };
-        let answer: Self::Future = match place {
+        let pending: Self::Future = match admission {
             Err(status) => Box::pin(std::future::ready(Ok(ended(status.into_http())))),
             Ok(None) => {
-                let answer = self.inner.call(request);
-                Box::pin(async move { answer.await.map(ended) })
+                let pending = self.inner.call(request);
+                Box::pin(async move { pending.await.map(ended) })
             }
             Ok(Some((permit, deadline))) => {
-                let answer = tokio::time::timeout(deadline, self.inner.call(request));
+                let pending = tokio::time::timeout(deadline, self.inner.call(request));
                 Box::pin(async move {
                     let _permit = permit;
-                    match answer.await {
-                        Ok(answer) => answer.map(with_reason).map(ended),
-                        Err(_) => Ok(ended(Status::from(Refusal::DeadlineExceeded).into_http())),
+                    match pending.await {
+                        Ok(pending) => pending.map(with_reason).map(ended),
+                        Err(_) => Ok(ended(Status::from(ApiError::DeadlineExceeded).into_http())),
                     }
                 })
             }
         };
-        let Some(pause) = pause else { return answer };
+        let Some(pause) = pause else { return pending };
         Box::pin(async move {
             // The call has released its permits by the time the pause starts.
-            let response = answer.await?;
+            let response = pending.await?;
             if code_of(&response) == Code::ResourceExhausted {
                 tokio::time::sleep(pause).await;
             }
@@ -181,103 +181,110 @@ where
 type Admission = Result<Option<(CallPermits, Duration)>, Status>;
 
 /// The outcome of the admission check.
-struct Admitted {
-    place: Admission,
+struct AdmissionOutcome {
+    admission: Admission,
     /// Counts the call when it ends.
-    counted: Option<CountedCall>,
+    counted: Option<CallGuard>,
     /// Records the call in the audit trail.
-    audited: Option<AuditedCall>,
+    audited: Option<CallAudit>,
     /// The call's span, if it is traced.
     span: Option<OpenSpan>,
     /// How long to delay a `RESOURCE_EXHAUSTED` response, if per-principal quotas are set.
     pause: Option<Duration>,
 }
 
-impl Admitted {
+impl AdmissionOutcome {
     /// Returns the outcome for a request that was refused before authentication.
     const fn refused(status: Status) -> Self {
-        Self { place: Err(status), counted: None, audited: None, span: None, pause: None }
+        Self { admission: Err(status), counted: None, audited: None, span: None, pause: None }
     }
 }
 
 impl Gate {
     /// Authenticates a request, authorizes it and applies the limits.
-    fn admit(&self, request: &mut http::Request<Body>) -> Admitted {
+    fn admit(&self, request: &mut http::Request<Body>) -> AdmissionOutcome {
         let path = request.uri().path();
         let Some((method, rpc)) = RPCS.iter().enumerate().find(|(_, (rpc, ..))| *rpc == path) else {
-            return Admitted::refused(Status::unimplemented(format!("no such method: {path}")));
+            return AdmissionOutcome::refused(Status::unimplemented(format!("no such method: {path}")));
         };
-        if let Err(refusal) = self.check_meant(request.headers()) {
-            return Admitted::refused(refusal.into());
+        if let Err(refusal) = self.check_cluster_and_ledger(request.headers()) {
+            return AdmissionOutcome::refused(refusal.into());
         }
         let link = request.extensions().get::<Link>().cloned().unwrap_or_default();
         let caller = Caller::identify(request.headers(), &link.peer, &self.principals);
         // Any client can set this header, so it is trusted only from cluster members.
-        let is_passed_on = is_member(&link) && request.headers().contains_key(FORWARDED_METADATA);
-        let is_audited = self.principals.measure().asks && !is_passed_on;
+        let is_forwarded = is_member(&link) && request.headers().contains_key(FORWARDED_METADATA);
+        let is_audited = self.principals.measure().asks && !is_forwarded;
         let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, caller.as_ref().ok()));
         let span = self.tracer.call(request.headers(), rpc.0);
         let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
         // The node that the client called applies the delay. At the leader it would occupy a stream of the shared
         // forwarding connection.
-        let pauses = self.quotas.are_counted() && !is_passed_on && caller.as_ref().is_ok_and(|it| it.name().is_some());
+        let pauses = self.quotas.has_limits() && !is_forwarded && caller.as_ref().is_ok_and(|it| it.name().is_some());
         let pause = pauses.then(|| requested_timeout(request).map_or(QUOTA_PAUSE, |time| QUOTA_PAUSE.min(time / 2)));
-        let place = caller.map_err(Status::from).and_then(|caller| self.place(method, request, caller, link));
-        let mut counted = self.load.tally.call(method);
-        if place.is_err() {
+        let admission = caller.map_err(Status::from).and_then(|caller| self.admission(method, request, caller, link));
+        let mut counted = self.load.request_counters.call(method);
+        if admission.is_err() {
             counted.without_time();
         }
-        Admitted { place, counted: Some(counted), audited, span, pause }
+        AdmissionOutcome { admission, counted: Some(counted), audited, span, pause }
     }
 
     /// Authorizes the request and acquires its permits. Probes need no permit, so that a busy node is not mistaken for
     /// a dead one.
-    fn place(&self, method: usize, request: &mut http::Request<Body>, caller: Caller, link: Link) -> Admission {
+    fn admission(&self, method: usize, request: &mut http::Request<Body>, caller: Caller, link: Link) -> Admission {
         let (_, purpose, kind) = &RPCS[method];
         let quota = caller.name().and_then(|name| self.quotas.of(name));
         let caller = caller.with_quota(quota.clone());
-        if *purpose != Purpose::Inquire || !is_member(&link) {
-            caller.check(purpose.need())?;
+        if *purpose != Purpose::ReadStatus || !is_member(&link) {
+            caller.check(purpose.permission())?;
         }
         let counts = *purpose != Purpose::Probe;
         if let Some(quota) = quota.as_ref().filter(|_| counts && *purpose != Purpose::Command) {
             quota.read()?;
         }
-        let asked = requested_timeout(request);
+        let client_timeout = requested_timeout(request);
         if *kind == Kind::Call {
-            let full = || Refusal::Overloaded("calls");
+            let full = || ApiError::Overloaded("calls");
             let own = quota.filter(|_| counts).map(|quota| quota.call()).transpose()?;
             let permit = counts.then(|| self.load.calls.take(1).ok_or_else(full)).transpose()?;
             let permit = permit.map(|permit| (permit, own));
-            let time = asked.unwrap_or(Duration::MAX).min(self.call_timeout);
+            let time = client_timeout.unwrap_or(Duration::MAX).min(self.call_timeout);
             request.extensions_mut().insert(Deadline(Instant::now() + time));
             request.extensions_mut().insert(caller);
             return Ok(Some((permit, time)));
         }
         if counts {
             let own = quota.map(|quota| quota.stream()).transpose()?;
-            let place = self.load.streams.take(1).ok_or(Refusal::Overloaded("streams"))?;
-            let permit = Arc::new(((place, own), self.load.tally.stream(method)));
-            let (caller, need) = (caller.clone(), purpose.need());
-            let (stopping, patrol, hang_up) = (self.stopping.clone(), self.patrol.clone(), link.hang_up);
-            request.extensions_mut().insert(StreamPermit { _permit: permit, caller, need, stopping, patrol, hang_up });
+            let admission = self.load.streams.take(1).ok_or(ApiError::Overloaded("streams"))?;
+            let permit = Arc::new(((admission, own), self.load.request_counters.stream(method)));
+            let (caller, permission) = (caller.clone(), purpose.permission());
+            let (stopping, watchdog, hang_up) = (self.stopping.clone(), self.watchdog.clone(), link.hang_up);
+            request.extensions_mut().insert(StreamPermit {
+                _permit: permit,
+                caller,
+                permission,
+                stopping,
+                watchdog,
+                hang_up,
+            });
         }
         request.extensions_mut().insert(caller);
         // The timeout only covers opening the stream. An open stream has no deadline.
-        Ok(asked.map(|time| (None, time)))
+        Ok(client_timeout.map(|time| (None, time)))
     }
 
     /// Refuses requests that are addressed to another cluster or ledger.
-    fn check_meant(&self, headers: &http::HeaderMap) -> Result<(), Refusal> {
+    fn check_cluster_and_ledger(&self, headers: &http::HeaderMap) -> Result<(), ApiError> {
         if headers.get(LEDGER_METADATA).is_some_and(|theirs| self.ledger.is_other(theirs)) {
-            return Err(Refusal::WrongLedger);
+            return Err(ApiError::WrongLedger);
         }
         let Some(theirs) = headers.get(CLUSTER_METADATA) else { return Ok(()) };
         if theirs.as_bytes().eq_ignore_ascii_case(self.cluster.as_bytes()) {
             return Ok(());
         }
         let theirs = String::from_utf8_lossy(theirs.as_bytes()).into_owned();
-        Err(Refusal::WrongCluster { ours: self.cluster.clone(), theirs })
+        Err(ApiError::WrongCluster { ours: self.cluster.clone(), theirs })
     }
 }
 

@@ -6,11 +6,11 @@ use std::time::Duration;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio_util::sync::CancellationToken;
 
-use crate::auth::authenticate::{Caller, Need};
-use crate::connection::HangUp;
-use crate::errors::Refusal;
-use crate::metrics::counters::CountedStream;
-use crate::slow_reader::{SlowReaderWatchdog, Watched};
+use crate::auth::authenticate::{Caller, Permission};
+use crate::connection::CloseHandle;
+use crate::errors::ApiError;
+use crate::metrics::counters::StreamGuard;
+use crate::slow_reader::{SlowReaderWatchdog, WatchdogGuard};
 
 /// A node-wide permit, plus a per-principal permit if quotas are set.
 pub(super) type Permits = (OwnedSemaphorePermit, Option<OwnedSemaphorePermit>);
@@ -18,12 +18,12 @@ pub(super) type Permits = (OwnedSemaphorePermit, Option<OwnedSemaphorePermit>);
 /// A permit for one open stream. The stream holds it and releases it when it ends.
 #[derive(Debug, Clone)]
 pub struct StreamPermit {
-    pub(super) _permit: Arc<(Permits, CountedStream)>,
+    pub(super) _permit: Arc<(Permits, StreamGuard)>,
     pub(super) caller: Caller,
-    pub(super) need: Need,
+    pub(super) permission: Permission,
     pub(super) stopping: CancellationToken,
-    pub(super) patrol: SlowReaderWatchdog,
-    pub(super) hang_up: HangUp,
+    pub(super) watchdog: SlowReaderWatchdog,
+    pub(super) hang_up: CloseHandle,
 }
 
 impl StreamPermit {
@@ -35,24 +35,24 @@ impl StreamPermit {
 
     /// Sets the permission that the caller must keep while the stream is open.
     #[must_use]
-    pub fn needing(self, need: Need) -> Self {
-        Self { need, ..self }
+    pub fn requiring(self, permission: Permission) -> Self {
+        Self { permission, ..self }
     }
 
     /// Waits until the stream must end: the service is stopping, or the caller has lost the required permission.
-    pub async fn ended(self) -> Refusal {
-        let Self { caller, need, stopping, .. } = self;
+    pub async fn ended(self) -> ApiError {
+        let Self { caller, permission, stopping, .. } = self;
         tokio::select! {
             biased;
-            () = stopping.cancelled() => Refusal::ShuttingDown,
-            refusal = caller.loses(need) => refusal,
+            () = stopping.cancelled() => ApiError::ShuttingDown,
+            refusal = caller.loses(permission) => refusal,
         }
     }
 
     /// Registers the stream with the slow-reader watchdog, which closes the connection if a response stays unread for
     /// longer than `limit`.
     #[must_use]
-    pub fn watched(&self, limit: Duration) -> Watched {
-        self.patrol.watch(limit, self.hang_up.clone())
+    pub fn watched(&self, limit: Duration) -> WatchdogGuard {
+        self.watchdog.watch(limit, self.hang_up.clone())
     }
 }

@@ -24,13 +24,13 @@ use counterfoil_proto::{convert, v1 as pb};
 use counterfoil_replication::{Leadership, NodeId, Principals};
 
 /// The maximum number of distinct buffered entries. Further entries are counted under one overflow entry per action.
-const NOTES_MAX: usize = 64;
+const ENTRIES_MAX: usize = 64;
 
 /// How long entries are buffered before they are submitted.
-const GATHERED_FOR: Duration = Duration::from_secs(1);
+const FLUSH_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Note {
+struct PendingEntry {
     act: AuditAct,
     principal: Text,
     address: Text,
@@ -45,49 +45,49 @@ pub struct Audit(Arc<AuditInner>);
 #[derive(Debug, Default)]
 struct AuditInner {
     /// Each entry with its number of occurrences.
-    notes: Mutex<BTreeMap<Note, u32>>,
+    notes: Mutex<BTreeMap<PendingEntry, u32>>,
     noted: Notify,
 }
 
 impl Audit {
-    fn note(&self, note: Note) {
+    fn note(&self, note: PendingEntry) {
         // No code panics while holding the lock.
         let mut notes = self.0.notes.lock().unwrap_or_else(PoisonError::into_inner);
-        let note = if notes.len() < NOTES_MAX || notes.contains_key(&note) { note } else { others(note.act) };
+        let note = if notes.len() < ENTRIES_MAX || notes.contains_key(&note) { note } else { overflow_entry(note.act) };
         let count = notes.entry(note).or_default();
         *count = count.saturating_add(1);
         self.0.noted.notify_one();
     }
 
-    fn take(&self) -> BTreeMap<Note, u32> {
+    fn take(&self) -> BTreeMap<PendingEntry, u32> {
         std::mem::take(&mut *self.0.notes.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// Starts auditing a call. A forwarded call is audited by the node that forwarded it instead.
-    pub fn call(&self, rpc: &'static Rpc, peer: &Peer, caller: Option<&Caller>) -> AuditedCall {
+    pub fn call(&self, rpc: &'static Rpc, peer: &Peer, caller: Option<&Caller>) -> CallAudit {
         let identity = peer.identity().cloned().unwrap_or_default();
         let name = caller.and_then(Caller::name).map(|name| name.to_string()).or(identity.name).unwrap_or_default();
         let (principal, address) = (Text::cut(&name), Text::cut(&identity.address));
-        AuditedCall { audit: self.clone(), rpc, principal, address }
+        CallAudit { audit: self.clone(), rpc, principal, address }
     }
 }
 
 /// Returns the overflow entry, which counts the entries that did not fit in the buffer.
-fn others(act: AuditAct) -> Note {
+fn overflow_entry(act: AuditAct) -> PendingEntry {
     let none = Text::default();
-    Note { act, principal: none.clone(), address: none.clone(), what: Text::cut("others"), why: none }
+    PendingEntry { act, principal: none.clone(), address: none.clone(), what: Text::cut("others"), why: none }
 }
 
 /// A call whose outcome may be audited.
 #[derive(Debug)]
-pub struct AuditedCall {
+pub struct CallAudit {
     audit: Audit,
     rpc: &'static Rpc,
     principal: Text,
     address: Text,
 }
 
-impl AuditedCall {
+impl CallAudit {
     /// Records the outcome if the call was denied, operated the cluster or read the audit trail.
     pub fn end(self, response: &http::Response<Body>) {
         let Self { audit, rpc, principal, address } = self;
@@ -101,22 +101,22 @@ impl AuditedCall {
             _ => return,
         };
         let method = rpc.0.rsplit('/').next().unwrap_or_default();
-        let what = match response.extensions().get::<Said>() {
-            Some(Said(what)) => Text::cut(&format!("{method}: {what}")),
+        let what = match response.extensions().get::<AuditSubject>() {
+            Some(AuditSubject(what)) => Text::cut(&format!("{method}: {what}")),
             None => Text::cut(method),
         };
-        audit.note(Note { act, principal, address, what, why });
+        audit.note(PendingEntry { act, principal, address, what, why });
     }
 }
 
 /// A description of a call's subject, for the audit trail.
 #[derive(Debug, Clone)]
-struct Said(String);
+struct AuditSubject(String);
 
 /// Builds a response that carries a description of the call for the audit trail.
-pub fn saying<T>(answer: T, what: String) -> Response<T> {
+pub fn with_audit_subject<T>(answer: T, what: String) -> Response<T> {
     let mut response = Response::new(answer);
-    response.extensions_mut().insert(Said(what));
+    response.extensions_mut().insert(AuditSubject(what));
     response
 }
 
@@ -139,9 +139,9 @@ impl AuditTask {
     /// Runs until the replica stops.
     pub async fn run(mut self) {
         while self.wait().await {
-            tokio::time::sleep(GATHERED_FOR).await;
+            tokio::time::sleep(FLUSH_INTERVAL).await;
             for (note, count) in self.audit.take() {
-                self.tell(note, count).await;
+                self.submit(note, count).await;
             }
         }
     }
@@ -158,9 +158,9 @@ impl AuditTask {
         }
     }
 
-    async fn tell(&self, note: Note, count: u32) {
+    async fn submit(&self, note: PendingEntry, count: u32) {
         let caller = Caller::node(self.principals.clone());
-        let Note { act, principal, address, what, why } = note;
+        let PendingEntry { act, principal, address, what, why } = note;
         let entry =
             counterfoil_core::command::AddAuditEntry { act, principal, address, what, why, count, node: self.me };
         let body = pb::command::Body::AddAuditEntry(convert::access::to_audit_entry(&entry));
@@ -168,13 +168,15 @@ impl AuditTask {
         let id = id.to_be_bytes().to_vec().into();
         let message = pb::ExecuteRequest { command: Some(pb::Command { id, linked: false, body: Some(body) }) };
         // Retries use the same id, so the entry is recorded only once.
-        while let Err(status) = self.commands.carry_out(message.clone(), &caller, false, GATHERED_FOR * 5).await {
-            let may_pass = [Code::Unavailable, Code::DeadlineExceeded, Code::ResourceExhausted, Code::Aborted];
-            if !may_pass.contains(&status.code()) || self.leadership.has_changed().is_err() {
+        while let Err(status) =
+            self.commands.execute_on_leader(message.clone(), &caller, false, FLUSH_INTERVAL * 5).await
+        {
+            let retryable = [Code::Unavailable, Code::DeadlineExceeded, Code::ResourceExhausted, Code::Aborted];
+            if !retryable.contains(&status.code()) || self.leadership.has_changed().is_err() {
                 tracing::warn!(%status, ?entry, "failed to write an entry to the audit trail");
                 return;
             }
-            tokio::time::sleep(GATHERED_FOR).await;
+            tokio::time::sleep(FLUSH_INTERVAL).await;
         }
     }
 }
@@ -184,9 +186,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_alike_is_counted_and_a_flood_of_names_has_a_bound() {
+    fn identical_entries_are_merged_and_buffer_is_bounded() {
         let audit = Audit::default();
-        let note = |name: &str| Note {
+        let note = |name: &str| PendingEntry {
             act: AuditAct::Refused,
             principal: Text::cut(name),
             address: Text::default(),
@@ -197,9 +199,9 @@ mod tests {
         (0..1_000).for_each(|number| audit.note(note(&format!("eve{number}"))));
         audit.note(note("eve"));
         let notes = audit.take();
-        assert_eq!((notes[&note("eve")], notes.len()), (6, NOTES_MAX + 1));
+        assert_eq!((notes[&note("eve")], notes.len()), (6, ENTRIES_MAX + 1));
         assert_eq!(notes.values().sum::<u32>(), 1_006);
-        assert_eq!(notes[&others(AuditAct::Refused)], 1_000 - (NOTES_MAX as u32 - 1));
+        assert_eq!(notes[&overflow_entry(AuditAct::Refused)], 1_000 - (ENTRIES_MAX as u32 - 1));
         assert!(audit.take().is_empty());
     }
 }

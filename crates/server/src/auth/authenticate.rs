@@ -12,15 +12,15 @@ use tonic::codegen::http;
 use tonic::metadata::{BinaryMetadataValue, MetadataMap};
 
 use crate::auth::quota::Quota;
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::forward::FORWARDED_METADATA;
-use crate::trace::{OpenSpan, Within};
+use crate::trace::{OpenSpan, SpanContext};
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role, Timestamp};
 use counterfoil_machine as machine;
 use counterfoil_net::Peer;
 use counterfoil_proto::convert::access::TOKEN_PREFIX;
-use counterfoil_replication::{Measure, Principals};
+use counterfoil_replication::{AccessPolicy, Principals};
 
 /// The metadata key in which a forwarding node names the original caller. The value is empty for the node's own
 /// requests.
@@ -30,35 +30,35 @@ const CALLER_METADATA: &str = "counterfoil-caller-bin";
 #[derive(Debug, Clone)]
 pub struct Caller {
     principals: Principals,
-    who: Option<Who>,
+    identity_claim: Option<Identity>,
     /// The caller connected over TLS but presented neither a certificate nor a token.
-    is_stranger: bool,
+    is_anonymous_tls: bool,
     /// The caller is a cluster node acting on its own behalf.
     is_node: bool,
     quota: Option<Arc<Quota>>,
     /// The request's span, if it is traced.
-    within: Option<Within>,
+    within: Option<SpanContext>,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Who {
+struct Identity {
     name: PrincipalName,
-    shown: Shown,
+    credential: Credential,
 }
 
 /// The credential that identified a caller.
 #[derive(Debug, Clone, Copy)]
-enum Shown {
+enum Credential {
     /// A certificate, with its expiry time in seconds since the Unix epoch.
     Certificate(u64),
     Token(CommandId),
     /// The assertion of a forwarding node, which has verified a certificate or token.
-    Word,
+    ForwardedByNode,
 }
 
 /// The permission that a request requires, in addition to what its commands require.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Need {
+pub enum Permission {
     /// No permission: any caller that can connect is allowed.
     Nothing,
     /// Any role. The response is limited to what the caller may read.
@@ -69,7 +69,7 @@ pub enum Need {
     AnyPlant,
 }
 
-impl Need {
+impl Permission {
     /// Returns the permission to read `over`.
     #[must_use]
     pub const fn to_read(over: Over) -> Self {
@@ -88,35 +88,42 @@ impl Caller {
     /// Authenticates the sender of a request on this connection.
     ///
     /// # Errors
-    /// Returns [`Refusal::Unauthenticated`] if the request has a token that is invalid or was sent without TLS.
-    pub fn identify(headers: &http::HeaderMap, peer: &Peer, principals: &Principals) -> Result<Self, Refusal> {
+    /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS.
+    pub fn identify(headers: &http::HeaderMap, peer: &Peer, principals: &Principals) -> Result<Self, ApiError> {
         let identity = peer.identity();
-        let who = if let Some(token) = bearer(headers) {
+        let identity_claim = if let Some(token) = bearer(headers) {
             if identity.is_none() {
-                return Err(Refusal::Unauthenticated("tokens are accepted only over TLS"));
+                return Err(ApiError::Unauthenticated("tokens are accepted only over TLS"));
             }
             Some(by_token(token, principals)?)
         } else if identity.is_some_and(|identity| identity.is_member) && headers.contains_key(FORWARDED_METADATA) {
-            let said = passed_on(headers);
-            if said.as_ref().is_some_and(Bytes::is_empty) {
+            let forwarded_name = forwarded_caller(headers);
+            if forwarded_name.as_ref().is_some_and(Bytes::is_empty) {
                 return Ok(Self::node(principals.clone()));
             }
-            let name = said.and_then(|name| PrincipalName::new(std::str::from_utf8(&name).ok()?));
-            name.map(|name| Who { name, shown: Shown::Word })
+            let name = forwarded_name.and_then(|name| PrincipalName::new(std::str::from_utf8(&name).ok()?));
+            name.map(|name| Identity { name, credential: Credential::ForwardedByNode })
         } else {
             identity.and_then(|identity| {
                 let name = PrincipalName::new(identity.name.as_deref()?)?;
-                Some(Who { name, shown: Shown::Certificate(identity.valid_until) })
+                Some(Identity { name, credential: Credential::Certificate(identity.valid_until) })
             })
         };
-        let is_stranger = who.is_none() && identity.is_some_and(|identity| !identity.is_certified);
-        Ok(Self { principals: principals.clone(), who, is_stranger, is_node: false, quota: None, within: None })
+        let is_anonymous_tls = identity_claim.is_none() && identity.is_some_and(|identity| !identity.is_certified);
+        Ok(Self {
+            principals: principals.clone(),
+            identity_claim,
+            is_anonymous_tls,
+            is_node: false,
+            quota: None,
+            within: None,
+        })
     }
 
     /// Returns the caller for a cluster node that acts on its own behalf.
     #[must_use]
     pub const fn node(principals: Principals) -> Self {
-        Self { principals, who: None, is_stranger: false, is_node: true, quota: None, within: None }
+        Self { principals, identity_claim: None, is_anonymous_tls: false, is_node: true, quota: None, within: None }
     }
 
     /// Returns whether the caller is a node acting on its own behalf.
@@ -128,15 +135,15 @@ impl Caller {
     /// Returns the caller that the admission layer authenticated.
     ///
     /// # Errors
-    /// Returns [`Refusal::NotAllowed`] if the request did not pass through that layer.
-    pub fn of<T>(request: &tonic::Request<T>) -> Result<Self, Refusal> {
-        request.extensions().get::<Self>().cloned().ok_or(Refusal::NotAllowed("bypass the access check"))
+    /// Returns [`ApiError::NotAllowed`] if the request did not pass through that layer.
+    pub fn of<T>(request: &tonic::Request<T>) -> Result<Self, ApiError> {
+        request.extensions().get::<Self>().cloned().ok_or(ApiError::NotAllowed("bypass the access check"))
     }
 
     /// Returns an anonymous caller, with access control disabled.
     #[cfg(any(test, feature = "testing"))]
     #[must_use]
-    pub fn anybody() -> Self {
+    pub fn anonymous() -> Self {
         Self { is_node: false, ..Self::node(Principals::default()) }
     }
 
@@ -148,7 +155,7 @@ impl Caller {
 
     /// Sets the trace span of the caller's request.
     #[must_use]
-    pub fn within(self, within: Option<Within>) -> Self {
+    pub fn within(self, within: Option<SpanContext>) -> Self {
         Self { within, ..self }
     }
 
@@ -161,21 +168,21 @@ impl Caller {
     /// Charges `commands` commands to the caller's rate limit.
     ///
     /// # Errors
-    /// Returns [`Refusal::Overloaded`] if the caller is over the limit.
-    pub fn take(&self, commands: usize) -> Result<(), Refusal> {
+    /// Returns [`ApiError::Overloaded`] if the caller is over the limit.
+    pub fn take(&self, commands: usize) -> Result<(), ApiError> {
         self.quota.as_ref().map_or(Ok(()), |quota| quota.take(commands))
     }
 
     /// Returns how long the caller must wait before the rate limit admits more commands.
     #[must_use]
-    pub fn commands_owed(&self) -> Duration {
-        self.quota.as_ref().map_or(Duration::ZERO, |quota| quota.commands_owed())
+    pub fn command_rate_delay(&self) -> Duration {
+        self.quota.as_ref().map_or(Duration::ZERO, |quota| quota.command_rate_delay())
     }
 
     /// Returns the principal name from the certificate or token.
     #[must_use]
     pub fn name(&self) -> Option<PrincipalName> {
-        self.who.map(|who| who.name)
+        self.identity_claim.map(|identity_claim| identity_claim.name)
     }
 
     /// Returns the caller's principal id, or zero if nothing was ever granted to the caller.
@@ -187,7 +194,7 @@ impl Caller {
     /// Returns the settings that requests are checked against: the feature level, and whether access control is
     /// enabled.
     #[must_use]
-    pub fn measure(&self) -> Measure {
+    pub fn measure(&self) -> AccessPolicy {
         self.principals.measure()
     }
 
@@ -214,32 +221,34 @@ impl Caller {
     ///
     /// # Errors
     /// Returns an error if the caller is unauthenticated, is suspended or does not have the permission.
-    pub fn check(&self, need: Need) -> Result<(), Refusal> {
-        if need == Need::Nothing || self.is_node {
+    pub fn check(&self, permission: Permission) -> Result<(), ApiError> {
+        if permission == Permission::Nothing || self.is_node {
             return Ok(());
         }
-        if self.is_stranger {
-            return Err(Refusal::Unauthenticated("authentication required: present a certificate or a token"));
+        if self.is_anonymous_tls {
+            return Err(ApiError::Unauthenticated("authentication required: present a certificate or a token"));
         }
         if !self.measure().asks {
             return Ok(());
         }
         let unnamed = "access control is enabled: present a certificate with a principal name, or a token";
-        let who = self.who.ok_or(Refusal::Unauthenticated(unnamed))?;
-        who.check_shown(&self.principals)?;
-        if self.principals.named(who.name).is_some_and(|entry| entry.is_suspended()) {
-            return Err(Refusal::Suspended(who.name.to_string()));
+        let identity_claim = self.identity_claim.ok_or(ApiError::Unauthenticated(unnamed))?;
+        identity_claim.check_credential(&self.principals)?;
+        if self.principals.named(identity_claim.name).is_some_and(|entry| entry.is_suspended()) {
+            return Err(ApiError::Suspended(identity_claim.name.to_string()));
         }
-        let missing = match need {
-            Need::Nothing => return Ok(()),
-            Need::AnyRole if self.principals.may_anything(who.name) => return Ok(()),
-            Need::Right(right) if self.principals.may(who.name, right) => return Ok(()),
-            Need::AnyPlant if self.principals.may_in_a_plant(who.name, Role::Reader) => return Ok(()),
-            Need::AnyRole => "any role".to_owned(),
-            Need::Right(right) => format!("the role {right}"),
-            Need::AnyPlant => "the role reader over a plant".to_owned(),
+        let missing = match permission {
+            Permission::Nothing => return Ok(()),
+            Permission::AnyRole if self.principals.may_anything(identity_claim.name) => return Ok(()),
+            Permission::Right(right) if self.principals.may(identity_claim.name, right) => return Ok(()),
+            Permission::AnyPlant if self.principals.has_role_in_any_plant(identity_claim.name, Role::Reader) => {
+                return Ok(());
+            }
+            Permission::AnyRole => "any role".to_owned(),
+            Permission::Right(right) => format!("the role {right}"),
+            Permission::AnyPlant => "the role reader over a plant".to_owned(),
         };
-        Err(Refusal::RightMissing { principal: who.name.to_string(), missing })
+        Err(ApiError::RightMissing { principal: identity_claim.name.to_string(), missing })
     }
 
     /// Returns whether the caller would be an administrator with access control enabled.
@@ -251,39 +260,39 @@ impl Caller {
 
     /// Returns whether responses must be redacted because the caller may not read everything.
     #[must_use]
-    pub fn reads_in_part(&self) -> bool {
-        self.check(Need::TO_READ_ALL).is_err()
+    pub fn needs_redaction(&self) -> bool {
+        self.check(Permission::TO_READ_ALL).is_err()
     }
 
     /// Returns whether the caller may read an account.
     #[must_use]
     pub fn reads(&self, account: AccountId) -> bool {
-        self.check(Need::to_read(Over::Account(account))).is_ok()
+        self.check(Permission::to_read(Over::Account(account))).is_ok()
     }
 
     /// Returns whether the caller may read a plant.
     #[must_use]
     pub fn reads_plant(&self, plant: PlantId) -> bool {
-        self.check(Need::to_read(Over::Plant(plant))).is_ok()
+        self.check(Permission::to_read(Over::Plant(plant))).is_ok()
     }
 
     /// Waits until the caller loses the permission that a stream requires.
-    pub async fn loses(&self, need: Need) -> Refusal {
+    pub async fn loses(&self, permission: Permission) -> ApiError {
         let mut changes = self.principals.changes();
         loop {
             changes.mark_unchanged();
-            if let Err(refusal) = self.check(need) {
+            if let Err(refusal) = self.check(permission) {
                 return refusal;
             }
             let ends = async {
-                match self.who.map(|who| who.left(&self.principals)) {
+                match self.identity_claim.map(|identity_claim| identity_claim.left(&self.principals)) {
                     Some(Some(left)) => tokio::time::sleep(left).await,
                     _ => std::future::pending().await,
                 }
             };
             tokio::select! {
                 changed = changes.changed() => if changed.is_err() {
-                    return Refusal::ShuttingDown;
+                    return ApiError::ShuttingDown;
                 },
                 () = ends => {}
             }
@@ -292,35 +301,35 @@ impl Caller {
 }
 
 /// The longest interval between two checks of whether a stream's credential has expired.
-const LOOK_MAX: Duration = Duration::from_secs(60 * 60);
+const EXPIRY_CHECK_INTERVAL_MAX: Duration = Duration::from_secs(60 * 60);
 
-impl Who {
+impl Identity {
     /// Checks that the credential is still valid.
-    fn check_shown(self, principals: &Principals) -> Result<(), Refusal> {
-        match (self.shown, self.left(principals)) {
-            (Shown::Certificate(_), Some(Duration::ZERO)) => {
-                Err(Refusal::Unauthenticated("the certificate has expired"))
+    fn check_credential(self, principals: &Principals) -> Result<(), ApiError> {
+        match (self.credential, self.left(principals)) {
+            (Credential::Certificate(_), Some(Duration::ZERO)) => {
+                Err(ApiError::Unauthenticated("the certificate has expired"))
             }
-            (Shown::Token(_), Some(Duration::ZERO)) => Err(Refusal::Unauthenticated(TOKEN_ENDED)),
+            (Credential::Token(_), Some(Duration::ZERO)) => Err(ApiError::Unauthenticated(TOKEN_INVALID)),
             _ => Ok(()),
         }
     }
 
-    /// Returns how long the credential remains valid, capped at `LOOK_MAX`, or `None` if it never expires.
+    /// Returns how long the credential remains valid, capped at `EXPIRY_CHECK_INTERVAL_MAX`, or `None` if it never expires.
     fn left(self, principals: &Principals) -> Option<Duration> {
-        let until = match self.shown {
-            Shown::Word => return None,
-            Shown::Certificate(until) => Duration::from_secs(until),
-            Shown::Token(id) => match principals.token(id) {
+        let until = match self.credential {
+            Credential::ForwardedByNode => return None,
+            Credential::Certificate(until) => Duration::from_secs(until),
+            Credential::Token(id) => match principals.token(id) {
                 None => Duration::ZERO,
                 Some((_, token)) => Duration::from_nanos(token.expires_at?.0),
             },
         };
-        Some(until.saturating_sub(Duration::from_nanos(now().0)).min(LOOK_MAX))
+        Some(until.saturating_sub(Duration::from_nanos(now().0)).min(EXPIRY_CHECK_INTERVAL_MAX))
     }
 }
 
-const TOKEN_ENDED: &str = "the token is unknown, expired or revoked";
+const TOKEN_INVALID: &str = "the token is unknown, expired or revoked";
 
 fn now() -> Timestamp {
     let since = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -336,18 +345,18 @@ fn bearer(headers: &http::HeaderMap) -> Option<&str> {
 }
 
 /// Authenticates a token, which consists of an id and a secret in hexadecimal.
-fn by_token(token: &str, principals: &Principals) -> Result<Who, Refusal> {
-    let ended = || Refusal::Unauthenticated(TOKEN_ENDED);
+fn by_token(token: &str, principals: &Principals) -> Result<Identity, ApiError> {
+    let ended = || ApiError::Unauthenticated(TOKEN_INVALID);
     let (id, secret) = token.split_once('_').ok_or_else(ended)?;
     let id = CommandId(u128::from_str_radix(id, 16).map_err(|_| ended())?);
     let (name, known) = principals.token(id).ok_or_else(ended)?;
     // `blake3::Hash` compares in constant time.
-    let is_it = blake3::hash(secret.as_bytes()) == blake3::Hash::from_bytes(known.hash);
-    let who = Who { name, shown: Shown::Token(id) };
-    if is_it { who.check_shown(principals).map(|()| who) } else { Err(ended()) }
+    let is_match = blake3::hash(secret.as_bytes()) == blake3::Hash::from_bytes(known.hash);
+    let identity_claim = Identity { name, credential: Credential::Token(id) };
+    if is_match { identity_claim.check_credential(principals).map(|()| identity_claim) } else { Err(ended()) }
 }
 
-fn passed_on(headers: &http::HeaderMap) -> Option<Bytes> {
+fn forwarded_caller(headers: &http::HeaderMap) -> Option<Bytes> {
     let metadata = MetadataMap::from_headers(headers.clone());
     metadata.get_bin(CALLER_METADATA)?.to_bytes().ok()
 }

@@ -1,13 +1,13 @@
 //! The permission that each request requires. Every request type must be listed here, or its handler does not compile.
 
-use crate::auth::authenticate::Need;
+use crate::auth::authenticate::Permission;
 use counterfoil_core::types::{AccountId, MarketId, Over, PlantId};
 use counterfoil_proto::v1 as pb;
 
 /// A request that declares the permission that it requires.
-pub trait Needs {
+pub trait Authorize {
     /// Returns the required permission.
-    fn needs(&self) -> Need;
+    fn required_permission(&self) -> Permission;
 
     /// Returns the queried account and the requested consistency, if a plant's readers may also make this request for
     /// the plant's locations.
@@ -16,9 +16,9 @@ pub trait Needs {
     }
 }
 
-impl Needs for pb::ListLotsRequest {
-    fn needs(&self) -> Need {
-        self.location().map_or(Need::TO_READ_ALL, |(location, _)| account(location.0, Need::AnyRole))
+impl Authorize for pb::ListLotsRequest {
+    fn required_permission(&self) -> Permission {
+        self.location().map_or(Permission::TO_READ_ALL, |(location, _)| account(location.0, Permission::AnyRole))
     }
 
     fn location(&self) -> Option<(AccountId, Option<&pb::Consistency>)> {
@@ -29,71 +29,71 @@ impl Needs for pb::ListLotsRequest {
     }
 }
 
-macro_rules! needs {
-    ($($request:ident { $need:expr })*) => {$(
-        impl Needs for pb::$request {
-            fn needs(&self) -> Need {
-                let need: fn(&Self) -> Need = $need;
-                need(self)
+macro_rules! required_permission {
+    ($($request:ident { $permission:expr })*) => {$(
+        impl Authorize for pb::$request {
+            fn required_permission(&self) -> Permission {
+                let permission: fn(&Self) -> Permission = $permission;
+                permission(self)
             }
         }
     )*};
 }
 
 /// Returns the permission to read an account, or `or` if the request names no account.
-fn account(id: u64, or: Need) -> Need {
-    if id == 0 { or } else { Need::to_read(Over::Account(AccountId(id))) }
+fn account(id: u64, or: Permission) -> Permission {
+    if id == 0 { or } else { Permission::to_read(Over::Account(AccountId(id))) }
 }
 
-const fn market(id: u32) -> Need {
-    Need::to_read(Over::Market(MarketId(id)))
+const fn market(id: u32) -> Permission {
+    Permission::to_read(Over::Market(MarketId(id)))
 }
 
 /// Returns the permission to read a plant. A request that names no plant requires read permission on any plant.
-const fn plant(id: u32) -> Need {
-    if id == 0 { Need::AnyPlant } else { Need::to_read(Over::Plant(PlantId(id))) }
+const fn plant(id: u32) -> Permission {
+    if id == 0 { Permission::AnyPlant } else { Permission::to_read(Over::Plant(PlantId(id))) }
 }
 
-needs! {
+required_permission! {
     // Assets and markets are visible to every principal that has a role.
-    GetAssetRequest { |_| Need::AnyRole }
-    ListAssetsRequest { |_| Need::AnyRole }
-    GetMarketRequest { |_| Need::AnyRole }
-    ListMarketsRequest { |_| Need::AnyRole }
-    GetAccountRequest { |it| account(it.account_id, Need::AnyRole) }
-    ListAccountsRequest { |_| Need::AnyRole }
-    ListBalancesRequest { |it| account(it.account_id, Need::AnyRole) }
-    GetOrderRequest { |it| account(it.account_id, Need::AnyRole) }
-    ListOrdersRequest { |it| account(it.account_id, Need::AnyRole) }
-    ListTradesRequest { |it| account(it.account_id, if it.market_id == 0 { Need::AnyRole } else { market(it.market_id) }) }
-    ListPostingsRequest { |it| account(it.account_id, Need::AnyRole) }
-    GetTransferRequest { |_| Need::AnyRole }
-    ListTransfersRequest { |it| account(it.account_id, Need::AnyRole) }
-    GetCommandResultRequest { |it| account(it.account_id, Need::AnyRole) }
+    GetAssetRequest { |_| Permission::AnyRole }
+    ListAssetsRequest { |_| Permission::AnyRole }
+    GetMarketRequest { |_| Permission::AnyRole }
+    ListMarketsRequest { |_| Permission::AnyRole }
+    GetAccountRequest { |it| account(it.account_id, Permission::AnyRole) }
+    ListAccountsRequest { |_| Permission::AnyRole }
+    ListBalancesRequest { |it| account(it.account_id, Permission::AnyRole) }
+    GetOrderRequest { |it| account(it.account_id, Permission::AnyRole) }
+    ListOrdersRequest { |it| account(it.account_id, Permission::AnyRole) }
+    ListTradesRequest { |it| account(it.account_id, if it.market_id == 0 { Permission::AnyRole } else { market(it.market_id) }) }
+    ListPostingsRequest { |it| account(it.account_id, Permission::AnyRole) }
+    GetTransferRequest { |_| Permission::AnyRole }
+    ListTransfersRequest { |it| account(it.account_id, Permission::AnyRole) }
+    GetCommandResultRequest { |it| account(it.account_id, Permission::AnyRole) }
 
     GetPlantRequest { |it| plant(it.plant_id) }
-    ListPlantsRequest { |_| Need::AnyPlant }
-    GetItemRequest { |_| Need::AnyPlant }
-    ListItemsRequest { |_| Need::AnyPlant }
-    GetBomRequest { |_| Need::AnyPlant }
-    ListBomsRequest { |_| Need::AnyPlant }
-    ListWhereUsedRequest { |_| Need::AnyPlant }
-    ExplodeBomRequest { |_| Need::AnyPlant }
-    RollUpCostRequest { |_| Need::AnyPlant }
+    ListPlantsRequest { |_| Permission::AnyPlant }
+    GetItemRequest { |_| Permission::AnyPlant }
+    ListItemsRequest { |_| Permission::AnyPlant }
+    GetBomRequest { |_| Permission::AnyPlant }
+    ListBomsRequest { |_| Permission::AnyPlant }
+    ListWhereUsedRequest { |_| Permission::AnyPlant }
+    ExplodeBomRequest { |_| Permission::AnyPlant }
+    RollUpCostRequest { |_| Permission::AnyPlant }
     ListStockRequest { |it| plant(it.plant_id) }
     ListReorderRequest { |it| plant(it.plant_id) }
     ListStockPoliciesRequest { |it| plant(it.plant_id) }
-    GetWorkOrderRequest { |_| Need::AnyPlant }
+    GetWorkOrderRequest { |_| Permission::AnyPlant }
     ListWorkOrdersRequest { |it| plant(it.plant_id) }
     // A lot can pass through any account.
-    TraceLotRequest { |_| Need::TO_READ_ALL }
-    GetRecallRequest { |_| Need::TO_READ_ALL }
+    TraceLotRequest { |_| Permission::TO_READ_ALL }
+    GetRecallRequest { |_| Permission::TO_READ_ALL }
     ListExpiringLotsRequest { |it| plant(it.plant_id) }
     ListStockValueRequest { |it| plant(it.plant_id) }
     GetProductionStateRequest { |it| plant(it.plant_id) }
-    GetPlanRequest { |_| Need::AnyPlant }
+    GetPlanRequest { |_| Permission::AnyPlant }
     ListPlansRequest { |it| plant(it.plant_id) }
-    GetPurchaseRequest { |_| Need::AnyPlant }
+    GetPurchaseRequest { |_| Permission::AnyPlant }
     ListPurchasesRequest { |it| plant(it.plant_id) }
     GetRequirementsRequest { |it| plant(it.plant_id) }
     GetPromiseRequest { |it| plant(it.plant_id) }
@@ -107,9 +107,9 @@ needs! {
     StreamStatisticsRequest { |it| market(it.market_id) }
     ListCandlesRequest { |it| market(it.market_id) }
     StreamCandlesRequest { |it| market(it.market_id) }
-    WatchRequest { |_| Need::AnyRole }
+    WatchRequest { |_| Permission::AnyRole }
 
-    GetCallerRequest { |_| Need::Nothing }
-    ListPrincipalsRequest { |_| Need::TO_ADMINISTER }
-    ListAuditTrailRequest { |_| Need::TO_READ_ALL }
+    GetCallerRequest { |_| Permission::Nothing }
+    ListPrincipalsRequest { |_| Permission::TO_ADMINISTER }
+    ListAuditTrailRequest { |_| Permission::TO_READ_ALL }
 }

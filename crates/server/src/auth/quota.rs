@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use counterfoil_core::types::PrincipalName;
 use counterfoil_machine::Instant;
 
@@ -50,7 +50,7 @@ struct Rate {
     interval: u64,
     began: Instant,
     /// The time at which past usage is paid off, on the clock of [`Self::now`].
-    taken_until: AtomicU64,
+    paid_off_at: AtomicU64,
 }
 
 const SECOND_NS: u64 = 1_000_000_000;
@@ -64,13 +64,13 @@ impl Quotas {
 
     /// Returns whether any limit is set.
     #[must_use]
-    pub fn are_counted(&self) -> bool {
+    pub fn has_limits(&self) -> bool {
         self.config != QuotaConfig::default()
     }
 
     /// Returns this principal's quota, or `None` if no limit is set.
     pub fn of(&self, name: PrincipalName) -> Option<Arc<Quota>> {
-        if !self.are_counted() {
+        if !self.has_limits() {
             return None;
         }
         // No code panics while holding the lock.
@@ -84,10 +84,10 @@ impl Quotas {
 
 impl Quota {
     fn new(config: QuotaConfig) -> Self {
-        let places = |limit| Arc::new(Semaphore::new(if limit == 0 { Semaphore::MAX_PERMITS } else { limit }));
+        let permits = |limit| Arc::new(Semaphore::new(if limit == 0 { Semaphore::MAX_PERMITS } else { limit }));
         Self {
-            calls: places(config.calls),
-            streams: places(config.streams),
+            calls: permits(config.calls),
+            streams: permits(config.streams),
             commands: Rate::new(config.commands_per_second),
             reads: Rate::new(config.reads_per_second),
         }
@@ -96,30 +96,30 @@ impl Quota {
     /// Acquires a permit for a call.
     ///
     /// # Errors
-    /// Returns [`Refusal::Overloaded`] if no permit is available.
-    pub fn call(&self) -> Result<OwnedSemaphorePermit, Refusal> {
-        self.calls.clone().try_acquire_owned().map_err(|_| Refusal::Overloaded("concurrent calls for this principal"))
+    /// Returns [`ApiError::Overloaded`] if no permit is available.
+    pub fn call(&self) -> Result<OwnedSemaphorePermit, ApiError> {
+        self.calls.clone().try_acquire_owned().map_err(|_| ApiError::Overloaded("concurrent calls for this principal"))
     }
 
     /// Acquires a permit for a stream.
     ///
     /// # Errors
     /// Same as [`Self::call`].
-    pub fn stream(&self) -> Result<OwnedSemaphorePermit, Refusal> {
-        self.streams.clone().try_acquire_owned().map_err(|_| Refusal::Overloaded("open streams for this principal"))
+    pub fn stream(&self) -> Result<OwnedSemaphorePermit, ApiError> {
+        self.streams.clone().try_acquire_owned().map_err(|_| ApiError::Overloaded("open streams for this principal"))
     }
 
     /// Charges commands to the rate limit.
     ///
     /// # Errors
-    /// Returns [`Refusal::Overloaded`] if earlier commands are not yet paid off.
-    pub fn take(&self, commands: usize) -> Result<(), Refusal> {
-        self.commands.take(commands).then_some(()).ok_or(Refusal::Overloaded("commands per second for this principal"))
+    /// Returns [`ApiError::Overloaded`] if earlier commands are not yet paid off.
+    pub fn take(&self, commands: usize) -> Result<(), ApiError> {
+        self.commands.take(commands).then_some(()).ok_or(ApiError::Overloaded("commands per second for this principal"))
     }
 
     /// Returns the time until earlier commands are paid off.
     #[must_use]
-    pub fn commands_owed(&self) -> Duration {
+    pub fn command_rate_delay(&self) -> Duration {
         self.commands.owed()
     }
 
@@ -127,8 +127,8 @@ impl Quota {
     ///
     /// # Errors
     /// Same as [`Self::take`].
-    pub fn read(&self) -> Result<(), Refusal> {
-        self.reads.take(1).then_some(()).ok_or(Refusal::Overloaded("reads per second for this principal"))
+    pub fn read(&self) -> Result<(), ApiError> {
+        self.reads.take(1).then_some(()).ok_or(ApiError::Overloaded("reads per second for this principal"))
     }
 
     fn owes(&self) -> bool {
@@ -139,7 +139,7 @@ impl Quota {
 impl Rate {
     fn new(per_second: u64) -> Self {
         let interval = SECOND_NS.checked_div(per_second).unwrap_or(0);
-        Self { interval, began: Instant::now(), taken_until: AtomicU64::new(0) }
+        Self { interval, began: Instant::now(), paid_off_at: AtomicU64::new(0) }
     }
 
     /// Returns the time in nanoseconds. The clock starts at one second, so a new principal has a full burst allowance.
@@ -148,7 +148,7 @@ impl Rate {
     }
 
     fn owed(&self) -> Duration {
-        Duration::from_nanos(self.taken_until.load(Ordering::Relaxed).saturating_sub(self.now()))
+        Duration::from_nanos(self.paid_off_at.load(Ordering::Relaxed).saturating_sub(self.now()))
     }
 
     /// Charges `count` units, unless earlier usage is not yet paid off. The unused allowance of the last second is
@@ -162,7 +162,7 @@ impl Rate {
             let from = until.max(now.saturating_sub(SECOND_NS));
             (until <= now).then(|| from.saturating_add(self.interval.saturating_mul(count as u64)))
         };
-        self.taken_until.fetch_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok()
+        self.paid_off_at.fetch_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok()
     }
 }
 
@@ -171,28 +171,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_that_floods_is_held_back_and_the_others_are_not() {
+    fn quota_limits_only_the_flooding_principal() {
         let quotas = Quotas::new(QuotaConfig { calls: 1, commands_per_second: 1_000, ..QuotaConfig::default() });
         let of = |name| quotas.of(PrincipalName::new(name).expect("valid name")).expect("a limit is set");
-        let place = of("ann").call().expect("the first call is admitted");
-        assert_eq!(of("ann").call().err(), Some(Refusal::Overloaded("concurrent calls for this principal")));
+        let permit = of("ann").call().expect("the first call is admitted");
+        assert_eq!(of("ann").call().err(), Some(ApiError::Overloaded("concurrent calls for this principal")));
         assert!(of("bob").call().is_ok() && of("ann").stream().is_ok());
-        drop(place);
+        drop(permit);
         assert!(of("ann").call().is_ok());
         assert_eq!(of("ann").take(5_000_000), Ok(()), "one batch may exceed an hour's allowance");
-        assert_eq!(of("ann").take(1), Err(Refusal::Overloaded("commands per second for this principal")));
-        assert!(of("ann").commands_owed() > Duration::from_secs(3_600) && of("bob").commands_owed().is_zero());
+        assert_eq!(of("ann").take(1), Err(ApiError::Overloaded("commands per second for this principal")));
+        assert!(
+            of("ann").command_rate_delay() > Duration::from_secs(3_600) && of("bob").command_rate_delay().is_zero()
+        );
         assert_eq!((of("bob").take(1), of("ann").read()), (Ok(()), Ok(())));
         assert!(Quotas::default().of(PrincipalName::new("ann").expect("valid name")).is_none());
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_left_over_of_a_second_may_be_taken_at_once() {
+    async fn rate_limit_allows_a_one_second_burst() {
         let quota = Quota::new(QuotaConfig { reads_per_second: 10, ..QuotaConfig::default() });
         let at_once = || (0..100).filter(|_| quota.read().is_ok()).count();
         // The burst allowance of ten, plus the one that is due now.
         assert_eq!(at_once(), 11);
-        assert_eq!(quota.read(), Err(Refusal::Overloaded("reads per second for this principal")));
+        assert_eq!(quota.read(), Err(ApiError::Overloaded("reads per second for this principal")));
         tokio::time::advance(Duration::from_millis(500)).await;
         assert_eq!(at_once(), 5);
         tokio::time::advance(Duration::from_secs(60)).await;

@@ -1,43 +1,43 @@
-//! Response redaction. Every response type must implement [`Shown`], or its handler does not compile.
+//! Response redaction. Every response type must implement [`Redact`], or its handler does not compile.
 //!
 //! Trades and books hide the owners of orders. Lists omit rows that the caller may not read, and a lookup by id of such
 //! a row returns `NOT_FOUND`.
 
 use crate::auth::authenticate::Caller;
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, Over, PlantId, PrincipalId, Role};
 use counterfoil_proto::v1 as pb;
 
 /// A response that can be redacted.
-pub trait Shown: Sized {
+pub trait Redact: Sized {
     /// Removes what the caller may not read. Called only for callers that may not read everything.
     ///
     /// # Errors
-    /// Returns [`Refusal::NotFound`] if the caller may not read any of the response.
-    fn shown_to(self, caller: &Caller) -> Result<Self, Refusal>;
+    /// Returns [`ApiError::NotFound`] if the caller may not read any of the response.
+    fn redact_for(self, caller: &Caller) -> Result<Self, ApiError>;
 }
 
 /// Returns the response, redacted for the caller if necessary.
 ///
 /// # Errors
-/// Same as [`Shown::shown_to`].
-pub fn shown<T: Shown>(answer: T, caller: &Caller) -> Result<T, Refusal> {
-    if caller.reads_in_part() { answer.shown_to(caller) } else { Ok(answer) }
+/// Same as [`Redact::redact_for`].
+pub fn redacted<T: Redact>(response: T, caller: &Caller) -> Result<T, ApiError> {
+    if caller.needs_redaction() { response.redact_for(caller) } else { Ok(response) }
 }
 
 /// Declares responses that need no redaction, because authorizing the request covers everything in them.
-macro_rules! as_they_are {
-    ($($answer:ident)*) => {$(
-        impl Shown for pb::$answer {
-            fn shown_to(self, _: &Caller) -> Result<Self, Refusal> {
+macro_rules! no_redaction {
+    ($($response:ident)*) => {$(
+        impl Redact for pb::$response {
+            fn redact_for(self, _: &Caller) -> Result<Self, ApiError> {
                 Ok(self)
             }
         }
     )*};
 }
 
-as_they_are! {
+no_redaction! {
     GetAssetResponse ListAssetsResponse GetMarketResponse ListMarketsResponse GetAccountResponse ListBalancesResponse
     GetPlantResponse GetItemResponse ListItemsResponse GetBomResponse ListBomsResponse
     ListWhereUsedResponse ExplodeBomResponse RollUpCostResponse ListStockResponse ListReorderResponse ListStockPoliciesResponse ListLotsResponse
@@ -47,18 +47,18 @@ as_they_are! {
     GetCallerResponse ListPrincipalsResponse ListTransfersResponse
 }
 
-macro_rules! in_part {
-    ($($answer:ident { $show:expr })*) => {$(
-        impl Shown for pb::$answer {
-            fn shown_to(self, caller: &Caller) -> Result<Self, Refusal> {
-                let show: fn(Self, &Caller) -> Result<Self, Refusal> = $show;
+macro_rules! redact_with {
+    ($($response:ident { $show:expr })*) => {$(
+        impl Redact for pb::$response {
+            fn redact_for(self, caller: &Caller) -> Result<Self, ApiError> {
+                let show: fn(Self, &Caller) -> Result<Self, ApiError> = $show;
                 show(self, caller)
             }
         }
     )*};
 }
 
-in_part! {
+redact_with! {
     ListAccountsResponse { |mut it, caller| {
         it.accounts.retain(|account| reads(caller, account.account_id));
         Ok(it)
@@ -79,7 +79,7 @@ in_part! {
     GetOrderResponse { |mut it, caller| {
         let order = it.order.unwrap_or_default();
         if !reads(caller, order.account_id) {
-            return Err(Refusal::NotFound { what: "order", key: order.order_id.to_string() });
+            return Err(ApiError::NotFound { what: "order", key: order.order_id.to_string() });
         }
         it.order = Some(order);
         it.fills.iter_mut().for_each(|fill| hide_others(fill, caller));
@@ -96,15 +96,15 @@ in_part! {
     GetTransferResponse { |it, caller| {
         let transfer = it.transfer.clone().unwrap_or_default();
         // The response for a rejected transfer contains only the rejection.
-        let is_shown = it.transfer.is_none() || reads(caller, transfer.debit_account_id) || reads(caller, transfer.credit_account_id);
-        let gone = || Refusal::NotFound { what: "transfer", key: hex(&it.transfer_id) };
-        if is_shown { Ok(it) } else { Err(gone()) }
+        let is_visible = it.transfer.is_none() || reads(caller, transfer.debit_account_id) || reads(caller, transfer.credit_account_id);
+        let not_found = || ApiError::NotFound { what: "transfer", key: hex(&it.transfer_id) };
+        if is_visible { Ok(it) } else { Err(not_found()) }
     } }
     GetCommandResultResponse { |mut it, caller| {
         // Knowing another principal's command id must not reveal anything.
         let id = it.result.as_ref().map(|result| hex(&result.id)).unwrap_or_default();
         if it.principal_id == 0 || PrincipalId(it.principal_id) != caller.id() {
-            return Err(Refusal::NotFound { what: "command", key: id });
+            return Err(ApiError::NotFound { what: "command", key: id });
         }
         if let Some(result) = &mut it.result {
             result.balances.retain(|balance| reads(caller, balance.account_id));
@@ -158,7 +158,7 @@ in_part! {
         Ok(it)
     } }
     WatchResponse { |mut it, caller| {
-        it.records.retain_mut(|record| show_record(record, caller));
+        it.records.retain_mut(|record| redact_record(record, caller));
         Ok(it)
     } }
 }
@@ -178,9 +178,9 @@ fn is_of(caller: &Caller, principal: u32, account: u64) -> bool {
     principal != PrincipalId(0) && (principal == caller.id() || caller.principals().may_by_id(principal, right))
 }
 
-fn of_plant<T>(answer: T, plant: u32, (what, id): (&'static str, u64), caller: &Caller) -> Result<T, Refusal> {
-    let gone = || Refusal::NotFound { what, key: id.to_string() };
-    if caller.reads_plant(PlantId(plant)) { Ok(answer) } else { Err(gone()) }
+fn of_plant<T>(response: T, plant: u32, (what, id): (&'static str, u64), caller: &Caller) -> Result<T, ApiError> {
+    let not_found = || ApiError::NotFound { what, key: id.to_string() };
+    if caller.reads_plant(PlantId(plant)) { Ok(response) } else { Err(not_found()) }
 }
 
 fn hide_owner(order: &mut pb::BookOrder, caller: &Caller) {
@@ -200,10 +200,10 @@ fn hide_others(trade: &mut pb::Trade, caller: &Caller) {
 }
 
 /// Removes what the caller may not read from a record. Returns whether anything remains.
-fn show_record(record: &mut pb::Record, caller: &Caller) -> bool {
+fn redact_record(record: &mut pb::Record, caller: &Caller) -> bool {
     let by = record.principal_id;
     let is_own = by != 0 && PrincipalId(by) == caller.id();
-    record.events.retain_mut(|event| show_event(event, is_own, caller));
+    record.events.retain_mut(|event| redact_event(event, is_own, caller));
     let mut postings = record.events.iter().flat_map(|event| &event.postings);
     if !is_own && !postings.any(|posting| is_of(caller, by, posting.account_id)) {
         // The visible events result from another principal's command, so hide its origin.
@@ -214,7 +214,7 @@ fn show_record(record: &mut pb::Record, caller: &Caller) -> bool {
 }
 
 /// Removes what the caller may not read from an event. Returns whether anything remains.
-fn show_event(event: &mut pb::Event, is_own: bool, caller: &Caller) -> bool {
+fn redact_event(event: &mut pb::Event, is_own: bool, caller: &Caller) -> bool {
     use pb::event::Body;
     event.postings.retain(|posting| reads(caller, posting.account_id));
     let plant = |id: u32| caller.reads_plant(PlantId(id));

@@ -2,9 +2,9 @@
 
 use tonic::{Request, Response, Status};
 
-use crate::auth::authorized::Admitted;
-use crate::errors::Refusal;
-use crate::history::{History, Reading};
+use crate::auth::authorized::Authorized;
+use crate::errors::ApiError;
+use crate::history::{History, HistoryReader};
 use crate::query::{PageQuery, audit_trail};
 use crate::reads::Reads;
 use counterfoil_core::Ledger;
@@ -26,21 +26,21 @@ impl Access {
         Self { reads, history }
     }
 
-    async fn audit(&self, asked: pb::ListAuditTrailRequest) -> Result<pb::ListAuditTrailResponse, Refusal> {
-        let page = PageQuery::of(asked.page.as_ref(), "audit trail", &[])?;
-        let seen = self.reads.look(Consistency::Linearizable, |_| ()).await?;
-        let read = move |reading: &Reading| audit_trail(reading, &page, seen.sequence);
+    async fn audit(&self, req: pb::ListAuditTrailRequest) -> Result<pb::ListAuditTrailResponse, ApiError> {
+        let page = PageQuery::of(req.page.as_ref(), "audit trail", &[])?;
+        let seen = self.reads.inspect(Consistency::Linearizable, |_| ()).await?;
+        let read = move |reading: &HistoryReader| audit_trail(reading, &page, seen.sequence);
         let (records, next_page_token) = self.history.read(read).await?;
         Ok(pb::ListAuditTrailResponse { records, next_page_token, position: Some(seen.position) })
     }
 
-    async fn list(&self, asked: pb::ListPrincipalsRequest) -> Result<pb::ListPrincipalsResponse, Refusal> {
-        let page = PageQuery::of(asked.page.as_ref(), "principals", &[])?;
+    async fn list(&self, req: pb::ListPrincipalsRequest) -> Result<pb::ListPrincipalsResponse, ApiError> {
+        let page = PageQuery::of(req.page.as_ref(), "principals", &[])?;
         let list = move |ledger: &Ledger| {
             let (principals, token) = page.slice(ledger.access().principals());
             (principals.into_iter().map(to_principal).collect(), token)
         };
-        let seen = self.reads.look(Consistency::Linearizable, list).await?;
+        let seen = self.reads.inspect(Consistency::Linearizable, list).await?;
         let (principals, next_page_token) = seen.value;
         Ok(pb::ListPrincipalsResponse { principals, next_page_token, position: Some(seen.position) })
     }
@@ -52,7 +52,7 @@ impl pb::access_service_server::AccessService for Access {
         &self,
         request: Request<pb::GetCallerRequest>,
     ) -> Result<Response<pb::GetCallerResponse>, Status> {
-        let Admitted { caller, .. } = Admitted::of(request)?;
+        let Authorized { caller, .. } = Authorized::of(request)?;
         let entry = caller.name().and_then(|name| caller.principals().named(name));
         Ok(Response::new(pb::GetCallerResponse {
             principal: caller.name().map(|name| name.to_string()).unwrap_or_default(),
@@ -67,15 +67,15 @@ impl pb::access_service_server::AccessService for Access {
         &self,
         request: Request<pb::ListPrincipalsRequest>,
     ) -> Result<Response<pb::ListPrincipalsResponse>, Status> {
-        let Admitted { asked, .. } = Admitted::of(request)?;
-        Ok(Response::new(self.list(asked).await?))
+        let Authorized { req, .. } = Authorized::of(request)?;
+        Ok(Response::new(self.list(req).await?))
     }
 
     async fn list_audit_trail(
         &self,
         request: Request<pb::ListAuditTrailRequest>,
     ) -> Result<Response<pb::ListAuditTrailResponse>, Status> {
-        let Admitted { asked, .. } = Admitted::of(request)?;
-        Ok(Response::new(self.audit(asked).await?))
+        let Authorized { req, .. } = Authorized::of(request)?;
+        Ok(Response::new(self.audit(req).await?))
     }
 }

@@ -11,7 +11,7 @@ use counterfoil_core::types::{AccountId, MarketId, OrderId, Phase, Price, Quanti
 
 /// A resting order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Resting {
+pub struct RestingOrder {
     /// The owning account.
     pub account: AccountId,
     /// The order side.
@@ -32,7 +32,7 @@ pub struct OrderChange {
     /// The order id.
     pub order: OrderId,
     /// The order's new state. An open quantity of zero means that it has left the book.
-    pub now: Resting,
+    pub now: RestingOrder,
     /// The order moved to the back of the queue at its price.
     pub requeued: bool,
 }
@@ -63,21 +63,21 @@ struct Level {
 #[derive(Debug, Clone)]
 pub struct BookProjection {
     market: MarketId,
-    orders: HashMap<OrderId, Resting>,
+    orders: HashMap<OrderId, RestingOrder>,
     bids: BTreeMap<Price, Level>,
     asks: BTreeMap<Price, Level>,
     /// The orders that the current record has touched, in order of first change.
-    touched: Vec<Touched>,
+    touched: Vec<TouchedOrder>,
     /// Each order's index in `touched`. A mass cancel can touch too many orders for a linear search.
     touched_at: HashMap<OrderId, usize>,
 }
 
 /// An order that the current record has touched.
 #[derive(Debug, Clone, Copy)]
-struct Touched {
+struct TouchedOrder {
     order: OrderId,
     /// The order's state before the record, or `None` if it was not in the book.
-    before: Option<Resting>,
+    before: Option<RestingOrder>,
     /// The order was requeued.
     requeued: bool,
 }
@@ -85,7 +85,7 @@ struct Touched {
 impl BookProjection {
     /// Builds the book from a snapshot of its orders.
     #[must_use]
-    pub fn new(market: MarketId, orders: impl IntoIterator<Item = (OrderId, Resting)>) -> Self {
+    pub fn new(market: MarketId, orders: impl IntoIterator<Item = (OrderId, RestingOrder)>) -> Self {
         let mut book = Self {
             market,
             orders: HashMap::new(),
@@ -105,9 +105,9 @@ impl BookProjection {
 
     /// Returns the orders of one side in matching priority.
     #[must_use]
-    pub fn queue(&self, side: Side) -> Vec<(OrderId, Resting)> {
+    pub fn queue(&self, side: Side) -> Vec<(OrderId, RestingOrder)> {
         let of_side = self.orders.iter().filter(|(_, resting)| resting.side == side);
-        let mut queue: Vec<(OrderId, Resting)> = of_side.map(|(id, resting)| (*id, *resting)).collect();
+        let mut queue: Vec<(OrderId, RestingOrder)> = of_side.map(|(id, resting)| (*id, *resting)).collect();
         match side {
             Side::Buy => queue.sort_unstable_by_key(|(_, it)| (std::cmp::Reverse(it.price), it.priority)),
             Side::Sell => queue.sort_unstable_by_key(|(_, it)| (it.price, it.priority)),
@@ -138,7 +138,7 @@ impl BookProjection {
             match body {
                 EventBody::OrderAccepted(accepted) if accepted.order.market == self.market => {
                     let order = Order::entered(sequence, accepted.id, &accepted.order);
-                    let before = self.orders.insert(order.id, Resting::of(&order));
+                    let before = self.orders.insert(order.id, RestingOrder::of(&order));
                     self.touch(order.id, before);
                 }
                 // The order is waiting for its trigger and must stay hidden.
@@ -147,12 +147,12 @@ impl BookProjection {
                 }
                 EventBody::OrderTriggered(it) if it.market == self.market => {
                     let OrderTriggered { order, account, side, price, open, .. } = **it;
-                    let resting = Resting { account, side, price, open, hidden: Quantity(0), priority: sequence };
+                    let resting = RestingOrder { account, side, price, open, hidden: Quantity(0), priority: sequence };
                     let before = self.orders.insert(order, resting);
                     self.touch(order, before);
                     // Triggering the stop leg of a resting order loses its queue position.
                     if before.is_some() {
-                        self.queue_anew(order, sequence);
+                        self.requeue(order, sequence);
                     }
                 }
                 EventBody::OrderDisplayed(it) if it.market == self.market => {
@@ -161,7 +161,7 @@ impl BookProjection {
                     }
                     self.set_open(it.order, it.open);
                     if it.queued {
-                        self.queue_anew(it.order, sequence);
+                        self.requeue(it.order, sequence);
                     }
                 }
                 EventBody::Trade(trade) if trade.market == self.market => last_price = Some(trade.price),
@@ -176,7 +176,7 @@ impl BookProjection {
                         resting.price = price;
                     }
                     if !priority_kept {
-                        self.queue_anew(execution.order, sequence);
+                        self.requeue(execution.order, sequence);
                     }
                 }
             }
@@ -185,7 +185,7 @@ impl BookProjection {
     }
 
     /// Moves an order to the back of the queue at its price.
-    fn queue_anew(&mut self, order: OrderId, sequence: Sequence) {
+    fn requeue(&mut self, order: OrderId, sequence: Sequence) {
         let Some(resting) = self.orders.get_mut(&order) else { return };
         resting.priority = sequence;
         if let Some(touched) = self.touched_at.get(&order).and_then(|at| self.touched.get_mut(*at)) {
@@ -202,9 +202,9 @@ impl BookProjection {
     }
 
     /// Saves an order's previous state the first time that the current record touches it.
-    fn touch(&mut self, order: OrderId, before: Option<Resting>) {
+    fn touch(&mut self, order: OrderId, before: Option<RestingOrder>) {
         self.touched_at.entry(order).or_insert_with(|| {
-            self.touched.push(Touched { order, before, requeued: false });
+            self.touched.push(TouchedOrder { order, before, requeued: false });
             self.touched.len() - 1
         });
     }
@@ -215,7 +215,7 @@ impl BookProjection {
         let mut levels = BTreeSet::new();
         // Drop the map instead of clearing it: it would keep its capacity, and clearing a large map per record is slow.
         drop(std::mem::take(&mut self.touched_at));
-        for Touched { order: id, before, requeued } in std::mem::take(&mut self.touched) {
+        for TouchedOrder { order: id, before, requeued } in std::mem::take(&mut self.touched) {
             let Some(now) = self.orders.get(&id).copied() else { continue };
             if let Some(before) = &before {
                 self.take_from_level(before);
@@ -258,13 +258,13 @@ impl BookProjection {
         BookLevel { price, quantity: Quantity(level.quantity), orders: level.orders }
     }
 
-    fn add_to_level(&mut self, resting: &Resting) {
+    fn add_to_level(&mut self, resting: &RestingOrder) {
         let level = self.side_mut(resting.side).entry(resting.price).or_default();
         level.quantity += resting.open.0;
         level.orders += 1;
     }
 
-    fn take_from_level(&mut self, resting: &Resting) {
+    fn take_from_level(&mut self, resting: &RestingOrder) {
         let levels = self.side_mut(resting.side);
         if let Some(level) = levels.get_mut(&resting.price) {
             level.quantity -= resting.open.0;
@@ -276,7 +276,7 @@ impl BookProjection {
     }
 }
 
-impl Resting {
+impl RestingOrder {
     /// Converts an open order of the ledger's book.
     #[must_use]
     pub fn of(order: &Order) -> Self {
@@ -307,7 +307,7 @@ mod tests {
         fn of(ledger: &Ledger) -> Self {
             let mut book = Self::default();
             for order in ledger.market_orders(BOLT_USD) {
-                let resting = Resting::of(order);
+                let resting = RestingOrder::of(order);
                 book.0.entry((resting.side.number(), resting.price)).or_default().push((order.id, resting.open));
             }
             book
@@ -394,7 +394,7 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(200))]
         #[test]
-        fn a_snapshot_and_its_changes_are_the_book_at_every_sequence(
+        fn snapshot_plus_changes_equals_the_book(
             before in prop::collection::vec(step(), 0..30),
             after in prop::collection::vec(step(), 1..60),
         ) {
@@ -403,7 +403,7 @@ mod tests {
                 let body = aim(&exchange.ledger, body, nth);
                 exchange.send(body);
             }
-            let snapshot = exchange.ledger.market_orders(BOLT_USD).map(|order| (order.id, Resting::of(order)));
+            let snapshot = exchange.ledger.market_orders(BOLT_USD).map(|order| (order.id, RestingOrder::of(order)));
             let mut book = BookProjection::new(BOLT_USD, snapshot);
             let mut client = ClientBook::of(&exchange.ledger);
             for (body, nth) in after {
@@ -431,7 +431,7 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(200))]
         #[test]
-        fn orders_taken_a_few_at_a_time_and_the_records_since_are_the_book(
+        fn chunked_snapshot_plus_replay_equals_the_book(
             before in prop::collection::vec(step(), 0..30),
             between in prop::collection::vec(step(), 1..30),
             share in 0_u32..=100,
@@ -444,17 +444,17 @@ mod tests {
             before.into_iter().for_each(|step| drop(send(&mut exchange, step)));
             let taken = |exchange: &Exchange, places: std::ops::Range<u32>| {
                 let orders = exchange.ledger.market_orders_in(BOLT_USD, places);
-                orders.map(|order| (order.id, Resting::of(order))).collect::<Vec<_>>()
+                orders.map(|order| (order.id, RestingOrder::of(order))).collect::<Vec<_>>()
             };
-            let cut = exchange.ledger.order_places() * share / 100;
+            let cut = exchange.ledger.order_slot_count() * share / 100;
             let mut orders = taken(&exchange, 0..cut);
             let records: Vec<_> = between.into_iter().map(|step| send(&mut exchange, step)).collect();
-            orders.extend(taken(&exchange, cut..exchange.ledger.order_places()));
+            orders.extend(taken(&exchange, cut..exchange.ledger.order_slot_count()));
             let mut book = BookProjection::new(BOLT_USD, orders);
             records.iter().for_each(|record| drop(book.take(record.view())));
             for side in [Side::Buy, Side::Sell] {
                 let live = exchange.ledger.book(BOLT_USD).expect("the market exists").orders(side);
-                prop_assert_eq!(book.queue(side), live.map(|order| (order.id, Resting::of(order))).collect::<Vec<_>>());
+                prop_assert_eq!(book.queue(side), live.map(|order| (order.id, RestingOrder::of(order))).collect::<Vec<_>>());
                 prop_assert_eq!(&book.levels(side).collect::<Vec<_>>(), &levels_of(&exchange.ledger, side));
             }
         }
@@ -462,9 +462,9 @@ mod tests {
 
     /// One record can end all of an account's orders. A linear search for each of them would take hours.
     #[test]
-    fn a_mass_cancel_of_very_many_orders_is_taken_in_at_once() {
+    fn large_mass_cancel_is_applied_quickly() {
         const ORDERS: u64 = 300_000;
-        let resting = |id: u64| Resting {
+        let resting = |id: u64| RestingOrder {
             account: ANN,
             side: Side::Buy,
             price: Price(id),

@@ -7,14 +7,14 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use crate::history::{EventReader, ReadFault, Reading};
-use crate::limits::{CANDLES_KEPT_MAX, LIST_EVENTS_MAX};
+use crate::history::{EventReader, HistoryReader, ReadFault};
+use crate::limits::{CACHED_CANDLES_MAX, LIST_EVENTS_MAX};
 use crate::query::{Cursor, PageQuery};
 use counterfoil_core::event::EventBody;
 use counterfoil_core::types::{MarketId, Sequence, Timestamp};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
-use counterfoil_store::candles::{Behind, Candle};
+use counterfoil_store::candles::{Candle, CandleLookup};
 use counterfoil_store::index::{Direction, HistoryKey};
 
 const NANOSECONDS: u64 = 1_000_000_000;
@@ -106,18 +106,18 @@ type DayKey = (MarketId, u64);
 
 /// An LRU cache of days.
 #[derive(Debug, Default)]
-struct Kept {
+struct DayCache {
     /// Each day with the number of the lookup that last used it.
     days: BTreeMap<DayKey, (u64, Arc<Day>)>,
     candles: usize,
-    questions: u64,
+    lookups: u64,
 }
 
-impl Kept {
+impl DayCache {
     fn get(&mut self, key: DayKey) -> Option<Arc<Day>> {
-        self.questions += 1;
-        let (asked, day) = self.days.get_mut(&key)?;
-        *asked = self.questions;
+        self.lookups += 1;
+        let (req, day) = self.days.get_mut(&key)?;
+        *req = self.lookups;
         Some(day.clone())
     }
 
@@ -129,9 +129,9 @@ impl Kept {
             return;
         }
         self.candles = self.candles + day.minutes.len() - before.map_or(0, |(_, count)| count);
-        self.days.insert(key, (self.questions, day.clone()));
-        while self.candles > CANDLES_KEPT_MAX
-            && let Some((&oldest, _)) = self.days.iter().min_by_key(|(_, (asked, _))| *asked)
+        self.days.insert(key, (self.lookups, day.clone()));
+        while self.candles > CACHED_CANDLES_MAX
+            && let Some((&oldest, _)) = self.days.iter().min_by_key(|(_, (req, _))| *req)
             && let Some((_, gone)) = self.days.remove(&oldest)
         {
             self.candles -= gone.minutes.len();
@@ -142,20 +142,20 @@ impl Kept {
 /// The candles of all markets. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Candles {
-    kept: Arc<Mutex<Kept>>,
+    cache: Arc<Mutex<DayCache>>,
     /// The maximum number of journal events that one query reads per day.
     events_max: usize,
 }
 
 impl Default for Candles {
     fn default() -> Self {
-        Self { kept: Arc::default(), events_max: LIST_EVENTS_MAX }
+        Self { cache: Arc::default(), events_max: LIST_EVENTS_MAX }
     }
 }
 
 /// A query for candles.
 #[derive(Debug, Clone, Copy)]
-pub struct Asked {
+pub struct CandleQuery {
     market: MarketId,
     interval: Interval,
     /// The range of start times, `from..until`, in seconds. Both are multiples of the interval.
@@ -164,7 +164,7 @@ pub struct Asked {
     last: Sequence,
 }
 
-impl Asked {
+impl CandleQuery {
     /// Creates a query for a market's candles that start in `from..until`, covering at least the trades up to event
     /// `last`.
     pub fn new(
@@ -179,22 +179,27 @@ impl Asked {
 }
 
 impl Candles {
-    fn kept(&self) -> std::sync::MutexGuard<'_, Kept> {
+    fn cache(&self) -> std::sync::MutexGuard<'_, DayCache> {
         // Poisoning is harmless: each day is replaced in one step, so the cache stays consistent.
-        self.kept.lock().unwrap_or_else(PoisonError::into_inner)
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns a page of candles. A short page may still have a next page. Cursor keys are times in seconds: the start
     /// of the next page, or its exclusive end when descending.
-    pub fn page(&self, reading: &Reading, asked: Asked, page: &PageQuery) -> Result<(Vec<Candle>, String), ReadFault> {
-        let mut left = asked;
+    pub fn page(
+        &self,
+        reading: &HistoryReader,
+        req: CandleQuery,
+        page: &PageQuery,
+    ) -> Result<(Vec<Candle>, String), ReadFault> {
+        let mut left = req;
         if let Some(after) = page.after {
             let bound = if page.descending { &mut left.until } else { &mut left.from };
-            *bound = after.key.max(asked.from).min(asked.until);
+            *bound = after.key.max(req.from).min(req.until);
         }
         let mut candles = Vec::new();
         while let Some(date) = next_date(reading, &left, page.descending)? {
-            let (mut found, is_whole) = self.day(reading, &asked, date)?;
+            let (mut found, is_whole) = self.day(reading, &req, date)?;
             // If the day was only partly read, its last candle is incomplete and later candles are unknown.
             let cut = (!is_whole).then(|| found.pop().map_or(date * DAY, |candle| begin(&candle)));
             found.retain(|candle| (left.from..left.until).contains(&begin(candle)));
@@ -224,23 +229,25 @@ impl Candles {
     }
 
     /// Returns a day's candles, as far as one query may read, and whether they are complete.
-    fn day(&self, reading: &Reading, asked: &Asked, date: u64) -> Result<(Vec<Candle>, bool), ReadFault> {
-        let key = (asked.market, date);
-        let known = self.kept().get(key);
+    fn day(&self, reading: &HistoryReader, req: &CandleQuery, date: u64) -> Result<(Vec<Candle>, bool), ReadFault> {
+        let key = (req.market, date);
+        let known = self.cache().get(key);
         let mut day = match known {
             Some(day) => day,
             None => {
-                let through = reading.last_before(Timestamp(date * DAY * NANOSECONDS), asked.last)?;
+                let through = reading.last_before(Timestamp(date * DAY * NANOSECONDS), req.last)?;
                 Arc::new(Day { minutes: Vec::new(), through })
             }
         };
         let end = Timestamp(((date + 1) * DAY).saturating_mul(NANOSECONDS));
         let (mut growing, mut is_whole) = (None, true);
         while is_whole && day.through != ENDED {
-            match reading.candles().behind(asked.market, day.through, end) {
-                Behind::InJournal(last) => is_whole = self.read_on(reading, key, last, Arc::make_mut(&mut day))?,
-                Behind::Ended(complete) => Arc::make_mut(&mut day).extend(complete, ENDED),
-                Behind::Newest(mut complete) => {
+            match reading.candles().behind(req.market, day.through, end) {
+                CandleLookup::InJournal(last) => {
+                    is_whole = self.read_on(reading, key, last, Arc::make_mut(&mut day))?
+                }
+                CandleLookup::Ended(complete) => Arc::make_mut(&mut day).extend(complete, ENDED),
+                CandleLookup::Newest(mut complete) => {
                     growing = complete.pop();
                     if let Some(&Candle { last, .. }) = complete.last() {
                         Arc::make_mut(&mut day).extend(complete, last);
@@ -250,15 +257,15 @@ impl Candles {
             }
         }
         if !day.minutes.is_empty() {
-            self.kept().put(key, &day);
+            self.cache().put(key, &day);
         }
-        Ok((merged(day.minutes.iter().chain(&growing), asked.interval), is_whole))
+        Ok((merged(day.minutes.iter().chain(&growing), req.interval), is_whole))
     }
 
     /// Adds the journal's trades up to event `last` to `day`. Returns `false` if it stopped early at the read limit.
     fn read_on(
         &self,
-        reading: &Reading,
+        reading: &HistoryReader,
         (market, date): DayKey,
         last: Sequence,
         day: &mut Day,
@@ -292,22 +299,22 @@ impl Candles {
 }
 
 /// Returns the first day with trades in `from..until`, or the last such day if `descending`.
-fn next_date(reading: &Reading, asked: &Asked, descending: bool) -> Result<Option<u64>, ReadFault> {
-    if asked.from >= asked.until {
+fn next_date(reading: &HistoryReader, req: &CandleQuery, descending: bool) -> Result<Option<u64>, ReadFault> {
+    if req.from >= req.until {
         return Ok(None);
     }
     let before = |seconds: u64| match seconds.checked_mul(NANOSECONDS) {
-        Some(time) => reading.last_before(Timestamp(time), asked.last),
-        None => Ok(asked.last),
+        Some(time) => reading.last_before(Timestamp(time), req.last),
+        None => Ok(req.last),
     };
     let (from, direction) = match descending {
-        true => (before(asked.until)?, Direction::Backward),
-        false => (before(asked.from)?.plus(1), Direction::Forward),
+        true => (before(req.until)?, Direction::Backward),
+        false => (before(req.from)?.plus(1), Direction::Forward),
     };
-    let next = reading.index().scan(HistoryKey::TradesIn(asked.market), from, direction, 1)?;
-    let Some(trade) = next.first().copied().filter(|trade| *trade <= asked.last) else { return Ok(None) };
+    let next = reading.index().scan(HistoryKey::TradesIn(req.market), from, direction, 1)?;
+    let Some(trade) = next.first().copied().filter(|trade| *trade <= req.last) else { return Ok(None) };
     let seconds = EventReader::new(reading).record(trade)?.stamp.time.0 / NANOSECONDS;
-    let is_within = if descending { seconds >= asked.from } else { seconds < asked.until };
+    let is_within = if descending { seconds >= req.from } else { seconds < req.until };
     Ok(is_within.then_some(seconds / DAY))
 }
 
@@ -336,8 +343,8 @@ mod tests {
     }
 
     impl Trading {
-        fn new(folder: &std::path::Path) -> Self {
-            let (mut engine, _) = Engine::open(folder, EngineOptions::default()).expect("open a new store");
+        fn new(dir: &std::path::Path) -> Self {
+            let (mut engine, _) = Engine::open(dir, EngineOptions::default()).expect("open a new store");
             for index in 0..2 {
                 let entry = Workload(1).entry(index);
                 engine.apply(entry.position, entry.payload()).expect("applied");
@@ -384,15 +391,21 @@ mod tests {
     }
 
     /// Reads and concatenates all pages. The second page comes from an empty cache, as if from another node.
-    fn all(candles: &Candles, reading: &Reading, asked: Asked, size: u32, descending: bool) -> Vec<pb::Candle> {
+    fn all(
+        candles: &Candles,
+        reading: &HistoryReader,
+        req: CandleQuery,
+        size: u32,
+        descending: bool,
+    ) -> Vec<pb::Candle> {
         let (mut all, mut token, mut pages) = (Vec::new(), String::new(), 0);
-        let other = Candles { kept: Arc::default(), ..*candles };
+        let other = Candles { cache: Arc::default(), ..*candles };
         loop {
             pages += 1;
             let candles = if pages == 2 { &other } else { candles };
             let page = pb::Page { size, token, descending };
             let page = PageQuery::of(Some(&page), "candles", &[]).expect("valid page");
-            let (found, next) = candles.page(reading, asked, &page).expect("read");
+            let (found, next) = candles.page(reading, req, &page).expect("read");
             assert!(found.len() <= size as usize);
             all.extend(found.iter().map(to_wire));
             if next.is_empty() {
@@ -403,7 +416,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn candles_are_what_the_trades_come_to() {
+    async fn candles_match_the_trades() {
         // Cover candles from the journal only, from both sources, and from the store's recent candles only.
         for recent in [0, 1, 4, 25, 1_000] {
             compare_with_the_trades(recent, LIST_EVENTS_MAX).await;
@@ -412,8 +425,8 @@ mod tests {
     }
 
     async fn compare_with_the_trades(recent: usize, events_max: usize) {
-        let folder = tempfile::tempdir().expect("create a temporary directory");
-        let mut trading = Trading::new(folder.path());
+        let dir = tempfile::tempdir().expect("create a temporary directory");
+        let mut trading = Trading::new(dir.path());
         trading.engine.readers().candles.keep(recent);
         let history = History::new(trading.engine.readers(), 1, FaultCell::default());
         let candles = Candles { events_max, ..Candles::default() };
@@ -428,33 +441,33 @@ mod tests {
             let from = if random.below(3) == 0 { 0 } else { seconds - random.below(5 * DAY) };
             let until = (random.below(3) > 0).then(|| from + random.below(5 * DAY));
             let range = (Timestamp(from * NANOSECONDS), until.map(|until| Timestamp(until * NANOSECONDS)));
-            let asked = Asked::new(MARKET, Interval(length), range, trading.engine.applied().sequence);
+            let req = CandleQuery::new(MARKET, Interval(length), range, trading.engine.applied().sequence);
             let (size, descending, candles) = (1 + random.below(30) as u32, round % 2 == 1, candles.clone());
-            let found = history.read(move |reading| Ok(all(&candles, reading, asked, size, descending))).await;
+            let found = history.read(move |reading| Ok(all(&candles, reading, req, size, descending))).await;
             let mut expected = trading.expected(length, from, until.unwrap_or(u64::MAX));
             if descending {
                 expected.reverse();
             }
-            assert_eq!(found, Ok(expected), "{recent} recent, {events_max} events, round {round}: {asked:?}");
+            assert_eq!(found, Ok(expected), "{recent} recent, {events_max} events, round {round}: {req:?}");
         }
     }
 
     #[test]
-    fn days_that_nobody_asks_for_go_and_the_furthest_stays() {
+    fn day_cache_evicts_lru_and_keeps_the_most_complete() {
         let day = |count: usize, through| {
             let candle = Candle::of(Timestamp(0), Sequence(1), &trade());
             Arc::new(Day { minutes: vec![candle; count], through: Sequence(through) })
         };
-        let mut kept = Kept::default();
-        kept.put((MARKET, 1), &day(CANDLES_KEPT_MAX / 2, 5));
-        kept.put((MARKET, 1), &day(1, 4));
-        assert_eq!(kept.get((MARKET, 1)).map(|day| day.through), Some(Sequence(5)));
-        kept.get((MARKET, 2));
-        kept.put((MARKET, 2), &day(CANDLES_KEPT_MAX / 2, 5));
-        kept.get((MARKET, 1));
-        kept.put((MARKET, 3), &day(1, 5));
-        assert_eq!(kept.days.keys().map(|(_, date)| *date).collect::<Vec<_>>(), [1, 3]);
-        assert_eq!(kept.candles, CANDLES_KEPT_MAX / 2 + 1);
+        let mut cache = DayCache::default();
+        cache.put((MARKET, 1), &day(CACHED_CANDLES_MAX / 2, 5));
+        cache.put((MARKET, 1), &day(1, 4));
+        assert_eq!(cache.get((MARKET, 1)).map(|day| day.through), Some(Sequence(5)));
+        cache.get((MARKET, 2));
+        cache.put((MARKET, 2), &day(CACHED_CANDLES_MAX / 2, 5));
+        cache.get((MARKET, 1));
+        cache.put((MARKET, 3), &day(1, 5));
+        assert_eq!(cache.days.keys().map(|(_, date)| *date).collect::<Vec<_>>(), [1, 3]);
+        assert_eq!(cache.candles, CACHED_CANDLES_MAX / 2 + 1);
     }
 
     fn trade() -> Trade {

@@ -14,13 +14,13 @@ use std::sync::Arc;
 use tonic::{Request, Response, Status};
 
 use self::candles::Candles;
-use crate::auth::authorized::Admitted;
-use crate::auth::redact::shown;
-use crate::errors::Refusal;
+use crate::auth::authorized::Authorized;
+use crate::auth::redact::redacted;
+use crate::errors::ApiError;
 use crate::history::History;
 use crate::limits::{BOOK_DEPTH_DEFAULT, BOOK_DEPTH_MAX, BOOK_ORDERS_DEFAULT, BOOK_ORDERS_MAX, ServerConfig};
 use crate::reads::Reads;
-use crate::stream::AnswerStream;
+use crate::stream::ResponseStream;
 use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Market;
 use counterfoil_core::trading::{BookLevel, BookView};
@@ -44,20 +44,20 @@ impl MarketData {
         Self { reads, history, candles: Candles::default(), config }
     }
 
-    async fn book(&self, asked: pb::GetBookRequest) -> Result<pb::GetBookResponse, Refusal> {
-        let market = request::market_id(asked.market_id, "market_id")?;
-        let depth = request::size(asked.depth, "depth", BOOK_DEPTH_DEFAULT, BOOK_DEPTH_MAX)?;
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let seen = self.reads.look(consistency, move |ledger| book_by_price(ledger, market, depth)).await?;
+    async fn book(&self, req: pb::GetBookRequest) -> Result<pb::GetBookResponse, ApiError> {
+        let market = request::market_id(req.market_id, "market_id")?;
+        let depth = request::size(req.depth, "depth", BOOK_DEPTH_DEFAULT, BOOK_DEPTH_MAX)?;
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let seen = self.reads.inspect(consistency, move |ledger| book_by_price(ledger, market, depth)).await?;
         let book = seen.value.ok_or_else(|| no_market(market))?;
         Ok(pb::GetBookResponse { position: Some(seen.position), ..book })
     }
 
-    async fn order_book(&self, asked: pb::GetOrderBookRequest) -> Result<pb::GetOrderBookResponse, Refusal> {
-        let market = request::market_id(asked.market_id, "market_id")?;
-        let limit = request::size(asked.limit, "limit", BOOK_ORDERS_DEFAULT, BOOK_ORDERS_MAX)?;
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let seen = self.reads.look(consistency, move |ledger| book_by_order(ledger, market, limit)).await?;
+    async fn order_book(&self, req: pb::GetOrderBookRequest) -> Result<pb::GetOrderBookResponse, ApiError> {
+        let market = request::market_id(req.market_id, "market_id")?;
+        let limit = request::size(req.limit, "limit", BOOK_ORDERS_DEFAULT, BOOK_ORDERS_MAX)?;
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let seen = self.reads.inspect(consistency, move |ledger| book_by_order(ledger, market, limit)).await?;
         let book = seen.value.ok_or_else(|| no_market(market))?;
         Ok(pb::GetOrderBookResponse { position: Some(seen.position), ..book })
     }
@@ -94,79 +94,79 @@ fn level(level: BookLevel) -> pb::BookLevel {
     pb::BookLevel { price: level.price.0, quantity: level.quantity.0, order_count: level.orders }
 }
 
-fn no_market(id: MarketId) -> Refusal {
-    Refusal::NotFound { what: "market", key: id.to_string() }
+fn no_market(id: MarketId) -> ApiError {
+    ApiError::NotFound { what: "market", key: id.to_string() }
 }
 
 #[tonic::async_trait]
 impl pb::market_data_service_server::MarketDataService for MarketData {
-    type StreamBookStream = AnswerStream<pb::StreamBookResponse>;
-    type StreamOrderBookStream = AnswerStream<pb::StreamOrderBookResponse>;
-    type StreamTradesStream = AnswerStream<pb::StreamTradesResponse>;
-    type StreamStatisticsStream = AnswerStream<pb::StreamStatisticsResponse>;
-    type StreamCandlesStream = AnswerStream<pb::StreamCandlesResponse>;
+    type StreamBookStream = ResponseStream<pb::StreamBookResponse>;
+    type StreamOrderBookStream = ResponseStream<pb::StreamOrderBookResponse>;
+    type StreamTradesStream = ResponseStream<pb::StreamTradesResponse>;
+    type StreamStatisticsStream = ResponseStream<pb::StreamStatisticsResponse>;
+    type StreamCandlesStream = ResponseStream<pb::StreamCandlesResponse>;
 
     async fn get_book(&self, request: Request<pb::GetBookRequest>) -> Result<Response<pb::GetBookResponse>, Status> {
-        let Admitted { asked, caller, .. } = Admitted::of(request)?;
-        Ok(Response::new(shown(self.book(asked).await?, &caller)?))
+        let Authorized { req, caller, .. } = Authorized::of(request)?;
+        Ok(Response::new(redacted(self.book(req).await?, &caller)?))
     }
 
     async fn get_order_book(
         &self,
         request: Request<pb::GetOrderBookRequest>,
     ) -> Result<Response<pb::GetOrderBookResponse>, Status> {
-        let Admitted { asked, caller, .. } = Admitted::of(request)?;
-        Ok(Response::new(shown(self.order_book(asked).await?, &caller)?))
+        let Authorized { req, caller, .. } = Authorized::of(request)?;
+        Ok(Response::new(redacted(self.order_book(req).await?, &caller)?))
     }
 
     async fn stream_book(
         &self,
         request: Request<pb::StreamBookRequest>,
     ) -> Result<Response<Self::StreamBookStream>, Status> {
-        Ok(Response::new(self.book_stream(Admitted::of(request)?).await?))
+        Ok(Response::new(self.book_stream(Authorized::of(request)?).await?))
     }
 
     async fn stream_order_book(
         &self,
         request: Request<pb::StreamOrderBookRequest>,
     ) -> Result<Response<Self::StreamOrderBookStream>, Status> {
-        Ok(Response::new(self.order_book_stream(Admitted::of(request)?).await?))
+        Ok(Response::new(self.order_book_stream(Authorized::of(request)?).await?))
     }
 
     async fn stream_trades(
         &self,
         request: Request<pb::StreamTradesRequest>,
     ) -> Result<Response<Self::StreamTradesStream>, Status> {
-        Ok(Response::new(self.trade_stream(Admitted::of(request)?).await?))
+        Ok(Response::new(self.trade_stream(Authorized::of(request)?).await?))
     }
 
     async fn get_statistics(
         &self,
         request: Request<pb::GetStatisticsRequest>,
     ) -> Result<Response<pb::GetStatisticsResponse>, Status> {
-        let Admitted { asked, caller, .. } = Admitted::of(request)?;
-        Ok(Response::new(shown(self.statistics(asked).await?, &caller)?))
+        let Authorized { req, caller, .. } = Authorized::of(request)?;
+        Ok(Response::new(redacted(self.statistics(req).await?, &caller)?))
     }
 
     async fn stream_statistics(
         &self,
         request: Request<pb::StreamStatisticsRequest>,
     ) -> Result<Response<Self::StreamStatisticsStream>, Status> {
-        Ok(Response::new(self.statistics_stream(Admitted::of(request)?).await?))
+        Ok(Response::new(self.statistics_stream(Authorized::of(request)?).await?))
     }
 
     async fn list_candles(
         &self,
         request: Request<pb::ListCandlesRequest>,
     ) -> Result<Response<pb::ListCandlesResponse>, Status> {
-        let Admitted { asked, caller, .. } = Admitted::of(request)?;
-        Ok(Response::new(shown(self.candle_page(asked).await?, &caller)?))
+        let Authorized { req, caller, .. } = Authorized::of(request)?;
+        Ok(Response::new(redacted(self.candle_page(req).await?, &caller)?))
     }
 
     async fn stream_candles(
         &self,
         request: Request<pb::StreamCandlesRequest>,
     ) -> Result<Response<Self::StreamCandlesStream>, Status> {
-        Ok(Response::new(self.candle_stream(Admitted::of(request)?).await?))
+        Ok(Response::new(self.candle_stream(Authorized::of(request)?).await?))
     }
 }

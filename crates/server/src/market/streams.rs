@@ -6,15 +6,15 @@ use std::ops::Range;
 use futures::Stream;
 use tonic::Status;
 
-use super::book::{BookChange, BookProjection, OrderChange, Resting};
+use super::book::{BookChange, BookProjection, OrderChange, RestingOrder};
 use super::{MarketData, level, no_market};
-use crate::auth::authorized::Admitted;
-use crate::errors::Refusal;
+use crate::auth::authorized::Authorized;
+use crate::errors::ApiError;
 use crate::feed::Feed;
-use crate::limits::{LOOK_ORDERS_MAX, STREAM_MESSAGE_ITEMS_MAX};
+use crate::limits::{SCAN_ORDERS_MAX, STREAM_MESSAGE_ITEMS_MAX};
 use crate::progress::{Item, Progress, first_event};
-use crate::reads::Seen;
-use crate::stream::{AnswerStream, Resume};
+use crate::reads::StateRead;
+use crate::stream::{ResponseStream, Resume};
 use counterfoil_core::Ledger;
 use counterfoil_core::event::EventBody;
 use counterfoil_core::ledger::records::Order;
@@ -24,8 +24,8 @@ use counterfoil_proto::convert::{event, request, state};
 use counterfoil_proto::v1 as pb;
 
 /// The part of a book snapshot that one read of the live state returns.
-struct Look {
-    orders: Vec<(OrderId, Resting)>,
+struct SnapshotChunk {
+    orders: Vec<(OrderId, RestingOrder)>,
     last_price: Option<Price>,
     phase: i32,
     /// The order slots that remain to be scanned.
@@ -34,8 +34,8 @@ struct Look {
 
 /// The live book at one sequence.
 struct Snapshot {
-    bids: Vec<(OrderId, Resting)>,
-    asks: Vec<(OrderId, Resting)>,
+    bids: Vec<(OrderId, RestingOrder)>,
+    asks: Vec<(OrderId, RestingOrder)>,
     last_price: Option<Price>,
     phase: i32,
     position: pb::Position,
@@ -53,7 +53,7 @@ struct BookFeed {
 
 impl BookFeed {
     /// Returns the next change and the sequence of the previous one.
-    async fn next(&mut self) -> Result<(BookChange, Sequence), Refusal> {
+    async fn next(&mut self) -> Result<(BookChange, Sequence), ApiError> {
         loop {
             if let Some(change) = self.ready.pop_front() {
                 let previous = std::mem::replace(&mut self.previous, change.sequence);
@@ -69,21 +69,21 @@ impl BookFeed {
 
 /// Reads a market's orders: all of them if there are few, or otherwise those in the next range of slots, so that the
 /// apply thread is not blocked for long.
-fn look(ledger: &Ledger, market: MarketId, left: Option<Range<u32>>) -> Option<Look> {
+fn inspect(ledger: &Ledger, market: MarketId, left: Option<Range<u32>>) -> Option<SnapshotChunk> {
     let book = ledger.book(market)?;
     let known = ledger.market(market)?;
-    let taken = |order: &Order| (order.id, Resting::of(order));
-    let few = book.order_count(Side::Buy) + book.order_count(Side::Sell) <= LOOK_ORDERS_MAX;
+    let taken = |order: &Order| (order.id, RestingOrder::of(order));
+    let few = book.order_count(Side::Buy) + book.order_count(Side::Sell) <= SCAN_ORDERS_MAX;
     let (orders, left) = match left {
         None if few => (ledger.market_orders(market).map(taken).collect(), 0..0),
         left => {
             // New slots are only appended, and orders placed in them arrive through the journal.
-            let Range { start, end } = left.unwrap_or(0..ledger.order_places());
-            let next = start.saturating_add(LOOK_ORDERS_MAX as u32).min(end);
+            let Range { start, end } = left.unwrap_or(0..ledger.order_slot_count());
+            let next = start.saturating_add(SCAN_ORDERS_MAX as u32).min(end);
             (ledger.market_orders_in(market, start..next).map(taken).collect(), next..end)
         }
     };
-    Some(Look { orders, last_price: known.last_price, phase: i32::from(known.phase.number()), left })
+    Some(SnapshotChunk { orders, last_price: known.last_price, phase: i32::from(known.phase.number()), left })
 }
 
 impl MarketData {
@@ -91,25 +91,25 @@ impl MarketData {
     ///
     /// A large book is read in several steps and can change between them. Each order is captured as of the step that
     /// read it. Replaying the records since the first step brings all orders to the same sequence.
-    async fn follow(&self, market: MarketId) -> Result<(Snapshot, BookFeed), Refusal> {
+    async fn follow(&self, market: MarketId) -> Result<(Snapshot, BookFeed), ApiError> {
         let mut orders = Vec::new();
         let mut left = None;
         let mut first: Option<Sequence> = None;
-        let last: Seen<Look> = loop {
+        let last: StateRead<SnapshotChunk> = loop {
             // A stale read is enough, because the stream catches up from the journal.
-            let seen = self.reads.look(Consistency::Stale, move |ledger| look(ledger, market, left)).await?;
+            let seen = self.reads.inspect(Consistency::Stale, move |ledger| inspect(ledger, market, left)).await?;
             let mut value = seen.value.ok_or_else(|| no_market(market))?;
             first.get_or_insert(seen.sequence);
             orders.append(&mut value.orders);
             if value.left.is_empty() {
-                break Seen { value, sequence: seen.sequence, position: seen.position };
+                break StateRead { value, sequence: seen.sequence, position: seen.position };
             }
             left = Some(value.left);
         };
         let next = first.unwrap_or(last.sequence).plus(1);
         let mut feed = Feed::new(self.history.clone(), self.reads.published(), next, self.config.stream_step_bytes);
         let mut book = self.history.read(move |_| Ok(BookProjection::new(market, orders))).await?;
-        let Look { mut last_price, mut phase, .. } = last.value;
+        let SnapshotChunk { mut last_price, mut phase, .. } = last.value;
         while feed.position() <= last.sequence {
             for record in feed.next().await? {
                 let Some(change) = book.take(record.view()) else { continue };
@@ -132,10 +132,10 @@ impl MarketData {
 
     pub(super) async fn book_stream(
         &self,
-        admitted: Admitted<pb::StreamBookRequest>,
-    ) -> Result<AnswerStream<pb::StreamBookResponse>, Refusal> {
+        call: Authorized<pb::StreamBookRequest>,
+    ) -> Result<ResponseStream<pb::StreamBookResponse>, ApiError> {
         use pb::stream_book_response::Update;
-        let market = request::market_id(admitted.asked.market_id, "market_id")?;
+        let market = request::market_id(call.req.market_id, "market_id")?;
         let (snapshot, feed) = self.follow(market).await?;
         let levels = |side| feed.book.levels(side).map(level).collect();
         let first = in_parts(levels(Side::Buy), levels(Side::Sell), |bids, asks, continues| {
@@ -151,17 +151,17 @@ impl MarketData {
         let change = |change: BookChange, previous| book_change(&change, previous);
         let resume = feed.resume.clone();
         let answers = answers(updates(first, feed, change), |it| pb::StreamBookResponse { update: Some(it) });
-        Ok(admitted.answer(answers).with_patience(self.config.slow_reader_timeout, resume))
+        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 
     pub(super) async fn order_book_stream(
         &self,
-        admitted: Admitted<pb::StreamOrderBookRequest>,
-    ) -> Result<AnswerStream<pb::StreamOrderBookResponse>, Refusal> {
+        call: Authorized<pb::StreamOrderBookRequest>,
+    ) -> Result<ResponseStream<pb::StreamOrderBookResponse>, ApiError> {
         use pb::stream_order_book_response::Update;
-        let market = request::market_id(admitted.asked.market_id, "market_id")?;
+        let market = request::market_id(call.req.market_id, "market_id")?;
         let (snapshot, feed) = self.follow(market).await?;
-        let orders = |orders: &[(OrderId, Resting)]| orders.iter().map(|(id, it)| book_order(*id, it)).collect();
+        let orders = |orders: &[(OrderId, RestingOrder)]| orders.iter().map(|(id, it)| book_order(*id, it)).collect();
         let first = in_parts(orders(&snapshot.bids), orders(&snapshot.asks), |bids, asks, continues| {
             let position = Some(snapshot.position);
             Update::Snapshot(pb::GetOrderBookResponse { bids, asks, position, continues })
@@ -169,22 +169,22 @@ impl MarketData {
         let change = |change: BookChange, previous| order_book_change(&change, previous);
         let resume = feed.resume.clone();
         let answers = answers(updates(first, feed, change), |it| pb::StreamOrderBookResponse { update: Some(it) });
-        Ok(admitted.answer(answers).with_patience(self.config.slow_reader_timeout, resume))
+        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 
     /// Checks that the market exists before a stream starts.
-    pub(super) async fn check_known(&self, market: MarketId) -> Result<(), Refusal> {
-        let exists = self.reads.look(Consistency::Stale, move |ledger| ledger.market(market).is_some()).await?;
+    pub(super) async fn check_known(&self, market: MarketId) -> Result<(), ApiError> {
+        let exists = self.reads.inspect(Consistency::Stale, move |ledger| ledger.market(market).is_some()).await?;
         if exists.value { Ok(()) } else { Err(no_market(market)) }
     }
 
     pub(super) async fn trade_stream(
         &self,
-        admitted: Admitted<pb::StreamTradesRequest>,
-    ) -> Result<AnswerStream<pb::StreamTradesResponse>, Refusal> {
-        let market = request::market_id(admitted.asked.market_id, "market_id")?;
+        call: Authorized<pb::StreamTradesRequest>,
+    ) -> Result<ResponseStream<pb::StreamTradesResponse>, ApiError> {
+        let market = request::market_id(call.req.market_id, "market_id")?;
         self.check_known(market).await?;
-        let from = first_event(&self.reads, Sequence(admitted.asked.from_sequence), "from_sequence").await?;
+        let from = first_event(&self.reads, Sequence(call.req.from_sequence), "from_sequence").await?;
         let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
         let pick = move |record: &counterfoil_core::Record, trades: &mut VecDeque<Item<pb::Trade>>| {
             for (sequence, body, _) in record.view().events() {
@@ -200,7 +200,7 @@ impl MarketData {
         };
         let (answers, resume) = Progress::new(feed, pick)
             .answers(|trades, through| pb::StreamTradesResponse { trades, through_sequence: through.0 });
-        Ok(admitted.answer(answers).with_patience(self.config.slow_reader_timeout, resume))
+        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 }
 
@@ -209,7 +209,7 @@ fn updates<U: Send + 'static>(
     first: Vec<U>,
     feed: BookFeed,
     change: impl Fn(BookChange, Sequence) -> Vec<U> + Send + 'static,
-) -> impl Stream<Item = Result<U, Refusal>> + Send + 'static {
+) -> impl Stream<Item = Result<U, ApiError>> + Send + 'static {
     let parts = VecDeque::from(first);
     futures::stream::unfold((parts, Some(feed), change), async |(mut parts, feed, change)| {
         let mut feed = feed?;
@@ -225,7 +225,7 @@ fn updates<U: Send + 'static>(
 }
 
 fn answers<U, T>(
-    updates: impl Stream<Item = Result<U, Refusal>> + Send + 'static,
+    updates: impl Stream<Item = Result<U, ApiError>> + Send + 'static,
     answer: impl Fn(U) -> T + Send + 'static,
 ) -> impl Stream<Item = Result<T, Status>> + Send + 'static {
     use futures::StreamExt;
@@ -266,7 +266,7 @@ fn book_change(change: &BookChange, previous: Sequence) -> Vec<pb::stream_book_r
     let parts = parts
         .into_iter()
         .enumerate()
-        .map(|(place, part)| pb::BookChange { previous_sequence: follows(place, change, previous), ..part });
+        .map(|(part_index, part)| pb::BookChange { previous_sequence: follows(part_index, change, previous), ..part });
     parts.map(pb::stream_book_response::Update::Change).collect()
 }
 
@@ -279,14 +279,14 @@ fn order_book_change(change: &BookChange, previous: Sequence) -> Vec<pb::stream_
         orders,
         continues,
     });
-    let parts = parts
-        .into_iter()
-        .enumerate()
-        .map(|(place, part)| pb::OrderBookChange { previous_sequence: follows(place, change, previous), ..part });
+    let parts = parts.into_iter().enumerate().map(|(part_index, part)| pb::OrderBookChange {
+        previous_sequence: follows(part_index, change, previous),
+        ..part
+    });
     parts.map(pb::stream_order_book_response::Update::Change).collect()
 }
 
-fn book_order(id: OrderId, resting: &Resting) -> pb::BookOrder {
+fn book_order(id: OrderId, resting: &RestingOrder) -> pb::BookOrder {
     pb::BookOrder {
         order_id: id.0,
         account_id: resting.account.0,
@@ -303,10 +303,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_large_comes_in_parts_that_fit_any_client() {
+    fn large_updates_are_split_within_the_message_limit() {
         let order =
             |order_id| pb::BookOrder { order_id, account_id: u64::MAX, side: 2, price: u64::MAX, open: u64::MAX };
-        let change = |place| pb::OrderChange { order: Some(order(u64::MAX - place)), requeued: true };
+        let change = |part_index| pb::OrderChange { order: Some(order(u64::MAX - part_index)), requeued: true };
         let level = pb::BookLevel { price: u64::MAX, quantity: u64::MAX, order_count: u32::MAX };
         let items = STREAM_MESSAGE_ITEMS_MAX as u64;
         let full = pb::OrderBookChange { orders: (0..items).map(change).collect(), ..Default::default() };

@@ -38,12 +38,12 @@ const RESULTS: usize = DUPLICATE + 1;
 
 /// One more than the largest command tag.
 const KINDS: usize = {
-    let (mut place, mut largest) = (0, 0);
-    while place < Body::VARIANTS.len() {
-        if Body::VARIANTS[place].0 > largest {
-            largest = Body::VARIANTS[place].0;
+    let (mut index, mut largest) = (0, 0);
+    while index < Body::VARIANTS.len() {
+        if Body::VARIANTS[index].0 > largest {
+            largest = Body::VARIANTS[index].0;
         }
-        place += 1;
+        index += 1;
     }
     largest as usize + 1
 };
@@ -80,21 +80,24 @@ impl Histogram {
         self.sum_us.add(us.saturating_mul(times));
     }
 
-    fn read(&self) -> Times {
-        Times { buckets: self.buckets.each_ref().map(Count::get), sum: Duration::from_micros(self.sum_us.get()) }
+    fn read(&self) -> HistogramSnapshot {
+        HistogramSnapshot {
+            buckets: self.buckets.each_ref().map(Count::get),
+            sum: Duration::from_micros(self.sum_us.get()),
+        }
     }
 }
 
 /// A snapshot of a latency histogram.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Times {
+pub struct HistogramSnapshot {
     /// One count for each of [`BOUNDS_US`], and one for longer durations.
     pub buckets: [u64; BOUNDS_US.len() + 1],
     /// The sum of all durations.
     pub sum: Duration,
 }
 
-impl Times {
+impl HistogramSnapshot {
     /// Returns the number of observations.
     #[must_use]
     pub fn count(&self) -> u64 {
@@ -144,15 +147,15 @@ impl Default for RequestCounters {
 
 /// A guard that counts a call when dropped. A call that is dropped without a status counts as cancelled.
 #[derive(Debug)]
-pub struct CountedCall {
-    tally: RequestCounters,
+pub struct CallGuard {
+    request_counters: RequestCounters,
     method: usize,
     began: Instant,
     code: Code,
     is_timed: bool,
 }
 
-impl CountedCall {
+impl CallGuard {
     /// Counts the call with this status code.
     pub fn end(mut self, code: Code) {
         self.code = code;
@@ -164,9 +167,9 @@ impl CountedCall {
     }
 }
 
-impl Drop for CountedCall {
+impl Drop for CallGuard {
     fn drop(&mut self) {
-        let method = &self.tally.0.methods[self.method];
+        let method = &self.request_counters.0.methods[self.method];
         method.codes[self.code as usize % CODES].add(1);
         if self.is_timed {
             method.times.add(self.began.elapsed(), 1);
@@ -176,20 +179,20 @@ impl Drop for CountedCall {
 
 /// A guard that counts a stream as open until it is dropped.
 #[derive(Debug)]
-pub struct CountedStream {
-    tally: RequestCounters,
+pub struct StreamGuard {
+    request_counters: RequestCounters,
     method: usize,
 }
 
-impl Drop for CountedStream {
+impl Drop for StreamGuard {
     fn drop(&mut self) {
-        self.tally.0.methods[self.method].closed.add(1);
+        self.request_counters.0.methods[self.method].closed.add(1);
     }
 }
 
 /// The result of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Became {
+pub enum CommandOutcome {
     /// The command was applied.
     Accepted,
     /// The ledger rejected the command.
@@ -201,30 +204,30 @@ pub enum Became {
 /// Counts the commands of one response, with one addition for each run of the same kind and result.
 #[derive(Debug)]
 pub struct Run<'a> {
-    tally: &'a RequestCounters,
-    place: usize,
+    request_counters: &'a RequestCounters,
+    index: usize,
     length: u64,
 }
 
 impl Run<'_> {
     /// Counts one command whose kind has the tag `kind`.
-    pub fn add(&mut self, kind: u8, result: Became) {
+    pub fn add(&mut self, kind: u8, result: CommandOutcome) {
         let result = match result {
-            Became::Accepted => ACCEPTED,
-            Became::Rejected(rejection) => usize::from(rejection.number()),
-            Became::Duplicate => DUPLICATE,
+            CommandOutcome::Accepted => ACCEPTED,
+            CommandOutcome::Rejected(rejection) => usize::from(rejection.number()),
+            CommandOutcome::Duplicate => DUPLICATE,
         };
-        let place = usize::from(kind) * RESULTS + result;
-        if place != self.place {
+        let index = usize::from(kind) * RESULTS + result;
+        if index != self.index {
             self.flush();
-            self.place = place;
+            self.index = index;
         }
         self.length += 1;
     }
 
     fn flush(&mut self) {
         if self.length > 0 {
-            self.tally.0.commands[self.place].add(self.length);
+            self.request_counters.0.commands[self.index].add(self.length);
             self.length = 0;
         }
     }
@@ -240,16 +243,16 @@ impl RequestCounters {
     /// Starts counting a call of the method at this index of [`RPCS`]. For a stream, only the attempt to open it is
     /// counted.
     #[must_use]
-    pub fn call(&self, method: usize) -> CountedCall {
+    pub fn call(&self, method: usize) -> CallGuard {
         let is_timed = RPCS[method].2 == Kind::Call;
-        CountedCall { tally: self.clone(), method, began: Instant::now(), code: Code::Cancelled, is_timed }
+        CallGuard { request_counters: self.clone(), method, began: Instant::now(), code: Code::Cancelled, is_timed }
     }
 
     /// Counts a stream of this method as open.
     #[must_use]
-    pub fn stream(&self, method: usize) -> CountedStream {
+    pub fn stream(&self, method: usize) -> StreamGuard {
         self.0.methods[method].opened.add(1);
-        CountedStream { tally: self.clone(), method }
+        StreamGuard { request_counters: self.clone(), method }
     }
 
     /// Starts counting the commands of one response to principal `by`.
@@ -258,7 +261,7 @@ impl RequestCounters {
         if by != PrincipalId(0) {
             self.0.principals[(by.0 as usize).min(PRINCIPALS_MAX)].add(commands as u64);
         }
-        Run { tally: self, place: 0, length: 0 }
+        Run { request_counters: self, index: 0, length: 0 }
     }
 
     /// Records that `commands` commands waited `time` for their outcome.
@@ -276,7 +279,7 @@ impl RequestCounters {
     }
 
     /// Returns the latency histogram of each method that has been called.
-    pub fn calls(&self) -> impl Iterator<Item = (&'static str, Times)> {
+    pub fn calls(&self) -> impl Iterator<Item = (&'static str, HistogramSnapshot)> {
         let methods = RPCS.iter().zip(&self.0.methods);
         methods.map(|((path, ..), method)| (*path, method.times.read())).filter(|(_, times)| times.count() > 0)
     }
@@ -292,15 +295,15 @@ impl RequestCounters {
     }
 
     /// Returns the non-zero command counts by kind name and result.
-    pub fn commands(&self) -> impl Iterator<Item = (&'static str, Became, u64)> {
+    pub fn commands(&self) -> impl Iterator<Item = (&'static str, CommandOutcome, u64)> {
         Body::VARIANTS.iter().flat_map(|(tag, name)| {
             let counts = &self.0.commands[usize::from(*tag) * RESULTS..][..RESULTS];
             let results = counts.iter().enumerate().filter(|(_, count)| count.get() > 0);
-            results.filter_map(|(place, count)| {
-                let result = match place {
-                    ACCEPTED => Became::Accepted,
-                    DUPLICATE => Became::Duplicate,
-                    number => Became::Rejected(Rejection::from_number(u8::try_from(number).ok()?)?),
+            results.filter_map(|(index, count)| {
+                let result = match index {
+                    ACCEPTED => CommandOutcome::Accepted,
+                    DUPLICATE => CommandOutcome::Duplicate,
+                    number => CommandOutcome::Rejected(Rejection::from_number(u8::try_from(number).ok()?)?),
                 };
                 Some((*name, result, count.get()))
             })
@@ -316,7 +319,7 @@ impl RequestCounters {
 
     /// Returns the histogram of how long commands waited for their outcome.
     #[must_use]
-    pub fn waits(&self) -> Times {
+    pub fn waits(&self) -> HistogramSnapshot {
         self.0.waits.read()
     }
 }
@@ -326,7 +329,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_stands_in_the_first_bucket_that_holds_it() {
+    fn duration_goes_into_the_first_matching_bucket() {
         let histogram = Histogram::default();
         for (us, times) in [(0, 1), (100, 1), (101, 2), (10_000_000, 1), (10_000_001, 3)] {
             histogram.add(Duration::from_micros(us), times);
@@ -337,58 +340,74 @@ mod tests {
     }
 
     #[test]
-    fn commands_are_counted_by_kind_and_result_and_by_who_gave_them() {
-        let tally = RequestCounters::default();
+    fn commands_are_counted_by_kind_result_and_principal() {
+        let request_counters = RequestCounters::default();
         let (order, transfer) = (20, 10);
-        let frozen = Became::Rejected(Rejection::AccountFrozen);
-        let mut run = tally.run(PrincipalId(7), 4);
-        for (kind, result) in
-            [(order, Became::Accepted), (order, Became::Accepted), (transfer, frozen), (order, Became::Accepted)]
-        {
+        let frozen = CommandOutcome::Rejected(Rejection::AccountFrozen);
+        let mut run = request_counters.run(PrincipalId(7), 4);
+        for (kind, result) in [
+            (order, CommandOutcome::Accepted),
+            (order, CommandOutcome::Accepted),
+            (transfer, frozen),
+            (order, CommandOutcome::Accepted),
+        ] {
             run.add(kind, result);
         }
         drop(run);
-        tally.run(PrincipalId(0), 1).add(transfer, Became::Duplicate);
-        drop(tally.run(PrincipalId(5_000_000), 3));
-        let commands: Vec<_> = tally.commands().collect();
+        request_counters.run(PrincipalId(0), 1).add(transfer, CommandOutcome::Duplicate);
+        drop(request_counters.run(PrincipalId(5_000_000), 3));
+        let commands: Vec<_> = request_counters.commands().collect();
         assert_eq!(
             commands,
-            [("Transfer", frozen, 1), ("Transfer", Became::Duplicate, 1), ("NewOrder", Became::Accepted, 3)]
+            [
+                ("Transfer", frozen, 1),
+                ("Transfer", CommandOutcome::Duplicate, 1),
+                ("NewOrder", CommandOutcome::Accepted, 3)
+            ]
         );
-        assert_eq!(tally.principals().collect::<Vec<_>>(), [(Some(PrincipalId(7)), 4), (None, 3)]);
+        assert_eq!(request_counters.principals().collect::<Vec<_>>(), [(Some(PrincipalId(7)), 4), (None, 3)]);
     }
 
     #[test]
-    fn a_call_that_nobody_waits_for_counts_as_cancelled_and_a_stream_as_long_as_it_lives() {
-        let tally = RequestCounters::default();
-        tally.call(3).end(Code::Ok);
-        drop(tally.call(3));
-        let (first, second) = (tally.stream(2), tally.stream(2));
+    fn dropped_call_counts_as_cancelled_and_streams_count_while_open() {
+        let request_counters = RequestCounters::default();
+        request_counters.call(3).end(Code::Ok);
+        drop(request_counters.call(3));
+        let (first, second) = (request_counters.stream(2), request_counters.stream(2));
         drop(first);
-        let path = |place: usize| RPCS[place].0;
-        assert_eq!(tally.codes().collect::<Vec<_>>(), [(path(3), Code::Ok, 1), (path(3), Code::Cancelled, 1)]);
-        assert_eq!(tally.calls().map(|(method, times)| (method, times.count())).collect::<Vec<_>>(), [(path(3), 2)]);
-        assert_eq!(tally.streams().collect::<Vec<_>>(), [(path(2), 1)]);
+        let path = |index: usize| RPCS[index].0;
+        assert_eq!(
+            request_counters.codes().collect::<Vec<_>>(),
+            [(path(3), Code::Ok, 1), (path(3), Code::Cancelled, 1)]
+        );
+        assert_eq!(
+            request_counters.calls().map(|(method, times)| (method, times.count())).collect::<Vec<_>>(),
+            [(path(3), 2)]
+        );
+        assert_eq!(request_counters.streams().collect::<Vec<_>>(), [(path(2), 1)]);
         drop(second);
-        assert_eq!(tally.streams().collect::<Vec<_>>(), [(path(2), 0)]);
+        assert_eq!(request_counters.streams().collect::<Vec<_>>(), [(path(2), 0)]);
     }
 
     #[test]
     #[ignore = "benchmark: meaningful only in an optimised build"]
-    fn what_counting_costs() {
+    fn measure_counting_costs() {
         const TIMES: u32 = 1_000_000;
-        let tally = RequestCounters::default();
+        let request_counters = RequestCounters::default();
         let began = Instant::now();
-        (0..TIMES).for_each(|_| tally.call(0).end(Code::Ok));
+        (0..TIMES).for_each(|_| request_counters.call(0).end(Code::Ok));
         let call = began.elapsed() / TIMES;
         let began = Instant::now();
-        let mut run = tally.run(PrincipalId(1), TIMES as usize);
+        let mut run = request_counters.run(PrincipalId(1), TIMES as usize);
         for number in 0..TIMES {
             let refused = std::hint::black_box(number) % 50 == 0;
-            run.add(20, if refused { Became::Rejected(Rejection::AccountFrozen) } else { Became::Accepted });
+            run.add(
+                20,
+                if refused { CommandOutcome::Rejected(Rejection::AccountFrozen) } else { CommandOutcome::Accepted },
+            );
         }
         drop(run);
         println!("per call: {call:?}, per batch of a million commands: {:?}", began.elapsed());
-        assert_eq!(tally.commands().map(|(.., count)| count).sum::<u64>(), u64::from(TIMES));
+        assert_eq!(request_counters.commands().map(|(.., count)| count).sum::<u64>(), u64::from(TIMES));
     }
 }

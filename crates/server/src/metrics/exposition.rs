@@ -7,9 +7,9 @@ use tonic::Code;
 
 use super::page::{Labels, Page, Value};
 use crate::build_info;
-use counterfoil_core::rules::LEVEL_NEWEST;
 use crate::load::Load;
-use crate::metrics::counters::Became;
+use crate::metrics::counters::CommandOutcome;
+use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::backup::BackupStatus;
@@ -17,7 +17,7 @@ use counterfoil_replication::{Principals, Role, Status};
 
 /// The inputs for one scrape.
 #[derive(Debug)]
-pub struct Moment<'a> {
+pub struct Scrape<'a> {
     /// The replica's status.
     pub status: &'a Status,
     /// The node's load.
@@ -32,8 +32,8 @@ pub struct Moment<'a> {
 
 /// Renders every metric of a node in the OpenMetrics text format.
 #[must_use]
-pub fn render(moment: &Moment) -> String {
-    let Moment { status, load, principals, backups, certificates } = *moment;
+pub fn render(scrape: &Scrape) -> String {
+    let Scrape { status, load, principals, backups, certificates } = *scrape;
     let mut page = Page::new("counterfoil");
     let build = vec![
         ("version", build_info::VERSION.to_owned()),
@@ -121,13 +121,13 @@ fn method(path: &str) -> (&'static str, String) {
 }
 
 fn calls(page: &mut Page, load: &Load) {
-    let tally = &load.tally;
+    let request_counters = &load.request_counters;
     let code = |code| if code == Code::Ok { "OK".to_owned() } else { format!("{code:?}") };
-    let ended = tally.codes().map(|(path, how, count)| (vec![method(path), ("code", code(how))], count));
+    let ended = request_counters.codes().map(|(path, how, count)| (vec![method(path), ("code", code(how))], count));
     page.counts("calls", "Completed calls and stream requests, by gRPC status code", ended);
-    let times = tally.calls().map(|(path, times)| (vec![method(path)], Value::Times(times)));
+    let times = request_counters.calls().map(|(path, times)| (vec![method(path)], Value::Times(times)));
     page.times("call_seconds", "Latency of unary calls", times);
-    let streams = tally.streams().map(|(path, open)| (vec![method(path)], Value::Whole(open)));
+    let streams = request_counters.streams().map(|(path, open)| (vec![method(path)], Value::Whole(open)));
     page.gauges("streams", "Open streams, including sessions", streams);
     let of = |name: &str| vec![("of", name.to_owned())];
     let taken = load.pools().map(|(name, pool)| (of(name), Value::Whole(pool.taken() as u64)));
@@ -150,11 +150,11 @@ fn kind(name: &str) -> String {
     words
 }
 
-fn result(result: Became) -> String {
+fn result(result: CommandOutcome) -> String {
     match result {
-        Became::Accepted => "accepted".to_owned(),
-        Became::Duplicate => "duplicate".to_owned(),
-        Became::Rejected(rejection) => {
+        CommandOutcome::Accepted => "accepted".to_owned(),
+        CommandOutcome::Duplicate => "duplicate".to_owned(),
+        CommandOutcome::Rejected(rejection) => {
             let name = pb::Rejection::try_from(i32::from(rejection.number())).unwrap_or_default().as_str_name();
             name.trim_start_matches("REJECTION_").to_ascii_lowercase()
         }
@@ -163,15 +163,15 @@ fn result(result: Became) -> String {
 
 fn commands(page: &mut Page, load: &Load, principals: &Principals) {
     let mut counts: BTreeMap<Labels, u64> = BTreeMap::new();
-    for (name, became, count) in load.tally.commands() {
+    for (name, became, count) in load.request_counters.commands() {
         *counts.entry(vec![("kind", kind(name)), ("result", result(became))]).or_default() += count;
     }
     page.counts("commands", "Commands that this node handled as leader, by kind and result", counts);
-    let waits = load.tally.waits();
+    let waits = load.request_counters.waits();
     let help = "Command latency from arrival at the leader until durable on a majority and applied";
     page.times("command_seconds", help, [(vec![], Value::Times(waits))]);
     let name = |id| principals.get(id).map(|entry| entry.principal.name.to_string());
-    let by = load.tally.principals().map(|(id, count)| {
+    let by = load.request_counters.principals().map(|(id, count)| {
         let name = id.map_or_else(|| Some("(others)".to_owned()), name).unwrap_or_default();
         (vec![("principal", name)], count)
     });

@@ -20,7 +20,7 @@ use hyper_util::rt::TokioIo;
 use tokio::net::TcpListener;
 use tokio::time::{sleep, timeout};
 
-pub use self::exposition::{Moment, render};
+pub use self::exposition::{Scrape, render};
 use crate::load::Load;
 use counterfoil_net::tls::Credentials;
 use counterfoil_replication::Replica;
@@ -36,7 +36,7 @@ const CONNECTION_TIMEOUT: Duration = Duration::from_secs(10);
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
 /// The media type of the metrics.
-const FIGURES: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
 /// The media type of all other responses.
 const TEXT: &str = "text/plain; charset=utf-8";
@@ -49,30 +49,30 @@ pub struct Sources {
     /// The node's load.
     pub load: Load,
     /// The backup manager, if a backup target is configured.
-    pub keeper: Option<BackupManager>,
+    pub backup_manager: Option<BackupManager>,
     /// The node's certificates, if TLS is enabled.
     pub certificates: Option<Credentials>,
 }
 
 impl Sources {
-    fn figures(&self) -> String {
-        let Self { replica, load, keeper, certificates } = self;
-        render(&Moment {
+    fn render_metrics(&self) -> String {
+        let Self { replica, load, backup_manager, certificates } = self;
+        render(&Scrape {
             status: &replica.status(),
             load,
             principals: &replica.principals(),
-            backups: keeper.as_ref().map(BackupManager::status).as_ref(),
+            backups: backup_manager.as_ref().map(BackupManager::status).as_ref(),
             certificates: &certificates.as_ref().map(Credentials::expiries).unwrap_or_default(),
         })
     }
 }
 
-fn answer(method: &Method, path: &str, sources: &Sources) -> Response<Full<Bytes>> {
+fn respond(method: &Method, path: &str, sources: &Sources) -> Response<Full<Bytes>> {
     let (status, kind, text) = match path {
         _ if method != Method::GET && method != Method::HEAD => {
             (StatusCode::METHOD_NOT_ALLOWED, TEXT, "method not allowed: use GET or HEAD\n".to_owned())
         }
-        "/metrics" => (StatusCode::OK, FIGURES, sources.figures()),
+        "/metrics" => (StatusCode::OK, OPENMETRICS, sources.render_metrics()),
         // A node that responds is alive, because any unrecoverable fault ends the process.
         "/livez" => (StatusCode::OK, TEXT, "ok\n".to_owned()),
         "/readyz" => match sources.replica.unready() {
@@ -96,7 +96,7 @@ pub async fn serve(listener: TcpListener, sources: Sources) {
     let serve_one = async |accepted: std::io::Result<(tokio::net::TcpStream, std::net::SocketAddr)>| {
         let Ok((stream, _)) = accepted else { return sleep(ACCEPT_PAUSE).await };
         let service = service_fn(async |request: Request<Incoming>| {
-            Ok::<_, Infallible>(answer(request.method(), request.uri().path(), &sources))
+            Ok::<_, Infallible>(respond(request.method(), request.uri().path(), &sources))
         });
         let connection = hyper::server::conn::http1::Builder::new()
             .keep_alive(false)

@@ -7,7 +7,7 @@ use prometheus_client::encoding::{EncodeMetric, MetricEncoder, NoLabelSet};
 use prometheus_client::metrics::MetricType;
 use prometheus_client::registry::{Registry, Unit};
 
-use crate::metrics::counters::{BOUNDS_US, Times};
+use crate::metrics::counters::{BOUNDS_US, HistogramSnapshot};
 
 /// The labels that identify one series of a metric.
 pub type Labels = Vec<(&'static str, String)>;
@@ -20,7 +20,7 @@ pub enum Value {
     /// A floating-point number.
     Real(f64),
     /// A latency histogram.
-    Times(Times),
+    HistogramSnapshot(HistogramSnapshot),
 }
 
 /// All series of one metric.
@@ -37,7 +37,7 @@ impl Rows {
             (MetricType::Counter, Value::Real(value)) => encoder.encode_counter::<NoLabelSet, _, f64>(&value, None),
             (_, Value::Whole(value)) => encoder.encode_gauge(&value),
             (_, Value::Real(value)) => encoder.encode_gauge(&value),
-            (_, Value::Times(times)) => {
+            (_, Value::HistogramSnapshot(times)) => {
                 let bounds = BOUNDS_US.iter().map(|bound| Duration::from_micros(*bound).as_secs_f64());
                 let buckets: Vec<_> = bounds.chain([f64::INFINITY]).zip(times.buckets).collect();
                 encoder.encode_histogram::<NoLabelSet>(times.sum.as_secs_f64(), times.count(), &buckets, None)

@@ -10,13 +10,13 @@ use crate::load::DiskSpace;
 use counterfoil_core::Rejection;
 use counterfoil_core::types::{LogIndex, PrincipalId, Sequence, Term};
 use counterfoil_replication::repair::log_repair::{RepairStatus, UnderRepair};
-use counterfoil_replication::{Absence, Absent, Life, Measured, Node, PeerStatus, Spans};
+use counterfoil_replication::{Absence, DurationStats, MissingNode, Node, PeerLiveness, PeerStatus, ReplicaMetrics};
 use counterfoil_store::Disk;
 
 /// Returns the status of a leader that has a value for every metric.
 fn status() -> Status {
-    let spans = Spans { count: 2, last: Duration::from_millis(80), total: Duration::from_millis(300) };
-    let life = Life { silence: Duration::from_millis(40), phi: Some(0.25) };
+    let spans = DurationStats { count: 2, last: Duration::from_millis(80), total: Duration::from_millis(300) };
+    let life = PeerLiveness { silence: Duration::from_millis(40), phi: Some(0.25) };
     let member =
         PeerStatus { node: Node::at("h:1", "h:2"), voter: true, matched: Some(LogIndex(9)), under_repair: false };
     Status {
@@ -31,31 +31,31 @@ fn status() -> Status {
         purged: None,
         sequence: Sequence(77),
         members: BTreeMap::from([(2, member)]),
-        measured: Measured {
+        measured: ReplicaMetrics {
             leaderless: spans,
             copies_in_sync: Some(2),
             copies_wanted: 3,
             peers: BTreeMap::from([(2, life)]),
-            ..Measured::default()
+            ..ReplicaMetrics::default()
         },
         repair: RepairStatus { count: 2, now: Some(UnderRepair::default()), last: None },
-        absent: BTreeMap::from([(4, Absent { node: Node::at("h:3", "h:4"), why: Absence::Lost })]),
+        absent: BTreeMap::from([(4, MissingNode { node: Node::at("h:3", "h:4"), why: Absence::Lost })]),
     }
 }
 
 /// Renders the metrics of a node with every feature enabled.
 fn page() -> String {
     let load = Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), folder: std::env::temp_dir() });
-    load.tally.call(0).end(Code::Ok);
-    load.tally.waited(Duration::from_millis(3), 2);
+    load.request_counters.call(0).end(Code::Ok);
+    load.request_counters.waited(Duration::from_millis(3), 2);
     let (order, with_terms) = (20, 25);
-    let mut run = load.tally.run(PrincipalId(4_000), 3);
-    run.add(order, Became::Accepted);
-    run.add(with_terms, Became::Accepted);
-    run.add(order, Became::Rejected(Rejection::AccountFrozen));
+    let mut run = load.request_counters.run(PrincipalId(4_000), 3);
+    run.add(order, CommandOutcome::Accepted);
+    run.add(with_terms, CommandOutcome::Accepted);
+    run.add(order, CommandOutcome::Rejected(Rejection::AccountFrozen));
     drop(run);
     let place = load.connections.take(1);
-    let stream = load.tally.stream(2);
+    let stream = load.request_counters.stream(2);
     let backups = BackupStatus {
         backups: 3,
         newest_good: Some(("one".to_owned(), Duration::from_secs(90))),
@@ -63,7 +63,7 @@ fn page() -> String {
         alarm: Some("overdue".to_owned()),
         ..BackupStatus::default()
     };
-    let text = render(&Moment {
+    let text = render(&Scrape {
         status: &status(),
         load: &load,
         principals: &Principals::default(),
@@ -75,7 +75,7 @@ fn page() -> String {
 }
 
 #[test]
-fn every_figure_is_told() {
+fn every_metric_is_exported() {
     let text = page();
     for line in [
         "counterfoil_sequence 77",
@@ -125,21 +125,25 @@ fn released_metrics_keep_their_types_and_labels() {
     ];
     for line in releases.iter().flat_map(|release| release.lines()) {
         let [name, kind, labels @ ..] = &line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
-        let (_, family) = text.split_once(&format!("# TYPE {name} {kind}\n")).unwrap_or_else(|| panic!("{line} is missing"));
+        let (_, family) =
+            text.split_once(&format!("# TYPE {name} {kind}\n")).unwrap_or_else(|| panic!("{line} is missing"));
         let sample = family.lines().find(|line| !line.starts_with('#')).expect("a sample");
         for label in labels {
-            assert!(sample.contains(&format!("{{{label}=")) || sample.contains(&format!(",{label}=")), "{line}: {sample}");
+            assert!(
+                sample.contains(&format!("{{{label}=")) || sample.contains(&format!(",{label}=")),
+                "{line}: {sample}"
+            );
         }
     }
 }
 
 #[test]
-fn who_does_not_know_says_nothing() {
-    let status = Status { role: Role::Follower, measured: Measured::default(), ..status() };
+fn unknown_metrics_are_omitted() {
+    let status = Status { role: Role::Follower, measured: ReplicaMetrics::default(), ..status() };
     let load = Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), folder: "/nowhere/at/all".into() });
     let principals = &Principals::default();
-    let moment = Moment { status: &status, load: &load, principals, backups: None, certificates: &[] };
-    let text = render(&moment);
+    let scrape = Scrape { status: &status, load: &load, principals, backups: None, certificates: &[] };
+    let text = render(&scrape);
     for known_elsewhere in ["copies_in_sync", "backup", "certificate", "disk_free", "principal"] {
         assert!(!text.contains(known_elsewhere), "{known_elsewhere}\n{text}");
     }
@@ -179,7 +183,7 @@ fn documented(text: &str) -> Vec<(String, String)> {
 }
 
 #[test]
-fn the_manual_has_the_table_of_all_figures() {
+fn the_manual_lists_every_metric() {
     let mut table = "| metric | type | labels | description |\n| --- | --- | --- | --- |\n".to_owned();
     for (_, row) in documented(&page()) {
         let _ = write!(table, "{row}");
@@ -192,7 +196,7 @@ fn the_manual_has_the_table_of_all_figures() {
 }
 
 #[test]
-fn alerts_and_the_dashboard_ask_for_figures_that_there_are() {
+fn alerts_and_dashboard_use_existing_metrics() {
     let text = page();
     let known: BTreeSet<String> = documented(&text).into_iter().map(|(name, _)| name).collect();
     for (file, asks) in [

@@ -2,7 +2,7 @@
 
 use super::paging::PageQuery;
 use super::trades::page_of;
-use crate::history::{ReadFault, Reading};
+use crate::history::{HistoryReader, ReadFault};
 use counterfoil_core::Record;
 use counterfoil_core::event::EventBody;
 use counterfoil_core::types::Sequence;
@@ -12,7 +12,7 @@ use counterfoil_store::index::HistoryKey;
 
 /// Returns a page of the audit trail up to event `last`. Each record keeps only the audited event and any rejection.
 pub fn audit_trail(
-    reading: &Reading,
+    reading: &HistoryReader,
     page: &PageQuery,
     last: Sequence,
 ) -> Result<(Vec<pb::Record>, String), ReadFault> {

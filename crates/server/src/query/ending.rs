@@ -2,7 +2,7 @@
 
 use super::fold::PastOrder;
 use super::orders::past_order_id;
-use crate::history::{EventReader, ReadFault, Reading};
+use crate::history::{EventReader, HistoryReader, ReadFault};
 use counterfoil_core::command::OrderRef;
 use counterfoil_core::event::EventBody;
 use counterfoil_core::reply::OrderSummary;
@@ -14,7 +14,7 @@ use counterfoil_store::index::{Direction, HistoryKey};
 /// # Errors
 /// Returns an error if the index or the journal cannot be read.
 pub fn ending(
-    reading: &Reading,
+    reading: &HistoryReader,
     events: &mut EventReader<'_>,
     account: AccountId,
     named: OrderRef,

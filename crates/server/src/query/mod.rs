@@ -26,10 +26,10 @@ use std::sync::Arc;
 use tokio::sync::Semaphore;
 use tonic::{Request, Response, Status};
 
-use crate::auth::authenticate::{Caller, Need};
-use crate::auth::permissions::Needs;
-use crate::auth::redact::shown;
-use crate::errors::Refusal;
+use crate::auth::authenticate::{Caller, Permission};
+use crate::auth::permissions::Authorize;
+use crate::auth::redact::redacted;
+use crate::errors::ApiError;
 use crate::history::History;
 use crate::limits::CALCULATIONS_MAX;
 use crate::reads::Reads;
@@ -55,14 +55,15 @@ impl Queries {
 
     /// Returns whether a request concerns a location of a plant that the caller may read. Only the ledger knows which
     /// plant a location belongs to.
-    async fn is_of_own_plant(&self, asked: &(impl Needs + Sync), caller: &Caller) -> Result<bool, Refusal> {
-        let Some((location, consistency)) = asked.location().filter(|_| caller.check(Need::AnyPlant).is_ok()) else {
+    async fn is_of_own_plant(&self, req: &(impl Authorize + Sync), caller: &Caller) -> Result<bool, ApiError> {
+        let Some((location, consistency)) = req.location().filter(|_| caller.check(Permission::AnyPlant).is_ok())
+        else {
             return Ok(false);
         };
         let find = move |ledger: &Ledger| {
             ledger.plants().find(|plant| plant.locations.contains(&location)).map(|plant| plant.id)
         };
-        let plant = self.reads.look(request::consistency(consistency)?, find).await?.value;
+        let plant = self.reads.inspect(request::consistency(consistency)?, find).await?.value;
         Ok(plant.is_some_and(|plant| caller.reads_plant(plant)))
     }
 }
@@ -74,13 +75,13 @@ macro_rules! answered_by {
         impl $service for Queries {$(
             async fn $rpc(&self, request: Request<pb::$request>) -> Result<Response<pb::$response>, Status> {
                 let caller = Caller::of(&request)?;
-                let asked = request.into_inner();
-                if let Err(refusal) = caller.check(asked.needs())
-                    && !self.is_of_own_plant(&asked, &caller).await?
+                let req = request.into_inner();
+                if let Err(refusal) = caller.check(req.required_permission())
+                    && !self.is_of_own_plant(&req, &caller).await?
                 {
                     return Err(refusal.into());
                 }
-                Ok(Response::new(shown(Queries::$rpc(self, asked).await?, &caller)?))
+                Ok(Response::new(redacted(Queries::$rpc(self, req).await?, &caller)?))
             }
         )*}
     };

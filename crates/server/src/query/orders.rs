@@ -5,11 +5,11 @@ use std::collections::HashMap;
 use super::Queries;
 use super::fold::PastOrder;
 use super::paging::{Cursor, PageQuery};
-use super::trades::{Walk, names_something};
-use super::transfers::answered;
-use crate::errors::Refusal;
-use crate::history::{EventReader, ReadFault, Reading};
-use crate::limits::{FILLS_MAX, LIST_EVENTS_MAX, LOOK_ORDERS_MAX};
+use super::trades::{Walk, check_exists};
+use super::transfers::command_record;
+use crate::errors::ApiError;
+use crate::history::{EventReader, HistoryReader, ReadFault};
+use crate::limits::{FILLS_MAX, LIST_EVENTS_MAX, SCAN_ORDERS_MAX};
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{CommandKey, OrderRef, OrderTerms, Scope};
 use counterfoil_core::event::EventBody;
@@ -28,7 +28,7 @@ const EVENTS_STEP: usize = 1_000;
 
 /// The filter of an order list.
 #[derive(Debug, Clone, Copy)]
-struct Wanted {
+struct OrderFilter {
     account: Option<AccountId>,
     market: Option<MarketId>,
     side: Option<Side>,
@@ -36,7 +36,7 @@ struct Wanted {
     ended: bool,
 }
 
-impl Wanted {
+impl OrderFilter {
     fn shows(&self, order: &Order) -> bool {
         self.account.is_none_or(|account| account == order.account)
             && self.market.is_none_or(|market| market == order.market)
@@ -51,10 +51,10 @@ impl Wanted {
 }
 
 impl Queries {
-    pub(super) async fn get_order(&self, asked: pb::GetOrderRequest) -> Result<pb::GetOrderResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let named = order_reference(asked.order.as_ref())?;
-        let account = request::account_id_or_all(asked.account_id);
+    pub(super) async fn get_order(&self, req: pb::GetOrderRequest) -> Result<pb::GetOrderResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let named = order_reference(req.order.as_ref())?;
+        let account = request::account_id_or_all(req.account_id);
         if account.is_none() && matches!(named, OrderRef::ClientOrderId(_)) {
             return Err(Invalid::missing("account_id").into());
         }
@@ -65,10 +65,10 @@ impl Queries {
             };
             (order.copied(), order.and_then(|order| ledger.stop_price(order.id)))
         };
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         let (open, stop) = seen.value;
         let last = seen.sequence;
-        let read = move |reading: &Reading| {
+        let read = move |reading: &HistoryReader| {
             let Some(id) = (match open {
                 Some(order) => Some(order.id),
                 None => past_order_id(reading, named, account, last)?,
@@ -95,16 +95,16 @@ impl Queries {
         Ok(pb::GetOrderResponse { order: Some(order), fills, position: Some(seen.position) })
     }
 
-    pub(super) async fn list_orders(&self, asked: pb::ListOrdersRequest) -> Result<pb::ListOrdersResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let wanted = Wanted {
-            account: request::account_id_or_all(asked.account_id),
-            market: request::market_id_or_all(asked.market_id),
-            side: request::side_or_both(asked.side, "side")?,
-            ended: asked.include_ended,
+    pub(super) async fn list_orders(&self, req: pb::ListOrdersRequest) -> Result<pb::ListOrdersResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let wanted = OrderFilter {
+            account: request::account_id_or_all(req.account_id),
+            market: request::market_id_or_all(req.market_id),
+            side: request::side_or_both(req.side, "side")?,
+            ended: req.include_ended,
         };
-        let filters = [asked.account_id, u64::from(asked.market_id), asked.side as u64, u64::from(asked.include_ended)];
-        let page = PageQuery::of(asked.page.as_ref(), "orders", &filters)?;
+        let filters = [req.account_id, u64::from(req.market_id), req.side as u64, u64::from(req.include_ended)];
+        let page = PageQuery::of(req.page.as_ref(), "orders", &filters)?;
         match (wanted.account, wanted.market) {
             (None, _) if wanted.ended => {
                 return Err(Invalid::new("account_id", Reason::Missing, "is required with include_ended").into());
@@ -115,21 +115,23 @@ impl Queries {
             _ => {}
         }
         let find = move |ledger: &Ledger| {
-            names_something(ledger, wanted.account, wanted.market)?;
+            check_exists(ledger, wanted.account, wanted.market)?;
             open_orders(ledger, wanted, &page)
         };
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         let (orders, next) = match (seen.value?, wanted.account) {
-            (Live::Page(orders, next), _) => (orders, next),
-            (Live::AskIndex, Some(account)) => return self.orders_of(account, wanted, page, seen.sequence).await,
-            (Live::AskIndex, None) => {
+            (LiveResult::Page(orders, next), _) => (orders, next),
+            (LiveResult::NeedsIndex, Some(account)) => {
+                return self.orders_of(account, wanted, page, seen.sequence).await;
+            }
+            (LiveResult::NeedsIndex, None) => {
                 let message = format!(
-                    "has more than {LOOK_ORDERS_MAX} open orders: also specify an account, or use StreamOrderBook"
+                    "has more than {SCAN_ORDERS_MAX} open orders: also specify an account, or use StreamOrderBook"
                 );
                 return Err(Invalid::new("market_id", Reason::TooMany, message).into());
             }
         };
-        let read = move |reading: &Reading| {
+        let read = move |reading: &HistoryReader| {
             let mut events = EventReader::new(reading);
             let mut shown = Vec::with_capacity(orders.len());
             for order in orders {
@@ -152,62 +154,64 @@ impl Queries {
     async fn orders_of(
         &self,
         account: AccountId,
-        wanted: Wanted,
+        wanted: OrderFilter,
         page: PageQuery,
         before: Sequence,
-    ) -> Result<pb::ListOrdersResponse, Refusal> {
+    ) -> Result<pb::ListOrdersResponse, ApiError> {
         let limit = wanted.candidates(&page);
-        let find = move |reading: &Reading| {
+        let find = move |reading: &HistoryReader| {
             let mut walk = Walk::new(&page, before)?;
             Ok(walk.next(reading, HistoryKey::OrdersOf(account), limit)?.unwrap_or_default())
         };
         let candidates = self.history.read(find).await?;
-        let look = move |ledger: &Ledger| {
+        let inspect = move |ledger: &Ledger| {
             let newer = ledger.orders_newest_first(account).take_while(|order| order.id.0 > before.0);
             let newer = newer.take(CANDIDATES_MAX + 1);
             let known = candidates.iter().filter_map(|id| ledger.order(OrderId(id.0)));
             let open: HashMap<OrderId, Order> = newer.chain(known).map(|order| (order.id, *order)).collect();
             open
         };
-        let seen = self.reads.look(request::Consistency::Stale, look).await?;
+        let seen = self.reads.inspect(request::Consistency::Stale, inspect).await?;
         let (open, last) = (seen.value, seen.sequence);
         if open.keys().filter(|id| id.0 > before.0).count() > CANDIDATES_MAX {
-            return Err(Refusal::Overloaded("new orders while the list was being read"));
+            return Err(ApiError::Overloaded("new orders while the list was being read"));
         }
-        let read = move |reading: &Reading| past_orders(reading, account, wanted, &page, last, &open);
+        let read = move |reading: &HistoryReader| past_orders(reading, account, wanted, &page, last, &open);
         let (orders, next_page_token) = self.history.read(read).await?;
         Ok(pb::ListOrdersResponse { orders, next_page_token, position: Some(seen.position) })
     }
 }
 
 /// The result of listing orders from the live state.
-enum Live {
+enum LiveResult {
     /// A page of open orders.
     Page(Vec<Order>, String),
     /// The index is needed, because there are too many orders for one short read or ended orders are requested.
-    AskIndex,
+    NeedsIndex,
 }
 
 /// Returns a page of open orders by id, if one short read of the state can produce it.
-fn open_orders(ledger: &Ledger, wanted: Wanted, page: &PageQuery) -> Result<Live, Refusal> {
+fn open_orders(ledger: &Ledger, wanted: OrderFilter, page: &PageQuery) -> Result<LiveResult, ApiError> {
     let count = match (wanted.account, wanted.market.and_then(|market| ledger.book(market))) {
         (Some(account), _) => ledger.order_count(account),
         (None, Some(book)) => book.order_count(Side::Buy) + book.order_count(Side::Sell),
         (None, None) => 0,
     };
-    if wanted.ended || count > LOOK_ORDERS_MAX {
-        return Ok(Live::AskIndex);
+    if wanted.ended || count > SCAN_ORDERS_MAX {
+        return Ok(LiveResult::NeedsIndex);
     }
     let after = page.after_within(ledger.sequence())?;
-    let behind = |order: &&Order| match after {
+    let is_after_cursor = |order: &&Order| match after {
         None => true,
         Some(after) if page.descending => order.id.0 < after.key,
         Some(after) => order.id.0 > after.key,
     };
     let mut orders: Vec<&Order> = match (wanted.account, wanted.market) {
-        (Some(account), _) => ledger.orders(account).filter(|order| wanted.shows(order)).filter(behind).collect(),
+        (Some(account), _) => {
+            ledger.orders(account).filter(|order| wanted.shows(order)).filter(is_after_cursor).collect()
+        }
         (None, Some(market)) => {
-            ledger.market_orders(market).filter(|order| wanted.shows(order)).filter(behind).collect()
+            ledger.market_orders(market).filter(|order| wanted.shows(order)).filter(is_after_cursor).collect()
         }
         (None, None) => Vec::new(),
     };
@@ -218,12 +222,12 @@ fn open_orders(ledger: &Ledger, wanted: Wanted, page: &PageQuery) -> Result<Live
     }
     orders.sort_unstable_by_key(place);
     let token = page.cut(&mut orders, |order| Cursor::at(order.id.0));
-    Ok(Live::Page(orders.into_iter().copied().collect(), token))
+    Ok(LiveResult::Page(orders.into_iter().copied().collect(), token))
 }
 
 /// Resolves an order id or client order id to the id of an order that is not open.
 pub(super) fn past_order_id(
-    reading: &Reading,
+    reading: &HistoryReader,
     named: OrderRef,
     account: Option<AccountId>,
     last: Sequence,
@@ -232,7 +236,7 @@ pub(super) fn past_order_id(
         OrderRef::OrderId(id) => Ok(Some(id)),
         OrderRef::ClientOrderId(id) => {
             let key = CommandKey { scope: Scope::Trading, account: account.unwrap_or_default(), id };
-            let Some(record) = answered(reading, &key, last)? else { return Ok(None) };
+            let Some(record) = command_record(reading, &key, last)? else { return Ok(None) };
             let is_it = |body: &EventBody| matches!(body, EventBody::OrderAccepted(accepted) if accepted.id == id);
             let accepted = record.view().events().find(|(_, body, _)| is_it(body));
             Ok(accepted.map(|(sequence, ..)| OrderId(sequence.0)))
@@ -243,7 +247,7 @@ pub(super) fn past_order_id(
 /// Rebuilds an order from its events up to `last`, or returns `None` if there is no such order. Stops early if
 /// `on_fill` returns `false`.
 fn rebuild(
-    reading: &Reading,
+    reading: &HistoryReader,
     events: &mut EventReader<'_>,
     id: OrderId,
     last: Sequence,
@@ -312,9 +316,9 @@ fn live(order: &Order, terms: &OrderTerms, accepted_at: Timestamp) -> pb::Order 
 
 /// Returns a page of an account's orders as of event `last`. `open` holds those that are still open.
 fn past_orders(
-    reading: &Reading,
+    reading: &HistoryReader,
     account: AccountId,
-    wanted: Wanted,
+    wanted: OrderFilter,
     page: &PageQuery,
     last: Sequence,
     open: &HashMap<OrderId, Order>,
@@ -349,10 +353,10 @@ fn past_orders(
     Ok((orders, token))
 }
 
-fn no_order(named: OrderRef) -> Refusal {
+fn no_order(named: OrderRef) -> ApiError {
     let key = match named {
         OrderRef::OrderId(id) => id.to_string(),
         OrderRef::ClientOrderId(id) => format!("{:032x}", id.0),
     };
-    Refusal::NotFound { what: "order", key }
+    ApiError::NotFound { what: "order", key }
 }

@@ -6,8 +6,8 @@
 use std::fmt::Write as _;
 use std::ops::Bound;
 
-use crate::errors::Refusal;
-use crate::limits::{LOOK_ITEMS_MAX, LOOK_ORDERS_MAX, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX};
+use crate::errors::ApiError;
+use crate::limits::{PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, SCAN_ITEMS_MAX, SCAN_ORDERS_MAX};
 use counterfoil_core::digest::hash64;
 use counterfoil_core::types::Sequence;
 use counterfoil_proto::convert::{Invalid, Reason, request};
@@ -89,11 +89,11 @@ impl PageQuery {
     /// token with any key, and even a genuine key can be after `last` on a lagging node.
     ///
     /// # Errors
-    /// Returns [`Refusal::SequenceOutOfRange`] if the key is after `last`.
-    pub fn after_within(&self, last: Sequence) -> Result<Option<Cursor>, Refusal> {
+    /// Returns [`ApiError::SequenceOutOfRange`] if the key is after `last`.
+    pub fn after_within(&self, last: Sequence) -> Result<Option<Cursor>, ApiError> {
         match self.after {
             Some(after) if after.key > last.0 => {
-                Err(Refusal::SequenceOutOfRange { field: "page.token", asked: Sequence(after.key), last })
+                Err(ApiError::SequenceOutOfRange { field: "page.token", requested: Sequence(after.key), last })
             }
             after => Ok(after),
         }
@@ -103,17 +103,17 @@ impl PageQuery {
     /// short. `from` yields the items after an id, in the page's direction.
     ///
     /// # Errors
-    /// Returns [`Refusal::SequenceOutOfRange`] if the previous page ended after `last`.
-    pub fn look_through<T, I: Iterator<Item = T>>(
+    /// Returns [`ApiError::SequenceOutOfRange`] if the previous page ended after `last`.
+    pub fn scan_by_id<T, I: Iterator<Item = T>>(
         &self,
         last: Sequence,
         from: impl FnOnce(Bound<u64>) -> I,
         id: impl Fn(&T) -> u64,
         shows: impl Fn(&T) -> bool,
-    ) -> Result<(Vec<T>, String), Refusal> {
+    ) -> Result<(Vec<T>, String), ApiError> {
         let after = self.after_within(last)?.map_or(Bound::Unbounded, |after| Bound::Excluded(after.key));
-        let candidates: Vec<T> = from(after).take(LOOK_ORDERS_MAX).collect();
-        let end = candidates.last().filter(|_| candidates.len() == LOOK_ORDERS_MAX).map(&id);
+        let candidates: Vec<T> = from(after).take(SCAN_ORDERS_MAX).collect();
+        let end = candidates.last().filter(|_| candidates.len() == SCAN_ORDERS_MAX).map(&id);
         let mut shown: Vec<T> = candidates.into_iter().filter(shows).take(self.size + 1).collect();
         let token = self.cut(&mut shown, |item| Cursor::at(id(item)));
         let token = if token.is_empty() { end.map(|id| self.token(Cursor::at(id))).unwrap_or_default() } else { token };
@@ -122,9 +122,9 @@ impl PageQuery {
 
     /// Returns a page of a list sorted by cursor. Items may have been removed since the previous page.
     pub fn pick<T>(&self, all: impl Iterator<Item = (Cursor, T)>) -> (Vec<T>, String) {
-        let is_behind =
+        let is_after_cursor =
             |at: Cursor| self.after.is_none_or(|after| if self.descending { at < after } else { at > after });
-        let mut shown: Vec<_> = all.filter(|(at, _)| is_behind(*at)).collect();
+        let mut shown: Vec<_> = all.filter(|(at, _)| is_after_cursor(*at)).collect();
         if self.descending {
             shown.reverse();
         }
@@ -143,16 +143,15 @@ impl PageQuery {
         let count = all.len();
         // The key is the 1-based position of the last item scanned.
         let key = self.after.map(|after| usize::try_from(after.key).unwrap_or(usize::MAX));
-        let looked_at = match key {
+        let scanned = match key {
             None => 0,
             Some(key) if self.descending => (count + 1).saturating_sub(key).min(count),
             Some(key) => key.min(count),
         };
-        let cursor =
-            |looked_at: usize| Cursor::at(if self.descending { count + 1 - looked_at } else { looked_at } as u64);
+        let cursor = |scanned: usize| Cursor::at(if self.descending { count + 1 - scanned } else { scanned } as u64);
         let in_order: Box<dyn Iterator<Item = T>> = if self.descending { Box::new(all.rev()) } else { Box::new(all) };
-        let (mut shown, mut end) = (Vec::new(), looked_at);
-        for item in in_order.skip(looked_at).take(LOOK_ITEMS_MAX) {
+        let (mut shown, mut end) = (Vec::new(), scanned);
+        for item in in_order.skip(scanned).take(SCAN_ITEMS_MAX) {
             end += 1;
             if shows(&item) {
                 shown.push((cursor(end), item));
@@ -248,21 +247,21 @@ mod tests {
     }
 
     #[test]
-    fn one_look_goes_through_some_of_a_long_list() {
-        let all: Vec<usize> = (1..=2 * LOOK_ITEMS_MAX + 5).collect();
-        let rare = |item: &usize| item.is_multiple_of(LOOK_ITEMS_MAX - 3);
+    fn one_read_scans_a_bounded_part_of_a_long_list() {
+        let all: Vec<usize> = (1..=2 * SCAN_ITEMS_MAX + 5).collect();
+        let rare = |item: &usize| item.is_multiple_of(SCAN_ITEMS_MAX - 3);
         for descending in [false, true] {
             let (mut seen, mut token, mut looks) = (Vec::new(), String::new(), Vec::new());
             loop {
                 let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("valid page");
-                let looked_at = std::cell::Cell::new(0);
+                let scanned = std::cell::Cell::new(0);
                 let shows = |item: &usize| {
-                    looked_at.set(looked_at.get() + 1);
+                    scanned.set(scanned.get() + 1);
                     rare(item)
                 };
                 let (mut items, next) = query.sift(all.iter().copied(), shows);
                 seen.append(&mut items);
-                looks.push(looked_at.get());
+                looks.push(scanned.get());
                 token = next;
                 if token.is_empty() {
                     break;
@@ -270,12 +269,12 @@ mod tests {
             }
             seen.sort_unstable();
             assert_eq!(seen, all.iter().copied().filter(rare).collect::<Vec<_>>(), "descending {descending}");
-            assert_eq!(looks, [LOOK_ITEMS_MAX, LOOK_ITEMS_MAX, 5], "descending {descending}");
+            assert_eq!(looks, [SCAN_ITEMS_MAX, SCAN_ITEMS_MAX, 5], "descending {descending}");
         }
     }
 
     #[test]
-    fn what_stays_is_shown_once_although_other_items_go() {
+    fn remaining_items_appear_once_despite_removals() {
         for descending in [false, true] {
             let mut all: Vec<u64> = (1..=23).collect();
             let (mut seen, mut token) = (Vec::new(), String::new());
@@ -326,7 +325,11 @@ mod tests {
                 PageQuery { after: Some(read_token(&forged, query.query).expect("well formed")), descending, ..query };
             assert!(matches!(
                 forged.after_within(Sequence(9)),
-                Err(Refusal::SequenceOutOfRange { field: "page.token", asked: Sequence(u64::MAX), last: Sequence(9) })
+                Err(ApiError::SequenceOutOfRange {
+                    field: "page.token",
+                    requested: Sequence(u64::MAX),
+                    last: Sequence(9)
+                })
             ));
             let shown = forged.slice([1, 2, 3].into_iter()).0;
             assert_eq!(shown, if descending { vec![3] } else { Vec::new() }, "the key is clamped to the list's end");

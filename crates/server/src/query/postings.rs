@@ -10,9 +10,9 @@ use std::collections::BTreeSet;
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
 use super::reference::no_account;
-use super::trail::Trail;
-use crate::errors::Refusal;
-use crate::history::{EventReader, ReadFault, Reading};
+use super::trail::PostingChain;
+use crate::errors::ApiError;
+use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::LIST_EVENTS_MAX;
 use counterfoil_core::event::Posting;
 use counterfoil_core::ledger::records::Balance;
@@ -32,14 +32,14 @@ const STEP_BYTES_MAX: usize = 1 << 20;
 impl Queries {
     pub(super) async fn list_postings(
         &self,
-        asked: pb::ListPostingsRequest,
-    ) -> Result<pb::ListPostingsResponse, Refusal> {
-        let (from_time, until_time) = (asked.from_time, asked.until_time);
-        let filters = [asked.account_id, u64::from(asked.asset_id), from_time, until_time];
+        req: pb::ListPostingsRequest,
+    ) -> Result<pb::ListPostingsResponse, ApiError> {
+        let (from_time, until_time) = (req.from_time, req.until_time);
+        let filters = [req.account_id, u64::from(req.asset_id), from_time, until_time];
         // Omit unset times from the digest, so that tokens from before the time filters existed stay valid.
         let filters = if (from_time, until_time) == (0, 0) { &filters[..2] } else { &filters[..] };
-        let page = PageQuery::of(asked.page.as_ref(), "postings", filters)?;
-        let (shown, position) = self.read_postings(&asked, page, |_, _, shown| Ok(shown)).await?;
+        let page = PageQuery::of(req.page.as_ref(), "postings", filters)?;
+        let (shown, position) = self.read_postings(&req, page, |_, _, shown| Ok(shown)).await?;
         let (postings, next_page_token) = shown;
         Ok(pb::ListPostingsResponse { postings, next_page_token, position: Some(position) })
     }
@@ -48,14 +48,14 @@ impl Queries {
     /// response reflects.
     pub(super) async fn read_postings<T: Send + 'static>(
         &self,
-        asked: &pb::ListPostingsRequest,
+        req: &pb::ListPostingsRequest,
         page: PageQuery,
-        make: impl FnOnce(&Reading, Sequence, Shown) -> Result<T, ReadFault> + Send + 'static,
-    ) -> Result<(T, pb::Position), Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let account = request::account_id(asked.account_id, "account_id")?;
-        let asset = request::asset_id_or_all(asked.asset_id);
-        let (from_time, until_time) = (asked.from_time, asked.until_time);
+        make: impl FnOnce(&HistoryReader, Sequence, PostingPage) -> Result<T, ReadFault> + Send + 'static,
+    ) -> Result<(T, pb::Position), ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let account = request::account_id(req.account_id, "account_id")?;
+        let asset = request::asset_id_or_all(req.asset_id);
+        let (from_time, until_time) = (req.from_time, req.until_time);
         let find = move |ledger: &Ledger| {
             ledger.account(account)?;
             Some(match asset {
@@ -63,10 +63,10 @@ impl Queries {
                 None => ledger.balances(account).copied().collect(),
             })
         };
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         let balances = seen.value.ok_or_else(|| no_account(account))?;
         let last = seen.sequence;
-        let read = move |reading: &Reading| {
+        let read = move |reading: &HistoryReader| {
             let before = |time| reading.last_before(Timestamp(time), last);
             let first = if from_time == 0 { Sequence(1) } else { before(from_time)?.plus(1) };
             let end = if until_time == 0 { last } else { before(until_time)? };
@@ -78,22 +78,22 @@ impl Queries {
 }
 
 /// A page of postings and the next page's token.
-pub(super) type Shown = (Vec<pb::PostingEntry>, String);
+pub(super) type PostingPage = (Vec<pb::PostingEntry>, String);
 
 /// Returns a page of the postings to `balances` in events `first..=last`. A short page may still have a next page.
 fn postings(
-    reading: &Reading,
+    reading: &HistoryReader,
     (account, asset): (AccountId, Option<AssetId>),
     balances: &[Balance],
     page: &PageQuery,
     (first, last): (Sequence, Sequence),
-) -> Result<Shown, ReadFault> {
+) -> Result<PostingPage, ReadFault> {
     if first > last {
-        return Ok(Shown::default());
+        return Ok(PostingPage::default());
     }
     let begin = if page.descending { last } else { first };
     let from = page.after_within(last)?.map_or(begin, |after| Sequence(after.key));
-    let sought = balances.iter().filter(|balance| !Trail::is_known(balance, from, page.descending));
+    let sought = balances.iter().filter(|balance| !PostingChain::is_known(balance, from, page.descending));
     if sought.take(TRAILS_SOUGHT_MAX + 1).count() <= TRAILS_SOUGHT_MAX {
         return by_trails(reading, balances, page, (from, first, last));
     }
@@ -140,17 +140,17 @@ fn counterparties(posting: &Posting, all: &[Posting]) -> Vec<u64> {
 }
 
 fn by_trails(
-    reading: &Reading,
+    reading: &HistoryReader,
     balances: &[Balance],
     page: &PageQuery,
     (from, first, last): (Sequence, Sequence, Sequence),
-) -> Result<Shown, ReadFault> {
+) -> Result<PostingPage, ReadFault> {
     let mut events = EventReader::new(reading);
     let mut trails = Vec::with_capacity(balances.len());
     // The next event of each balance, with the balance's index.
     let mut heads = BTreeSet::new();
     for (place, balance) in balances.iter().enumerate() {
-        let mut trail = Trail::begin(balance, from, page.descending, &mut events)?;
+        let mut trail = PostingChain::begin(balance, from, page.descending, &mut events)?;
         heads.extend(trail.next(&mut events)?.map(|event| (event, place)));
         trails.push(trail);
     }
@@ -187,11 +187,11 @@ fn by_trails(
 
 /// Scans the journal from `from` in the page's direction, within events `least..=last`.
 fn by_journal(
-    reading: &Reading,
+    reading: &HistoryReader,
     is_wanted: impl Fn(&Posting) -> bool,
     page: &PageQuery,
     (from, least, last): (Sequence, Sequence, Sequence),
-) -> Result<Shown, ReadFault> {
+) -> Result<PostingPage, ReadFault> {
     let mut shown: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
     let (mut at, mut read) = (from, 0);
     while at >= least && at <= last && shown.len() <= page.size {
@@ -216,7 +216,7 @@ fn by_journal(
 
 /// Returns the entries of events `first..=end`, in the page's direction.
 fn found(
-    reading: &Reading,
+    reading: &HistoryReader,
     is_wanted: &impl Fn(&Posting) -> bool,
     page: &PageQuery,
     (first, end): (Sequence, Sequence),
@@ -226,7 +226,7 @@ fn found(
         reading.check()?;
         let records = reading.records(next, STEP_RECORDS_MAX, STEP_BYTES_MAX)?;
         // Every applied event is in the journal, so an empty read is a fault.
-        next = records.last().map(|record| record.view().last_sequence().plus(1)).ok_or(Refusal::Faulty)?;
+        next = records.last().map(|record| record.view().last_sequence().plus(1)).ok_or(ApiError::Faulty)?;
         for record in &records {
             let inside = record.view().events().filter(|(sequence, ..)| (first..=end).contains(sequence));
             for (sequence, _, postings) in inside {

@@ -2,7 +2,7 @@
 
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::limits::HOLDS_MAX;
 use counterfoil_core::Ledger;
 use counterfoil_core::types::{AccountId, Code};
@@ -11,10 +11,10 @@ use counterfoil_proto::convert::{Invalid, request, state};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
-    pub(super) async fn get_asset(&self, asked: pb::GetAssetRequest) -> Result<pb::GetAssetResponse, Refusal> {
+    pub(super) async fn get_asset(&self, req: pb::GetAssetRequest) -> Result<pb::GetAssetResponse, ApiError> {
         use pb::get_asset_request::Key;
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let key = asked.key.ok_or_else(|| Invalid::missing("key"))?;
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let key = req.key.ok_or_else(|| Invalid::missing("key"))?;
         let name = match &key {
             Key::AssetId(id) => request::asset_id(*id, "asset_id")?.to_string(),
             Key::Code(code) => code.clone(),
@@ -23,27 +23,27 @@ impl Queries {
             Key::AssetId(id) => ledger.asset(counterfoil_core::types::AssetId(id)).map(state::asset),
             Key::Code(code) => Code::new(&code).and_then(|code| ledger.asset_by_code(code)).map(state::asset),
         };
-        let seen = self.reads.look(consistency, find).await?;
-        let asset = seen.value.ok_or(Refusal::NotFound { what: "asset", key: name })?;
+        let seen = self.reads.inspect(consistency, find).await?;
+        let asset = seen.value.ok_or(ApiError::NotFound { what: "asset", key: name })?;
         Ok(pb::GetAssetResponse { asset: Some(asset), position: Some(seen.position) })
     }
 
-    pub(super) async fn list_assets(&self, asked: pb::ListAssetsRequest) -> Result<pb::ListAssetsResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let page = PageQuery::of(asked.page.as_ref(), "assets", &[])?;
+    pub(super) async fn list_assets(&self, req: pb::ListAssetsRequest) -> Result<pb::ListAssetsResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let page = PageQuery::of(req.page.as_ref(), "assets", &[])?;
         let list = move |ledger: &Ledger| {
             let (assets, token) = page.slice(ledger.assets());
             (assets.into_iter().map(state::asset).collect(), token)
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (assets, next_page_token) = seen.value;
         Ok(pb::ListAssetsResponse { assets, next_page_token, position: Some(seen.position) })
     }
 
-    pub(super) async fn get_market(&self, asked: pb::GetMarketRequest) -> Result<pb::GetMarketResponse, Refusal> {
+    pub(super) async fn get_market(&self, req: pb::GetMarketRequest) -> Result<pb::GetMarketResponse, ApiError> {
         use pb::get_market_request::Key;
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let key = asked.key.ok_or_else(|| Invalid::missing("key"))?;
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let key = req.key.ok_or_else(|| Invalid::missing("key"))?;
         let name = match &key {
             Key::MarketId(id) => request::market_id(*id, "market_id")?.to_string(),
             Key::Symbol(symbol) => symbol.clone(),
@@ -56,26 +56,26 @@ impl Queries {
             let schedule = ledger.schedule(market.id).map(phase_change).collect();
             Some(pb::Market { schedule, ..state::market(market) })
         };
-        let seen = self.reads.look(consistency, find).await?;
-        let market = seen.value.ok_or(Refusal::NotFound { what: "market", key: name })?;
+        let seen = self.reads.inspect(consistency, find).await?;
+        let market = seen.value.ok_or(ApiError::NotFound { what: "market", key: name })?;
         Ok(pb::GetMarketResponse { market: Some(market), position: Some(seen.position) })
     }
 
-    pub(super) async fn list_markets(&self, asked: pb::ListMarketsRequest) -> Result<pb::ListMarketsResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let page = PageQuery::of(asked.page.as_ref(), "markets", &[])?;
+    pub(super) async fn list_markets(&self, req: pb::ListMarketsRequest) -> Result<pb::ListMarketsResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let page = PageQuery::of(req.page.as_ref(), "markets", &[])?;
         let list = move |ledger: &Ledger| {
             let (markets, token) = page.slice(ledger.markets());
             (markets.into_iter().map(state::market).collect(), token)
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (markets, next_page_token) = seen.value;
         Ok(pb::ListMarketsResponse { markets, next_page_token, position: Some(seen.position) })
     }
 
-    pub(super) async fn get_account(&self, asked: pb::GetAccountRequest) -> Result<pb::GetAccountResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let id = request::account_id(asked.account_id, "account_id")?;
+    pub(super) async fn get_account(&self, req: pb::GetAccountRequest) -> Result<pb::GetAccountResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let id = request::account_id(req.account_id, "account_id")?;
         let find = move |ledger: &Ledger| {
             let account = state::account(ledger.account(id)?);
             let balances = ledger.balances(id).map(state::balance).collect();
@@ -88,18 +88,18 @@ impl Queries {
             let position = None;
             Some(pb::GetAccountResponse { account, balances, holds, holds_truncated, position, trading_limits })
         };
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         let answer = seen.value.ok_or_else(|| no_account(id))?;
         Ok(pb::GetAccountResponse { position: Some(seen.position), ..answer })
     }
 
     pub(super) async fn list_accounts(
         &self,
-        asked: pb::ListAccountsRequest,
-    ) -> Result<pb::ListAccountsResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let page = PageQuery::of(asked.page.as_ref(), "accounts", &[])?;
-        let seen = self.reads.look(consistency, move |ledger| accounts(ledger, &page)).await?;
+        req: pb::ListAccountsRequest,
+    ) -> Result<pb::ListAccountsResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let page = PageQuery::of(req.page.as_ref(), "accounts", &[])?;
+        let seen = self.reads.inspect(consistency, move |ledger| accounts(ledger, &page)).await?;
         let (accounts, next_page_token) = seen.value;
         Ok(pb::ListAccountsResponse { accounts, next_page_token, position: Some(seen.position) })
     }
@@ -118,6 +118,6 @@ fn accounts(ledger: &Ledger, page: &PageQuery) -> (Vec<pb::Account>, String) {
 }
 
 /// Returns the `NOT_FOUND` error for an account.
-pub(super) fn no_account(id: AccountId) -> Refusal {
-    Refusal::NotFound { what: "account", key: id.to_string() }
+pub(super) fn no_account(id: AccountId) -> ApiError {
+    ApiError::NotFound { what: "account", key: id.to_string() }
 }

@@ -2,8 +2,8 @@
 
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
-use crate::errors::Refusal;
-use crate::history::{EventReader, ReadFault, Reading};
+use crate::errors::ApiError;
+use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::LIST_EVENTS_MAX;
 use counterfoil_core::Record;
 use counterfoil_core::event::EventBody;
@@ -13,12 +13,12 @@ use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::{Direction, HistoryKey};
 
 impl Queries {
-    pub(super) async fn list_trades(&self, asked: pb::ListTradesRequest) -> Result<pb::ListTradesResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let account = request::account_id_or_all(asked.account_id);
-        let market = request::market_id_or_all(asked.market_id);
-        let filters = [asked.account_id, u64::from(asked.market_id)];
-        let page = PageQuery::of(asked.page.as_ref(), "trades", &filters)?;
+    pub(super) async fn list_trades(&self, req: pb::ListTradesRequest) -> Result<pb::ListTradesResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let account = request::account_id_or_all(req.account_id);
+        let market = request::market_id_or_all(req.market_id);
+        let filters = [req.account_id, u64::from(req.market_id)];
+        let page = PageQuery::of(req.page.as_ref(), "trades", &filters)?;
         let key = match (account, market) {
             (Some(account), _) => HistoryKey::TradesOf(account),
             (None, Some(market)) => HistoryKey::TradesIn(market),
@@ -27,7 +27,7 @@ impl Queries {
                 return Err(Invalid::new("account_id", counterfoil_proto::convert::Reason::Missing, message).into());
             }
         };
-        let exists = self.reads.look(consistency, move |ledger| names_something(ledger, account, market)).await?;
+        let exists = self.reads.inspect(consistency, move |ledger| check_exists(ledger, account, market)).await?;
         exists.value?;
         let (last, position) = (exists.sequence, exists.position);
         let shown = move |record: &Record, sequence, body: &EventBody| match body {
@@ -36,23 +36,23 @@ impl Queries {
             }
             _ => None,
         };
-        let read = move |reading: &Reading| page_of(reading, key, &page, last, shown);
+        let read = move |reading: &HistoryReader| page_of(reading, key, &page, last, shown);
         let (trades, next_page_token) = self.history.read(read).await?;
         Ok(pb::ListTradesResponse { trades, next_page_token, position: Some(position) })
     }
 }
 
 /// Checks that the account and the market exist, if they are given.
-pub(super) fn names_something(
+pub(super) fn check_exists(
     ledger: &counterfoil_core::Ledger,
     account: Option<AccountId>,
     market: Option<MarketId>,
-) -> Result<(), Refusal> {
+) -> Result<(), ApiError> {
     if let Some(id) = account.filter(|id| ledger.account(*id).is_none()) {
         return Err(super::reference::no_account(id));
     }
     if let Some(id) = market.filter(|id| ledger.market(*id).is_none()) {
-        return Err(Refusal::NotFound { what: "market", key: id.to_string() });
+        return Err(ApiError::NotFound { what: "market", key: id.to_string() });
     }
     Ok(())
 }
@@ -60,7 +60,7 @@ pub(super) fn names_something(
 /// Returns a page of the events indexed under `key` up to event `last`, filtered and converted by `shown`. A short page
 /// may still have a next page.
 pub(in crate::query) fn page_of<T>(
-    reading: &Reading,
+    reading: &HistoryReader,
     key: HistoryKey,
     page: &PageQuery,
     last: Sequence,
@@ -95,12 +95,12 @@ pub(in crate::query) struct Walk {
 
 impl Walk {
     /// Creates a scan that starts after the previous page and covers events up to `last`.
-    pub(in crate::query) fn new(page: &PageQuery, last: Sequence) -> Result<Self, Refusal> {
+    pub(in crate::query) fn new(page: &PageQuery, last: Sequence) -> Result<Self, ApiError> {
         let direction = if page.descending { Direction::Backward } else { Direction::Forward };
         let first = if page.descending { last } else { Sequence(0) };
         let mut walk = Self { from: Some(first), last, direction };
         if let Some(after) = page.after_within(last)? {
-            walk.step_behind(Sequence(after.key));
+            walk.step_past(Sequence(after.key));
         }
         Ok(walk)
     }
@@ -108,7 +108,7 @@ impl Walk {
     /// Returns the next sequences indexed under `key`, or `None` at the end.
     pub(in crate::query) fn next(
         &mut self,
-        reading: &Reading,
+        reading: &HistoryReader,
         key: HistoryKey,
         limit: usize,
     ) -> Result<Option<Vec<Sequence>>, ReadFault> {
@@ -116,14 +116,14 @@ impl Walk {
         reading.check()?;
         let mut events = reading.index().scan(key, from, self.direction, limit)?;
         match events.last().copied() {
-            Some(end) if events.len() == limit => self.step_behind(end),
+            Some(end) if events.len() == limit => self.step_past(end),
             _ => self.from = None,
         }
         events.retain(|event| *event <= self.last);
         Ok(Some(events))
     }
 
-    fn step_behind(&mut self, event: Sequence) {
+    fn step_past(&mut self, event: Sequence) {
         self.from = match self.direction {
             Direction::Forward => event.0.checked_add(1).map(Sequence).filter(|next| *next <= self.last),
             Direction::Backward => event.0.checked_sub(1).map(Sequence),

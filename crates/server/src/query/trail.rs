@@ -4,7 +4,7 @@
 //! posting. The newest postings can therefore be read without a search, and any other posting is reached by walking
 //! back from the next index entry after it.
 
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::history::{EventReader, ReadFault};
 use counterfoil_core::event::Posting;
 use counterfoil_core::ledger::records::Balance;
@@ -13,7 +13,7 @@ use counterfoil_store::index::{Direction, HistoryKey};
 
 /// An iterator over the events that changed one balance, in either direction.
 #[derive(Debug)]
-pub struct Trail {
+pub struct PostingChain {
     balance: Balance,
     backward: bool,
     /// Backward: the last event returned. Forward: the first event not yet searched for.
@@ -23,7 +23,7 @@ pub struct Trail {
     begun: bool,
 }
 
-impl Trail {
+impl PostingChain {
     /// Returns whether the balance alone determines where iteration from `from` starts, or that it is empty, with no
     /// seek.
     #[must_use]
@@ -110,7 +110,7 @@ impl Trail {
         let first = postings.iter().find(|posting| self.is_of(posting));
         let before = first.and_then(|first| event.0.checked_sub(first.back)).map(Sequence);
         // A broken chain means that the journal differs from what the ledger wrote.
-        Ok(before.filter(|before| *before < event).ok_or(Refusal::Faulty)?)
+        Ok(before.filter(|before| *before < event).ok_or(ApiError::Faulty)?)
     }
 }
 
@@ -123,9 +123,9 @@ mod tests {
     use counterfoil_store::engine::{Engine, EngineOptions};
 
     #[tokio::test]
-    async fn what_a_balance_says_itself_is_not_looked_for() {
-        let folder = tempfile::tempdir().expect("create a temporary directory");
-        let (engine, _) = Engine::open(folder.path(), EngineOptions::default()).expect("open a new store");
+    async fn chain_start_known_from_the_balance_needs_no_read() {
+        let dir = tempfile::tempdir().expect("create a temporary directory");
+        let (engine, _) = Engine::open(dir.path(), EngineOptions::default()).expect("open a new store");
         let history = History::new(engine.readers(), 1, FaultCell::default());
         let balance = |postings| Balance {
             account: AccountId(1),
@@ -138,10 +138,10 @@ mod tests {
             last_posting: Sequence(7),
         };
         // The journal is empty, so any attempt to read an event fails.
-        let walk = move |reading: &crate::history::Reading| {
+        let walk = move |reading: &crate::history::HistoryReader| {
             let mut events = EventReader::new(reading);
             let mut all = |postings, from, backward| {
-                let mut trail = Trail::begin(&balance(postings), Sequence(from), backward, &mut events)?;
+                let mut trail = PostingChain::begin(&balance(postings), Sequence(from), backward, &mut events)?;
                 let first = trail.next(&mut events)?;
                 Ok::<_, ReadFault>((first, if postings == 1 { trail.next(&mut events)? } else { None }))
             };

@@ -2,9 +2,9 @@
 
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
-use super::postings::Shown;
-use crate::errors::Refusal;
-use crate::history::{EventReader, ReadFault, Reading};
+use super::postings::PostingPage;
+use crate::errors::ApiError;
+use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::PAGE_SIZE_MAX;
 use counterfoil_core::command::{CommandKey, Scope, TransferMode};
 use counterfoil_core::event::EventBody;
@@ -16,12 +16,12 @@ use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::{Direction, HistoryKey};
 
 impl Queries {
-    pub(super) async fn get_transfer(&self, asked: pb::GetTransferRequest) -> Result<pb::GetTransferResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let id = request::client_id(&asked.transfer_id, "transfer_id")?;
-        let seen = self.reads.look(consistency, move |ledger: &Ledger| ledger.pending(id).is_some()).await?;
+    pub(super) async fn get_transfer(&self, req: pb::GetTransferRequest) -> Result<pb::GetTransferResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let id = request::client_id(&req.transfer_id, "transfer_id")?;
+        let seen = self.reads.inspect(consistency, move |ledger: &Ledger| ledger.pending(id).is_some()).await?;
         let (pending, last) = (seen.value, seen.sequence);
-        let read = move |reading: &Reading| transfer(reading, id, pending, last);
+        let read = move |reading: &HistoryReader| transfer(reading, id, pending, last);
         let answer = self.history.read(read).await?.ok_or_else(|| no_transfer(id))?;
         Ok(pb::GetTransferResponse { position: Some(seen.position), ..answer })
     }
@@ -29,20 +29,20 @@ impl Queries {
     /// Lists an account's transfers by scanning its postings.
     pub(super) async fn list_transfers(
         &self,
-        asked: pb::ListTransfersRequest,
-    ) -> Result<pb::ListTransfersResponse, Refusal> {
-        let pb::ListTransfersRequest { account_id, asset_id, from_time, until_time, code, consistency, .. } = asked;
-        let user_data = request::user_data(&asked.user_data, "user_data")?;
+        req: pb::ListTransfersRequest,
+    ) -> Result<pb::ListTransfersResponse, ApiError> {
+        let pb::ListTransfersRequest { account_id, asset_id, from_time, until_time, code, consistency, .. } = req;
+        let user_data = request::user_data(&req.user_data, "user_data")?;
         let own = [user_data as u64, (user_data >> u64::BITS) as u64];
         let filters = [account_id, asset_id.into(), from_time, until_time, code.into(), own[0], own[1]];
-        let page = PageQuery::of(asked.page.as_ref(), "transfers", &filters)?;
+        let page = PageQuery::of(req.page.as_ref(), "transfers", &filters)?;
         // Scan a full page of postings, because many of them do not belong to transfers.
         let looked = page.sized(PAGE_SIZE_MAX);
         let postings = pb::ListPostingsRequest { account_id, asset_id, page: None, consistency, from_time, until_time };
         let is_asked = move |it: &pb::Transfer| {
-            (code == 0 || it.code == code) && (user_data == 0 || it.user_data == asked.user_data)
+            (code == 0 || it.code == code) && (user_data == 0 || it.user_data == req.user_data)
         };
-        let make = move |reading: &Reading, last, (entries, token): Shown| {
+        let make = move |reading: &HistoryReader, last, (entries, token): PostingPage| {
             let (mut found, mut events) = (Vec::new(), EventReader::new(reading));
             for entry in &entries {
                 let Some(id) = transferred(&mut events, entry)? else { continue };
@@ -68,15 +68,15 @@ impl Queries {
 
     pub(super) async fn get_command_result(
         &self,
-        asked: pb::GetCommandResultRequest,
-    ) -> Result<pb::GetCommandResultResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let key = request::command_key(&asked)?;
-        let seen = self.reads.look(consistency, |_| ()).await?;
+        req: pb::GetCommandResultRequest,
+    ) -> Result<pb::GetCommandResultResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let key = request::command_key(&req)?;
+        let seen = self.reads.inspect(consistency, |_| ()).await?;
         let last = seen.sequence;
-        let record = self.history.read(move |reading| answered(reading, &key, last)).await?;
-        let record = record.ok_or_else(|| Refusal::NotFound { what: "command", key: format!("{:032x}", key.id.0) })?;
-        let result = result::result(asked.id, &Summary::of(record.view()), false);
+        let record = self.history.read(move |reading| command_record(reading, &key, last)).await?;
+        let record = record.ok_or_else(|| ApiError::NotFound { what: "command", key: format!("{:032x}", key.id.0) })?;
+        let result = result::result(req.id, &Summary::of(record.view()), false);
         let principal_id = record.origin.map_or(0, |origin| origin.by.0);
         Ok(pb::GetCommandResultResponse { result: Some(result), position: Some(seen.position), principal_id })
     }
@@ -95,7 +95,11 @@ fn transferred(events: &mut EventReader<'_>, entry: &pb::PostingEntry) -> Result
 }
 
 /// Returns the record of the command with this key, if it is at or before event `last`.
-pub(super) fn answered(reading: &Reading, key: &CommandKey, last: Sequence) -> Result<Option<Record>, ReadFault> {
+pub(super) fn command_record(
+    reading: &HistoryReader,
+    key: &CommandKey,
+    last: Sequence,
+) -> Result<Option<Record>, ReadFault> {
     match reading.index().find(key)? {
         Some(used) if used.sequence <= last => EventReader::new(reading).record(used.sequence).cloned().map(Some),
         _ => Ok(None),
@@ -105,14 +109,14 @@ pub(super) fn answered(reading: &Reading, key: &CommandKey, last: Sequence) -> R
 /// Returns a transfer's state as of event `last`, or `None` if the id is not that of a transfer. `pending` is whether
 /// the transfer is still pending.
 fn transfer(
-    reading: &Reading,
+    reading: &HistoryReader,
     id: CommandId,
     pending: bool,
     last: Sequence,
 ) -> Result<Option<pb::GetTransferResponse>, ReadFault> {
     use pb::TransferState as State;
     let key = CommandKey { scope: Scope::Transfer, account: AccountId(0), id };
-    let Some(record) = answered(reading, &key, last)? else { return Ok(None) };
+    let Some(record) = command_record(reading, &key, last)? else { return Ok(None) };
     let Some((sequence, body, _)) = record.view().events().next() else { return Ok(None) };
     let answer = pb::GetTransferResponse {
         transfer_id: id_bytes(id),
@@ -150,7 +154,7 @@ fn transfer(
 }
 
 /// Returns the amount of a transfer that remains after its reversals up to `last`, or `None` if it has no reversals.
-fn left_of(reading: &Reading, id: CommandId, last: Sequence) -> Result<Option<u64>, ReadFault> {
+fn left_of(reading: &HistoryReader, id: CommandId, last: Sequence) -> Result<Option<u64>, ReadFault> {
     let newest = reading.index().scan(HistoryKey::ReversalsOf(id), last, Direction::Backward, 1)?.pop();
     let Some(newest) = newest else { return Ok(None) };
     let mut events = EventReader::new(reading);
@@ -160,26 +164,26 @@ fn left_of(reading: &Reading, id: CommandId, last: Sequence) -> Result<Option<u6
 
 /// Adds the final state of a transfer that is no longer pending to `answer`.
 fn ended(
-    reading: &Reading,
+    reading: &HistoryReader,
     id: CommandId,
     answer: pb::GetTransferResponse,
 ) -> Result<pb::GetTransferResponse, ReadFault> {
     use pb::TransferState as State;
     let found = reading.index().scan(HistoryKey::EndOf(id), Sequence(0), Direction::Forward, 1)?.pop();
     // The end of every pending transfer is indexed. A missing entry means that the index does not match the journal.
-    let end = found.ok_or(ReadFault::Refused(Refusal::Faulty))?;
+    let end = found.ok_or(ReadFault::Refused(ApiError::Faulty))?;
     let mut events = EventReader::new(reading);
     let (record, body, _) = events.event(end)?;
     let (state, posted_amount) = match body {
         EventBody::PendingPosted(posted) => (State::Posted, event::unsigned(posted.amount)),
         EventBody::PendingVoided(_) => (State::Voided, 0),
         EventBody::PendingExpired(_) => (State::Expired, 0),
-        _ => return Err(ReadFault::Refused(Refusal::Faulty)),
+        _ => return Err(ReadFault::Refused(ApiError::Faulty)),
     };
     let ended_at = record.stamp.time.0;
     Ok(pb::GetTransferResponse { state: state.into(), posted_amount, ended_sequence: end.0, ended_at, ..answer })
 }
 
-fn no_transfer(id: CommandId) -> Refusal {
-    Refusal::NotFound { what: "transfer", key: format!("{:032x}", id.0) }
+fn no_transfer(id: CommandId) -> ApiError {
+    ApiError::NotFound { what: "transfer", key: format!("{:032x}", id.0) }
 }

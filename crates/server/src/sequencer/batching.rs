@@ -9,8 +9,8 @@ use std::collections::VecDeque;
 
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
-use super::{Answer, Batch, Lane, Part};
-use crate::errors::Refusal;
+use super::{Batch, Lane, Part, RequestOutcome};
+use crate::errors::ApiError;
 use crate::limits::SequencerConfig;
 use counterfoil_core::Encode;
 use counterfoil_core::command::{CallerRun, Ticket, append_callers};
@@ -24,7 +24,7 @@ const HEAD_BYTES: usize = 64;
 #[derive(Debug)]
 pub(super) struct Request {
     pub batch: Batch,
-    pub reply: oneshot::Sender<Answer>,
+    pub reply: oneshot::Sender<RequestOutcome>,
     /// The lane of the request's session, if it has one.
     pub lane: Option<Lane>,
     /// The request's share of the queue capacity, released with the request.
@@ -33,7 +33,7 @@ pub(super) struct Request {
 
 /// A request that is waiting for its response.
 #[derive(Debug)]
-struct Open {
+struct PendingRequest {
     batch: Batch,
     lane: Option<Lane>,
     /// The first unit that has not been proposed.
@@ -42,11 +42,11 @@ struct Open {
     waiting: usize,
     parts: Vec<Part>,
     /// `None` once the response has been sent.
-    reply: Option<oneshot::Sender<Answer>>,
+    reply: Option<oneshot::Sender<RequestOutcome>>,
     _permit: Option<OwnedSemaphorePermit>,
 }
 
-impl Open {
+impl PendingRequest {
     /// Returns the size of the part that has not been proposed.
     fn unproposed(&self) -> Unproposed {
         let units = &self.batch.units()[self.next_unit..];
@@ -55,7 +55,7 @@ impl Open {
     }
 
     /// Fails the request and discards its unproposed part. Returns the size of that part.
-    fn refuse(&mut self, refusal: &Refusal) -> Unproposed {
+    fn refuse(&mut self, refusal: &ApiError) -> Unproposed {
         let unproposed = self.unproposed();
         self.next_unit = self.batch.units().len();
         if let Some(lane) = &self.lane {
@@ -70,9 +70,9 @@ impl Open {
 }
 
 impl Unproposed {
-    fn take(&mut self, gone: Self) {
-        self.commands -= gone.commands;
-        self.bytes -= gone.bytes;
+    fn take(&mut self, removed: Self) {
+        self.commands -= removed.commands;
+        self.bytes -= removed.bytes;
     }
 }
 
@@ -90,9 +90,9 @@ pub(super) struct Shares(Vec<Share>);
 
 /// The batcher: holds the pending requests in arrival order.
 #[derive(Debug)]
-pub(super) struct Gatherer {
+pub(super) struct Batcher {
     config: SequencerConfig,
-    open: VecDeque<Open>,
+    open: VecDeque<PendingRequest>,
     /// The number of the first open request.
     first: u64,
     /// The number of the first request that has unproposed commands.
@@ -107,7 +107,7 @@ struct Unproposed {
     bytes: usize,
 }
 
-impl Gatherer {
+impl Batcher {
     pub fn new(config: SequencerConfig) -> Self {
         Self { config, open: VecDeque::new(), first: 0, next: 0, unproposed: Unproposed::default() }
     }
@@ -116,7 +116,7 @@ impl Gatherer {
     pub fn push(&mut self, request: Request) {
         self.unproposed.commands += request.batch.len();
         self.unproposed.bytes += request.batch.bytes().len();
-        self.open.push_back(Open {
+        self.open.push_back(PendingRequest {
             waiting: request.batch.len(),
             batch: request.batch,
             lane: request.lane,
@@ -157,7 +157,7 @@ impl Gatherer {
         while self.has_commands() {
             let open = &mut self.open[(self.next - self.first) as usize];
             if open.lane.as_ref().is_some_and(|lane| !lane.is_open(term)) {
-                let never = open.refuse(&Refusal::SessionClosed);
+                let never = open.refuse(&ApiError::SessionClosed);
                 self.unproposed.take(never);
                 self.next += 1;
                 continue;
@@ -208,7 +208,7 @@ impl Gatherer {
     }
 
     /// Delivers a proposal's outcomes to its requests.
-    pub fn settle(&mut self, shares: Shares, outcome: &Result<Applied, Refusal>) {
+    pub fn settle(&mut self, shares: Shares, outcome: &Result<Applied, ApiError>) {
         for share in shares.0 {
             // A request that failed in the meantime has already been removed.
             let Some(place) = share.request.checked_sub(self.first) else { continue };
@@ -234,7 +234,7 @@ impl Gatherer {
 
     /// Fails every request that still has unproposed commands. Fully proposed requests remain, because their outcome is
     /// still to come.
-    pub fn refuse_unproposed(&mut self, refusal: &Refusal) {
+    pub fn refuse_unproposed(&mut self, refusal: &ApiError) {
         let start = (self.next - self.first) as usize;
         for open in self.open.range_mut(start..) {
             let never = open.refuse(refusal);
@@ -269,15 +269,15 @@ mod tests {
 
     const TICKET: Ticket = Ticket { run: 1, number: 0 };
 
-    fn request(commands: &[Command]) -> (Request, oneshot::Receiver<Answer>) {
+    fn request(commands: &[Command]) -> (Request, oneshot::Receiver<RequestOutcome>) {
         let mut batch = Batch::of(PrincipalId(0), commands.len());
         commands.iter().for_each(|command| batch.push(command));
         let (reply, answer) = oneshot::channel();
         (Request { batch, reply, lane: None, permit: None }, answer)
     }
 
-    fn gatherer(commands_max: usize) -> Gatherer {
-        Gatherer::new(SequencerConfig { proposal_commands_max: commands_max, ..SequencerConfig::default() })
+    fn batcher(commands_max: usize) -> Batcher {
+        Batcher::new(SequencerConfig { proposal_commands_max: commands_max, ..SequencerConfig::default() })
     }
 
     fn ids(bytes: &[u8]) -> Vec<u128> {
@@ -286,39 +286,39 @@ mod tests {
         proposal.commands.iter().map(|command| command.id.0).collect()
     }
 
-    fn applied() -> Result<Applied, Refusal> {
+    fn applied() -> Result<Applied, ApiError> {
         let stamp = Stamp { term: Term(1), index: LogIndex(2), time: Timestamp(9) };
         Ok(Applied { stamp, effects: Arc::new(Effects::default()) })
     }
 
     #[test]
     fn requests_share_a_proposal_and_span_proposals() {
-        let mut gatherer = gatherer(4);
+        let mut batcher = batcher(4);
         let (one, mut first) = request(&[1, 2, 3].map(|id| command(id, false)));
         let (two, mut second) = request(&[4, 5, 6].map(|id| command(id, false)));
-        gatherer.push(one);
-        assert!(!gatherer.fills_proposal());
-        gatherer.push(two);
-        assert!(gatherer.fills_proposal());
-        let (bytes, shares) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        batcher.push(one);
+        assert!(!batcher.fills_proposal());
+        batcher.push(two);
+        assert!(batcher.fills_proposal());
+        let (bytes, shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         assert_eq!(ids(&bytes), [1, 2, 3, 4]);
-        assert!(gatherer.has_commands() && !gatherer.fills_proposal());
-        let (rest, rest_shares) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        assert!(batcher.has_commands() && !batcher.fills_proposal());
+        let (rest, rest_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         assert_eq!(ids(&rest), [5, 6]);
-        assert!(!gatherer.has_commands());
+        assert!(!batcher.has_commands());
 
-        gatherer.settle(shares, &applied());
+        batcher.settle(shares, &applied());
         let parts = first.try_recv().expect("response").expect("applied");
         assert_eq!(parts.iter().map(|part| (part.first, part.count)).collect::<Vec<_>>(), [(0, 3)]);
         assert!(second.try_recv().is_err(), "no response until all parts are applied");
-        gatherer.settle(rest_shares, &applied());
+        batcher.settle(rest_shares, &applied());
         let parts = second.try_recv().expect("response").expect("applied");
         assert_eq!(parts.iter().map(|part| (part.first, part.count)).collect::<Vec<_>>(), [(3, 1), (0, 2)]);
     }
 
     #[test]
-    fn a_chain_is_never_cut() {
-        let mut gatherer = gatherer(3);
+    fn a_chain_is_never_split() {
+        let mut batcher = batcher(3);
         let (all, _answer) = request(&[
             command(1, false),
             command(2, true),
@@ -329,10 +329,10 @@ mod tests {
             command(7, true),
             command(8, false),
         ]);
-        gatherer.push(all);
+        batcher.push(all);
         let mut proposals = Vec::new();
-        while gatherer.has_commands() {
-            proposals.push(ids(&gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true).0));
+        while batcher.has_commands() {
+            proposals.push(ids(&batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true).0));
         }
         assert_eq!(proposals, [vec![1], vec![2, 3, 4], vec![5, 6, 7, 8]]);
     }
@@ -342,79 +342,79 @@ mod tests {
         let size = command(1, false).to_bytes().len();
         let empty = Proposal { ticket: Some(TICKET), ..Proposal::new(Timestamp(9), Vec::new()) }.to_bytes().len();
         let config = SequencerConfig { proposal_bytes_max: empty + 2 * size, ..SequencerConfig::default() };
-        let mut gatherer = Gatherer::new(config);
+        let mut batcher = Batcher::new(config);
         let (all, _answer) = request(&[1, 2, 3].map(|id| command(id, false)));
-        gatherer.push(all);
-        assert_eq!(ids(&gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true).0), [1, 2]);
+        batcher.push(all);
+        assert_eq!(ids(&batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true).0), [1, 2]);
     }
 
     #[test]
-    fn a_failed_proposal_refuses_its_requests_whole() {
-        let mut gatherer = gatherer(2);
+    fn failed_proposal_fails_its_requests_entirely() {
+        let mut batcher = batcher(2);
         let (one, mut first) = request(&[1, 2, 3].map(|id| command(id, false)));
         let (two, mut second) = request(&[command(4, false)]);
-        gatherer.push(one);
-        let (_, shares) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
-        gatherer.push(two);
-        let (_, rest) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
-        gatherer.settle(shares, &Err(Refusal::NoMajority));
-        assert_eq!(first.try_recv().expect("response").err(), Some(Refusal::NoMajority));
-        gatherer.settle(rest, &applied());
+        batcher.push(one);
+        let (_, shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        batcher.push(two);
+        let (_, rest) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        batcher.settle(shares, &Err(ApiError::NoMajority));
+        assert_eq!(first.try_recv().expect("response").err(), Some(ApiError::NoMajority));
+        batcher.settle(rest, &applied());
         assert_eq!(second.try_recv().expect("response").expect("applied").len(), 1);
     }
 
     #[test]
-    fn what_is_not_proposed_is_refused_and_leaves_nothing_behind() {
-        let mut gatherer = gatherer(2);
+    fn unproposed_requests_are_refused_and_discarded() {
+        let mut batcher = batcher(2);
         let (whole, mut first) = request(&[1, 2].map(|id| command(id, false)));
         let (cut, mut second) = request(&[3, 4, 5].map(|id| command(id, false)));
-        gatherer.push(whole);
-        let (_, whole_shares) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
-        gatherer.push(cut);
-        let (_, cut_shares) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
-        gatherer.refuse_unproposed(&Refusal::ShuttingDown);
+        batcher.push(whole);
+        let (_, whole_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        batcher.push(cut);
+        let (_, cut_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        batcher.refuse_unproposed(&ApiError::ShuttingDown);
         assert!(first.try_recv().is_err(), "the first request is still in flight");
-        assert_eq!(second.try_recv().expect("response").err(), Some(Refusal::ShuttingDown));
-        assert!(!gatherer.has_commands());
+        assert_eq!(second.try_recv().expect("response").err(), Some(ApiError::ShuttingDown));
+        assert!(!batcher.has_commands());
 
         let (later, mut third) = request(&[command(6, false)]);
-        gatherer.push(later);
-        let (bytes, later_shares) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        batcher.push(later);
+        let (bytes, later_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         assert_eq!(ids(&bytes), [6]);
         for shares in [whole_shares, cut_shares, later_shares] {
-            gatherer.settle(shares, &applied());
+            batcher.settle(shares, &applied());
         }
         assert!(first.try_recv().expect("response").is_ok());
         assert!(third.try_recv().expect("response").is_ok());
     }
 
     #[test]
-    fn nothing_of_a_session_overtakes_what_was_refused() {
-        let mut gatherer = gatherer(1);
+    fn session_requests_never_overtake_a_failed_one() {
+        let mut batcher = batcher(1);
         let lane = Lane::new(Term(1));
         let mut answers = Vec::new();
         for id in 1..=3 {
             let (request, answer) = request(&[command(id, false)]);
-            gatherer.push(Request { lane: Some(lane.clone()), ..request });
+            batcher.push(Request { lane: Some(lane.clone()), ..request });
             answers.push(answer);
         }
-        let (bytes, lost) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (bytes, lost) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         assert_eq!(ids(&bytes), [1]);
-        gatherer.settle(lost, &Err(Refusal::NoMajority));
-        let (bytes, _) = gatherer.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        batcher.settle(lost, &Err(ApiError::NoMajority));
+        let (bytes, _) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         assert!(ids(&bytes).is_empty(), "requests after a failed request must fail too");
-        assert!(!gatherer.has_commands());
+        assert!(!batcher.has_commands());
         assert!(answers.iter_mut().all(|answer| matches!(answer.try_recv(), Ok(Err(_)))));
     }
 
     #[test]
     fn a_session_of_an_earlier_term_is_refused() {
-        let mut gatherer = gatherer(4);
+        let mut batcher = batcher(4);
         let (early, mut refused) = request(&[command(1, false)]);
-        gatherer.push(Request { lane: Some(Lane::new(Term(1))), ..early });
+        batcher.push(Request { lane: Some(Lane::new(Term(1))), ..early });
         let (now, _answer) = request(&[command(2, false)]);
-        gatherer.push(Request { lane: Some(Lane::new(Term(3))), ..now });
-        assert_eq!(ids(&gatherer.next_proposal(Timestamp(9), (Term(3), TICKET), true).0), [2]);
-        assert!(matches!(refused.try_recv(), Ok(Err(Refusal::SessionClosed))));
+        batcher.push(Request { lane: Some(Lane::new(Term(3))), ..now });
+        assert_eq!(ids(&batcher.next_proposal(Timestamp(9), (Term(3), TICKET), true).0), [2]);
+        assert!(matches!(refused.try_recv(), Ok(Err(ApiError::SessionClosed))));
     }
 }

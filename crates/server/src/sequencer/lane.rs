@@ -33,7 +33,7 @@ impl Lane {
 
     /// Closes the lane to all further requests.
     pub fn close(&self) {
-        self.closed.store(!injected_bugs::is_active(Bug::SessionGoesOn), Ordering::Release);
+        self.closed.store(!injected_bugs::is_active(Bug::SessionContinuesAfterError), Ordering::Release);
     }
 }
 
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lane_ends_with_its_term_or_its_first_refusal() {
+    fn lane_closes_on_term_change_or_first_error() {
         let lane = Lane::new(Term(3));
         assert!(lane.is_open(Term(3)) && !lane.is_open(Term(4)) && !lane.is_open(Term(2)));
         lane.clone().close();

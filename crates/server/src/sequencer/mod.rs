@@ -23,9 +23,9 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use tokio::sync::{mpsc, oneshot, watch};
 
-use self::batching::{Gatherer, Request, Shares};
-use crate::endings::Endings;
-use crate::errors::{Refusal, not_serving};
+use self::batching::{Batcher, Request, Shares};
+use crate::endings::EndedOrders;
+use crate::errors::{ApiError, not_serving};
 use crate::limits::SequencerConfig;
 use crate::load::{Load, Pool};
 use crate::metrics::counters::RequestCounters;
@@ -33,10 +33,10 @@ use counterfoil_core::command::Ticket;
 use counterfoil_core::rules::CALLERS_SINCE;
 use counterfoil_core::types::{Term, Timestamp};
 use counterfoil_machine::{self as machine, Instant};
-use counterfoil_replication::{Applied, Leadership, NodeId, Pending, Principals, Published, Replica};
+use counterfoil_replication::{Applied, AppliedPosition, Leadership, NodeId, Pending, Principals, Replica};
 
 /// The longest interval between an idle leader's checks of the ledger's next deadline.
-const DEADLINE_LOOK_INTERVAL: Duration = Duration::from_secs(1);
+const DEADLINE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The minimum delay before a refused tick is proposed again.
 const TICK_RETRY: Duration = Duration::from_millis(5);
@@ -53,20 +53,20 @@ pub struct Part {
 }
 
 /// The result of a request: the outcomes of its commands, in order.
-pub type Answer = Result<Vec<Part>, Refusal>;
+pub type RequestOutcome = Result<Vec<Part>, ApiError>;
 
 /// A future for the result of a request. Dropping it does not cancel the request.
 #[derive(Debug)]
-pub struct Waiting {
-    answer: oneshot::Receiver<Answer>,
+pub struct PendingOutcome {
+    answer: oneshot::Receiver<RequestOutcome>,
     /// The counters, start time and command count for the latency metric. `None` once recorded.
     counted: Option<(RequestCounters, Instant, usize)>,
 }
 
-impl Waiting {
+impl PendingOutcome {
     /// Returns a future that fails immediately, for a request that was not queued.
     #[must_use]
-    pub fn refused(refusal: Refusal) -> Self {
+    pub fn refused(refusal: ApiError) -> Self {
         let (reply, answer) = oneshot::channel();
         // Cannot fail: the receiver is stored on the next line.
         let _ = reply.send(Err(refusal));
@@ -74,13 +74,13 @@ impl Waiting {
     }
 }
 
-impl Future for Waiting {
-    type Output = Answer;
+impl Future for PendingOutcome {
+    type Output = RequestOutcome;
 
-    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Answer> {
-        let answer = ready!(Pin::new(&mut self.answer).poll(context)).unwrap_or(Err(Refusal::ShuttingDown));
-        if let Some((tally, since, commands)) = self.counted.take().filter(|_| answer.is_ok()) {
-            tally.waited(since.elapsed(), commands);
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<RequestOutcome> {
+        let answer = ready!(Pin::new(&mut self.answer).poll(context)).unwrap_or(Err(ApiError::ShuttingDown));
+        if let Some((request_counters, since, commands)) = self.counted.take().filter(|_| answer.is_ok()) {
+            request_counters.waited(since.elapsed(), commands);
         }
         Poll::Ready(answer)
     }
@@ -91,19 +91,19 @@ impl Future for Waiting {
 pub struct Sequencer {
     queue: mpsc::Sender<Request>,
     commands: Pool,
-    tally: RequestCounters,
+    request_counters: RequestCounters,
     me: NodeId,
     leadership: watch::Receiver<Leadership>,
-    endings: Endings,
+    endings: EndedOrders,
 }
 
 /// The number of command bytes that one queue permit covers. Most commands are smaller.
-const PLACE_BYTES: usize = 512;
+const BYTES_PER_PERMIT: usize = 512;
 
 impl Sequencer {
     /// Returns the cache of orders that recently ended while this node was the leader.
     #[must_use]
-    pub fn endings(&self) -> Endings {
+    pub fn endings(&self) -> EndedOrders {
         self.endings.clone()
     }
 
@@ -118,7 +118,7 @@ impl Sequencer {
     ///
     /// # Errors
     /// Fails immediately, with nothing queued, if this node is not the leader, the lane is closed or the queue is full.
-    pub fn submit(&self, batch: Batch, lane: Option<&Lane>) -> Result<Waiting, Refusal> {
+    pub fn submit(&self, batch: Batch, lane: Option<&Lane>) -> Result<PendingOutcome, ApiError> {
         let queued = self.try_submit(batch, lane);
         if let (Err(_), Some(lane)) = (&queued, lane) {
             lane.close();
@@ -130,36 +130,36 @@ impl Sequencer {
     ///
     /// # Errors
     /// Returns an error if it is not. The error names the leader if another node is known to lead.
-    pub fn check_serving(&self) -> Result<(), Refusal> {
+    pub fn check_serving(&self) -> Result<(), ApiError> {
         let leadership = self.leadership.borrow();
         if leadership.serving { Ok(()) } else { Err(not_serving(leadership.leader.as_ref(), self.me)) }
     }
 
-    fn try_submit(&self, batch: Batch, lane: Option<&Lane>) -> Result<Waiting, Refusal> {
+    fn try_submit(&self, batch: Batch, lane: Option<&Lane>) -> Result<PendingOutcome, ApiError> {
         self.check_serving()?;
         {
             let leadership = self.leadership.borrow();
             if lane.is_some_and(|lane| !lane.is_open(leadership.term)) {
-                return Err(Refusal::SessionClosed);
+                return Err(ApiError::SessionClosed);
             }
         }
         // A large command takes several permits, so the queue's memory is bounded too.
-        let places = batch.len().max(batch.bytes().len() / PLACE_BYTES).min(self.commands.size());
-        let permit = self.commands.take(places).ok_or(Refusal::Overloaded("queued commands"))?;
-        let counted = Some((self.tally.clone(), Instant::now(), batch.len()));
+        let permits = batch.len().max(batch.bytes().len() / BYTES_PER_PERMIT).min(self.commands.size());
+        let permit = self.commands.take(permits).ok_or(ApiError::Overloaded("queued commands"))?;
+        let counted = Some((self.request_counters.clone(), Instant::now(), batch.len()));
         let (reply, answer) = oneshot::channel();
         let request = Request { batch, reply, lane: lane.cloned(), permit: Some(permit) };
         self.queue.try_send(request).map_err(|error| match error {
-            mpsc::error::TrySendError::Full(_) => Refusal::Overloaded("queued requests"),
-            mpsc::error::TrySendError::Closed(_) => Refusal::ShuttingDown,
+            mpsc::error::TrySendError::Full(_) => ApiError::Overloaded("queued requests"),
+            mpsc::error::TrySendError::Closed(_) => ApiError::ShuttingDown,
         })?;
-        Ok(Waiting { answer, counted })
+        Ok(PendingOutcome { answer, counted })
     }
 }
 
 /// An in-flight proposal, with the mapping of its commands to requests.
 #[derive(Debug)]
-struct Flight {
+struct InFlightProposal {
     pending: Pending,
     shares: Shares,
     ticket: Ticket,
@@ -172,9 +172,9 @@ pub struct SequencerTask {
     replica: Replica,
     queue: mpsc::Receiver<Request>,
     leadership: watch::Receiver<Leadership>,
-    published: watch::Receiver<Published>,
-    gatherer: Gatherer,
-    flights: VecDeque<Flight>,
+    published: watch::Receiver<AppliedPosition>,
+    batcher: Batcher,
+    in_flight: VecDeque<InFlightProposal>,
     config: SequencerConfig,
     /// The next proposal's ticket and the term that it belongs to. Ticket numbers restart in each term.
     ticket: Ticket,
@@ -184,7 +184,7 @@ pub struct SequencerTask {
     broken: bool,
     /// The latest timestamp proposed.
     time: Timestamp,
-    endings: Endings,
+    endings: EndedOrders,
     principals: Principals,
 }
 
@@ -196,11 +196,11 @@ pub fn sequencer(replica: &Replica, config: &SequencerConfig, load: &Load) -> (S
     let (sender, queue) = mpsc::channel(load.commands.size());
     let leadership = replica.leadership();
     let me = replica.status().node;
-    let endings = Endings::default();
+    let endings = EndedOrders::default();
     let handle = Sequencer {
         queue: sender,
         commands: load.commands.clone(),
-        tally: load.tally.clone(),
+        request_counters: load.request_counters.clone(),
         me,
         leadership: leadership.clone(),
         endings: endings.clone(),
@@ -211,8 +211,8 @@ pub fn sequencer(replica: &Replica, config: &SequencerConfig, load: &Load) -> (S
         queue,
         leadership,
         published: replica.published(),
-        gatherer: Gatherer::new(config.clone()),
-        flights: VecDeque::with_capacity(config.window),
+        batcher: Batcher::new(config.clone()),
+        in_flight: VecDeque::with_capacity(config.window),
         config: config.clone(),
         ticket: Ticket { run: 1, number: 0 },
         term: Term(0),
@@ -225,7 +225,7 @@ pub fn sequencer(replica: &Replica, config: &SequencerConfig, load: &Load) -> (S
 }
 
 enum Wake {
-    Settled(Result<Applied, Refusal>),
+    Settled(Result<Applied, ApiError>),
     Leadership,
     Request(Option<Request>),
     Deadline,
@@ -237,35 +237,35 @@ impl SequencerTask {
         loop {
             match self.wake().await {
                 Wake::Settled(outcome) => {
-                    if let Some(flight) = self.flights.pop_front() {
+                    if let Some(flight) = self.in_flight.pop_front() {
                         self.broken |= outcome.is_err() && flight.ticket.run == self.ticket.run;
                         if let Ok(applied) = &outcome {
                             self.endings.note(&applied.effects);
                         }
-                        self.gatherer.settle(flight.shares, &outcome);
+                        self.batcher.settle(flight.shares, &outcome);
                     }
                 }
                 Wake::Leadership => self.check_leadership(),
-                Wake::Request(Some(request)) => self.gatherer.push(request),
+                Wake::Request(Some(request)) => self.batcher.push(request),
                 Wake::Request(None) => break,
                 Wake::Deadline => self.tick_if_due(),
             }
             self.fill_window();
         }
-        self.gatherer.refuse_unproposed(&Refusal::ShuttingDown);
+        self.batcher.refuse_unproposed(&ApiError::ShuttingDown);
     }
 
     async fn wake(&mut self) -> Wake {
-        let idle_until = self.next_look();
+        let idle_until = self.next_check();
         let settled = async {
-            match self.flights.front_mut() {
+            match self.in_flight.front_mut() {
                 Some(flight) => (&mut flight.pending).await,
                 None => std::future::pending().await,
             }
         };
         tokio::select! {
             biased;
-            outcome = settled => Wake::Settled(outcome.map_err(Refusal::from).and_then(not_void)),
+            outcome = settled => Wake::Settled(outcome.map_err(ApiError::from).and_then(not_void)),
             Ok(()) = self.leadership.changed() => Wake::Leadership,
             request = self.queue.recv() => Wake::Request(request),
             () = tokio::time::sleep(idle_until) => Wake::Deadline,
@@ -275,13 +275,13 @@ impl SequencerTask {
     /// Proposes while there are commands and the window has room.
     fn fill_window(&mut self) {
         while let Ok(request) = self.queue.try_recv() {
-            self.gatherer.push(request);
+            self.batcher.push(request);
         }
-        if self.broken && self.flights.is_empty() {
+        if self.broken && self.in_flight.is_empty() {
             self.ticket = Ticket { run: self.ticket.run + 1, number: 0 };
             self.broken = false;
         }
-        while self.gatherer.has_commands() && self.has_room() {
+        while self.batcher.has_commands() && self.has_room() {
             if !self.leadership.borrow().serving {
                 self.refuse_not_leader();
                 return;
@@ -296,8 +296,8 @@ impl SequencerTask {
         if self.broken {
             return false;
         }
-        let limit = if self.gatherer.fills_proposal() { self.config.window } else { self.config.window_partial };
-        self.flights.len() < limit
+        let limit = if self.batcher.fills_proposal() { self.config.window } else { self.config.window_partial };
+        self.in_flight.len() < limit
     }
 
     fn propose(&mut self) {
@@ -308,12 +308,12 @@ impl SequencerTask {
         }
         let ticket = self.ticket;
         self.ticket.number += 1;
-        let (bytes, shares) = self.gatherer.next_proposal(self.time, (term, ticket), self.names_callers());
+        let (bytes, shares) = self.batcher.next_proposal(self.time, (term, ticket), self.names_callers());
         match self.replica.propose(bytes.into()) {
-            Ok(pending) => self.flights.push_back(Flight { pending, shares, ticket }),
+            Ok(pending) => self.in_flight.push_back(InFlightProposal { pending, shares, ticket }),
             Err(error) => {
                 self.broken = true;
-                self.gatherer.settle(shares, &Err(error.into()));
+                self.batcher.settle(shares, &Err(error.into()));
             }
         }
     }
@@ -333,24 +333,24 @@ impl SequencerTask {
     /// the replica, and may still succeed.
     fn refuse_not_leader(&mut self) {
         while let Ok(request) = self.queue.try_recv() {
-            self.gatherer.push(request);
+            self.batcher.push(request);
         }
         let refusal = not_serving(self.leadership.borrow().leader.as_ref(), self.me);
-        self.gatherer.refuse_unproposed(&refusal);
+        self.batcher.refuse_unproposed(&refusal);
     }
 
     /// Returns the ledger's next deadline, unless an in-flight proposal covers it. If that proposal is refused, the
     /// deadline is returned again once nothing is in flight.
     fn next_deadline(&self) -> Option<Timestamp> {
-        let covered = if self.flights.is_empty() { Timestamp(0) } else { self.time };
+        let covered = if self.in_flight.is_empty() { Timestamp(0) } else { self.time };
         let deadline = self.published.borrow().next_deadline.filter(|deadline| *deadline > covered);
         deadline.filter(|_| self.leadership.borrow().serving)
     }
 
     /// Returns the time until the next deadline check.
-    fn next_look(&self) -> Duration {
+    fn next_check(&self) -> Duration {
         let left = self.next_deadline().map(|deadline| Duration::from_nanos(deadline.0.saturating_sub(now().0)));
-        left.map_or(DEADLINE_LOOK_INTERVAL, |left| left.clamp(TICK_RETRY, DEADLINE_LOOK_INTERVAL))
+        left.map_or(DEADLINE_CHECK_INTERVAL, |left| left.clamp(TICK_RETRY, DEADLINE_CHECK_INTERVAL))
     }
 
     /// Proposes a tick (an empty proposal) if a deadline has passed, so that the ledger processes it.
@@ -362,8 +362,8 @@ impl SequencerTask {
 }
 
 /// Converts a void proposal to an error. Raft refused an earlier proposal, so none of its commands were applied.
-fn not_void(applied: Applied) -> Result<Applied, Refusal> {
-    if applied.effects.void { Err(Refusal::NoMajority) } else { Ok(applied) }
+fn not_void(applied: Applied) -> Result<Applied, ApiError> {
+    if applied.effects.void { Err(ApiError::NoMajority) } else { Ok(applied) }
 }
 
 /// Returns the wall-clock time, in nanoseconds since the Unix epoch.

@@ -25,26 +25,26 @@ const AHEAD: usize = 3_000;
 const ENTRIES: [(&str, usize); 3] = [("1 transfer", 140), ("100 transfers", 11_000), ("800 transfers", 88_000)];
 
 /// The number of appends in flight in the pipelined case.
-const UNDER_WAY: u64 = 16;
+const IN_FLIGHT: u64 = 16;
 
 /// Measures log appends, from the call until the entry is durable.
 fn log(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("log");
     group.throughput(Throughput::Elements(1));
     for (name, bytes) in ENTRIES {
-        for under_way in [1, UNDER_WAY] {
-            group.bench_function(format!("append {name}, {under_way} in flight"), |bencher| {
+        for in_flight in [1, IN_FLIGHT] {
+            group.bench_function(format!("append {name}, {in_flight} in flight"), |bencher| {
                 bencher.iter_custom(|entries| {
                     let mut log = RunningLog::new(bytes);
                     let (done, synced) = mpsc::channel();
                     let begin = Instant::now();
                     for number in 0..entries {
                         log.append(done.clone());
-                        if number >= under_way - 1 {
+                        if number >= in_flight - 1 {
                             synced.recv().expect("the log thread runs").expect("synced");
                         }
                     }
-                    for _ in 0..entries.min(under_way - 1) {
+                    for _ in 0..entries.min(in_flight - 1) {
                         synced.recv().expect("the log thread runs").expect("synced");
                     }
                     begin.elapsed()
@@ -128,13 +128,13 @@ fn engine(criterion: &mut Criterion) {
         let apply = |node: &mut Node, place: usize| node.apply(&transfers[place]);
         bencher.iter_custom(|commands| rounds(commands, || Node::after(&opening), apply));
     });
-    let folder = LazyCell::new(|| Node::after(opening.iter().chain(&transfers)).close());
+    let directory = LazyCell::new(|| Node::after(opening.iter().chain(&transfers)).close());
     group.bench_function(format!("open after {} transfers", AHEAD * PER_PROPOSAL), |bencher| {
         bencher.iter_custom(|times| {
             let mut spent = Duration::ZERO;
             for _ in 0..times {
                 let begin = Instant::now();
-                let opened = Engine::open(folder.path(), EngineOptions::default()).expect("opens");
+                let opened = Engine::open(directory.path(), EngineOptions::default()).expect("opens");
                 spent += begin.elapsed();
                 drop(opened);
             }

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use counterfoil_core::command::{CommandKey, Proposal};
 use counterfoil_core::event::{Effects, Origin};
 use counterfoil_core::types::{LogIndex, Term};
-use counterfoil_core::{Encode, History, Used};
+use counterfoil_core::{Encode, History, HistoryEntry};
 use counterfoil_store::engine::{Engine, EngineOptions, Payload};
 use counterfoil_store::index::{IndexFiles, IndexWriter, MEMTABLE_ENTRIES, Memtable};
 use counterfoil_store::journal::{Journal, JournalOptions};
@@ -21,7 +21,7 @@ use counterfoil_testkit::flow::{Driver, PER_PROPOSAL, any_transfer};
 
 const ACCOUNTS: u64 = 10_000;
 
-fn folder() -> TempDir {
+fn directory() -> TempDir {
     tempfile::tempdir().expect("temp dir")
 }
 
@@ -61,25 +61,25 @@ pub struct RunningLog {
     thread: Option<JoinHandle<Result<(), StoreError>>>,
     bytes: Bytes,
     last: u64,
-    _folder: TempDir,
+    _directory: TempDir,
 }
 
 impl RunningLog {
     /// Creates an empty log for entries of the given size.
     pub fn new(bytes: usize) -> Self {
-        let folder = folder();
-        let (log, writer) = Log::open(folder.path(), LogOptions::default()).expect("opens");
+        let directory = directory();
+        let (log, writer) = Log::open(directory.path(), LogOptions::default()).expect("opens");
         let thread = std::thread::spawn(|| writer.run());
         let bytes = Bytes::from(vec![7; bytes]);
-        Self { log: Some(log), thread: Some(thread), bytes, last: 0, _folder: folder }
+        Self { log: Some(log), thread: Some(thread), bytes, last: 0, _directory: directory }
     }
 
     /// Appends an entry, and notifies `done` when it is durable.
     pub fn append(&mut self, done: Sender<Result<(), StoreError>>) {
         self.last += 1;
         let entry = LogEntry { position: position(self.last), bytes: self.bytes.clone() };
-        let tell = Box::new(move |result| done.send(result).expect("the receiver is alive"));
-        self.log.as_ref().expect("open").append(vec![entry], tell);
+        let notify = Box::new(move |result| done.send(result).expect("the receiver is alive"));
+        self.log.as_ref().expect("open").append(vec![entry], notify);
     }
 }
 
@@ -93,15 +93,15 @@ impl Drop for RunningLog {
 /// A journal.
 pub struct Journaling {
     journal: Journal,
-    _folder: TempDir,
+    _directory: TempDir,
 }
 
 impl Journaling {
     /// Creates a journal with the records of these proposals.
     pub fn after(applied: &[Applied]) -> Self {
-        let folder = folder();
-        let journal = Journal::open_whole(folder.path(), JournalOptions::default()).expect("opens");
-        let mut journaling = Self { journal, _folder: folder };
+        let directory = directory();
+        let journal = Journal::open_intact_prefix(directory.path(), JournalOptions::default()).expect("opens");
+        let mut journaling = Self { journal, _directory: directory };
         applied.iter().for_each(|applied| journaling.append(applied));
         journaling.write_out();
         journaling
@@ -123,16 +123,16 @@ pub struct Index {
     writer: IndexWriter,
     files: IndexFiles,
     full: Vec<Arc<Memtable>>,
-    _folder: TempDir,
+    _directory: TempDir,
 }
 
 impl Index {
     /// Creates an index of these proposals.
     pub fn after(applied: &[Applied]) -> Self {
-        let folder = folder();
+        let directory = directory();
         let writer = IndexWriter::new(Vec::new(), MEMTABLE_ENTRIES);
-        let files = IndexFiles::new(&Disk::real(), folder.path(), &writer);
-        let mut index = Self { writer, files, full: Vec::new(), _folder: folder };
+        let files = IndexFiles::new(&Disk::real(), directory.path(), &writer);
+        let mut index = Self { writer, files, full: Vec::new(), _directory: directory };
         for applied in applied {
             index.note(applied);
             index.write();
@@ -145,7 +145,7 @@ impl Index {
         let mut past = self.writer.past();
         for record in applied.effects.records() {
             if let Some(Origin { key, fingerprint, .. }) = record.origin {
-                past.remember(key, Used { fingerprint, sequence: record.sequence });
+                past.remember(key, HistoryEntry { fingerprint, sequence: record.sequence });
             }
         }
         self.full.extend(past.note(&applied.effects));
@@ -160,7 +160,7 @@ impl Index {
     }
 
     /// Looks up a command in the same way as the ledger.
-    pub fn find(&mut self, key: &CommandKey) -> Option<Used> {
+    pub fn find(&mut self, key: &CommandKey) -> Option<HistoryEntry> {
         let mut past = self.writer.past();
         let found = past.find(key);
         past.check().expect("readable");
@@ -172,16 +172,16 @@ impl Index {
 pub struct Node {
     engine: Option<Engine>,
     persister: Option<JoinHandle<Result<(), StoreError>>>,
-    folder: Option<TempDir>,
+    directory: Option<TempDir>,
 }
 
 impl Node {
     /// Creates an engine and applies these proposals.
     pub fn after<'a>(applied: impl IntoIterator<Item = &'a Applied>) -> Self {
-        let folder = folder();
-        let (engine, persister) = Engine::open(folder.path(), EngineOptions::default()).expect("opens");
+        let directory = directory();
+        let (engine, persister) = Engine::open(directory.path(), EngineOptions::default()).expect("opens");
         let persister = std::thread::spawn(|| persister.run());
-        let mut node = Self { engine: Some(engine), persister: Some(persister), folder: Some(folder) };
+        let mut node = Self { engine: Some(engine), persister: Some(persister), directory: Some(directory) };
         applied.into_iter().for_each(|applied| node.apply(applied));
         node
     }
@@ -196,7 +196,7 @@ impl Node {
     /// Closes the engine and returns its directory.
     pub fn close(mut self) -> TempDir {
         self.end();
-        self.folder.take().expect("taken once")
+        self.directory.take().expect("taken once")
     }
 
     fn end(&mut self) {

@@ -12,7 +12,7 @@ use super::control::Control;
 use super::manifest::{Holds, Manifest, Mark, Part};
 use super::part::{Entries, Records, blame, fetch};
 use super::plan::{Catalogue, Goal, Plan};
-use super::restore::{RestoreOptions, rehearse, restore};
+use super::restore::{RestoreOptions, restore, restore_without_state};
 use super::vault::{CHECKS, Vault};
 use crate::chunked::Source;
 use crate::identity::ClusterId;
@@ -143,7 +143,7 @@ impl<'a> ImageParts<'a> {
 
     fn part_with(&self, at: u64) -> Result<(u64, Bytes), BackupError> {
         let part = self.parts.iter().find(|part| (part.first..=part.last).contains(&at));
-        let part = part.ok_or_else(|| BackupError::Damaged {
+        let part = part.ok_or_else(|| BackupError::Corrupt {
             part: self.name.display().to_string(),
             reason: format!("no part contains byte {at}"),
         })?;
@@ -214,7 +214,7 @@ fn check_image(vault: &dyn Vault, manifest: &Manifest, control: &Control) -> Res
     });
     match fits && manifest.cluster() == Some(header.cluster) {
         true => Ok(()),
-        false => Err(BackupError::Damaged { part: name, reason: "the image does not match the manifest".to_owned() }),
+        false => Err(BackupError::Corrupt { part: name, reason: "the image does not match the manifest".to_owned() }),
     }
 }
 
@@ -234,7 +234,7 @@ fn check_log(vault: &dyn Vault, manifest: &Manifest, control: &Control) -> Resul
     while let Some(entry) = entries.next()? {
         if let Some(Err(error)) = entry.proposal.as_deref().map(Proposal::from_bytes) {
             let reason = format!("entry {}: {error}", entry.position);
-            return Err(BackupError::Damaged { part: entries.object().to_owned(), reason });
+            return Err(BackupError::Corrupt { part: entries.object().to_owned(), reason });
         }
         next = LogIndex(entry.position.index.0 + 1);
         control.check()?;
@@ -247,7 +247,7 @@ fn ends_at(object: &str, manifest: &Manifest, what: &str, found: u64, expected: 
         return Ok(());
     }
     let part = if object.is_empty() { Manifest::object(&manifest.id) } else { object.to_owned() };
-    Err(BackupError::Damaged {
+    Err(BackupError::Corrupt {
         part,
         reason: format!("the data ends at {what} {found}, but the manifest specifies {expected}"),
     })
@@ -267,7 +267,7 @@ pub fn trial(
 ) -> Result<bool, BackupError> {
     let Scratch { folder, disk, state_bytes_max } = scratch;
     if disk.exists(folder)? {
-        disk.remove_folder(folder)?;
+        disk.remove_dir_all(folder)?;
     }
     let plan = catalogue.plan(&Goal::Backup(id.to_owned()))?;
     let options = RestoreOptions { disk: disk.clone(), cluster: ClusterId::random() };
@@ -275,9 +275,9 @@ pub fn trial(
     check_room(&plan, applies, folder, disk)?;
     let restored = match applies {
         true => restore(vault, &plan, folder, &options, control).map(drop),
-        false => rehearse(vault, &plan, folder, &options, control),
+        false => restore_without_state(vault, &plan, folder, &options, control),
     };
-    let removed = if disk.exists(folder)? { disk.remove_folder(folder) } else { Ok(()) };
+    let removed = if disk.exists(folder)? { disk.remove_dir_all(folder) } else { Ok(()) };
     restored?;
     removed?;
     Ok(applies)
@@ -328,7 +328,7 @@ pub fn survey(vault: &dyn Vault, catalogue: &Catalogue, control: &Control) -> Re
     for manifest in &catalogue.backups {
         match check_parts(vault, manifest, control) {
             Ok(()) => {}
-            Err(error) if error.is_damage() => damaged.push((manifest.id.clone(), error)),
+            Err(error) if error.is_corruption() => damaged.push((manifest.id.clone(), error)),
             Err(error) => return Err(error),
         }
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::BackupError;
 
 /// The longest sleep between checks for cancellation.
-const NAP: Duration = Duration::from_millis(50);
+const SLEEP_STEP: Duration = Duration::from_millis(50);
 
 /// The control block of one backup, check or restore, shared by the worker and its supervisor.
 #[derive(Debug, Default)]
@@ -51,11 +51,11 @@ impl Control {
         if let Some(nanos) = (u128::from(bytes) * 1_000_000_000).checked_div(u128::from(self.bytes_per_second_max)) {
             let mut left = Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX));
             // Sleep in short steps, to react to `stop` and `hurry`.
-            let told = || self.stop.load(Ordering::Relaxed) || self.hurry.load(Ordering::Relaxed);
-            while !left.is_zero() && !told() {
-                let nap = left.min(NAP);
-                std::thread::sleep(nap);
-                left -= nap;
+            let interrupted = || self.stop.load(Ordering::Relaxed) || self.hurry.load(Ordering::Relaxed);
+            while !left.is_zero() && !interrupted() {
+                let step = left.min(SLEEP_STEP);
+                std::thread::sleep(step);
+                left -= step;
             }
         }
     }

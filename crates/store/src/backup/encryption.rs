@@ -29,18 +29,18 @@ const KEY_ID_CONTEXT: &str = "counterfoil 2026 backup key id";
 
 /// The encryption key for backups. If it is lost, the backups cannot be recovered.
 #[derive(Clone)]
-pub struct SealKey {
+pub struct EncryptionKey {
     key: Key,
     id: [u8; KEY_ID_BYTES],
 }
 
-impl std::fmt::Debug for SealKey {
+impl std::fmt::Debug for EncryptionKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "SealKey({})", self.id())
     }
 }
 
-impl SealKey {
+impl EncryptionKey {
     fn new(bytes: [u8; KEY_BYTES]) -> Self {
         let mut id = [0; KEY_ID_BYTES];
         id.copy_from_slice(&blake3::derive_key(KEY_ID_CONTEXT, &bytes)[..KEY_ID_BYTES]);
@@ -103,15 +103,15 @@ fn hex(bytes: &[u8]) -> String {
 
 /// A vault that encrypts its objects.
 #[derive(Debug)]
-pub struct Sealed {
+pub struct EncryptedVault {
     below: Arc<dyn Vault>,
-    key: SealKey,
+    key: EncryptionKey,
 }
 
-impl Sealed {
+impl EncryptedVault {
     /// Wraps `below`, encrypting everything written to it.
     #[must_use]
-    pub fn new(below: Arc<dyn Vault>, key: SealKey) -> Self {
+    pub fn new(below: Arc<dyn Vault>, key: EncryptionKey) -> Self {
         Self { below, key }
     }
 
@@ -121,7 +121,7 @@ impl Sealed {
     }
 
     fn open(&self, name: &str, bytes: &[u8]) -> Result<Bytes, BackupError> {
-        let damaged = |reason: &str| BackupError::Damaged { part: name.to_owned(), reason: reason.to_owned() };
+        let damaged = |reason: &str| BackupError::Corrupt { part: name.to_owned(), reason: reason.to_owned() };
         let (head, content) = bytes.split_at_checked(HEAD_BYTES).ok_or_else(|| damaged("the object is truncated"))?;
         let (magic, head) = head.split_at(MAGIC.len());
         let (id, nonce) = head.split_at(KEY_ID_BYTES);
@@ -142,7 +142,7 @@ impl Sealed {
     }
 }
 
-impl Vault for Sealed {
+impl Vault for EncryptedVault {
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
         let nonce = XNonce::generate();
         let payload = Payload { msg: &bytes, aad: &self.bound(name) };
@@ -159,16 +159,16 @@ impl Vault for Sealed {
         self.below.get(name)?.map(|bytes| self.open(name, &bytes)).transpose()
     }
 
-    fn list(&self, folder: &str) -> Result<Vec<Listed>, BackupError> {
-        self.below.list(folder)
+    fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
+        self.below.list(directory)
     }
 
     fn remove(&self, name: &str) -> Result<(), BackupError> {
         self.below.remove(name)
     }
 
-    fn discard(&self, folder: &str) -> Result<(), BackupError> {
-        self.below.discard(folder)
+    fn discard(&self, directory: &str) -> Result<(), BackupError> {
+        self.below.discard(directory)
     }
 
     fn sweep(&self, is_old: &dyn Fn(&str) -> bool) -> Result<usize, BackupError> {
@@ -177,7 +177,7 @@ impl Vault for Sealed {
 }
 
 /// Returns whether an object is encrypted, to distinguish a missing key from corruption.
-pub(super) fn is_sealed(bytes: &[u8]) -> bool {
+pub(super) fn is_encrypted(bytes: &[u8]) -> bool {
     bytes.starts_with(MAGIC)
 }
 
@@ -187,19 +187,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_sealed_opens_with_its_key_and_name_alone() {
+    fn decryption_requires_the_right_key_and_name() {
         let below = Arc::new(MemoryVault::default());
-        let sealed = Sealed::new(below.clone(), SealKey::generate());
+        let sealed = EncryptedVault::new(below.clone(), EncryptionKey::generate());
         let content = Bytes::from_static(b"what is in it");
         sealed.put("parts/a/one", content.clone()).expect("encrypted");
         assert_eq!(sealed.get("parts/a/one").expect("opened"), Some(content));
         assert_eq!(sealed.get("parts/a/two").expect("read"), None);
         let stored = below.get("parts/a/one").expect("read").expect("exists");
-        assert!(is_sealed(&stored) && !stored.windows(4).any(|window| window == b"what"));
+        assert!(is_encrypted(&stored) && !stored.windows(4).any(|window| window == b"what"));
 
         below.put("parts/a/two", stored.clone()).expect("copied");
-        assert!(matches!(sealed.get("parts/a/two"), Err(BackupError::Damaged { .. })), "wrong object name");
-        let other = Sealed::new(below.clone(), SealKey::generate());
+        assert!(matches!(sealed.get("parts/a/two"), Err(BackupError::Corrupt { .. })), "wrong object name");
+        let other = EncryptedVault::new(below.clone(), EncryptionKey::generate());
         assert!(matches!(other.get("parts/a/one"), Err(BackupError::Key { .. })), "wrong key");
         for bit in 0..stored.len() * 8 {
             let mut bad = stored.to_vec();
@@ -214,14 +214,14 @@ mod tests {
     }
 
     #[test]
-    fn a_key_survives_its_file() {
-        let key = SealKey::generate();
-        let again = SealKey::from_text(&key.to_text()).expect("a key");
+    fn a_key_round_trips_through_its_file() {
+        let key = EncryptionKey::generate();
+        let again = EncryptionKey::from_text(&key.to_text()).expect("a key");
         assert_eq!((again.id(), again.to_text()), (key.id(), key.to_text()));
-        assert_ne!(SealKey::generate().id(), key.id());
+        assert_ne!(EncryptionKey::generate().id(), key.id());
         assert!(!format!("{key:?}").contains(key.to_text().trim()));
         for bad in ["", "00", &"g".repeat(64), &"é".repeat(32), &"0".repeat(65)] {
-            assert!(matches!(SealKey::from_text(bad), Err(BackupError::Key { .. })), "{bad:?}");
+            assert!(matches!(EncryptionKey::from_text(bad), Err(BackupError::Key { .. })), "{bad:?}");
         }
     }
 }

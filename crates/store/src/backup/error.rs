@@ -19,7 +19,7 @@ pub enum BackupError {
     },
     /// An object of a backup is corrupt.
     #[error("{part} is corrupt: {reason}")]
-    Damaged {
+    Corrupt {
         /// The object.
         part: String,
         /// The check that failed.
@@ -64,7 +64,7 @@ pub enum BackupError {
     Empty,
     /// The first entry that the backup needs has been purged from the log, so the next backup must include an image.
     #[error("the backup needs log entry {need}, but the log has been purged and starts at entry {have}")]
-    LogGone {
+    LogPurged {
         /// The first entry still in the log.
         have: LogIndex,
         /// The first entry that the backup needs.
@@ -80,10 +80,10 @@ pub enum BackupError {
         id: String,
     },
     /// The requested point cannot be restored from the available backups.
-    #[error("{asked} cannot be restored: {reason}; the newest restorable point is {newest}")]
+    #[error("{requested} cannot be restored: {reason}; the newest restorable point is {newest}")]
     NotRestorable {
         /// A description of the requested point.
-        asked: String,
+        requested: String,
         /// The missing data.
         reason: String,
         /// A description of the newest restorable point.
@@ -117,7 +117,7 @@ impl BackupError {
     /// Returns whether the error indicates a corrupt or incomplete backup, as opposed to a failure of the target or of
     /// this machine.
     #[must_use]
-    pub fn is_damage(&self) -> bool {
-        matches!(self, Self::Damaged { .. } | Self::Missing { .. } | Self::OtherRecord { .. } | Self::OtherState { .. })
+    pub fn is_corruption(&self) -> bool {
+        matches!(self, Self::Corrupt { .. } | Self::Missing { .. } | Self::OtherRecord { .. } | Self::OtherState { .. })
     }
 }

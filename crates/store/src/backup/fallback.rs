@@ -19,7 +19,7 @@ use crate::StoreError;
 ///
 /// # Errors
 /// Returns an error if the target cannot be read.
-pub fn without_known_damage(vault: &dyn Vault, all: &Catalogue, goal: &Goal) -> Result<Catalogue, BackupError> {
+pub fn without_known_corrupt(vault: &dyn Vault, all: &Catalogue, goal: &Goal) -> Result<Catalogue, BackupError> {
     let mut rest = all.clone();
     loop {
         let Ok(plan) = rest.plan_among(all, goal) else { return Ok(all.clone()) };
@@ -41,14 +41,14 @@ pub fn without_known_damage(vault: &dyn Vault, all: &Catalogue, goal: &Goal) -> 
 ///
 /// # Errors
 /// Same as [`restore`].
-pub fn restore_by_any_way(
+pub fn restore_with_fallback(
     vault: &dyn Vault,
     all: &Catalogue,
     goal: &Goal,
     (dir, options, control): (&Path, &RestoreOptions, &Control),
     passed: &dyn Fn(&BackupError),
 ) -> Result<(Catalogue, Restored), BackupError> {
-    let mut rest = without_known_damage(vault, all, goal)?;
+    let mut rest = without_known_corrupt(vault, all, goal)?;
     loop {
         let plan = rest.plan_among(all, goal)?;
         let error = match restore(vault, &plan, dir, options, control) {
@@ -57,7 +57,7 @@ pub fn restore_by_any_way(
         };
         // An interrupted restore may already have fallen back to a different chain.
         let is_begun = matches!(error, BackupError::Store(StoreError::Unfinished { .. }));
-        if !error.is_damage() && !is_begun {
+        if !error.is_corruption() && !is_begun {
             return Err(error);
         }
         let damaged = damaged(vault, &plan, control)?;
@@ -83,7 +83,7 @@ fn damaged<'a>(
     for manifest in plan.backups() {
         match check_parts(vault, manifest, control) {
             Ok(()) => {}
-            Err(error) if error.is_damage() => damaged.push((manifest, error)),
+            Err(error) if error.is_corruption() => damaged.push((manifest, error)),
             Err(error) => return Err(error),
         }
     }

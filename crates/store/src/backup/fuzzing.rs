@@ -25,7 +25,7 @@ pub fn manifest(bytes: &[u8]) {
 }
 
 /// Recomputes the digest of a manifest.
-pub fn seal_manifest(bytes: &mut [u8]) {
+pub fn fix_manifest_digest(bytes: &mut [u8]) {
     let mut lines = bytes.splitn_mut(3, |byte| *byte == b'\n');
     let (Some(_), Some(digest), Some(json)) = (lines.next(), lines.next(), lines.next()) else { return };
     let [json @ .., b'\n'] = json else { return };

@@ -8,7 +8,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::BackupError;
-use super::encryption::is_sealed;
+use super::encryption::is_encrypted;
 use super::vault::{MANIFESTS, PARTS};
 use crate::Position;
 use crate::identity::ClusterId;
@@ -22,7 +22,7 @@ pub const FORMAT: u32 = 1;
 const MARK: &str = "counterfoil backup manifest";
 
 /// The longest time for which a timestamped command is assumed to have been in flight when a backup's end was chosen.
-const UNDER_WAY_MS: u64 = 1_000;
+const IN_FLIGHT_MS: u64 = 1_000;
 
 /// The maximum length of a backup id or part name.
 const NAME_BYTES_MAX: usize = 128;
@@ -94,21 +94,21 @@ pub struct Part {
 /// A log position, as stored in a manifest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Place {
+pub struct LogPosition {
     /// The term of the leader that wrote the entry.
     pub term: u64,
     /// The entry's index.
     pub index: u64,
 }
 
-impl From<Position> for Place {
+impl From<Position> for LogPosition {
     fn from(position: Position) -> Self {
         Self { term: position.term.0, index: position.index.0 }
     }
 }
 
-impl From<Place> for Position {
-    fn from(place: Place) -> Self {
+impl From<LogPosition> for Position {
+    fn from(place: LogPosition) -> Self {
         Self { term: Term(place.term), index: LogIndex(place.index) }
     }
 }
@@ -118,7 +118,7 @@ impl From<Place> for Position {
 #[serde(deny_unknown_fields)]
 pub struct Mark {
     /// The last log entry; `None` before the first.
-    pub entry: Option<Place>,
+    pub entry: Option<LogPosition>,
     /// The last event.
     pub sequence: u64,
     /// The time of the last event, in nanoseconds since the Unix epoch.
@@ -264,8 +264,8 @@ impl Manifest {
     /// time of the request, and the end was chosen afterwards to include everything committed by then.
     #[must_use]
     pub fn quiet_until(&self) -> Timestamp {
-        let asked_ms = super::begun_ms(&self.id).unwrap_or(0).saturating_sub(UNDER_WAY_MS);
-        Timestamp(asked_ms.saturating_mul(1_000_000)).max(self.end.time())
+        let requested_ms = super::begun_ms(&self.id).unwrap_or(0).saturating_sub(IN_FLIGHT_MS);
+        Timestamp(requested_ms.saturating_mul(1_000_000)).max(self.end.time())
     }
 
     /// Returns the object name of a backup's manifest.
@@ -301,11 +301,11 @@ impl Manifest {
     /// Decodes and validates the manifest stored under the name `object`.
     ///
     /// # Errors
-    /// Returns [`BackupError::Damaged`], [`BackupError::OtherFormat`], or [`BackupError::Key`] if it is still
+    /// Returns [`BackupError::Corrupt`], [`BackupError::OtherFormat`], or [`BackupError::Key`] if it is still
     /// encrypted.
     pub fn decode(object: &str, bytes: &[u8]) -> Result<Self, BackupError> {
-        let damaged = |reason: &str| BackupError::Damaged { part: object.to_owned(), reason: reason.to_owned() };
-        if is_sealed(bytes) {
+        let damaged = |reason: &str| BackupError::Corrupt { part: object.to_owned(), reason: reason.to_owned() };
+        if is_encrypted(bytes) {
             return Err(BackupError::Key { reason: format!("{object} is encrypted, but no key was given") });
         }
         let text = std::str::from_utf8(bytes).map_err(|_| damaged("invalid UTF-8"))?;
@@ -381,7 +381,7 @@ pub fn sample(id: &str) -> Manifest {
         image: None,
         journal_after: 0,
         log_after: Mark::default(),
-        end: Mark { entry: Some(Place { term: 1, index: 9 }), sequence: 20, time: 30 },
+        end: Mark { entry: Some(LogPosition { term: 1, index: 9 }), sequence: 20, time: 30 },
         end_digest: hex128(11),
         chain: None,
         parts: vec![Part {
@@ -400,7 +400,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_manifest_reads_back_and_damage_anywhere_is_found() {
+    fn a_manifest_round_trips_and_corruption_is_detected() {
         let manifest = sample("20260101T000000Z-full");
         let object = Manifest::object(&manifest.id);
         let bytes = manifest.encode();
@@ -417,12 +417,12 @@ mod tests {
     }
 
     #[test]
-    fn what_makes_no_sense_is_refused_whoever_wrote_it() {
+    fn an_invalid_manifest_with_a_valid_digest_is_rejected() {
         let good = sample("a");
         let object = Manifest::object("a");
         type Spoil = fn(&mut Manifest);
         let spoils: [Spoil; 8] = [
-            |bad| bad.end.entry = Some(Place { term: 1, index: u64::MAX }),
+            |bad| bad.end.entry = Some(LogPosition { term: 1, index: u64::MAX }),
             |bad| bad.parts[0].name = "../else".to_owned(),
             |bad| bad.parts[0].last = 0,
             |bad| bad.cluster = "7".to_owned(),
@@ -436,7 +436,7 @@ mod tests {
             bad.parts[0].first = 1;
             spoil(&mut bad);
             let decoded = Manifest::decode(&object, &bad.encode());
-            assert!(matches!(decoded, Err(BackupError::Damaged { .. })), "{number}");
+            assert!(matches!(decoded, Err(BackupError::Corrupt { .. })), "{number}");
         }
         let newer = String::from_utf8(good.encode()).expect("text").replacen("manifest 1", "manifest 2", 1);
         let decoded = Manifest::decode(&object, newer.as_bytes());

@@ -98,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_says_when_its_backup_was_begun() {
+    fn a_backup_id_contains_its_start_time() {
         for ms in [0, 999, 1_767_225_600_123] {
             assert_eq!(begun_ms(&new_id(Kind::Full, NodeId(2), ms)), Some(ms));
         }

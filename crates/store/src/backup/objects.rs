@@ -36,7 +36,7 @@ pub struct Objects {
     runtime: Option<Runtime>,
     url: String,
     /// The root directory, if the target is a local directory.
-    folder: Option<PathBuf>,
+    directory: Option<PathBuf>,
 }
 
 impl std::fmt::Debug for Objects {
@@ -65,20 +65,21 @@ impl Objects {
                 s3::open(&url, options, environment).map_err(|error| wrong(&error))?
             }
             None => {
-                let folder = FilePath::new(target.strip_prefix("file://").unwrap_or(target));
-                Disk::real().create_folder(folder)?;
-                files = Some(folder.to_owned());
-                let store = LocalFileSystem::new_with_prefix(folder).map_err(|error| wrong(&error))?;
+                let directory = FilePath::new(target.strip_prefix("file://").unwrap_or(target));
+                Disk::real().create_dir(directory)?;
+                files = Some(directory.to_owned());
+                let store = LocalFileSystem::new_with_prefix(directory).map_err(|error| wrong(&error))?;
                 (Box::new(store.with_fsync(true).with_automatic_cleanup(true)), Path::default())
             }
         };
         let runtime = Builder::new_current_thread().enable_all().build().map_err(|error| wrong(&error))?;
-        Ok(Self { store, root, runtime: Some(runtime), url: target.to_owned(), folder: files })
+        Ok(Self { store, root, runtime: Some(runtime), url: target.to_owned(), directory: files })
     }
 
     /// Evicts a file from the page cache so that a check reads from the disk. Errors are ignored.
     fn evict(&self, name: &str) {
-        if let Some(file) = self.folder.as_ref().and_then(|root| Disk::real().open(&root.join(name), Access::Read).ok())
+        if let Some(file) =
+            self.directory.as_ref().and_then(|root| Disk::real().open(&root.join(name), Access::Read).ok())
         {
             file.evict();
         }
@@ -93,13 +94,13 @@ impl Objects {
         &self,
         what: &'static str,
         name: &str,
-        answer: impl Future<Output = Result<T, Error>>,
+        response: impl Future<Output = Result<T, Error>>,
     ) -> Result<Option<T>, BackupError> {
         let Some(runtime) = &self.runtime else { return Err(failed(what, name, &"the target is closed")) };
-        match runtime.block_on(answer) {
-            Ok(answer) => Ok(Some(answer)),
+        match runtime.block_on(response) {
+            Ok(response) => Ok(Some(response)),
             Err(Error::NotFound { .. }) => Ok(None),
-            Err(error) => Err(failed(what, &format!("{name} in {}", self.url), &s3::told(&error))),
+            Err(error) => Err(failed(what, &format!("{name} in {}", self.url), &s3::describe_error(&error))),
         }
     }
 }
@@ -142,18 +143,18 @@ pub fn check_target(
         let _ = rustls::crypto::ring::default_provider().install_default();
         s3::open(&url, options, environment).map_err(|error| failed("open", target, &error))?;
     } else {
-        let folder = FilePath::new(target.strip_prefix("file://").unwrap_or(target));
+        let directory = FilePath::new(target.strip_prefix("file://").unwrap_or(target));
         // A missing directory is fine, because it will be created.
-        if Disk::real().exists(folder)? {
-            Disk::real().list(folder)?;
+        if Disk::real().exists(directory)? {
+            Disk::real().list(directory)?;
         }
     }
-    key_file.map_or(Ok(()), |path| super::encryption::SealKey::read(&Disk::real(), path).map(drop))
+    key_file.map_or(Ok(()), |path| super::encryption::EncryptionKey::read(&Disk::real(), path).map(drop))
 }
 
 /// If `name` is the temporary file of an interrupted write, returns the name of the intended object. Such files are
 /// named `NAME#1`, `NAME#2` and so on, and do not appear in listings.
-fn broken_off(name: &str) -> Option<&str> {
+fn interrupted_write_target(name: &str) -> Option<&str> {
     let (object, number) = name.rsplit_once('#')?;
     (!number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit())).then_some(object)
 }
@@ -179,9 +180,9 @@ impl Vault for Objects {
         self.wait("read", name, async { self.store.get(&path).await?.bytes().await })
     }
 
-    fn list(&self, folder: &str) -> Result<Vec<Listed>, BackupError> {
-        let path = self.path(folder);
-        let found = self.wait("list", folder, self.store.list(Some(&path)).try_collect::<Vec<_>>())?;
+    fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
+        let path = self.path(directory);
+        let found = self.wait("list", directory, self.store.list(Some(&path)).try_collect::<Vec<_>>())?;
         let name = |location: &Path| {
             let parts = location.prefix_match(&self.root)?;
             Some(parts.map(|part| part.as_ref().to_owned()).collect::<Vec<_>>().join("/"))
@@ -203,19 +204,19 @@ impl Vault for Objects {
         self.wait("remove", name, self.store.delete(&path)).map(drop)
     }
 
-    fn discard(&self, folder: &str) -> Result<(), BackupError> {
-        for listed in self.list(folder)? {
+    fn discard(&self, directory: &str) -> Result<(), BackupError> {
+        for listed in self.list(directory)? {
             self.remove(&listed.name)?;
         }
         // Also remove the temporary files of interrupted writes, and the directory itself.
-        match self.folder.as_ref().map(|root| root.join(folder)) {
-            Some(path) if Disk::real().exists(&path)? => Ok(Disk::real().remove_folder(&path)?),
+        match self.directory.as_ref().map(|root| root.join(directory)) {
+            Some(path) if Disk::real().exists(&path)? => Ok(Disk::real().remove_dir_all(&path)?),
             _ => Ok(()),
         }
     }
 
     fn sweep(&self, is_old: &dyn Fn(&str) -> bool) -> Result<usize, BackupError> {
-        let Some(root) = &self.folder else { return Ok(0) };
+        let Some(root) = &self.directory else { return Ok(0) };
         let disk = Disk::real();
         let list = |name: &str| {
             let path = root.join(name);
@@ -223,16 +224,17 @@ impl Vault for Objects {
         };
         let backups = list(PARTS)?.into_iter().map(|id| format!("{PARTS}/{id}"));
         let mut removed = 0;
-        for folder in backups.chain([MANIFESTS.to_owned(), CHECKS.to_owned()]) {
-            let files = list(&folder)?;
-            let is_swept =
-                |file: &&String| broken_off(file).is_some_and(|object| is_old(&format!("{folder}/{object}")));
+        for directory in backups.chain([MANIFESTS.to_owned(), CHECKS.to_owned()]) {
+            let files = list(&directory)?;
+            let is_swept = |file: &&String| {
+                interrupted_write_target(file).is_some_and(|object| is_old(&format!("{directory}/{object}")))
+            };
             let swept: Vec<_> = files.iter().filter(is_swept).collect();
             for file in &swept {
-                disk.remove_file(&root.join(&folder).join(file))?;
+                disk.remove_file(&root.join(&directory).join(file))?;
             }
-            if !swept.is_empty() && swept.len() == files.len() && folder.starts_with(PARTS) {
-                disk.remove_folder(&root.join(&folder))?;
+            if !swept.is_empty() && swept.len() == files.len() && directory.starts_with(PARTS) {
+                disk.remove_dir_all(&root.join(&directory))?;
             }
             removed += swept.len();
         }
@@ -254,8 +256,8 @@ pub fn open_vault(
     match key_file {
         None => Ok(objects),
         Some(path) => {
-            let key = super::encryption::SealKey::read(&Disk::real(), path)?;
-            Ok(Arc::new(super::encryption::Sealed::new(objects, key)))
+            let key = super::encryption::EncryptionKey::read(&Disk::real(), path)?;
+            Ok(Arc::new(super::encryption::EncryptedVault::new(objects, key)))
         }
     }
 }
@@ -265,7 +267,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_keeps_objects() {
+    fn a_directory_stores_objects() {
         let dir = tempfile::tempdir().expect("temp dir");
         let target = dir.path().join("a/b");
         let open = || Objects::open(&target.display().to_string(), &Options::new(), []).expect("opens");
@@ -288,18 +290,19 @@ mod tests {
     }
 
     #[test]
-    fn a_target_that_cannot_be_one_is_refused() {
+    fn an_invalid_target_is_rejected() {
         for target in ["nonsense://x/y", "memory://x/y", "s3://"] {
             assert!(matches!(Objects::open(target, &Options::new(), []), Err(BackupError::Target { .. })), "{target}");
         }
     }
 
     #[test]
-    fn an_option_that_the_target_has_not_is_refused_by_name() {
+    fn an_unsupported_option_is_rejected_by_name() {
         let dir = tempfile::tempdir().expect("temp dir");
-        let folder = dir.path().display().to_string();
+        let directory = dir.path().display().to_string();
         let option = |name: &str| Options::from([(name.to_owned(), "x".to_owned())]);
-        for (target, name) in [(folder.as_str(), "region"), ("s3://books", "regoin"), ("s3://books", "account_name")] {
+        for (target, name) in [(directory.as_str(), "region"), ("s3://books", "regoin"), ("s3://books", "account_name")]
+        {
             let refused = Objects::open(target, &option(name), []).expect_err(name).to_string();
             assert!(refused.contains(&format!("no option {name}")), "{refused}");
         }
@@ -313,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_write_that_was_broken_off_left_is_swept_when_it_is_old() {
+    fn old_temporary_files_are_swept() {
         let dir = tempfile::tempdir().expect("temp dir");
         let vault = Objects::open(&dir.path().display().to_string(), &Options::new(), []).expect("opens");
         assert_eq!(vault.sweep(&|_| true).expect("swept"), 0, "the vault is empty");
@@ -340,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn a_call_that_gets_no_answer_holds_no_other_one_back() {
+    fn a_stalled_request_does_not_block_others() {
         use std::io::{BufRead as _, BufReader, Write as _};
         let store = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
         let endpoint = format!("http://{}", store.local_addr().expect("an address"));
@@ -348,7 +351,7 @@ mod tests {
             [("endpoint", &*endpoint), ("allow_http", "true"), ("skip_signature", "true"), ("timeout", "30 s")];
         let options = options.map(|(name, value)| (name.to_owned(), value.to_owned()));
         let vault = Objects::open("s3://books", &options.into(), []).expect("a target");
-        let asked_for = |name: &str| {
+        let expect_request = |name: &str| {
             let (connection, _) = store.accept().expect("a connection");
             let lines = BufReader::new(&connection).lines().map_while(Result::ok);
             let head: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
@@ -358,9 +361,9 @@ mod tests {
         let none = b"HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n";
         std::thread::scope(|threads| {
             let first = threads.spawn(|| vault.get("first"));
-            let mut silent = asked_for("first");
+            let mut silent = expect_request("first");
             let second = threads.spawn(|| vault.get("second"));
-            asked_for("second").write_all(none).expect("responded");
+            expect_request("second").write_all(none).expect("responded");
             assert_eq!(second.join().expect("no panic").expect("a response"), None);
             silent.write_all(none).expect("responded");
             assert_eq!(first.join().expect("no panic").expect("a response"), None);

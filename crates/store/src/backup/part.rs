@@ -184,11 +184,11 @@ pub(super) fn fetch(vault: &dyn Vault, manifest: &Manifest, part: &Part) -> Resu
     let object = manifest.part_object(part);
     let bytes = match vault.get(&object) {
         // The same key decrypted the manifest, so the part is at fault.
-        Err(BackupError::Key { reason }) => return Err(BackupError::Damaged { part: object, reason }),
+        Err(BackupError::Key { reason }) => return Err(BackupError::Corrupt { part: object, reason }),
         found => found?,
     };
     let Some(bytes) = bytes else { return Err(BackupError::Missing { part: object }) };
-    let damaged = |reason: String| Err(BackupError::Damaged { part: object.clone(), reason });
+    let damaged = |reason: String| Err(BackupError::Corrupt { part: object.clone(), reason });
     if bytes.len() as u64 != part.bytes {
         return damaged(format!("the part has {} bytes, but the manifest specifies {}", bytes.len(), part.bytes));
     }
@@ -202,7 +202,7 @@ pub(super) fn fetch(vault: &dyn Vault, manifest: &Manifest, part: &Part) -> Resu
 pub(super) fn blame(object: &str, error: StoreError) -> BackupError {
     match error {
         StoreError::Corrupt { offset, reason, .. } => {
-            BackupError::Damaged { part: object.to_owned(), reason: format!("byte {offset}: {reason}") }
+            BackupError::Corrupt { part: object.to_owned(), reason: format!("byte {offset}: {reason}") }
         }
         StoreError::NewerFormat { found, known, .. } => {
             BackupError::OtherFormat { part: object.to_owned(), found, known }
@@ -238,7 +238,7 @@ impl Items {
     }
 
     fn damaged(&self, reason: &str) -> BackupError {
-        BackupError::Damaged { part: self.object.clone(), reason: reason.to_owned() }
+        BackupError::Corrupt { part: self.object.clone(), reason: reason.to_owned() }
     }
 
     fn next(&mut self) -> Result<Option<Bytes>, BackupError> {
@@ -293,13 +293,13 @@ impl<'a> Pieces<'a> {
     }
 
     fn damaged(&self, reason: String) -> BackupError {
-        BackupError::Damaged { part: self.object.clone(), reason }
+        BackupError::Corrupt { part: self.object.clone(), reason }
     }
 }
 
 /// An archived journal record, decoded and encoded.
 #[derive(Debug, Clone)]
-pub(super) struct Archived {
+pub(super) struct ArchivedRecord {
     pub record: Record,
     pub encoded: Bytes,
 }
@@ -308,7 +308,7 @@ pub(super) struct Archived {
 pub(super) struct Records<'a> {
     pieces: Pieces<'a>,
     next: Sequence,
-    peeked: Option<Archived>,
+    peeked: Option<ArchivedRecord>,
 }
 
 impl<'a> Records<'a> {
@@ -328,7 +328,7 @@ impl<'a> Records<'a> {
 
     /// Returns the first sequence of each part that has events at or after `first`, skipping parts that earlier ones
     /// cover.
-    pub fn beginnings(manifests: &[&Manifest], first: Sequence) -> Vec<Sequence> {
+    pub fn part_starts(manifests: &[&Manifest], first: Sequence) -> Vec<Sequence> {
         let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(Holds::Journal));
         let mut reached = 0;
         let begins = parts.filter(|part| part.last >= first.0).filter_map(|part| {
@@ -340,7 +340,7 @@ impl<'a> Records<'a> {
     }
 
     /// Returns the next record without consuming it.
-    pub fn peek(&mut self) -> Result<Option<&Archived>, BackupError> {
+    pub fn peek(&mut self) -> Result<Option<&ArchivedRecord>, BackupError> {
         if self.peeked.is_none() {
             self.peeked = self.read()?;
         }
@@ -348,12 +348,12 @@ impl<'a> Records<'a> {
     }
 
     /// Returns the next record.
-    pub fn next(&mut self) -> Result<Option<Archived>, BackupError> {
+    pub fn next(&mut self) -> Result<Option<ArchivedRecord>, BackupError> {
         self.peek()?;
         Ok(self.peeked.take())
     }
 
-    fn read(&mut self) -> Result<Option<Archived>, BackupError> {
+    fn read(&mut self) -> Result<Option<ArchivedRecord>, BackupError> {
         while let Some(encoded) = self.pieces.next()? {
             let record = Record::from_bytes(&encoded).map_err(|error| self.pieces.damaged(error.to_string()))?;
             // Backups may overlap: a differential backup repeats the data of the incremental backups before it.
@@ -365,7 +365,7 @@ impl<'a> Records<'a> {
                 return Err(self.pieces.damaged(reason));
             }
             self.next = record.view().last_sequence().plus(1);
-            return Ok(Some(Archived { record, encoded }));
+            return Ok(Some(ArchivedRecord { record, encoded }));
         }
         Ok(None)
     }
@@ -418,7 +418,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_part_of_another_format_is_called_that_and_not_damaged() {
+    fn a_part_in_another_format_is_not_reported_as_corrupt() {
         let vault = MemoryVault::default();
         let header = Header { format: FORMAT - 1, ..Header::new(Holds::Journal, 1) };
         let writer = Writer::begin(Buffer::default(), MAGIC, &header.to_bytes()).expect("started");

@@ -179,7 +179,7 @@ impl Catalogue {
     pub fn newest_restorable(&self) -> Option<Mark> {
         let ends = self.backups.iter().rev();
         ends.map(|manifest| (manifest, Until::Entry(LogIndex(manifest.end.next_index().0 - 1))))
-            .find(|(manifest, until)| self.lay(manifest.end, *until).is_ok())
+            .find(|(manifest, until)| self.build_chain(manifest.end, *until).is_ok())
             .map(|(manifest, _)| manifest.end)
     }
 
@@ -203,7 +203,7 @@ impl Catalogue {
                     &format!(", and {}, the parent of {}, is missing or corrupt", Manifest::object(parent), child.id);
             }
             let newest = super::mark_text(self.newest_restorable().as_ref());
-            BackupError::NotRestorable { asked: goal.to_string(), reason, newest }
+            BackupError::NotRestorable { requested: goal.to_string(), reason, newest }
         })
     }
 
@@ -212,15 +212,15 @@ impl Catalogue {
         match goal {
             Goal::Newest => {
                 let newest = all.newest().ok_or_else(|| "there is no backup".to_owned())?;
-                self.lay(newest.end, entry(newest))
+                self.build_chain(newest.end, entry(newest))
             }
             Goal::Backup(id) => {
                 let manifest = all.find(id).ok_or_else(|| format!("there is no backup {id}"))?;
-                self.lay(manifest.end, entry(manifest))
+                self.build_chain(manifest.end, entry(manifest))
             }
             Goal::Sequence(sequence) => {
                 let ends = all.backups.iter().filter(|manifest| manifest.end.sequence() >= *sequence);
-                self.lay_first(ends, Until::Sequence(*sequence))
+                self.build_first_chain(ends, Until::Sequence(*sequence))
             }
             Goal::Time(time) => {
                 let (later, earlier): (Vec<_>, Vec<_>) =
@@ -228,16 +228,20 @@ impl Catalogue {
                 // A later event proves that a backup is complete up to this time. Without one, rely on the backup's
                 // start time.
                 let quiet = earlier.into_iter().filter(|manifest| manifest.quiet_until() >= *time);
-                self.lay_first(later.into_iter().chain(quiet), Until::Time(*time))
+                self.build_first_chain(later.into_iter().chain(quiet), Until::Time(*time))
             }
         }
     }
 
     /// Returns the plan for the first of `ends` that a complete chain reaches.
-    fn lay_first<'a>(&self, ends: impl Iterator<Item = &'a Manifest>, until: Until) -> Result<Plan<'_>, String> {
+    fn build_first_chain<'a>(
+        &self,
+        ends: impl Iterator<Item = &'a Manifest>,
+        until: Until,
+    ) -> Result<Plan<'_>, String> {
         let mut reason = "the backups end before it".to_owned();
         for manifest in ends {
-            match self.lay(manifest.end, until) {
+            match self.build_chain(manifest.end, until) {
                 Ok(plan) => return Ok(plan),
                 Err(missing) => reason = missing,
             }
@@ -246,7 +250,7 @@ impl Catalogue {
     }
 
     /// Builds a chain that reaches `until`, which must not be after `end`.
-    fn lay(&self, end: Mark, until: Until) -> Result<Plan<'_>, String> {
+    fn build_chain(&self, end: Mark, until: Until) -> Result<Plan<'_>, String> {
         let before = |at: &Mark| match until {
             Until::Entry(index) => at.next_index().0 <= index.0 + 1,
             Until::Sequence(sequence) => at.sequence() <= sequence,
@@ -260,7 +264,7 @@ impl Catalogue {
         starts.push((None, Mark::default()));
         let mut reason = None;
         for (image, start) in starts {
-            match self.lay_from(image, start, end, until) {
+            match self.build_chain_from(image, start, end, until) {
                 Ok(plan) => return Ok(plan),
                 Err(missing) => reason = reason.or(Some(missing)),
             }
@@ -268,7 +272,7 @@ impl Catalogue {
         Err(reason.unwrap_or_default())
     }
 
-    fn lay_from<'a>(
+    fn build_chain_from<'a>(
         &'a self,
         image: Option<&'a Manifest>,
         start: Mark,
@@ -290,11 +294,11 @@ impl Catalogue {
 
 #[cfg(test)]
 mod tests {
-    use super::super::manifest::{ImageFacts, Place, sample};
+    use super::super::manifest::{ImageFacts, LogPosition, sample};
     use super::*;
 
     fn mark(index: u64) -> Mark {
-        Mark { entry: Some(Place { term: 1, index }), sequence: 10 * index, time: 100 * index }
+        Mark { entry: Some(LogPosition { term: 1, index }), sequence: 10 * index, time: 100 * index }
     }
 
     fn backup(id: &str, image: Option<u64>, after: Option<u64>, journal_after: u64, end: u64) -> Manifest {
@@ -326,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn the_fewest_pieces_lead_to_a_point() {
+    fn a_plan_uses_the_fewest_backups() {
         let catalogue = catalogue();
         let plan = catalogue.plan(&Goal::Sequence(Sequence(305))).expect("exists");
         assert_eq!(plan.image.map(|manifest| manifest.id.as_str()), Some("full-1"));
@@ -339,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_piece_is_made_up_for_or_named() {
+    fn a_lost_backup_is_substituted_or_reported() {
         let catalogue = catalogue();
         let detour = catalogue.without("diff");
         let plan = detour.plan(&Goal::Sequence(Sequence(305))).expect("another chain exists");
@@ -364,7 +368,7 @@ mod tests {
 
     /// The ledger is idle for an hour, and then a backup is taken.
     #[test]
-    fn a_quiet_time_is_reached_as_far_as_a_backup_was_begun_later() {
+    fn an_idle_period_is_restorable_up_to_the_backup_start() {
         let (hour, nanos) = (3_600_000, 1_000_000);
         let id = super::super::new_id(super::super::Kind::Full, crate::identity::NodeId(1), 2 * hour);
         let quiet = Manifest { id, end: Mark { time: hour * nanos, ..mark(10) }, ..backup("x", None, None, 0, 10) };

@@ -4,7 +4,7 @@
 //! is read.
 
 use super::BackupError;
-use super::part::{Archived, Entries, Records};
+use super::part::{ArchivedRecord, Entries, Records};
 use super::plan::{Plan, Until};
 use super::restore::cut;
 use super::vault::Vault;
@@ -19,8 +19,8 @@ pub struct Point {
     pub time: Timestamp,
 }
 
-impl From<&Archived> for Point {
-    fn from(archived: &Archived) -> Self {
+impl From<&ArchivedRecord> for Point {
+    fn from(archived: &ArchivedRecord) -> Self {
         Self { sequence: archived.record.view().last_sequence(), time: archived.record.stamp.time }
     }
 }
@@ -34,16 +34,16 @@ pub fn of_plan(vault: &dyn Vault, plan: &Plan<'_>) -> Result<Point, BackupError>
     let found = match plan.until {
         Until::Entry(_) => Some(Point { sequence: plan.end.sequence(), time: plan.end.time() }),
         Until::Sequence(sequence) if sequence <= start.sequence => None,
-        Until::Sequence(sequence) => behind_event(vault, plan, sequence)?,
+        Until::Sequence(sequence) => after_event(vault, plan, sequence)?,
         Until::Time(time) => at_time(vault, plan, time)?,
     };
     Ok(found.unwrap_or(start))
 }
 
 /// Returns the end of the atomic unit that contains the event: its whole linked chain, or all expirations of one entry.
-fn behind_event(vault: &dyn Vault, plan: &Plan<'_>, wanted: Sequence) -> Result<Option<Point>, BackupError> {
+fn after_event(vault: &dyn Vault, plan: &Plan<'_>, wanted: Sequence) -> Result<Option<Point>, BackupError> {
     let mut records = Records::around(vault, &plan.records, wanted);
-    let mut group: Vec<Archived> = Vec::new();
+    let mut group: Vec<ArchivedRecord> = Vec::new();
     while let Some(archived) = records.next()? {
         let index = archived.record.stamp.index;
         if group.last().is_some_and(|last| last.record.stamp.index != index) {
@@ -65,7 +65,7 @@ fn behind_event(vault: &dyn Vault, plan: &Plan<'_>, wanted: Sequence) -> Result<
 fn at_time(vault: &dyn Vault, plan: &Plan<'_>, time: Timestamp) -> Result<Option<Point>, BackupError> {
     let first = plan.start().sequence().plus(1);
     // Binary search for the last part that starts at or before `time`.
-    let mut begins = Records::beginnings(&plan.records, first);
+    let mut begins = Records::part_starts(&plan.records, first);
     while begins.len() > 1 {
         let middle = begins.len() / 2;
         let record = Records::around(vault, &plan.records, begins[middle]).next()?;

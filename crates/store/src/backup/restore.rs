@@ -11,16 +11,16 @@ use std::path::Path;
 
 use super::control::Control;
 use super::manifest::{Holds, Manifest};
-use super::part::{Archived, Entries, Entry, Records, blame, fetch, is_part};
+use super::part::{ArchivedRecord, Entries, Entry, Records, blame, fetch, is_part};
 use super::plan::{Plan, Until};
 use super::vault::Vault;
 use super::{BackupError, READ_BYTES};
 use crate::checkpoint::Checkpoint;
 use crate::engine::{Engine, EngineOptions, Payload};
-use crate::file::{Access, FolderLock, LOCK_FILE, UNFINISHED_SUFFIX};
+use crate::file::{Access, DirLock, LOCK_FILE, UNFINISHED_SUFFIX};
 use crate::identity::ClusterId;
 use crate::journal::{Journal, JournalOptions};
-use crate::recovery::Folders;
+use crate::recovery::DataDirs;
 use crate::snapshot::{self, file as snapshot_file};
 use crate::{Disk, Position, StoreError};
 use counterfoil_core::codec::{Decode as _, Encode as _};
@@ -68,7 +68,7 @@ pub struct Restored {
 ///
 /// # Errors
 /// Returns [`StoreError::Unfinished`] if it has one, or an I/O error.
-pub fn refuse_unfinished(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
+pub fn ensure_no_unfinished_restore(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let path = dir.join(RESTORING);
     if disk.exists(&path)? { Err(StoreError::Unfinished { path }) } else { Ok(()) }
 }
@@ -79,7 +79,7 @@ pub fn refuse_unfinished(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
 /// Returns an error if I/O fails.
 pub fn finish(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     disk.remove_file(&dir.join(RESTORING))?;
-    disk.sync_folder(dir)
+    disk.sync_dir(dir)
 }
 
 /// Restores the state, journal and index into `dir`, which must be empty or hold an interrupted run of the same
@@ -96,11 +96,11 @@ pub fn restore(
 ) -> Result<Restored, BackupError> {
     let disk = &options.disk;
     let _lock = begin(disk, dir, plan, options.cluster)?;
-    let folders = Folders::of(dir);
+    let dirs = DataDirs::of(dir);
     let start = plan.start();
-    if !disk.exists(&folders.state)? {
-        place_image(vault, plan, &folders, options, control)?;
-        write_journal(vault, plan, &folders, disk, control)?;
+    if !disk.exists(&dirs.state)? {
+        install_image(vault, plan, &dirs, options, control)?;
+        write_journal(vault, plan, &dirs, disk, control)?;
     }
     let engine_options = EngineOptions {
         disk: disk.clone(),
@@ -122,7 +122,7 @@ pub fn restore(
 ///
 /// # Errors
 /// Same as [`restore`].
-pub(super) fn rehearse(
+pub(super) fn restore_without_state(
     vault: &dyn Vault,
     plan: &Plan<'_>,
     dir: &Path,
@@ -131,16 +131,16 @@ pub(super) fn rehearse(
 ) -> Result<(), BackupError> {
     let disk = &options.disk;
     let _lock = begin(disk, dir, plan, options.cluster)?;
-    let folders = Folders::of(dir);
-    place_image(vault, plan, &folders, options, control)?;
-    write_journal(vault, plan, &folders, disk, control)?;
+    let dirs = DataDirs::of(dir);
+    install_image(vault, plan, &dirs, options, control)?;
+    write_journal(vault, plan, &dirs, disk, control)?;
     let start = plan.start();
     let mut entries = Entries::new(vault, &plan.log, start.next_index());
     let mut records = Records::new(vault, &plan.records, start.sequence().plus(1));
     let (mut next, mut sequence) = (start.next_index(), start.sequence());
     let last = plan.log.last().map_or(start, |manifest| manifest.end);
     while next < last.next_index() {
-        let damaged = |object: &str, reason: String| BackupError::Damaged { part: object.to_owned(), reason };
+        let damaged = |object: &str, reason: String| BackupError::Corrupt { part: object.to_owned(), reason };
         let Some(entry) = entries.next()? else {
             return Err(damaged(entries.object(), format!("the log ends before entry {next}")));
         };
@@ -167,25 +167,25 @@ pub(super) fn rehearse(
 
 /// Removes the output of a failed restore, so that a different chain to the same point can be tried.
 pub(super) fn clear(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
-    let _lock = disk.lock_folder(dir)?;
+    let _lock = disk.lock_dir(dir)?;
     for name in disk.list(dir)?.iter().filter(|name| !matches!(name.as_str(), LOCK_FILE | RESTORING)) {
         let path = dir.join(name);
-        disk.remove_folder(&path).or_else(|_| disk.remove_file(&path))?;
+        disk.remove_dir_all(&path).or_else(|_| disk.remove_file(&path))?;
     }
-    disk.sync_folder(dir)?;
+    disk.sync_dir(dir)?;
     // Remove the marker last. Without it, any remaining files would be mistaken for a node's data.
     finish(disk, dir)
 }
 
 /// Locks the directory and writes the marker. If a marker exists, checks that it describes the same restore.
-fn begin(disk: &Disk, dir: &Path, plan: &Plan<'_>, cluster: ClusterId) -> Result<FolderLock, BackupError> {
+fn begin(disk: &Disk, dir: &Path, plan: &Plan<'_>, cluster: ClusterId) -> Result<DirLock, BackupError> {
     let journal: Vec<&str> = plan.journal.iter().map(|manifest| manifest.id.as_str()).collect();
     let image = plan.image.map_or("none", |manifest| manifest.id.as_str());
     // The marker omits the log chain, because any chain to the same point produces the same directory.
     let mark =
         format!("cluster {:032x}\nimage {image}\njournal {}\nuntil {:?}\n", cluster.0, journal.join(" "), plan.until);
-    disk.create_folder(dir)?;
-    let lock = disk.lock_folder(dir)?;
+    disk.create_dir(dir)?;
+    let lock = disk.lock_dir(dir)?;
     let path = dir.join(RESTORING);
     match disk.read_file(&path)? {
         Some(found) if found == mark.as_bytes() => {}
@@ -203,27 +203,27 @@ fn is_unused(disk: &Disk, dir: &Path) -> Result<bool, StoreError> {
 }
 
 /// Downloads and verifies the image, and installs it as a snapshot of the new cluster.
-fn place_image(
+fn install_image(
     vault: &dyn Vault,
     plan: &Plan<'_>,
-    folders: &Folders,
+    dirs: &DataDirs,
     options: &RestoreOptions,
     control: &Control,
 ) -> Result<(), BackupError> {
     let disk = &options.disk;
-    disk.create_folder(&folders.snapshots)?;
+    disk.create_dir(&dirs.snapshots)?;
     let Some((manifest, facts)) = plan.image.and_then(|manifest| Some((manifest, manifest.image.as_ref()?))) else {
         return Ok(());
     };
     let position = facts.at.position().unwrap_or_default();
-    let path = folders.snapshots.join(snapshot::file_name(position));
+    let path = dirs.snapshots.join(snapshot::file_name(position));
     if disk.exists(&path)? {
         return Ok(());
     }
-    let fetched = folders.snapshots.join(FETCHED);
+    let fetched = dirs.snapshots.join(FETCHED);
     fetch_image(vault, manifest, disk, &fetched, control)?;
     let image = format!("the image of backup {}", manifest.id);
-    let damaged = |reason: &str| BackupError::Damaged { part: image.clone(), reason: reason.to_owned() };
+    let damaged = |reason: &str| BackupError::Corrupt { part: image.clone(), reason: reason.to_owned() };
     // The copy drops the old cluster's membership, which does not apply to the new cluster.
     let unfinished = path.with_extension(snapshot::UNFINISHED);
     let header = snapshot_file::transcribe(disk, &fetched, &unfinished, options.cluster);
@@ -269,12 +269,12 @@ fn fetch_image(
 fn write_journal(
     vault: &dyn Vault,
     plan: &Plan<'_>,
-    folders: &Folders,
+    dirs: &DataDirs,
     disk: &Disk,
     control: &Control,
 ) -> Result<(), BackupError> {
     let options = JournalOptions { disk: disk.clone(), ..JournalOptions::default() };
-    let mut journal = Journal::open_whole(&folders.journal, options)?;
+    let mut journal = Journal::open_intact_prefix(&dirs.journal, options)?;
     let flusher = journal.flusher();
     let need = plan.start().sequence();
     let mut records = Records::new(vault, &plan.journal, journal.last_sequence().plus(1));
@@ -290,14 +290,14 @@ fn write_journal(
     let have = journal.last_sequence();
     if have != need {
         let reason = format!("the journal has a record that ends at event {have}, but the image is at event {need}");
-        return Err(BackupError::Damaged { part: records.object().to_owned(), reason });
+        return Err(BackupError::Corrupt { part: records.object().to_owned(), reason });
     }
     flusher.sync(need)?;
     for manifest in &plan.journal {
         let Some(chain) = manifest.chain.as_ref().filter(|chain| chain.sequence <= need.0) else { continue };
         if journal.reader().digest_at(Sequence(chain.sequence))? != chain.digest() {
             let reason = format!("the journal's hash chain at event {} does not match the manifest", chain.sequence);
-            return Err(BackupError::Damaged { part: Manifest::object(&manifest.id), reason });
+            return Err(BackupError::Corrupt { part: Manifest::object(&manifest.id), reason });
         }
     }
     Ok(())
@@ -307,7 +307,7 @@ fn write_journal(
 fn administrator(ledger: &Ledger) -> Option<PrincipalName> {
     let (access, right) = (ledger.access(), Right { role: Role::Administrator, over: Over::Everything });
     let found = access.principals().find(|entry| entry.may(right, |id| access.principal(id)));
-    found.filter(|_| ledger.asks_for_rights()).map(|entry| entry.principal.name)
+    found.filter(|_| ledger.access_control_enabled()).map(|entry| entry.principal.name)
 }
 
 /// The replay of the log on the engine of the new directory.
@@ -387,14 +387,14 @@ impl Run<'_> {
             Until::Entry(_) | Until::Sequence(_) => {
                 let at = self.engine.applied().sequence;
                 let reason = format!("the log ends at event {at}, earlier than the manifest specifies");
-                Err(BackupError::Damaged { part: object.to_owned(), reason })
+                Err(BackupError::Corrupt { part: object.to_owned(), reason })
             }
         }
     }
 
     /// Applies an entry, or only the needed prefix of the final entry, and compares the result with its archived
     /// records, `group`.
-    fn apply_entry(&mut self, entry: &Entry, group: &[Archived], object: &str) -> Result<(), BackupError> {
+    fn apply_entry(&mut self, entry: &Entry, group: &[ArchivedRecord], object: &str) -> Result<(), BackupError> {
         let (cut, wanted) = match (self.plan.until, &entry.proposal) {
             (Until::Sequence(sequence), Some(proposal)) => cut(proposal, group, sequence, object)?,
             _ => (None, group),
@@ -403,12 +403,12 @@ impl Run<'_> {
         let payload = bytes.map_or(Payload::Blank, Payload::Commands);
         let effects = self.engine.apply(entry.position, payload)?;
         // After a mass expiry, the effects hold only the last batch of records. Read the earlier ones from the journal.
-        let (told_before, told) = wanted.split_at(wanted.len().saturating_sub(effects.record_count()));
-        self.compare_journal(told_before)?;
-        compare(effects.records(), told)
+        let (in_journal, in_effects) = wanted.split_at(wanted.len().saturating_sub(effects.record_count()));
+        self.compare_journal(in_journal)?;
+        compare(effects.records(), in_effects)
     }
 
-    fn compare_journal(&self, mut archived: &[Archived]) -> Result<(), BackupError> {
+    fn compare_journal(&self, mut archived: &[ArchivedRecord]) -> Result<(), BackupError> {
         let journal = self.engine.readers().journal;
         while let Some(first) = archived.first() {
             let made = journal.read(first.record.sequence, archived.len(), READ_BYTES)?;
@@ -437,7 +437,7 @@ impl Run<'_> {
 }
 
 /// Checks that the replayed records are identical to the archived ones.
-fn compare<'a>(made: impl Iterator<Item = RecordView<'a>>, archived: &[Archived]) -> Result<(), BackupError> {
+fn compare<'a>(made: impl Iterator<Item = RecordView<'a>>, archived: &[ArchivedRecord]) -> Result<(), BackupError> {
     let mut expected = archived.iter();
     let mut bytes = Vec::new();
     for record in made {
@@ -458,14 +458,14 @@ fn compare<'a>(made: impl Iterator<Item = RecordView<'a>>, archived: &[Archived]
 /// one entry.
 pub(super) fn cut<'a>(
     proposal: &[u8],
-    group: &'a [Archived],
+    group: &'a [ArchivedRecord],
     last: Sequence,
     object: &str,
-) -> Result<(Option<Vec<u8>>, &'a [Archived]), BackupError> {
+) -> Result<(Option<Vec<u8>>, &'a [ArchivedRecord]), BackupError> {
     let Some(place) = group.iter().position(|archived| archived.record.view().last_sequence() >= last) else {
         return Ok((None, group));
     };
-    let damaged = |reason: String| BackupError::Damaged { part: object.to_owned(), reason };
+    let damaged = |reason: String| BackupError::Corrupt { part: object.to_owned(), reason };
     let mut proposal = Proposal::from_bytes(proposal).map_err(|error| damaged(error.to_string()))?;
     let Some(origin) = group[place].record.origin else {
         // Expirations come before all commands of an entry.
@@ -486,7 +486,10 @@ pub(super) fn cut<'a>(
 }
 
 /// Counts the records produced by the rest of a linked chain. Commands that were duplicates produced none.
-fn records_of_rest(rest: &[Command], behind: &[Archived]) -> usize {
+fn records_of_rest(rest: &[Command], following: &[ArchivedRecord]) -> usize {
     let keys: Vec<_> = rest.iter().map(Command::key).collect();
-    behind.iter().take_while(|archived| archived.record.origin.is_some_and(|origin| keys.contains(&origin.key))).count()
+    following
+        .iter()
+        .take_while(|archived| archived.record.origin.is_some_and(|origin| keys.contains(&origin.key)))
+        .count()
 }

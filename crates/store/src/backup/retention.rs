@@ -37,25 +37,25 @@ pub fn expired(catalogue: &Catalogue, good: impl Fn(&Manifest) -> bool, keep: Ke
     };
     let mut kept = BTreeSet::new();
     for manifest in &catalogue.backups {
-        let line = line(catalogue, manifest);
-        if young(manifest) || line.iter().any(|ancestor| roots.contains(ancestor)) {
-            kept.extend(line);
+        let ancestry = ancestry(catalogue, manifest);
+        if young(manifest) || ancestry.iter().any(|ancestor| roots.contains(ancestor)) {
+            kept.extend(ancestry);
         }
     }
     catalogue.backups.iter().rev().filter(|manifest| !kept.contains(manifest.id.as_str())).collect()
 }
 
 /// Returns the ids of a backup and all its ancestors.
-fn line<'a>(catalogue: &'a Catalogue, manifest: &'a Manifest) -> Vec<&'a str> {
-    let mut line = vec![manifest.id.as_str()];
+fn ancestry<'a>(catalogue: &'a Catalogue, manifest: &'a Manifest) -> Vec<&'a str> {
+    let mut ancestry = vec![manifest.id.as_str()];
     let mut next = manifest.parent.as_deref();
     while let Some(id) = next
-        && !line.contains(&id)
+        && !ancestry.contains(&id)
     {
-        line.push(id);
+        ancestry.push(id);
         next = catalogue.find(id).and_then(|manifest| manifest.parent.as_deref());
     }
-    line
+    ancestry
 }
 
 /// Removes a backup.
@@ -94,12 +94,12 @@ pub fn remove_unfinished(vault: &dyn Vault, listed: impl Fn(&str) -> bool, now_m
 
 #[cfg(test)]
 mod tests {
-    use super::super::manifest::{Mark, Place, sample};
+    use super::super::manifest::{LogPosition, Mark, sample};
     use super::super::testing::MemoryVault;
     use super::*;
 
     fn backup(id: &str, kind: Kind, parent: Option<&str>, day: u64) -> Manifest {
-        let end = Mark { entry: Some(Place { term: 1, index: day }), sequence: day, time: day };
+        let end = Mark { entry: Some(LogPosition { term: 1, index: day }), sequence: day, time: day };
         let ended_ms = day * 24 * 3_600_000;
         Manifest { kind, parent: parent.map(ToOwned::to_owned), ended_ms, end, ..sample(id) }
     }
@@ -115,24 +115,28 @@ mod tests {
         ])
     }
 
-    fn gone(good: impl Fn(&Manifest) -> bool, full: usize, days: u64, today: u64) -> Vec<String> {
+    fn expired_ids(good: impl Fn(&Manifest) -> bool, full: usize, days: u64, today: u64) -> Vec<String> {
         let day = 24 * 3_600_000;
         let keep = Keep { full, ms: days * day };
         expired(&catalogue(), good, keep, today * day).iter().map(|manifest| manifest.id.clone()).collect()
     }
 
     #[test]
-    fn what_is_wanted_and_what_that_needs_is_kept() {
-        assert_eq!(gone(|_| true, 1, 0, 10), ["i3", "i2", "f2", "i1", "f1"], "children first");
-        assert_eq!(gone(|_| true, 2, 0, 10), ["i1", "f1"]);
-        assert_eq!(gone(|_| true, 1, 6, 10), ["i1", "f1"], "a recent backup keeps its ancestors");
-        assert_eq!(gone(|_| true, 3, 0, 10), [""; 0]);
-        assert_eq!(gone(|manifest| manifest.id != "f3", 1, 0, 10), ["i1", "f1"], "an unverified backup does not count");
-        assert_eq!(gone(|_| false, 1, 0, 10), [""; 0], "nothing expires without a verified backup");
+    fn retained_backups_keep_their_ancestors() {
+        assert_eq!(expired_ids(|_| true, 1, 0, 10), ["i3", "i2", "f2", "i1", "f1"], "children first");
+        assert_eq!(expired_ids(|_| true, 2, 0, 10), ["i1", "f1"]);
+        assert_eq!(expired_ids(|_| true, 1, 6, 10), ["i1", "f1"], "a recent backup keeps its ancestors");
+        assert_eq!(expired_ids(|_| true, 3, 0, 10), [""; 0]);
+        assert_eq!(
+            expired_ids(|manifest| manifest.id != "f3", 1, 0, 10),
+            ["i1", "f1"],
+            "an unverified backup does not count"
+        );
+        assert_eq!(expired_ids(|_| false, 1, 0, 10), [""; 0], "nothing expires without a verified backup");
     }
 
     #[test]
-    fn a_removal_that_ends_half_way_leaves_no_backup_and_is_finished_later() {
+    fn an_interrupted_removal_is_finished_later() {
         for changes in 0..3 {
             let vault = MemoryVault::default();
             let manifest = sample("old");

@@ -23,7 +23,7 @@ const DEFAULTS: [(Key, &str); 2] =
 const ENVIRONMENT: &str = "AWS_";
 
 /// Environment variables that specify CA certificates to use instead of the system's.
-const AUTHORITY_VARIABLES: [&str; 2] = ["SSL_CERT_FILE", "SSL_CERT_DIR"];
+const CA_VARIABLES: [&str; 2] = ["SSL_CERT_FILE", "SSL_CERT_DIR"];
 
 /// How long a failed request is retried. This exceeds the request timeout, so that a dead connection costs a retry and
 /// not the backup. It is below the 15 minutes for which S3 accepts the original request's signature.
@@ -31,18 +31,18 @@ const RETRY_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 
 /// A group of related options, which comes either entirely from the configuration or entirely from the environment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Matter {
+enum OptionGroup {
     /// The credentials. Mixing parts from two sources would produce an invalid set.
     Credentials,
     /// The endpoint and bucket.
-    Place,
+    Location,
     Region,
     Encryption,
     /// An independent option.
     Other(Key),
 }
 
-fn matter(key: Key) -> Matter {
+fn option_group(key: Key) -> OptionGroup {
     match key {
         Key::AccessKeyId
         | Key::SecretAccessKey
@@ -56,13 +56,13 @@ fn matter(key: Key) -> Matter {
         | Key::WebIdentityTokenFile
         | Key::RoleArn
         | Key::RoleSessionName
-        | Key::StsEndpoint => Matter::Credentials,
+        | Key::StsEndpoint => OptionGroup::Credentials,
         Key::Endpoint | Key::S3Endpoint | Key::VirtualHostedStyleRequest | Key::S3Express | Key::Bucket => {
-            Matter::Place
+            OptionGroup::Location
         }
-        Key::Region | Key::DefaultRegion => Matter::Region,
-        Key::Encryption(_) => Matter::Encryption,
-        key => Matter::Other(key),
+        Key::Region | Key::DefaultRegion => OptionGroup::Region,
+        Key::Encryption(_) => OptionGroup::Encryption,
+        key => OptionGroup::Other(key),
     }
 }
 
@@ -75,7 +75,7 @@ pub(super) fn is_option(name: &str) -> bool {
 fn settings(options: &Options, environment: impl IntoIterator<Item = (String, String)>) -> Vec<(Key, String)> {
     let configured = options.iter().filter_map(|(name, value)| Some((name.parse::<Key>().ok()?, value.clone())));
     let configured: Vec<_> = configured.collect();
-    let is_configured = |key: Key| configured.iter().any(|(other, _)| matter(*other) == matter(key));
+    let is_configured = |key: Key| configured.iter().any(|(other, _)| option_group(*other) == option_group(key));
     let environment = environment
         .into_iter()
         .filter(|(name, _)| name.starts_with(ENVIRONMENT))
@@ -94,14 +94,14 @@ pub(super) fn open(
     options: &Options,
     environment: impl IntoIterator<Item = (String, String)>,
 ) -> Result<(Box<dyn ObjectStore>, Path), String> {
-    let (scheme, root) = ObjectStoreScheme::parse(url).map_err(|error| told(&error))?;
+    let (scheme, root) = ObjectStoreScheme::parse(url).map_err(|error| describe_error(&error))?;
     if scheme != ObjectStoreScheme::AmazonS3 {
         return Err("not the URL of an S3-compatible store".to_owned());
     }
-    let root = Path::parse(root).map_err(|error| told(&error))?;
+    let root = Path::parse(root).map_err(|error| describe_error(&error))?;
     let retry = RetryConfig { retry_timeout: RETRY_TIMEOUT, ..RetryConfig::default() };
     let environment: Vec<_> = environment.into_iter().collect();
-    let names_authorities = environment.iter().any(|(name, _)| AUTHORITY_VARIABLES.contains(&name.as_str()));
+    let has_explicit_cas = environment.iter().any(|(name, _)| CA_VARIABLES.contains(&name.as_str()));
     let settings = settings(options, environment);
     let configured = |client| {
         let builder =
@@ -115,21 +115,21 @@ pub(super) fn open(
         // Without system CA certificates, building a client fails unless they are disabled. Plain HTTP needs none.
         true => builder.with_config(Key::Client(ClientConfigKey::NoSystemCertificates), "true").build(),
         // Explicitly configured CAs rule out the fallback, even if their file is missing.
-        false if names_authorities => Err(error),
-        false => configured(built_in_authorities()?).build(),
+        false if has_explicit_cas => Err(error),
+        false => configured(built_in_cas()?).build(),
     });
-    Ok((Box::new(built.map_err(|error| told(&error))?), root))
+    Ok((Box::new(built.map_err(|error| describe_error(&error))?), root))
 }
 
 /// Trusts Mozilla's CA list as of build time, for machines that have no CA certificates.
-fn built_in_authorities() -> object_store::Result<ClientOptions> {
+fn built_in_cas() -> object_store::Result<ClientOptions> {
     let none = ClientOptions::default().with_no_system_certificates(true);
     let mut roots = webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter();
     roots.try_fold(none, |options, root| Ok(options.with_root_certificate(Certificate::from_der(root)?)))
 }
 
 /// Formats an error with its root cause, because the error for a failed client build does not include the cause.
-pub(super) fn told(error: &(dyn Error + 'static)) -> String {
+pub(super) fn describe_error(error: &(dyn Error + 'static)) -> String {
     let text = error.to_string();
     let mut cause = error.source();
     while let Some(deeper) = cause.and_then(|error| error.source()) {
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_configured_is_not_mixed_with_the_environment() {
+    fn configured_options_are_not_mixed_with_the_environment() {
         let configured = Options::from(pairs([
             ("access_key_id", "ours"),
             ("secret_access_key", "ours"),
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn the_environment_says_what_is_not_configured() {
+    fn the_environment_supplies_unconfigured_options() {
         let configured = Options::from(pairs([("region", "there")]));
         let environment = pairs([("AWS_ACCESS_KEY_ID", "key"), ("AWS_DEFAULT_REGION", "here"), ("AWS_TIMEOUT", "5 s")]);
         let settings = settings(&configured, environment);
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_call_is_tried_again_after_one_that_took_all_its_time() {
+    fn the_retry_timeout_exceeds_the_request_timeout() {
         let timeout =
             DEFAULTS[0].1.strip_suffix(" seconds").and_then(|text| text.parse().ok()).map(Duration::from_secs);
         assert!(timeout.is_some_and(|timeout| timeout < RETRY_TIMEOUT));

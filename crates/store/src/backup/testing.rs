@@ -65,12 +65,12 @@ impl Vault for MemoryVault {
         Ok(self.lock().by_name.get(name).map(|(_, bytes)| bytes.clone()))
     }
 
-    fn list(&self, folder: &str) -> Result<Vec<Listed>, BackupError> {
+    fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
         let objects = self.lock();
         let inside = objects
             .by_name
             .iter()
-            .filter(|(name, _)| name.strip_prefix(folder).is_some_and(|rest| rest.starts_with('/')));
+            .filter(|(name, _)| name.strip_prefix(directory).is_some_and(|rest| rest.starts_with('/')));
         let listed = |(name, (written, bytes)): (&String, &(u64, Bytes))| Listed {
             name: name.clone(),
             bytes: bytes.len() as u64,

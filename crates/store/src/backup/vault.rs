@@ -38,7 +38,7 @@ pub trait Vault: Send + Sync + std::fmt::Debug {
     /// Reads an object. Returns `None` if it does not exist.
     ///
     /// # Errors
-    /// Returns [`BackupError::Target`] if the read fails, and [`BackupError::Damaged`] or [`BackupError::Key`] if it
+    /// Returns [`BackupError::Target`] if the read fails, and [`BackupError::Corrupt`] or [`BackupError::Key`] if it
     /// cannot be decrypted.
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError>;
 
@@ -46,7 +46,7 @@ pub trait Vault: Send + Sync + std::fmt::Debug {
     ///
     /// # Errors
     /// Returns [`BackupError::Target`] if the listing fails.
-    fn list(&self, folder: &str) -> Result<Vec<Listed>, BackupError>;
+    fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError>;
 
     /// Removes an object. Succeeds if it does not exist.
     ///
@@ -58,8 +58,8 @@ pub trait Vault: Send + Sync + std::fmt::Debug {
     ///
     /// # Errors
     /// Returns [`BackupError::Target`] or an I/O error.
-    fn discard(&self, folder: &str) -> Result<(), BackupError> {
-        self.list(folder)?.iter().try_for_each(|listed| self.remove(&listed.name))
+    fn discard(&self, directory: &str) -> Result<(), BackupError> {
+        self.list(directory)?.iter().try_for_each(|listed| self.remove(&listed.name))
     }
 
     /// Removes the temporary files of interrupted writes to objects whose names satisfy `is_old`. Returns the number

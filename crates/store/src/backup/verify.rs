@@ -38,7 +38,7 @@ pub fn verify_backups<'a>(
             .and_then(|()| if test_restore { restore_to_temp_dir(vault, catalogue, manifest) } else { Ok(()) });
         let problem = match checked {
             Ok(()) => None,
-            Err(error) if error.is_damage() || matches!(error, BackupError::NotRestorable { .. }) => Some(error),
+            Err(error) if error.is_corruption() || matches!(error, BackupError::NotRestorable { .. }) => Some(error),
             Err(error) => return Err(error),
         };
         results.push(Verification { manifest, problem, seconds: started.elapsed().as_secs_f64() });

@@ -193,7 +193,7 @@ fn scope<'a>(
 ) -> Result<(Manifest, Option<&'a Outbox>), BackupError> {
     let first_kept = origin.log.purged().map_or(LogIndex(0), |purged| LogIndex(purged.index.0 + 1));
     let reached = |mark: &Mark| mark.next_index() >= first_kept;
-    let gone = |mark: &Mark| BackupError::LogGone { have: first_kept, need: mark.next_index() };
+    let log_purged = |mark: &Mark| BackupError::LogPurged { have: first_kept, need: mark.next_index() };
     let base = match order.kind {
         Kind::Full => None,
         Kind::Differential => order.full,
@@ -203,7 +203,7 @@ fn scope<'a>(
         (Kind::Full, _) | (_, None) => true,
         (Kind::Differential, Some(full)) => !reached(&full.end),
         (Kind::Incremental, Some(newest)) if reached(&newest.end) => false,
-        (Kind::Incremental, Some(newest)) => return Err(gone(&newest.end)),
+        (Kind::Incremental, Some(newest)) => return Err(log_purged(&newest.end)),
     };
     let image = image.filter(|_| needs_image);
     // The latest point at which the backup's log may start.
@@ -219,7 +219,7 @@ fn scope<'a>(
         _ => needed,
     };
     if !reached(&log_after) {
-        return Err(gone(&log_after));
+        return Err(log_purged(&log_after));
     }
     let (image, outbox) = image.unzip();
     let end = order.end;
@@ -266,7 +266,7 @@ fn ship_journal(shipper: &mut Shipper<'_>, origin: &Origin<'_>) -> Result<(), Ba
     while next <= end {
         let shipped = origin.journal.read_encoded(next, end, READ_BYTES)?;
         let mut input = Reader::new(&shipped);
-        let behind = next;
+        let batch_start = next;
         while !input.remaining().is_empty() {
             let malformed = |error: counterfoil_core::DecodeError| StoreError::Malformed { reason: error.to_string() };
             let len = u32::decode(&mut input).map_err(malformed)?;
@@ -276,7 +276,7 @@ fn ship_journal(shipper: &mut Shipper<'_>, origin: &Origin<'_>) -> Result<(), Ba
             cutter.push(encoded, record.sequence.0, last.0)?;
             next = last.plus(1);
         }
-        if next == behind {
+        if next == batch_start {
             return Err(StoreError::Malformed { reason: format!("event {next} is missing from the journal") }.into());
         }
     }
@@ -301,7 +301,7 @@ fn ship_log(shipper: &mut Shipper<'_>, origin: &Origin<'_>) -> Result<(), Backup
         if entries.first().is_none_or(|first| first.position.index != next) {
             // The entry was purged during the backup.
             let have = origin.log.purged().map_or(LogIndex(0), |purged| LogIndex(purged.index.0 + 1));
-            return Err(BackupError::LogGone { have, need: next });
+            return Err(BackupError::LogPurged { have, need: next });
         }
         for entry in entries {
             bytes.clear();

@@ -1,10 +1,10 @@
 //! Fuzz targets for every decoder of on-disk data. See docs/internals/testing.md.
 //!
 //! Checksums stop a fuzzer from reaching the code behind them. Each target therefore decodes its input twice:
-//! unchanged, and with the checksums recomputed ([`seals`]). Data that decodes is also used as it would be at node
+//! unchanged, and with the checksums recomputed ([`checksums`]). Data that decodes is also used as it would be at node
 //! startup.
 
-mod seals;
+mod checksums;
 pub mod seeds;
 
 use std::path::Path;
@@ -21,20 +21,20 @@ use counterfoil_core::Table;
 use counterfoil_core::command::{CommandKey, Scope};
 use counterfoil_core::types::{AccountId, CommandId, LogIndex, Sequence};
 
-const FOLDER: &str = "/data";
+const DIRECTORY: &str = "/data";
 
 /// The maximum number of entry or record bytes per read.
 const READ_BYTES: usize = 1 << 20;
 
-fn folder() -> &'static Path {
-    Path::new(FOLDER)
+fn directory() -> &'static Path {
+    Path::new(DIRECTORY)
 }
 
 /// Passes the bytes to `decode` unchanged, and again with recomputed checksums.
-fn both(bytes: &[u8], seal: fn(&mut [u8]), decode: fn(&[u8])) {
+fn both(bytes: &[u8], fix_checksum: fn(&mut [u8]), decode: fn(&[u8])) {
     decode(bytes);
     let mut sealed = bytes.to_vec();
-    seal(&mut sealed);
+    fix_checksum(&mut sealed);
     decode(&sealed);
 }
 
@@ -47,11 +47,11 @@ fn disk_with(path: &Path, bytes: &[u8]) -> SimDisk {
 
 /// Opens and recovers a log segment, then reads its entries.
 pub fn log_segment(bytes: &[u8]) {
-    both(bytes, seals::log_segment, |bytes| {
-        let sim = disk_with(&log::segment_path(folder(), 1), bytes);
+    both(bytes, checksums::log_segment, |bytes| {
+        let sim = disk_with(&log::segment_path(directory(), 1), bytes);
         let options =
             LogOptions { create: false, segment_bytes: SEGMENT_BYTES_MIN, disk: sim.disk(), ..LogOptions::default() };
-        let Ok((log, _writer)) = Log::open(folder(), options) else { return };
+        let Ok((log, _writer)) = Log::open(directory(), options) else { return };
         let _ = (log.vote(), log.committed(), log.bounds());
         let _ = log.read(LogIndex(0), LogIndex(u64::MAX), READ_BYTES);
     });
@@ -62,18 +62,18 @@ const RECORDS_APART: usize = 16;
 
 /// Verifies and opens a journal segment, then reads all records in batches and some individually.
 pub fn journal_segment(bytes: &[u8]) {
-    both(bytes, seals::journal_segment, |bytes| journal_with(&journal::segment_path(folder(), 0), bytes));
+    both(bytes, checksums::journal_segment, |bytes| journal_with(&journal::segment_path(directory(), 0), bytes));
 }
 
 /// Verifies, opens and reads a journal tail file.
 pub fn journal_tail(bytes: &[u8]) {
-    both(bytes, seals::journal_tail, |bytes| journal_with(&journal::tail_path(folder(), 0), bytes));
+    both(bytes, checksums::journal_tail, |bytes| journal_with(&journal::tail_path(directory(), 0), bytes));
 }
 
 fn journal_with(path: &Path, bytes: &[u8]) {
     let disk = disk_with(path, bytes).disk();
-    let _ = verify_journal(&disk, folder(), None);
-    let Ok(journal) = Journal::open_whole(folder(), JournalOptions { disk, cache_bytes: 0 }) else { return };
+    let _ = verify_journal(&disk, directory(), None);
+    let Ok(journal) = Journal::open_intact_prefix(directory(), JournalOptions { disk, cache_bytes: 0 }) else { return };
     let reader = journal.reader();
     let mut next = Sequence(1);
     while let Ok(records) = reader.read(next, usize::MAX, READ_BYTES) {
@@ -88,15 +88,15 @@ fn journal_with(path: &Path, bytes: &[u8]) {
 /// Appends journal records as if they came from a peer.
 pub fn shipped_records(bytes: &[u8]) {
     let options = JournalOptions { disk: SimDisk::default().disk(), cache_bytes: 0 };
-    if let Ok(mut journal) = Journal::open_whole(folder(), options) {
+    if let Ok(mut journal) = Journal::open_intact_prefix(directory(), options) {
         let _ = journal.append_encoded(bytes);
     }
 }
 
 /// Loads and verifies a snapshot file, and builds a ledger from it.
 pub fn snapshot(bytes: &[u8]) {
-    both(bytes, seals::chunked, |bytes| {
-        let path = folder().join("one");
+    both(bytes, checksums::chunked, |bytes| {
+        let path = directory().join("one");
         let disk = disk_with(&path, bytes).disk();
         if let Ok(contents) = snapshot::file::read(&disk, &path) {
             let _ = restore(&contents.image, &path);
@@ -106,17 +106,17 @@ pub fn snapshot(bytes: &[u8]) {
 
 /// Decodes a backup manifest.
 pub fn backup_manifest(bytes: &[u8]) {
-    both(bytes, backup::seal_manifest, backup::manifest);
+    both(bytes, backup::fix_manifest_digest, backup::manifest);
 }
 
 /// Reads the records or entries of a backup part.
 pub fn backup_part(bytes: &[u8]) {
-    both(bytes, seals::chunked, backup::part);
+    both(bytes, checksums::chunked, backup::part);
 }
 
 /// Loads concatenated state pages into an image, and builds a ledger from it.
 pub fn state_pages(bytes: &[u8]) {
-    both(bytes, seals::state_pages, |bytes| {
+    both(bytes, checksums::state_pages, |bytes| {
         let mut image = Image::default();
         for page in split_pages(bytes) {
             let Ok(page) = Page::decode(page) else { return };
@@ -124,7 +124,7 @@ pub fn state_pages(bytes: &[u8]) {
                 return;
             }
         }
-        let _ = restore(&image, folder());
+        let _ = restore(&image, directory());
     });
 }
 
@@ -142,15 +142,15 @@ fn split_pages(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
 
 /// Decodes the state store's meta record.
 pub fn state_meta(bytes: &[u8]) {
-    both(bytes, seals::state_meta, |bytes| drop(state::decode_meta(bytes)));
+    both(bytes, checksums::state_meta, |bytes| drop(state::decode_meta(bytes)));
 }
 
 /// Opens and verifies an index run, scans it in both directions, and looks up a command and some histories.
 pub fn index_run(bytes: &[u8]) {
-    both(bytes, seals::index_run, |bytes| {
+    both(bytes, checksums::index_run, |bytes| {
         let name = seeds::RUN;
-        let disk = disk_with(&folder().join(name.file_name()), bytes).disk();
-        let Ok(run) = Run::open(&disk, folder(), name) else { return };
+        let disk = disk_with(&directory().join(name.file_name()), bytes).disk();
+        let Ok(run) = Run::open(&disk, directory(), name) else { return };
         let _ = run.verify();
         if let Ok(mut cursor) = Cursor::seek(&run, &[], &[]) {
             while let Ok(Some(_)) = cursor.forward() {}
@@ -168,26 +168,26 @@ pub fn index_run(bytes: &[u8]) {
 
 /// Decodes the identity file.
 pub fn identity(bytes: &[u8]) {
-    both(bytes, seals::identity, |bytes| {
-        let disk = disk_with(&folder().join(identity::FILE_NAME), bytes).disk();
-        let _ = identity::read(&disk, folder());
+    both(bytes, checksums::identity, |bytes| {
+        let disk = disk_with(&directory().join(identity::FILE_NAME), bytes).disk();
+        let _ = identity::read(&disk, directory());
     });
 }
 
 /// Decodes the second copy of the vote.
 pub fn vote_copy(bytes: &[u8]) {
-    both(bytes, seals::vote_copy, |bytes| {
-        let path = folder().join(vote::FILE_NAME);
+    both(bytes, checksums::vote_copy, |bytes| {
+        let path = directory().join(vote::FILE_NAME);
         let _ = vote::read(&disk_with(&path, bytes).disk(), &path);
     });
 }
 
 /// Decodes the repair history.
-pub fn repair_book(bytes: &[u8]) {
-    both(bytes, seals::identity, |bytes| {
-        let disk = disk_with(&folder().join(repair::FILE_NAME), bytes).disk();
-        if let Ok(book) = repair::read(&disk, folder())
-            && let Some(mark) = book.mark
+pub fn repair_history(bytes: &[u8]) {
+    both(bytes, checksums::identity, |bytes| {
+        let disk = disk_with(&directory().join(repair::FILE_NAME), bytes).disk();
+        if let Ok(history) = repair::read(&disk, directory())
+            && let Some(mark) = history.mark
         {
             let _ = (mark.case.cause(), mark.case.aside());
         }
@@ -204,26 +204,26 @@ mod tests {
     use counterfoil_core::{Decode as _, DecodeError, Encode as _};
 
     #[test]
-    fn sealing_leaves_what_is_sound_as_it_is() {
+    fn fixing_checksums_leaves_valid_input_unchanged() {
         type Case = (fn(&mut [u8]), fn() -> Vec<Vec<u8>>);
         let cases: [Case; 12] = [
-            (backup::seal_manifest, backup::manifests),
-            (seals::chunked, backup::parts),
-            (seals::log_segment, seeds::log_segments),
-            (seals::journal_segment, seeds::journal_segments),
-            (seals::journal_tail, seeds::journal_tails),
-            (seals::chunked, seeds::snapshots),
-            (seals::state_pages, seeds::state_pages),
-            (seals::state_meta, seeds::state_metas),
-            (seals::index_run, seeds::index_runs),
-            (seals::identity, seeds::identities),
-            (seals::vote_copy, seeds::vote_copies),
-            (seals::identity, seeds::repair_books),
+            (backup::fix_manifest_digest, backup::manifests),
+            (checksums::chunked, backup::parts),
+            (checksums::log_segment, seeds::log_segments),
+            (checksums::journal_segment, seeds::journal_segments),
+            (checksums::journal_tail, seeds::journal_tails),
+            (checksums::chunked, seeds::snapshots),
+            (checksums::state_pages, seeds::state_pages),
+            (checksums::state_meta, seeds::state_metas),
+            (checksums::index_run, seeds::index_runs),
+            (checksums::identity, seeds::identities),
+            (checksums::vote_copy, seeds::vote_copies),
+            (checksums::identity, seeds::repair_histories),
         ];
-        for (place, (seal, seeds)) in cases.into_iter().enumerate() {
+        for (place, (fix_checksum, seeds)) in cases.into_iter().enumerate() {
             for seed in seeds() {
                 let mut sealed = seed.clone();
-                seal(&mut sealed);
+                fix_checksum(&mut sealed);
                 assert!(sealed == seed, "case {place}");
             }
         }
@@ -231,7 +231,7 @@ mod tests {
 
     /// The seeds must include every command and event type, so that the fuzzers cover every decoder.
     #[test]
-    fn the_fuzzers_begin_with_every_command_and_every_event() {
+    fn seeds_cover_every_command_and_event() {
         let commands = seeds::commands();
         let bodies = commands.iter().map(|bytes| Command::from_bytes(bytes).expect("valid").body.to_bytes()[0]);
         let bodies: BTreeSet<u8> = bodies.collect();
@@ -246,9 +246,9 @@ mod tests {
     }
 
     #[test]
-    fn what_the_fuzzers_begin_with_can_be_decoded() {
+    fn seeds_decode() {
         let file = |name: &str, seeds: Vec<Vec<u8>>| {
-            let path = folder().join(name);
+            let path = directory().join(name);
             (disk_with(&path, &seeds[0]).disk(), path)
         };
         let (disk, path) = file("one", seeds::snapshots());
@@ -256,19 +256,19 @@ mod tests {
         restore(&contents.image, &path).expect("a ledger");
         let run = seeds::RUN;
         let (disk, _) = file(&run.file_name(), seeds::index_runs());
-        Run::open(&disk, folder(), run).and_then(|run| run.verify()).expect("a run");
+        Run::open(&disk, directory(), run).and_then(|run| run.verify()).expect("a run");
         let (disk, _) = file(identity::FILE_NAME, seeds::identities());
-        assert!(identity::read(&disk, folder()).expect("an identity").is_some());
+        assert!(identity::read(&disk, directory()).expect("an identity").is_some());
         let (disk, path) = file(vote::FILE_NAME, seeds::vote_copies());
         assert!(vote::read(&disk, &path).expect("a vote").is_some());
-        let (disk, _) = file(repair::FILE_NAME, seeds::repair_books());
-        assert!(repair::read(&disk, folder()).expect("a repair history").mark.is_some());
-        let disk = disk_with(&journal::segment_path(folder(), 0), &seeds::journal_segments()[0]).disk();
-        let report = verify_journal(&disk, folder(), None).expect("a journal");
+        let (disk, _) = file(repair::FILE_NAME, seeds::repair_histories());
+        assert!(repair::read(&disk, directory()).expect("a repair history").mark.is_some());
+        let disk = disk_with(&journal::segment_path(directory(), 0), &seeds::journal_segments()[0]).disk();
+        let report = verify_journal(&disk, directory(), None).expect("a journal");
         assert!(report.blocks > 1 && !report.torn, "{report:?}");
-        let disk = disk_with(&log::segment_path(folder(), 1), &seeds::log_segments()[0]).disk();
+        let disk = disk_with(&log::segment_path(directory(), 1), &seeds::log_segments()[0]).disk();
         let options = LogOptions { create: false, segment_bytes: SEGMENT_BYTES_MIN, disk, ..LogOptions::default() };
-        let (log, _writer) = Log::open(folder(), options).expect("a log");
+        let (log, _writer) = Log::open(directory(), options).expect("a log");
         assert_eq!(log.bounds().last.map(|last| last.index), Some(LogIndex(2)));
         state::decode_meta(&seeds::state_metas()[0]).expect("a meta record");
     }

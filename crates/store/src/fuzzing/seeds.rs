@@ -3,10 +3,10 @@
 use std::collections::HashMap;
 use std::path::Path;
 
-use super::folder;
+use super::directory;
 use crate::checkpoint::Checkpoint;
 use crate::engine::Payload;
-use crate::identity::{ClusterId, DataFolder, DiskId, FILE_NAME, NodeId};
+use crate::identity::{ClusterId, DataDir, DiskId, FILE_NAME, NodeId};
 use crate::image::Page;
 use crate::index::{IndexFiles, IndexWriter, Memtable, RunName};
 use crate::journal::{self, Journal, JournalOptions};
@@ -15,7 +15,7 @@ use crate::repair::{self, Damage, RepairHistory, Scope};
 use crate::segment::{self, Kind};
 use crate::state::{self, Meta};
 use crate::testing::SimDisk;
-use crate::testing::workload::{Workload, access, fractions, gone, stops, supply};
+use crate::testing::workload::{Workload, access, fractions, stops, supply, write_off};
 use crate::tracker::Tracker;
 use crate::vote::{self, VoteCopy, VoteFile};
 use crate::{Position, StoreError, snapshot};
@@ -33,7 +33,7 @@ const ENTRIES: u64 = 60;
 const ENTRIES_LONG: u64 = 1_500;
 
 /// The interval, in entries, between stock write-offs in the long workload.
-const GONE_EVERY: u64 = 100;
+const WRITE_OFF_EVERY: u64 = 100;
 
 /// The number of seeds per command type and per event type.
 const OF_EACH_KIND: usize = 3;
@@ -47,18 +47,18 @@ const TAIL_RECORDS: usize = 100;
 const SEGMENT_BYTES: u64 = 8192;
 
 /// The result of running a workload on a ledger.
-struct Life {
+struct WorkloadResult {
     proposals: Vec<Vec<u8>>,
     records: Vec<Record>,
     pages: Vec<Page>,
     checkpoint: Checkpoint,
 }
 
-fn life() -> Life {
-    life_of(ENTRIES)
+fn short_workload() -> WorkloadResult {
+    run_workload(ENTRIES)
 }
 
-fn life_of(entries: u64) -> Life {
+fn run_workload(entries: u64) -> WorkloadResult {
     let workload = Workload(3);
     let mut ledger = Ledger::with_seed(HashSeed(1, 2));
     let (mut used, mut effects, mut tracker) = (MemoryHistory::default(), Effects::default(), Tracker::default());
@@ -80,9 +80,9 @@ fn life_of(entries: u64) -> Life {
         if index > entries / 2 && ledger.feature_level() < LEVEL_NEWEST {
             proposal.level = Some(LEVEL_NEWEST);
             proposal.commands.extend(fractions().into_iter().chain(stops()));
-        } else if index > entries / 2 && index < entries && index.is_multiple_of(GONE_EVERY) {
-            proposal.commands.splice(0..0, gone(ledger.sequence()));
-        } else if index > entries / 2 && index < entries && index % GONE_EVERY == 1 {
+        } else if index > entries / 2 && index < entries && index.is_multiple_of(WRITE_OFF_EVERY) {
+            proposal.commands.splice(0..0, write_off(ledger.sequence()));
+        } else if index > entries / 2 && index < entries && index % WRITE_OFF_EVERY == 1 {
             proposal.commands.splice(0..0, supply(ledger.sequence()));
         }
         let stamp = Stamp { term: position.term, index: position.index, time: proposal.time };
@@ -101,25 +101,25 @@ fn life_of(entries: u64) -> Life {
         records: records_live,
     };
     let pages = tracker.take_all().into_iter().map(|key| Page::of(&ledger, key)).collect();
-    Life { proposals, records, pages, checkpoint }
+    WorkloadResult { proposals, records, pages, checkpoint }
 }
 
 /// Returns encoded proposals.
 #[must_use]
 pub fn proposals() -> Vec<Vec<u8>> {
-    life().proposals
+    short_workload().proposals
 }
 
 /// Returns encoded records, starting with the first.
 #[must_use]
 pub fn first_records() -> Vec<Vec<u8>> {
-    life().records.iter().map(|record| record.view().to_bytes()).collect()
+    short_workload().records.iter().map(|record| record.view().to_bytes()).collect()
 }
 
 /// Returns a few encoded commands of each type.
 #[must_use]
 pub fn commands() -> Vec<Vec<u8>> {
-    let proposals = life_of(ENTRIES_LONG).proposals;
+    let proposals = run_workload(ENTRIES_LONG).proposals;
     let proposals = proposals.iter().filter_map(|bytes| Proposal::from_bytes(bytes).ok());
     let commands = proposals.flat_map(|proposal| proposal.commands);
     a_few_of_each(commands.map(|command| (command.body.to_bytes().first().copied(), command.to_bytes())))
@@ -128,7 +128,7 @@ pub fn commands() -> Vec<Vec<u8>> {
 /// Returns a few encoded journal records for each event type.
 #[must_use]
 pub fn records() -> Vec<Vec<u8>> {
-    let records = life_of(ENTRIES_LONG).records;
+    let records = run_workload(ENTRIES_LONG).records;
     let kinds = |record: &Record| {
         let bytes = record.view().to_bytes();
         let kinds = record.events.iter().filter_map(|event| event.body.to_bytes().first().copied());
@@ -192,9 +192,9 @@ fn journal() -> Result<SimDisk, StoreError> {
     const ROUNDS: usize = 8;
     let sim = SimDisk::default();
     let options = JournalOptions { disk: sim.disk(), cache_bytes: 0 };
-    let mut journal = Journal::open_whole(folder(), options)?;
-    let life = life();
-    for record in std::iter::repeat_n(&life.records, ROUNDS).flatten() {
+    let mut journal = Journal::open_intact_prefix(directory(), options)?;
+    let short_workload = short_workload();
+    for record in std::iter::repeat_n(&short_workload.records, ROUNDS).flatten() {
         let sequence = journal.last_sequence().plus(1);
         journal.append(Record { sequence, ..record.clone() }.view());
     }
@@ -209,7 +209,7 @@ fn file_of(sim: Result<SimDisk, StoreError>, path: &Path) -> Vec<Vec<u8>> {
 /// Returns a journal segment.
 #[must_use]
 pub fn journal_segments() -> Vec<Vec<u8>> {
-    file_of(journal(), &journal::segment_path(folder(), 0))
+    file_of(journal(), &journal::segment_path(directory(), 0))
 }
 
 /// Returns the tail of a journal that has no full block yet.
@@ -217,11 +217,11 @@ pub fn journal_segments() -> Vec<Vec<u8>> {
 pub fn journal_tails() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
     let options = JournalOptions { disk: sim.disk(), cache_bytes: 0 };
-    let written = Journal::open_whole(folder(), options).and_then(|mut journal| {
-        life().records.iter().take(TAIL_RECORDS).for_each(|record| journal.append(record.view()));
+    let written = Journal::open_intact_prefix(directory(), options).and_then(|mut journal| {
+        short_workload().records.iter().take(TAIL_RECORDS).for_each(|record| journal.append(record.view()));
         journal.flusher().sync(journal.last_sequence())
     });
-    let tails = [0, 1].map(|place| sim.content(&journal::tail_path(folder(), place)).unwrap_or_default());
+    let tails = [0, 1].map(|place| sim.content(&journal::tail_path(directory(), place)).unwrap_or_default());
     written.map(|_| tails.into_iter().max_by_key(Vec::len)).ok().flatten().into_iter().collect()
 }
 
@@ -239,9 +239,10 @@ pub fn shipped_records() -> Vec<Vec<u8>> {
 /// Returns a snapshot file.
 #[must_use]
 pub fn snapshots() -> Vec<Vec<u8>> {
-    let (sim, life, path) = (SimDisk::default(), life(), folder().join("one"));
-    let pages = (life.pages.len(), life.pages.into_iter().map(Ok));
-    let written = snapshot::file::write(&sim.disk(), &path, ClusterId(7), &life.checkpoint, pages).map(|_| sim);
+    let (sim, short_workload, path) = (SimDisk::default(), short_workload(), directory().join("one"));
+    let pages = (short_workload.pages.len(), short_workload.pages.into_iter().map(Ok));
+    let written =
+        snapshot::file::write(&sim.disk(), &path, ClusterId(7), &short_workload.checkpoint, pages).map(|_| sim);
     file_of(written, &path)
 }
 
@@ -249,7 +250,7 @@ pub fn snapshots() -> Vec<Vec<u8>> {
 #[must_use]
 pub fn state_pages() -> Vec<Vec<u8>> {
     let mut bytes = Vec::new();
-    for page in life().pages {
+    for page in short_workload().pages {
         page.encode(&mut bytes);
     }
     vec![bytes]
@@ -259,7 +260,7 @@ pub fn state_pages() -> Vec<Vec<u8>> {
 #[must_use]
 pub fn state_metas() -> Vec<Vec<u8>> {
     let run = |first, last| RunName { first: Sequence(first), last: Sequence(last), level: 1 };
-    vec![state::encode_meta(&Meta::new(life().checkpoint, vec![run(1, 50), run(51, 70)]))]
+    vec![state::encode_meta(&Meta::new(short_workload().checkpoint, vec![run(1, 50), run(51, 70)]))]
 }
 
 /// Returns an index run.
@@ -267,33 +268,33 @@ pub fn state_metas() -> Vec<Vec<u8>> {
 pub fn index_runs() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
     let index = IndexWriter::new(Vec::new(), usize::MAX);
-    let mut files = IndexFiles::new(&sim.disk(), folder(), &index);
+    let mut files = IndexFiles::new(&sim.disk(), directory(), &index);
     let mut table = Memtable::new(Sequence(0));
-    for record in &life().records {
+    for record in &short_workload().records {
         if record.view().last_sequence() <= RUN.last {
             table.note(std::iter::once(record.view()));
         }
     }
     let written = files.write_table(&table).map(|()| sim);
     let name = RunName { first: table.first(), last: table.last(), level: 0 };
-    file_of(written, &folder().join(name.file_name()))
+    file_of(written, &directory().join(name.file_name()))
 }
 
 /// Returns a vote file.
 pub fn vote_copies() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
-    let path = folder().join(vote::FILE_NAME);
+    let path = directory().join(vote::FILE_NAME);
     let copy = VoteCopy { path: path.clone(), newer: |_, _| false };
     let vote = bytes::Bytes::from_static(b"a vote");
     let written = sim
         .disk()
-        .create_folder(folder())
-        .and_then(|()| VoteFile::open(&sim.disk(), &copy, Some(&vote), (folder(), 0)).map(|_| sim.clone()));
+        .create_dir(directory())
+        .and_then(|()| VoteFile::open(&sim.disk(), &copy, Some(&vote), (directory(), 0)).map(|_| sim.clone()));
     file_of(written, &path)
 }
 
 /// Returns a repair history with a repair in progress.
-pub fn repair_books() -> Vec<Vec<u8>> {
+pub fn repair_histories() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
     let damage = Damage {
         scope: Scope::Everything,
@@ -301,19 +302,19 @@ pub fn repair_books() -> Vec<Vec<u8>> {
         vote: bytes::Bytes::from_static(b"a vote"),
         last: Some(Position { term: Term(2), index: LogIndex(9) }),
     };
-    let begun = sim.disk().create_folder(folder()).and_then(|()| {
-        repair::begin(&sim.disk(), folder(), RepairHistory::new(), &damage, 1_000, SEGMENT_BYTES_MIN)
+    let begun = sim.disk().create_dir(directory()).and_then(|()| {
+        repair::begin(&sim.disk(), directory(), RepairHistory::new(), &damage, 1_000, SEGMENT_BYTES_MIN)
             .map(|_| sim.clone())
     });
-    file_of(begun, &folder().join(repair::FILE_NAME))
+    file_of(begun, &directory().join(repair::FILE_NAME))
 }
 
 /// Returns an identity file.
 #[must_use]
 pub fn identities() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
-    let claimed = DataFolder::open(&sim.disk(), folder())
+    let claimed = DataDir::open(&sim.disk(), directory())
         .and_then(|mut data| data.claim(ClusterId(1), NodeId(2), DiskId(3)))
         .map(|_| sim);
-    file_of(claimed, &folder().join(FILE_NAME))
+    file_of(claimed, &directory().join(FILE_NAME))
 }

@@ -41,7 +41,7 @@ impl BlockReader {
     /// Returns an error if the block is unreadable or corrupt.
     pub fn seek(&mut self, run: &Run, bound: &[u8]) -> Result<(), StoreError> {
         let page = run.fence_pages().count_upto(bound).saturating_sub(1);
-        run.noting_damage(self.turn_to(run, page))?;
+        run.quarantine_on_corruption(self.load_fence_page(run, page))?;
         self.load(run, page * FENCES_PER_PAGE + self.fences.count_upto(bound).saturating_sub(1))
     }
 
@@ -50,15 +50,15 @@ impl BlockReader {
     /// # Errors
     /// Returns an error if the block is unreadable or corrupt.
     pub fn load(&mut self, run: &Run, number: usize) -> Result<(), StoreError> {
-        run.noting_damage(self.try_load(run, number))
+        run.quarantine_on_corruption(self.try_load(run, number))
     }
 
     fn try_load(&mut self, run: &Run, number: usize) -> Result<(), StoreError> {
-        self.turn_to(run, number / FENCES_PER_PAGE)?;
+        self.load_fence_page(run, number / FENCES_PER_PAGE)?;
         (self.number, self.at, self.entry) = (number, CHECKSUM_BYTES, Entry::EMPTY);
         run.read_piece(self.fence(), &mut self.bytes)?;
         let first = match &self.bytes[CHECKSUM_BYTES..] {
-            [0, len, behind @ ..] => behind.get(..usize::from(*len)),
+            [0, len, remainder @ ..] => remainder.get(..usize::from(*len)),
             _ => None,
         };
         if !first.is_some_and(|first| first.starts_with(self.key())) {
@@ -68,7 +68,7 @@ impl BlockReader {
     }
 
     /// Loads a fence page unless it is already loaded.
-    fn turn_to(&mut self, run: &Run, page: usize) -> Result<(), StoreError> {
+    fn load_fence_page(&mut self, run: &Run, page: usize) -> Result<(), StoreError> {
         if self.page == Some(page) {
             return Ok(());
         }
@@ -124,7 +124,7 @@ impl BlockReader {
         let mut input = Reader::new(&self.bytes[self.at..]);
         let decoded = next_entry(&mut input, &mut self.entry);
         self.at = self.bytes.len() - input.remaining().len();
-        run.noting_damage(decoded.map_err(|error| self.damaged(run, &error.to_string())))?;
+        run.quarantine_on_corruption(decoded.map_err(|error| self.damaged(run, &error.to_string())))?;
         Ok(true)
     }
 
@@ -139,12 +139,12 @@ impl BlockReader {
     /// Each entry stores the length of the prefix that it shares with the previous entry. If that is longer than the
     /// prefix that the previous entry shares with the key, the entry is also below the key; if it is shorter, the entry
     /// is above the key. Most entries are therefore classified by this one number.
-    pub fn pass_over(&mut self, key: &[u8]) -> bool {
+    pub fn skip_below(&mut self, key: &[u8]) -> bool {
         // The length of the prefix that the previous entry shares with the key.
         let mut with_key = 0;
-        while let [shared, rest, behind @ ..] = &self.bytes[self.at..] {
+        while let [shared, rest, remainder @ ..] = &self.bytes[self.at..] {
             let (shared, key) = (usize::from(*shared), &key[with_key..]);
-            let Some(rest) = behind.get(..usize::from(*rest)) else { break };
+            let Some(rest) = remainder.get(..usize::from(*rest)) else { break };
             let is_below = shared > with_key || shared == with_key && rest < key;
             // Do not skip an invalid entry, so that decoding reports it.
             if !is_below || shared + rest.len() > ENTRY_BYTES_MAX {
@@ -167,11 +167,11 @@ fn next_entry(input: &mut Reader<'_>, entry: &mut Entry) -> Result<(), DecodeErr
     let rest = input.take(rest, "index entry")?;
     let before = entry.as_slice();
     // Require that the entry is above the previous one and that `shared` is the full common prefix.
-    let goes_on_above = shared <= before.len() && before.get(shared) < rest.first();
-    if !goes_on_above || shared + rest.len() > ENTRY_BYTES_MAX {
+    let is_ascending = shared <= before.len() && before.get(shared) < rest.first();
+    if !is_ascending || shared + rest.len() > ENTRY_BYTES_MAX {
         return Err(DecodeError::NotCanonical("index entry"));
     }
-    entry.go_on(shared, rest);
+    entry.replace_suffix(shared, rest);
     Ok(())
 }
 
@@ -180,7 +180,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_entry_is_above_the_one_before_and_shares_all_that_it_can() {
+    fn entries_must_ascend_and_share_the_longest_prefix() {
         let next = |bytes: &[u8]| {
             let mut entry = Entry::of(b"abc");
             next_entry(&mut Reader::new(bytes), &mut entry).ok().map(|()| entry)

@@ -35,8 +35,8 @@ fn block_of(hash: u64, blocks: usize) -> usize {
 
 /// Adds a key's hash to the filter. `blocks` must not be empty.
 pub fn insert(blocks: &mut [Block], hash: u64) {
-    let place = block_of(hash, blocks.len());
-    for (word, bit) in blocks[place].iter_mut().zip(mask(hash)) {
+    let position = block_of(hash, blocks.len());
+    for (word, bit) in blocks[position].iter_mut().zip(mask(hash)) {
         *word |= bit;
     }
 }
@@ -54,7 +54,7 @@ mod tests {
     use counterfoil_core::digest::hash64;
 
     #[test]
-    fn what_was_added_is_there_and_little_else() {
+    fn no_false_negatives_and_few_false_positives() {
         let hash = |key: u64| hash64(&key.to_be_bytes());
         let mut blocks = vec![Block::default(); 10_000 / KEYS_PER_BLOCK];
         (0..10_000).for_each(|key| insert(&mut blocks, hash(key)));

@@ -12,11 +12,11 @@ pub struct Cursor<'a> {
     key: &'a [u8],
     block: BlockReader,
     /// Whether the block starts with entries that are below the key.
-    passed_over: bool,
+    skipped_entries: bool,
     /// The block's entries decoded so far.
     entries: Vec<Entry>,
     /// The number of decoded entries before the cursor.
-    place: usize,
+    position: usize,
 }
 
 impl<'a> Cursor<'a> {
@@ -27,13 +27,13 @@ impl<'a> Cursor<'a> {
     /// Returns an error if a block is unreadable or corrupt.
     pub fn seek(run: &'a Run, key: &'a [u8], bound: &[u8]) -> Result<Self, StoreError> {
         let block = BlockReader::new();
-        let mut cursor = Self { run, key, block, passed_over: false, entries: Vec::new(), place: 0 };
+        let mut cursor = Self { run, key, block, skipped_entries: false, entries: Vec::new(), position: 0 };
         if run.block_count() > 0 {
             cursor.block.seek(run, bound)?;
             cursor.begin_block();
             let bound = Entry::of(bound);
             while cursor.peek()?.is_some_and(|entry| entry < bound) {
-                cursor.place += 1;
+                cursor.position += 1;
             }
         }
         Ok(cursor)
@@ -47,7 +47,7 @@ impl<'a> Cursor<'a> {
         loop {
             if let Some(entry) = self.peek()? {
                 let is_of_key = entry.as_slice().starts_with(self.key);
-                self.place += usize::from(is_of_key);
+                self.position += usize::from(is_of_key);
                 return Ok(is_of_key.then_some(entry));
             }
             let next = self.block.number() + 1;
@@ -64,34 +64,34 @@ impl<'a> Cursor<'a> {
     /// # Errors
     /// Returns an error if a block is unreadable or corrupt.
     pub fn backward(&mut self) -> Result<Option<Entry>, StoreError> {
-        while self.place == 0 {
+        while self.position == 0 {
             let number = self.block.number();
-            if self.passed_over || number == 0 {
+            if self.skipped_entries || number == 0 {
                 return Ok(None);
             }
             self.block.load(self.run, number - 1)?;
             self.begin_block();
             while self.peek()?.is_some() {
-                self.place += 1;
+                self.position += 1;
             }
         }
-        self.place -= 1;
-        Ok(Some(self.entries[self.place]))
+        self.position -= 1;
+        Ok(Some(self.entries[self.position]))
     }
 
     /// Returns the entry after the cursor if it is in the same block.
     fn peek(&mut self) -> Result<Option<Entry>, StoreError> {
-        if self.place == self.entries.len() && self.block.advance(self.run)? {
+        if self.position == self.entries.len() && self.block.advance(self.run)? {
             self.entries.push(*self.block.entry());
         }
-        Ok(self.entries.get(self.place).copied())
+        Ok(self.entries.get(self.position).copied())
     }
 
     /// Moves to the block's first entry that is not below the key.
     fn begin_block(&mut self) {
-        self.place = 0;
+        self.position = 0;
         self.entries.clear();
-        self.passed_over = self.block.pass_over(self.key);
+        self.skipped_entries = self.block.skip_below(self.key);
     }
 }
 
@@ -126,8 +126,8 @@ mod tests {
     fn a_key_has_the_entries_that_begin_with_it() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (run, entries) = write(dir.path(), 5_000);
-        for place in (0..entries.len()).step_by(97) {
-            let entry = entries[place].as_slice();
+        for position in (0..entries.len()).step_by(97) {
+            let entry = entries[position].as_slice();
             for len in 0..=entry.len() {
                 // Try an existing key, and a neighbouring key that may not exist.
                 for change in [0, 1] {
@@ -137,36 +137,41 @@ mod tests {
                     let next = entries.get(first).filter(|entry| entry.as_slice().starts_with(&key)).copied();
                     assert_eq!(from(&run, &key, &key), [None, next], "{key:02x?}");
                 }
-                let before = place.checked_sub(1).map(|before| entries[before]);
+                let before = position.checked_sub(1).map(|before| entries[before]);
                 let before = before.filter(|before| before.as_slice().starts_with(&entry[..len]));
-                assert_eq!(from(&run, &entry[..len], entry), [before, Some(entries[place])], "{len} of {entry:02x?}");
+                assert_eq!(
+                    from(&run, &entry[..len], entry),
+                    [before, Some(entries[position])],
+                    "{len} of {entry:02x?}"
+                );
             }
         }
     }
 
     #[test]
-    fn a_bound_beside_the_beginning_of_a_block_is_sought_from_both_sides() {
+    fn seeking_near_a_block_boundary_works_in_both_directions() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (run, entries) = write(dir.path(), 12_000);
         assert!(run.block_count() > FENCES_PER_PAGE, "{} blocks", run.block_count());
         let mut block = BlockReader::new();
-        for place in 1..run.block_count() {
-            block.load(&run, place).expect("readable");
+        for position in 1..run.block_count() {
+            block.load(&run, position).expect("readable");
             let key = block.key();
             let first = entries.partition_point(|entry| entry.as_slice() < key);
             let shared = entries[first - 1].shared_with_next(&entries[first]).expect("ascending entries");
             assert_eq!(
                 key.len(),
                 shared + 1,
-                "block {place}: the fence key must be the shortest distinguishing prefix"
+                "block {position}: the fence key must be the shortest distinguishing prefix"
             );
             let (before, behind) = (entries[first - 1].as_slice(), entries[first].as_slice());
             let above = [before, &[0]].concat();
             let bounds = [key, before, behind, &above, &key[..key.len() - 1], &behind[..behind.len() - 1]];
             for bound in bounds.into_iter().filter(|bound| bound.len() <= ENTRY_BYTES_MAX) {
                 let expected = entries.partition_point(|entry| entry.as_slice() < bound);
-                let around = [expected.checked_sub(1).map(|place| entries[place]), entries.get(expected).copied()];
-                assert_eq!(from(&run, &[], bound), around, "block {place}, bound {bound:02x?}");
+                let around =
+                    [expected.checked_sub(1).map(|position| entries[position]), entries.get(expected).copied()];
+                assert_eq!(from(&run, &[], bound), around, "block {position}, bound {bound:02x?}");
             }
         }
     }

@@ -17,20 +17,20 @@ use counterfoil_core::types::Sequence;
 
 /// A level is merged when this many of its runs overlap the id range of its newest run, counting that run. This is the
 /// number of filters that a new id probes in the level.
-const ASKED_RUNS: usize = 8;
+const PROBED_RUNS_MAX: usize = 8;
 
 /// A level is always merged at this many runs, which bounds the number of runs that a history is spread over. The count
-/// is higher only during a merge, which is throttled until there are [`BEHIND`] times as many.
+/// is higher only during a merge, which is throttled until there are [`LAG_FACTOR`] times as many.
 const MERGE_RUNS: usize = 32;
 
 /// Merging is lagging when a level has this multiple of the run count that triggers a merge.
-const BEHIND: usize = 2;
+const LAG_FACTOR: usize = 2;
 
 /// Writes the index's files, on the persister thread.
 #[derive(Debug)]
 pub struct IndexFiles {
     disk: Disk,
-    folder: PathBuf,
+    directory: PathBuf,
     shared: SharedParts,
     merge: Option<Merge>,
     /// Merged runs whose files have not yet been deleted.
@@ -42,25 +42,25 @@ pub struct IndexFiles {
 struct Merge {
     inputs: Vec<Scan>,
     /// The inputs that are not exhausted, sorted by their next entry.
-    waiting: Vec<Waiting>,
+    waiting: Vec<MergeInput>,
     writer: RunWriter,
 }
 
 /// A merge input that has entries left.
 #[derive(Debug, Clone, Copy)]
-struct Waiting {
+struct MergeInput {
     /// The [prefix](super::key::Entry::beginning) of the input's next entry, which decides most comparisons without
     /// accessing the input.
-    beginning: u128,
+    prefix: u128,
     input: usize,
 }
 
 impl IndexFiles {
-    /// Creates the file manager, in `folder`, for the index that `writer` updates.
+    /// Creates the file manager, in `directory`, for the index that `writer` updates.
     #[must_use]
-    pub fn new(disk: &Disk, folder: &Path, writer: &IndexWriter) -> Self {
+    pub fn new(disk: &Disk, directory: &Path, writer: &IndexWriter) -> Self {
         let shared = Arc::clone(&writer.shared);
-        Self { disk: disk.clone(), folder: folder.to_owned(), shared, merge: None, merged: Vec::new() }
+        Self { disk: disk.clone(), directory: directory.to_owned(), shared, merge: None, merged: Vec::new() }
     }
 
     /// Writes a frozen memtable as a run, which replaces it. Memtables must be passed in order.
@@ -69,7 +69,7 @@ impl IndexFiles {
     /// Returns an error if the file cannot be written.
     pub fn write_table(&mut self, table: &Memtable) -> Result<(), StoreError> {
         let name = RunName { first: table.first(), last: table.last(), level: 0 };
-        let mut writer = RunWriter::create(&self.disk, &self.folder, name)?;
+        let mut writer = RunWriter::create(&self.disk, &self.directory, name)?;
         table.for_each_sorted(|entry| writer.push(entry))?;
         let run = Arc::new(writer.finish()?);
         let mut parts = write(&self.shared);
@@ -89,7 +89,7 @@ impl IndexFiles {
         if self.merge.is_none() {
             let runs = Arc::clone(&read(&self.shared).runs);
             let Some(inputs) = due(&runs, 1) else { return Ok(false) };
-            self.merge = Some(Merge::begin(&self.disk, &self.folder, inputs)?);
+            self.merge = Some(Merge::begin(&self.disk, &self.directory, inputs)?);
         }
         let Some(merge) = &mut self.merge else { return Ok(false) };
         if merge.step(entries_max)? {
@@ -104,7 +104,7 @@ impl IndexFiles {
     /// Returns whether runs are being created faster than they are merged.
     #[must_use]
     pub fn is_behind(&self) -> bool {
-        due(&read(&self.shared).runs, BEHIND).is_some()
+        due(&read(&self.shared).runs, LAG_FACTOR).is_some()
     }
 
     fn replace(&mut self, merge: Merge) -> Result<(), StoreError> {
@@ -124,7 +124,7 @@ impl IndexFiles {
     fn remove_merged(&mut self) -> Result<(), StoreError> {
         let free = self.merged.extract_if(.., |run| Arc::strong_count(run) == 1);
         for run in free {
-            self.disk.remove_file(&self.folder.join(run.name().file_name()))?;
+            self.disk.remove_file(&self.directory.join(run.name().file_name()))?;
         }
         Ok(())
     }
@@ -134,19 +134,19 @@ impl IndexFiles {
 fn due(runs: &[Arc<Run>], times: usize) -> Option<&[Arc<Run>]> {
     runs.chunk_by(|a, b| a.name().level == b.name().level).find(|same| {
         let newest = same[same.len() - 1].ids();
-        let asked = same.iter().filter(|run| run.ids().overlap(newest)).count();
-        same.len() >= times * MERGE_RUNS || asked >= times * ASKED_RUNS
+        let probed = same.iter().filter(|run| run.ids().overlap(newest)).count();
+        same.len() >= times * MERGE_RUNS || probed >= times * PROBED_RUNS_MAX
     })
 }
 
 impl Merge {
-    fn begin(disk: &Disk, folder: &Path, runs: &[Arc<Run>]) -> Result<Self, StoreError> {
+    fn begin(disk: &Disk, directory: &Path, runs: &[Arc<Run>]) -> Result<Self, StoreError> {
         let (first, last) = (runs[0].name(), runs[runs.len() - 1].name());
         let name = RunName { first: first.first, last: last.last, level: first.level + 1 };
-        let writer = RunWriter::create(disk, folder, name)?;
+        let writer = RunWriter::create(disk, directory, name)?;
         let inputs = runs.iter().map(|run| Scan::start(Arc::clone(run))).collect::<Result<_, _>>()?;
         let mut merge = Self { inputs, waiting: Vec::with_capacity(runs.len()), writer };
-        (0..runs.len()).for_each(|input| merge.line_up(input));
+        (0..runs.len()).for_each(|input| merge.enqueue_input(input));
         Ok(merge)
     }
 
@@ -167,20 +167,20 @@ impl Merge {
                 left -= 1;
             }
             self.waiting.remove(0);
-            self.line_up(least);
+            self.enqueue_input(least);
         }
         Ok(true)
     }
 
     /// Inserts an input into `waiting` in sort order, unless it is exhausted.
-    fn line_up(&mut self, input: usize) {
+    fn enqueue_input(&mut self, input: usize) {
         if let Some(next) = self.inputs[input].next() {
-            let beginning = next.beginning();
+            let prefix = next.prefix();
             let place = self.waiting.partition_point(|other| {
                 let by_entry = || self.inputs[other.input].next().cmp(&Some(next));
-                other.beginning.cmp(&beginning).then_with(by_entry).is_lt()
+                other.prefix.cmp(&prefix).then_with(by_entry).is_lt()
             });
-            self.waiting.insert(place, Waiting { beginning, input });
+            self.waiting.insert(place, MergeInput { prefix, input });
         }
     }
 }
@@ -189,26 +189,26 @@ impl Merge {
 ///
 /// # Errors
 /// Returns an error if a run is missing or corrupt, or the runs are not contiguous. The index must then be rebuilt.
-pub fn open_runs(disk: &Disk, folder: &Path, names: &[RunName]) -> Result<Vec<Run>, StoreError> {
+pub fn open_runs(disk: &Disk, directory: &Path, names: &[RunName]) -> Result<Vec<Run>, StoreError> {
     let mut runs = Vec::with_capacity(names.len());
     let mut after = Sequence(0);
     for name in names {
         if name.first != after.plus(1) {
             let reason = format!("index run {} does not start right after event {after}", name.file_name());
-            return Err(StoreError::corrupt(folder, 0, reason));
+            return Err(StoreError::corrupt(directory, 0, reason));
         }
-        runs.push(Run::open(disk, folder, *name)?);
+        runs.push(Run::open(disk, directory, *name)?);
         after = name.last;
     }
-    remove_others(disk, folder, names)?;
+    remove_others(disk, directory, names)?;
     Ok(runs)
 }
 
-fn remove_others(disk: &Disk, folder: &Path, names: &[RunName]) -> Result<(), StoreError> {
+fn remove_others(disk: &Disk, directory: &Path, names: &[RunName]) -> Result<(), StoreError> {
     let keep: Vec<String> = names.iter().map(RunName::file_name).collect();
-    for file in disk.list(folder)? {
+    for file in disk.list(directory)? {
         if !keep.contains(&file) {
-            disk.remove_file(&folder.join(file))?;
+            disk.remove_file(&directory.join(file))?;
         }
     }
     Ok(())
@@ -219,8 +219,8 @@ fn remove_others(disk: &Disk, folder: &Path, names: &[RunName]) -> Result<(), St
 ///
 /// # Errors
 /// Returns an error if I/O on the directory fails.
-pub fn salvage(disk: &Disk, folder: &Path, upto: Sequence) -> Result<Vec<Run>, StoreError> {
-    let files = disk.list(folder)?;
+pub fn salvage(disk: &Disk, directory: &Path, upto: Sequence) -> Result<Vec<Run>, StoreError> {
+    let files = disk.list(directory)?;
     let names: Vec<RunName> = files.iter().filter_map(|file| RunName::from_file_name(file)).collect();
     let mut runs: Vec<Run> = Vec::new();
     loop {
@@ -230,12 +230,12 @@ pub fn salvage(disk: &Disk, folder: &Path, upto: Sequence) -> Result<Vec<Run>, S
         fitting.sort_by_key(|name| std::cmp::Reverse(name.last));
         let mut whole = None;
         for name in fitting {
-            match Run::open(disk, folder, name).and_then(|run| run.verify().map(|()| run)) {
+            match Run::open(disk, directory, name).and_then(|run| run.verify().map(|()| run)) {
                 Ok(run) => {
                     whole = Some(run);
                     break;
                 }
-                Err(error) if error.is_damage() => tracing::warn!(%error, "skipping a corrupt index run"),
+                Err(error) if error.is_corruption() => tracing::warn!(%error, "skipping a corrupt index run"),
                 Err(error) => return Err(error),
             }
         }
@@ -243,6 +243,6 @@ pub fn salvage(disk: &Disk, folder: &Path, upto: Sequence) -> Result<Vec<Run>, S
         runs.push(run);
     }
     let names: Vec<RunName> = runs.iter().map(Run::name).collect();
-    remove_others(disk, folder, &names)?;
+    remove_others(disk, directory, &names)?;
     Ok(runs)
 }

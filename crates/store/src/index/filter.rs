@@ -186,29 +186,29 @@ mod tests {
     }
 
     /// Writes a filter of the ascending `keys` to a file, after some unrelated bytes.
-    fn written(folder: &Path, keys: &[u64]) -> (Filter, File) {
+    fn written(directory: &Path, keys: &[u64]) -> (Filter, File) {
         let (mut bytes, mut pages) = (vec![0xab; OFFSET as usize], Fences::default());
         for keys in keys.chunks(PAGE_KEYS) {
             let (offset, hashes) = (bytes.len() as u64, keys.iter().copied().map(hash).collect::<Vec<_>>());
             let len = encode_page(&hashes, RUN, offset, &mut bytes);
             pages.push(offset, len, &keys[0].to_be_bytes());
         }
-        let file = Disk::real().open(&folder.join("filter"), Access::Create).expect("created");
+        let file = Disk::real().open(&directory.join("filter"), Access::Create).expect("created");
         file.write_at(&bytes, 0).expect("written");
         (Filter::at(RUN, pages, bytes.len() as u64).expect("valid pages"), file)
     }
 
-    fn asks(filter: &Filter, file: &File, key: u64) -> Result<bool, StoreError> {
+    fn probe(filter: &Filter, file: &File, key: u64) -> Result<bool, StoreError> {
         filter.may_contain(file, &key.to_be_bytes(), hash(key))
     }
 
     #[test]
-    fn a_page_is_in_memory_once_it_was_asked() {
+    fn a_page_is_loaded_on_its_first_probe() {
         let dir = tempfile::tempdir().expect("temp dir");
         let keys: Vec<u64> = (1..=10_000).map(|key| key * 10).collect();
         let (filter, file) = written(dir.path(), &keys);
         assert_eq!((filter.pages.len(), PAGE_KEYS), (5, 2_048));
-        assert!(!asks(&filter, &file, 9).expect("no page covers the key"));
+        assert!(!probe(&filter, &file, 9).expect("no page covers the key"));
         assert!(filter.slots.get().is_none(), "the page table must not be allocated yet");
         let begin = |page: usize| keys[page * PAGE_KEYS];
         for (key, pages) in [
@@ -219,27 +219,27 @@ mod tests {
             (begin(1) - 10, &[0, 1, 2]),
             (u64::MAX, &[0, 1, 2, 4]),
         ] {
-            let found = asks(&filter, &file, key).expect("readable");
+            let found = probe(&filter, &file, key).expect("readable");
             assert!(found || !keys.contains(&key), "key {key}");
             assert_eq!(filter.resident(), pages, "after key {key}");
         }
         file.set_len(OFFSET).expect("truncated");
-        assert!(asks(&filter, &file, 10).expect("the page is cached"));
-        assert!(asks(&filter, &file, begin(3)).is_err());
+        assert!(probe(&filter, &file, 10).expect("the page is cached"));
+        assert!(probe(&filter, &file, begin(3)).is_err());
     }
 
     #[test]
-    fn ids_that_rise_ask_one_page_although_others_lie_above_them() {
+    fn increasing_ids_probe_one_page() {
         let dir = tempfile::tempdir().expect("temp dir");
         let keys: Vec<u64> = (1..=9_000).chain((1..=4_000).map(|key| key << 32)).collect();
         let (filter, file) = written(dir.path(), &keys);
-        let wrong = (9_001..20_000).filter(|key| asks(&filter, &file, *key).expect("readable")).count();
+        let wrong = (9_001..20_000).filter(|key| probe(&filter, &file, *key).expect("readable")).count();
         assert!(wrong < 100, "{wrong} false positives for 11,000 new keys");
         assert_eq!(filter.resident(), [9_000 / PAGE_KEYS]);
     }
 
     #[test]
-    fn a_page_that_is_not_the_one_written_is_an_error_and_stays_one() {
+    fn a_misplaced_page_is_always_an_error() {
         let dir = tempfile::tempdir().expect("temp dir");
         let keys: Vec<u64> = (0..5_000).collect();
         let (filter, file) = written(dir.path(), &keys);
@@ -249,18 +249,18 @@ mod tests {
         file.write_at(&pages, OFFSET).expect("swap the first two pages");
         for _ in 0..2 {
             for (key, offset) in [(1, OFFSET), (PAGE_KEYS as u64, OFFSET + PAGE_BYTES as u64)] {
-                let error = asks(&filter, &file, key).expect_err("misplaced page");
+                let error = probe(&filter, &file, key).expect_err("misplaced page");
                 assert!(matches!(error, StoreError::Corrupt { .. }), "{error}");
                 assert!(error.to_string().contains(&format!("at byte {offset}")), "{error}");
             }
         }
         assert!(filter.walk(&file).has(&keys[0].to_be_bytes(), hash(0)).is_err());
-        assert!(asks(&filter, &file, 4_999).expect("the third page is intact"));
+        assert!(probe(&filter, &file, 4_999).expect("the third page is intact"));
         assert_eq!(filter.resident(), [2]);
     }
 
     #[test]
-    fn pages_that_no_file_has_are_refused() {
+    fn invalid_page_locations_are_rejected() {
         let at = |offset, len| {
             let mut pages = Fences::default();
             pages.push(offset, len, &[1]);
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn a_walk_wants_every_key_in_order_and_every_page() {
+    fn a_walk_requires_every_key_and_page_in_order() {
         let dir = tempfile::tempdir().expect("temp dir");
         let keys: Vec<u64> = (1..=5_000).collect();
         let (filter, file) = written(dir.path(), &keys);
@@ -295,19 +295,19 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(64))]
 
         #[test]
-        fn it_has_every_key_and_few_others(
+        fn the_filter_has_every_key_and_few_false_positives(
             count in prop_oneof![0..600_u64, 2_000..9_000_u64],
             step in 1..u64::MAX / 20_000,
-            asked in prop::collection::vec(any::<u64>(), 500),
+            probed in prop::collection::vec(any::<u64>(), 500),
         ) {
             let dir = tempfile::tempdir().expect("temp dir");
             let keys: Vec<u64> = (1..=count).map(|key| key * step).collect();
             let (filter, file) = written(dir.path(), &keys);
             for key in &keys {
-                prop_assert!(asks(&filter, &file, *key).expect("readable"));
+                prop_assert!(probe(&filter, &file, *key).expect("readable"));
             }
-            let wrong = asked.iter().filter(|key| keys.binary_search(key).is_err());
-            let wrong = wrong.filter(|key| asks(&filter, &file, **key).expect("readable")).count();
+            let wrong = probed.iter().filter(|key| keys.binary_search(key).is_err());
+            let wrong = wrong.filter(|key| probe(&filter, &file, **key).expect("readable")).count();
             prop_assert!(wrong < 25, "{} false positives for 500 absent keys", wrong);
         }
     }

@@ -36,14 +36,14 @@ impl Fences {
     }
 
     /// Returns the fence at this index.
-    pub fn get(&self, place: usize) -> Fence {
-        self.fences[place]
+    pub fn get(&self, position: usize) -> Fence {
+        self.fences[position]
     }
 
     /// Returns the fence key at this index.
-    pub fn key(&self, place: usize) -> &[u8] {
-        let end = self.fences.get(place + 1).map_or(self.keys.len(), |next| next.key_start as usize);
-        &self.keys[self.fences[place].key_start as usize..end]
+    pub fn key(&self, position: usize) -> &[u8] {
+        let end = self.fences.get(position + 1).map_or(self.keys.len(), |next| next.key_start as usize);
+        &self.keys[self.fences[position].key_start as usize..end]
     }
 
     /// Returns the number of fence keys at or below `bound`.
@@ -69,10 +69,10 @@ impl Fences {
     /// Appends the encoding to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
         (self.fences.len() as u32).encode(out);
-        for (place, fence) in self.fences.iter().enumerate() {
+        for (position, fence) in self.fences.iter().enumerate() {
             fence.offset.encode(out);
             fence.len.encode(out);
-            (self.key(place).len() as u8).encode(out);
+            (self.key(position).len() as u8).encode(out);
         }
         self.keys.encode(out);
     }

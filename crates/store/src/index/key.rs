@@ -7,7 +7,7 @@
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-use counterfoil_core::Used;
+use counterfoil_core::HistoryEntry;
 use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader, record};
 use counterfoil_core::command::{CommandKey, Scope};
 use counterfoil_core::digest::hash64;
@@ -151,7 +151,7 @@ impl From<HistoryKey> for HistoryWords {
         debug_assert!(usize::from(len) < HISTORY_BYTES, "the key must fit in the words");
         bytes[HISTORY_BYTES - 1] = len;
         let (words, _) = bytes.as_chunks();
-        Self(std::array::from_fn(|place| u64::from_be_bytes(words[place])))
+        Self(std::array::from_fn(|position| u64::from_be_bytes(words[position])))
     }
 }
 
@@ -166,7 +166,7 @@ impl HistoryWords {
     }
 
     /// Returns the first 12 bytes as a number.
-    pub fn beginning(self) -> u128 {
+    pub fn prefix(self) -> u128 {
         let [first, second, _] = self.0;
         u128::from(first) << u32::BITS | u128::from(second >> u32::BITS)
     }
@@ -183,19 +183,19 @@ impl HistoryWords {
 
 /// A command key with its encoding and hash precomputed, for probing many runs.
 #[derive(Debug, Clone, Copy)]
-pub struct Sought {
+pub struct HashedKey {
     bytes: KeyBytes,
     hash: u64,
 }
 
-impl From<&CommandKey> for Sought {
+impl From<&CommandKey> for HashedKey {
     fn from(key: &CommandKey) -> Self {
         let bytes = KeyBytes::from(key);
         Self { bytes, hash: hash64(bytes.as_slice()) }
     }
 }
 
-impl Sought {
+impl HashedKey {
     /// Returns the encoded key.
     #[must_use]
     pub fn bytes(&self) -> &[u8] {
@@ -232,13 +232,13 @@ pub struct IdSpans {
 }
 
 impl IdSpans {
-    fn place(scope: Scope) -> usize {
+    fn position(scope: Scope) -> usize {
         usize::from(scope.number()) - 1
     }
 
     /// Extends the ranges to include an id.
     pub fn add(&mut self, scope: Scope, id: CommandId) {
-        let span = &mut self.spans[Self::place(scope)];
+        let span = &mut self.spans[Self::position(scope)];
         let Span { least, greatest } = span.unwrap_or(Span { least: id, greatest: id });
         *span = Some(Span { least: least.min(id), greatest: greatest.max(id) });
     }
@@ -274,7 +274,7 @@ impl IdSpans {
     /// Returns whether the key's id is within the range of its scope.
     #[must_use]
     pub fn span(&self, key: &CommandKey) -> bool {
-        self.spans[Self::place(key.scope)].is_some_and(|span| span.least <= key.id && key.id <= span.greatest)
+        self.spans[Self::position(key.scope)].is_some_and(|span| span.least <= key.id && key.id <= span.greatest)
     }
 
     /// Returns whether an encoded command key's id is within the range of its scope.
@@ -334,7 +334,7 @@ const LEN_AT: usize = ENTRY_BYTES - 1;
 impl Entry {
     /// Creates the entry for a used command.
     #[must_use]
-    pub fn used(key: &CommandKey, used: Used) -> Self {
+    pub fn used(key: &CommandKey, used: HistoryEntry) -> Self {
         let mut entry = Self::event(&KeyBytes::from(key), used.sequence);
         entry.extend(&used.fingerprint.to_le_bytes());
         entry
@@ -365,7 +365,7 @@ impl Entry {
 
     /// Keeps the first `shared` bytes, which must exist, and replaces the remainder with `rest`. The total must not
     /// exceed [`ENTRY_BYTES_MAX`].
-    pub(super) fn go_on(&mut self, shared: usize, rest: &[u8]) {
+    pub(super) fn replace_suffix(&mut self, shared: usize, rest: &[u8]) {
         let (before, len) = (self.len(), shared + rest.len());
         self.bytes[shared..len].copy_from_slice(rest);
         if len < before {
@@ -388,8 +388,8 @@ impl Entry {
     }
 
     /// Returns the first 16 bytes as a number. Most entries differ within this prefix.
-    pub(super) fn beginning(&self) -> u128 {
-        u128::from_be_bytes(std::array::from_fn(|place| self.bytes[place]))
+    pub(super) fn prefix(&self) -> u128 {
+        u128::from_be_bytes(std::array::from_fn(|position| self.bytes[position]))
     }
 
     fn words(&self) -> impl Iterator<Item = u64> {
@@ -401,8 +401,8 @@ impl Entry {
     #[inline]
     pub(super) fn shared_with_next(&self, next: &Self) -> Option<usize> {
         let mut words = self.words().zip(next.words()).enumerate();
-        let (place, (mine, theirs)) = words.find(|(_, (mine, theirs))| mine != theirs)?;
-        let shared = place * size_of::<u64>() + ((mine ^ theirs).leading_zeros() / u8::BITS) as usize;
+        let (position, (mine, theirs)) = words.find(|(_, (mine, theirs))| mine != theirs)?;
+        let shared = position * size_of::<u64>() + ((mine ^ theirs).leading_zeros() / u8::BITS) as usize;
         (mine < theirs).then(|| shared.min(self.len()).min(next.len()))
     }
 }
@@ -416,10 +416,10 @@ pub fn command_key_of(entry: &[u8]) -> Option<&[u8]> {
 
 /// Returns the entry's sequence and fingerprint if the entry is a used command.
 #[must_use]
-pub fn used_of(entry: &[u8]) -> Option<Used> {
+pub fn used_of(entry: &[u8]) -> Option<HistoryEntry> {
     command_key_of(entry)?;
     let (sequence, fingerprint) = entry[KEY_BYTES_MAX..].split_at(SEQUENCE_BYTES);
-    Some(Used {
+    Some(HistoryEntry {
         fingerprint: u64::from_le_bytes(fingerprint.try_into().ok()?),
         sequence: Sequence(u64::from_be_bytes(sequence.try_into().ok()?)),
     })
@@ -470,10 +470,10 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
     let by = record.origin.map(|origin| origin.by).unwrap_or_default();
     for (sequence, body, postings) in record.events() {
         let marks = || postings.iter().filter(|posting| posting.number.is_multiple_of(POSTINGS_APART));
-        for (place, posting) in marks().enumerate() {
+        for (position, posting) in marks().enumerate() {
             // An event may change one balance many times, but a run must not contain duplicate entries.
             let same = |other: &Posting| (other.account, other.asset) == (posting.account, posting.asset);
-            if !marks().take(place).any(same) {
+            if !marks().take(position).any(same) {
                 note(HistoryKey::PostingMarks(posting.account, posting.asset), sequence);
             }
         }
@@ -554,7 +554,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_of_one_key_stand_together_in_order() {
+    fn entries_of_one_key_are_adjacent_and_sorted() {
         let key = HistoryKey::PostingMarks(AccountId(7), AssetId(1));
         let mut entries: Vec<Entry> =
             [300, 2, 70_000].iter().map(|at| Entry::event(&key.into(), Sequence(*at))).collect();
@@ -569,7 +569,7 @@ mod tests {
     #[test]
     fn a_used_command_reads_back() {
         let key = CommandKey { scope: Scope::Trading, account: AccountId(5), id: CommandId(u128::MAX - 3) };
-        let used = Used { fingerprint: 0x0123_4567_89ab_cdef, sequence: Sequence(77) };
+        let used = HistoryEntry { fingerprint: 0x0123_4567_89ab_cdef, sequence: Sequence(77) };
         let entry = Entry::used(&key, used);
         assert_eq!(used_of(entry.as_slice()), Some(used));
         assert_eq!(command_key_of(entry.as_slice()), Some(KeyBytes::from(&key).as_slice()));

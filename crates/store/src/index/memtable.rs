@@ -10,13 +10,13 @@ use super::key::{Entry, HistoryKey, HistoryWords, IdSpans, for_each_history};
 use counterfoil_core::command::CommandKey;
 use counterfoil_core::event::RecordView;
 use counterfoil_core::types::Sequence;
-use counterfoil_core::{HashSeed, Index, Slot, Used};
+use counterfoil_core::{HashSeed, HistoryEntry, Index, Slot};
 
 /// A used command.
 #[derive(Debug, Clone, Copy)]
 struct Command {
     key: CommandKey,
-    used: Used,
+    used: HistoryEntry,
 }
 
 /// An event of a history.
@@ -34,7 +34,7 @@ pub struct Memtable {
     last: Sequence,
     commands: Vec<Command>,
     /// Maps a command key to its index in `commands`.
-    places: Index,
+    row_index: Index,
     ids: IdSpans,
     events: Vec<Event>,
     /// The history tag of each event.
@@ -49,7 +49,7 @@ impl Memtable {
             first: after.plus(1),
             last: after,
             commands: Vec::new(),
-            places: Index::new(random_seed()),
+            row_index: Index::new(random_seed()),
             ids: IdSpans::default(),
             events: Vec::new(),
             tags: Vec::new(),
@@ -96,7 +96,7 @@ impl Memtable {
     pub fn note<'a>(&mut self, records: impl Iterator<Item = RecordView<'a>> + Clone) {
         for record in records.clone() {
             if let Some(origin) = record.origin {
-                let used = Used { fingerprint: origin.fingerprint, sequence: record.sequence };
+                let used = HistoryEntry { fingerprint: origin.fingerprint, sequence: record.sequence };
                 self.note_command(origin.key, used);
             }
         }
@@ -122,36 +122,36 @@ impl Memtable {
     }
 
     /// Adds a used command.
-    pub fn note_command(&mut self, key: CommandKey, used: Used) {
-        let place = Slot::try_from(self.commands.len()).expect("a memtable is frozen long before this overflows");
+    pub fn note_command(&mut self, key: CommandKey, used: HistoryEntry) {
+        let row = Slot::try_from(self.commands.len()).expect("a memtable is frozen long before this overflows");
         // Copy field by field. Copying the whole key also reads its padding and stalls on store forwarding from the
         // narrower writes just made.
         let CommandKey { scope, account, id } = key;
         self.commands.push(Command { key: CommandKey { scope, account, id }, used });
-        self.places.insert(key, place);
+        self.row_index.insert(key, row);
         self.ids.add(key.scope, key.id);
     }
 
     /// Returns the used command with this key.
     #[must_use]
-    pub fn find(&self, key: &CommandKey) -> Option<Used> {
+    pub fn find(&self, key: &CommandKey) -> Option<HistoryEntry> {
         if !self.ids.span(key) {
             return None;
         }
-        let place = self.places.find(*key, |place| self.commands[place as usize].key == *key)?;
-        Some(self.commands[place as usize].used)
+        let row = self.row_index.find(*key, |row| self.commands[row as usize].key == *key)?;
+        Some(self.commands[row as usize].used)
     }
 
     /// Prefetches the hash index slot for this key.
     pub fn prefetch(&self, key: &CommandKey) {
-        self.places.prefetch(*key);
+        self.row_index.prefetch(*key);
     }
 
     /// Returns the events of a history, newest first.
     pub fn history_backward(&self, key: HistoryKey) -> impl Iterator<Item = Sequence> {
         let history = HistoryWords::from(key);
         memchr::memrchr_iter(history.tag(), &self.tags)
-            .map(|place| self.events[place])
+            .map(|row| self.events[row])
             .filter(move |event| event.history == history)
             .map(|event| self.first.plus(event.offset.into()))
     }
@@ -161,14 +161,14 @@ impl Memtable {
     /// # Errors
     /// Returns the first error from `take`.
     pub fn for_each_sorted<E>(&self, mut take: impl FnMut(&Entry) -> Result<(), E>) -> Result<(), E> {
-        let command = |place: &Slot| &self.commands[*place as usize];
-        let mut places: Vec<Slot> = (0..self.commands.len() as Slot).collect();
+        let command = |row: &Slot| &self.commands[*row as usize];
+        let mut row_index: Vec<Slot> = (0..self.commands.len() as Slot).collect();
         // Ids that increase over time are nearly sorted, which this sort algorithm exploits.
-        places.sort_by_key(|place| {
-            let CommandKey { scope, id, account } = command(place).key;
+        row_index.sort_by_key(|row| {
+            let CommandKey { scope, id, account } = command(row).key;
             (scope, id, account)
         });
-        for Command { key, used } in places.iter().map(command) {
+        for Command { key, used } in row_index.iter().map(command) {
             take(&Entry::used(key, *used))?;
         }
         for event in sorted(&self.events) {
@@ -189,11 +189,11 @@ impl Memtable {
 /// sorted again.
 fn sorted(events: &[Event]) -> Vec<Event> {
     let numbered = events.iter().zip(0_u128..);
-    let mut ranks: Vec<u128> = numbered.map(|(event, place)| event.history.beginning() << Slot::BITS | place).collect();
+    let mut ranks: Vec<u128> = numbered.map(|(event, row)| event.history.prefix() << Slot::BITS | row).collect();
     ranks.sort_unstable();
     // Another thread wrote the events, so expect cache misses. In a loop that only gathers them, the misses overlap.
     let mut sorted: Vec<Event> = ranks.into_iter().map(|rank| events[rank as Slot as usize]).collect();
-    for alike in sorted.chunk_by_mut(|one, next| one.history.beginning() == next.history.beginning()) {
+    for alike in sorted.chunk_by_mut(|one, next| one.history.prefix() == next.history.prefix()) {
         alike.sort_by_key(|event| event.history);
     }
     sorted
@@ -213,12 +213,15 @@ mod tests {
     use counterfoil_core::types::{AccountId, AssetId, CommandId, MarketId};
 
     #[test]
-    fn sorted_commands_rise_with_their_ids_whoever_sent_them() {
+    fn commands_sort_by_id_before_account() {
         let mut table = Memtable::new(Sequence(0));
         for number in 0..300_u64 {
             let scope = if number % 3 == 0 { Scope::Transfer } else { Scope::Trading };
             let (account, id) = (AccountId(number % 2), CommandId(u128::from(number / 2 * 13 % 150)));
-            table.note_command(CommandKey { scope, account, id }, Used { fingerprint: number, sequence: Sequence(1) });
+            table.note_command(
+                CommandKey { scope, account, id },
+                HistoryEntry { fingerprint: number, sequence: Sequence(1) },
+            );
         }
         let mut sorted = Vec::new();
         let taken: Result<(), ()> = table.for_each_sorted(|entry| {
@@ -232,14 +235,14 @@ mod tests {
     }
 
     #[test]
-    fn a_command_is_found_by_all_of_its_key() {
+    fn a_command_is_found_by_its_full_key() {
         let mut table = Memtable::new(Sequence(0));
         let scopes = [Scope::Transfer, Scope::Trading];
         let keys = scopes.into_iter().flat_map(|scope| {
             let accounts = (0..40).map(AccountId);
             accounts.flat_map(move |account| (1..40).map(move |id| CommandKey { scope, account, id: CommandId(id) }))
         });
-        let used = |number| Used { fingerprint: number, sequence: Sequence(number + 1) };
+        let used = |number| HistoryEntry { fingerprint: number, sequence: Sequence(number + 1) };
         // Add every second key.
         (0..).zip(keys.clone()).step_by(2).for_each(|(number, key)| table.note_command(key, used(number)));
         for (number, key) in (0..).zip(keys) {
@@ -248,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn sorted_entries_are_those_of_each_history_in_order() {
+    fn entries_sort_by_history_then_sequence() {
         let keys = [
             HistoryKey::TradesIn(MarketId(2)),
             HistoryKey::PostingMarks(AccountId(9), AssetId(1)),

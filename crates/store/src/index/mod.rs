@@ -27,18 +27,18 @@ pub use files::{IndexFiles, open_runs, salvage};
 pub(crate) use footer::Footer;
 #[cfg(test)]
 pub(crate) use key::for_each_history;
-use key::{Entry, IdSpans, KeyBytes, Sought, sequence_of};
+use key::{Entry, HashedKey, IdSpans, KeyBytes, sequence_of};
 pub use key::{HistoryKey, POSTINGS_APART};
 pub use memtable::Memtable;
 #[cfg(any(test, feature = "testing"))]
-pub(crate) use piece::seal as seal_piece;
+pub(crate) use piece::write_checksum as write_piece_checksum;
 pub use run::{Run, RunName};
 
 use crate::StoreError;
 use counterfoil_core::command::CommandKey;
 use counterfoil_core::event::{Effects, RecordView};
 use counterfoil_core::types::Sequence;
-use counterfoil_core::{History, Used};
+use counterfoil_core::{History, HistoryEntry};
 
 /// The number of entries (about 10 MB) at which the memtable is frozen and written as a run. Larger memtables need
 /// fewer merges, but their lookups miss the CPU cache more often; see docs/reference/performance.md.
@@ -84,12 +84,12 @@ fn write(shared: &SharedParts) -> RwLockWriteGuard<'_, Parts> {
 }
 
 impl Parts {
-    fn find_in_memory(&self, key: &CommandKey) -> Option<Used> {
+    fn find_in_memory(&self, key: &CommandKey) -> Option<HistoryEntry> {
         let in_frozen = || self.frozen.iter().rev().find_map(|table| table.find(key));
         self.active.find(key).or_else(in_frozen)
     }
 
-    fn find(&self, key: &CommandKey) -> Result<Option<Used>, StoreError> {
+    fn find(&self, key: &CommandKey) -> Result<Option<HistoryEntry>, StoreError> {
         match self.find_in_memory(key) {
             None if !self.run_ids.span(key) => Ok(None),
             None => find_in_runs(&self.runs, key),
@@ -105,11 +105,11 @@ impl Parts {
 }
 
 /// Searches the runs newest first, because most retries are of recent commands.
-fn find_in_runs(runs: &[Arc<Run>], key: &CommandKey) -> Result<Option<Used>, StoreError> {
+fn find_in_runs(runs: &[Arc<Run>], key: &CommandKey) -> Result<Option<HistoryEntry>, StoreError> {
     // Hash lazily: with increasing ids, a new id is outside the range of every run and needs no hash.
-    let sought = LazyCell::new(|| Sought::from(key));
+    let lookup_key = LazyCell::new(|| HashedKey::from(key));
     for run in runs.iter().rev().filter(|run| run.spans(key)) {
-        if let Some(used) = run.find(&sought)? {
+        if let Some(used) = run.find(&lookup_key)? {
             return Ok(Some(used));
         }
     }
@@ -127,7 +127,7 @@ impl IndexReader {
     ///
     /// # Errors
     /// Returns an error if a run is unreadable or corrupt.
-    pub fn find(&self, key: &CommandKey) -> Result<Option<Used>, StoreError> {
+    pub fn find(&self, key: &CommandKey) -> Result<Option<HistoryEntry>, StoreError> {
         // Readers release the lock before disk I/O. Only the apply thread holds it while searching runs.
         let runs = {
             let parts = read(&self.shared);
@@ -271,9 +271,9 @@ impl IndexWriter {
     }
 
     /// Locks the index for applying one proposal. The ledger uses the guard to look up and record commands; their
-    /// records must then be passed to [`Past::note`]. Readers block in the meantime.
-    pub fn past(&mut self) -> Past<'_> {
-        Past { parts: write(&self.shared), table_entries: self.table_entries, fault: OnceCell::new() }
+    /// records must then be passed to [`IndexGuard::note`]. Readers block in the meantime.
+    pub fn past(&mut self) -> IndexGuard<'_> {
+        IndexGuard { parts: write(&self.shared), table_entries: self.table_entries, fault: OnceCell::new() }
     }
 
     /// Adds the entries for one record. If this fills the memtable, returns it for [`IndexFiles::write_table`].
@@ -298,13 +298,13 @@ impl Parts {
 
 /// The locked index, as the ledger uses it while applying one proposal.
 #[derive(Debug)]
-pub struct Past<'a> {
+pub struct IndexGuard<'a> {
     parts: RwLockWriteGuard<'a, Parts>,
     table_entries: usize,
     fault: OnceCell<StoreError>,
 }
 
-impl Past<'_> {
+impl IndexGuard<'_> {
     /// Checks that no lookup failed. After a failure the proposal's results are invalid, and the node must stop.
     ///
     /// # Errors
@@ -338,8 +338,8 @@ impl Past<'_> {
     }
 }
 
-impl History for Past<'_> {
-    fn find(&self, key: &CommandKey) -> Option<Used> {
+impl History for IndexGuard<'_> {
+    fn find(&self, key: &CommandKey) -> Option<HistoryEntry> {
         self.found(self.parts.find(key))
     }
 
@@ -347,7 +347,7 @@ impl History for Past<'_> {
         self.parts.active.prefetch(key);
     }
 
-    fn remember(&mut self, key: CommandKey, used: Used) {
+    fn remember(&mut self, key: CommandKey, used: HistoryEntry) {
         self.parts.active.note_command(key, used);
     }
 }
@@ -403,9 +403,9 @@ mod tests {
     }
 
     /// Indexes 4,000 records in memtables of 300 entries, merging the older runs.
-    fn filled(folder: &std::path::Path) -> (IndexWriter, IndexFiles) {
+    fn filled(directory: &std::path::Path) -> (IndexWriter, IndexFiles) {
         let mut writer = IndexWriter::new(Vec::new(), 300);
-        let mut files = IndexFiles::new(&Disk::real(), folder, &writer);
+        let mut files = IndexFiles::new(&Disk::real(), directory, &writer);
         fill(&mut writer, &mut files, 1..=4_000);
         (writer, files)
     }
@@ -427,7 +427,7 @@ mod tests {
 
     fn check(reader: &IndexReader, count: u64) {
         for number in 1..=count {
-            let used = Used { fingerprint: number * 3, sequence: Sequence(number) };
+            let used = HistoryEntry { fingerprint: number * 3, sequence: Sequence(number) };
             assert_eq!(reader.find(&key(number)).expect("readable"), Some(used), "{number}");
         }
         assert_eq!(reader.find(&key(count + 1)).expect("readable"), None);
@@ -447,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_noted_is_found_in_memory_in_runs_and_after_merges() {
+    fn entries_are_found_in_memory_in_runs_and_after_merges() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (writer, mut files) = filled(dir.path());
         let names = names(&writer);
@@ -465,7 +465,7 @@ mod tests {
     }
 
     #[test]
-    fn runs_are_merged_early_where_a_fresh_id_has_to_ask_them() {
+    fn runs_with_overlapping_ids_are_merged_early() {
         let levels = |id: fn(u64) -> u128, tables: u64| {
             let dir = tempfile::tempdir().expect("temp dir");
             let mut writer = IndexWriter::new(Vec::new(), 300);
@@ -487,7 +487,7 @@ mod tests {
     }
 
     #[test]
-    fn merged_runs_keep_their_files_as_long_as_somebody_has_them() {
+    fn merged_runs_keep_their_files_while_referenced() {
         let dir = tempfile::tempdir().expect("temp dir");
         let mut writer = IndexWriter::new(Vec::new(), 300);
         let mut files = IndexFiles::new(&Disk::real(), dir.path(), &writer);
@@ -504,7 +504,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_run_cuts_what_is_salvaged() {
+    fn salvage_stops_at_a_lost_run() {
         let chain = |upto, harm: fn(&std::path::Path, &[RunName])| {
             let dir = tempfile::tempdir().expect("temp dir");
             let (writer, mut files) = filled(dir.path());
@@ -517,12 +517,12 @@ mod tests {
         let (found, names) = chain(4_000, |_, _| ());
         assert_eq!(found, names);
         assert_eq!(chain(names[1].last.0 - 1, |_, _| ()).0, names[..1]);
-        let damage = |folder: &std::path::Path, names: &[RunName]| {
-            std::fs::write(folder.join(names[2].file_name()), b"damaged").expect("written");
+        let damage = |directory: &std::path::Path, names: &[RunName]| {
+            std::fs::write(directory.join(names[2].file_name()), b"damaged").expect("written");
         };
         assert_eq!(chain(4_000, damage).0, names[..2]);
-        let remove = |folder: &std::path::Path, names: &[RunName]| {
-            std::fs::remove_file(folder.join(names[0].file_name())).expect("removed");
+        let remove = |directory: &std::path::Path, names: &[RunName]| {
+            std::fs::remove_file(directory.join(names[0].file_name())).expect("removed");
         };
         assert_eq!(chain(4_000, remove).0, []);
     }
@@ -532,7 +532,7 @@ mod tests {
         let mut writer = IndexWriter::new(Vec::new(), 300);
         let mut past = writer.past();
         assert_eq!(past.find(&key(1)), None);
-        let used = Used { fingerprint: 3, sequence: Sequence(1) };
+        let used = HistoryEntry { fingerprint: 3, sequence: Sequence(1) };
         past.remember(key(1), used);
         assert_eq!(past.find(&key(1)), Some(used));
         past.check().expect("no error");
@@ -541,7 +541,7 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_run_is_a_fault_and_not_an_answer() {
+    fn a_corrupt_run_causes_an_error() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (mut writer, _) = filled(dir.path());
         let path = dir.path().join(names(&writer)[0].file_name());

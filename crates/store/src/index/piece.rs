@@ -19,12 +19,12 @@ pub fn append(out: &mut Vec<u8>, run: RunMark, offset: u64, write: impl FnOnce(&
     let start = out.len();
     out.extend_from_slice(&[0; CHECKSUM_BYTES]);
     write(out);
-    seal(&mut out[start..], run, offset);
+    write_checksum(&mut out[start..], run, offset);
     (out.len() - start) as u32
 }
 
 /// Writes the checksum into the first bytes of `piece`, which starts at `offset` in its file.
-pub fn seal(piece: &mut [u8], run: RunMark, offset: u64) {
+pub fn write_checksum(piece: &mut [u8], run: RunMark, offset: u64) {
     if let Some((place, body)) = piece.split_first_chunk_mut() {
         *place = checksum(body, run, offset);
     }
@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_piece_opens_unchanged_and_in_its_place_alone() {
+    fn a_piece_verifies_only_unchanged_and_at_its_offset() {
         let mut piece = Vec::new();
         assert_eq!(append(&mut piece, 7, 4_096, |out| out.extend_from_slice(b"what it holds")), 17);
         assert_eq!(open(&piece, 7, 4_096), Some(&b"what it holds"[..]));

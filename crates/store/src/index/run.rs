@@ -20,11 +20,11 @@ use super::block_reader::{BlockReader, FENCES_PER_PAGE};
 use super::cursor::Cursor;
 use super::filter::Filter;
 use super::footer::{Fence, Fences, Footer};
-use super::key::{Entry, IdSpans, Sought, command_key_of, hash_of, used_of};
+use super::key::{Entry, HashedKey, IdSpans, command_key_of, hash_of, used_of};
 use super::piece::{self, CHECKSUM_BYTES, RunMark};
 use crate::file::{Access, File};
 use crate::{Disk, StoreError};
-use counterfoil_core::Used;
+use counterfoil_core::HistoryEntry;
 use counterfoil_core::codec::{Encode as _, record};
 use counterfoil_core::command::CommandKey;
 use counterfoil_core::types::Sequence;
@@ -37,7 +37,7 @@ const PIECE_BYTES_MAX: usize = 64 * 1024;
 const TRAILER_BYTES: usize = 24;
 
 /// The extension given to a run file that was found to be corrupt.
-const DAMAGED: &str = "damaged";
+const CORRUPT_SUFFIX: &str = "damaged";
 
 record! {
     /// A run's event range and merge level, which determine its file name.
@@ -102,8 +102,8 @@ impl Run {
     ///
     /// # Errors
     /// Returns an error if the file is unreadable or its footer is corrupt.
-    pub fn open(disk: &Disk, folder: &Path, name: RunName) -> Result<Self, StoreError> {
-        let path = folder.join(name.file_name());
+    pub fn open(disk: &Disk, directory: &Path, name: RunName) -> Result<Self, StoreError> {
+        let path = directory.join(name.file_name());
         let file = disk.open(&path, Access::Read)?;
         let bytes = file.len()?;
         let damaged = |offset: u64, reason: String| StoreError::corrupt(&path, offset, reason);
@@ -197,28 +197,28 @@ impl Run {
     ///
     /// # Errors
     /// Returns an error if a block or filter page is unreadable or corrupt.
-    pub fn find(&self, sought: &Sought) -> Result<Option<Used>, StoreError> {
-        if !self.noting_damage(self.filter.may_contain(&self.file, sought.bytes(), sought.hash()))? {
+    pub fn find(&self, lookup_key: &HashedKey) -> Result<Option<HistoryEntry>, StoreError> {
+        if !self.quarantine_on_corruption(self.filter.may_contain(&self.file, lookup_key.bytes(), lookup_key.hash()))? {
             return Ok(None);
         }
-        let entry = Cursor::seek(self, sought.bytes(), sought.bytes())?.forward()?;
+        let entry = Cursor::seek(self, lookup_key.bytes(), lookup_key.bytes())?.forward()?;
         Ok(entry.and_then(|entry| used_of(entry.as_slice())))
     }
 
     /// Quarantines the run if `result` is a corruption error.
     #[inline]
-    pub(super) fn noting_damage<T>(&self, result: Result<T, StoreError>) -> Result<T, StoreError> {
+    pub(super) fn quarantine_on_corruption<T>(&self, result: Result<T, StoreError>) -> Result<T, StoreError> {
         if let Err(StoreError::Corrupt { .. }) = &result {
-            self.set_aside();
+            self.quarantine();
         }
         result
     }
 
     #[cold]
-    fn set_aside(&self) {
+    fn quarantine(&self) {
         // The node is about to stop. The next startup finds the file missing and rebuilds it from the journal. If the
         // rename fails, the next lookup detects the same corruption again.
-        let _ = self.disk.rename(self.path(), &self.path().with_extension(DAMAGED));
+        let _ = self.disk.rename(self.path(), &self.path().with_extension(CORRUPT_SUFFIX));
     }
 
     /// Returns the number of blocks.
@@ -261,7 +261,7 @@ impl Run {
             while block.advance(self)? {
                 entries += 1;
                 let Some(key) = command_key_of(block.entry().as_slice()) else { continue };
-                if !self.noting_damage(filter.has(key, hash_of(key)))? || !self.ids.span_bytes(key) {
+                if !self.quarantine_on_corruption(filter.has(key, hash_of(key)))? || !self.ids.span_bytes(key) {
                     return Err(
                         block.damaged(self, &format!("command {key:02x?} is missing from the filter or id ranges"))
                     );
@@ -290,13 +290,13 @@ pub(super) mod tests {
     use counterfoil_core::command::{CommandKey, Scope};
     use counterfoil_core::types::{AccountId, CommandId, OrderId};
 
-    pub fn command(number: u64) -> (CommandKey, Used) {
+    pub fn command(number: u64) -> (CommandKey, HistoryEntry) {
         let id = CommandId(u128::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835) | 1);
         let key = CommandKey { scope: Scope::Trading, account: AccountId(number % 50), id };
-        (key, Used { fingerprint: number.wrapping_mul(31), sequence: Sequence(number) })
+        (key, HistoryEntry { fingerprint: number.wrapping_mul(31), sequence: Sequence(number) })
     }
 
-    pub fn write(folder: &Path, count: u64) -> (Arc<Run>, Vec<Entry>) {
+    pub fn write(directory: &Path, count: u64) -> (Arc<Run>, Vec<Entry>) {
         let mut entries = Vec::new();
         for number in 1..=count {
             let (key, used) = command(number);
@@ -305,7 +305,7 @@ pub(super) mod tests {
         }
         entries.sort();
         let name = RunName { first: Sequence(1), last: Sequence(count), level: 0 };
-        let mut writer = RunWriter::create(&Disk::real(), folder, name).expect("created");
+        let mut writer = RunWriter::create(&Disk::real(), directory, name).expect("created");
         for entry in &entries {
             writer.push(entry).expect("pushed");
         }
@@ -313,7 +313,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn what_was_written_is_found_and_read() {
+    fn written_entries_are_found_and_scanned() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (run, entries) = write(dir.path(), 5_000);
         assert!(run.block_count() > 10, "several blocks: {}", run.block_count());
@@ -321,9 +321,9 @@ pub(super) mod tests {
         run.verify().expect("intact");
         for number in 1..=5_000 {
             let (key, used) = command(number);
-            assert_eq!(run.find(&Sought::from(&key)).expect("readable"), Some(used), "{number}");
+            assert_eq!(run.find(&HashedKey::from(&key)).expect("readable"), Some(used), "{number}");
         }
-        assert_eq!(run.find(&Sought::from(&command(5_001).0)).expect("readable"), None);
+        assert_eq!(run.find(&HashedKey::from(&command(5_001).0)).expect("readable"), None);
 
         let mut scan = Scan::start(Arc::clone(&run)).expect("readable");
         for entry in &entries {
@@ -334,7 +334,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_command_that_cannot_be_is_a_fault_and_not_an_answer() {
+    fn an_invalid_entry_causes_an_error() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (run, _) = write(dir.path(), 60);
         let good = std::fs::read(run.path()).expect("readable");
@@ -347,10 +347,10 @@ pub(super) mod tests {
             let mut bad = good.clone();
             // Overstate the shared prefix length, with a valid checksum.
             bad[at] += 1;
-            piece::seal(&mut bad[offset as usize..][..len as usize], run.mark, offset);
+            piece::write_checksum(&mut bad[offset as usize..][..len as usize], run.mark, offset);
             std::fs::write(run.path(), &bad).expect("written");
             let run = Run::open(&Disk::real(), dir.path(), run.name()).expect("opened");
-            let found = (1..=60).map(|number| run.find(&Sought::from(&command(number).0)));
+            let found = (1..=60).map(|number| run.find(&HashedKey::from(&command(number).0)));
             let (found, damaged): (Vec<_>, Vec<_>) = found.partition(Result::is_ok);
             assert!(
                 found.iter().all(|used| matches!(used, Ok(Some(_)))),
@@ -380,7 +380,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_footer_that_names_other_pages_is_found() {
+    fn an_inconsistent_footer_is_detected() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (run, _) = write(dir.path(), 2_100);
         let good = std::fs::read(run.path()).expect("readable");
@@ -423,24 +423,24 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_filter_is_in_memory_as_far_as_it_was_asked() {
+    fn filter_pages_are_loaded_on_demand() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (run, _) = write(dir.path(), 9_000);
         run.verify().expect("intact");
         Cursor::seek(&run, &[], &[]).expect("readable");
         assert!(run.filter.resident().is_empty(), "only a lookup may load a filter page");
         let (key, used) = command(1);
-        assert_eq!(run.find(&Sought::from(&key)).expect("readable"), Some(used));
+        assert_eq!(run.find(&HashedKey::from(&key)).expect("readable"), Some(used));
         assert_eq!(run.filter.resident().len(), 1);
         for number in 1..=9_000 {
             let (key, used) = command(number);
-            assert_eq!(run.find(&Sought::from(&key)).expect("readable"), Some(used), "{number}");
+            assert_eq!(run.find(&HashedKey::from(&key)).expect("readable"), Some(used), "{number}");
         }
         assert_eq!(run.filter.resident(), [0, 1, 2, 3, 4]);
     }
 
     #[test]
-    fn a_damaged_page_of_the_filter_is_a_fault_and_not_an_answer() {
+    fn a_corrupt_filter_page_causes_an_error() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (run, _) = write(dir.path(), 100);
         let path = run.path().to_owned();
@@ -451,7 +451,7 @@ pub(super) mod tests {
         bytes[filter + 40..filter + 80].fill(0);
         std::fs::write(&path, &bytes).expect("written");
         for number in [1, 101] {
-            let error = run.find(&Sought::from(&command(number).0)).expect_err("the filter page is corrupt");
+            let error = run.find(&HashedKey::from(&command(number).0)).expect_err("the filter page is corrupt");
             let place = format!("{} is corrupt at byte {filter}", path.display());
             assert!(error.to_string().contains(&place), "{error}");
         }

@@ -33,7 +33,7 @@ const SYNC_BYTES: u64 = 16 << 20;
 #[derive(Debug)]
 pub struct RunWriter {
     disk: Disk,
-    folder: PathBuf,
+    directory: PathBuf,
     file: File,
     name: RunName,
     mark: RunMark,
@@ -64,12 +64,12 @@ impl RunWriter {
     ///
     /// # Errors
     /// Returns an error if the file cannot be created.
-    pub fn create(disk: &Disk, folder: &Path, name: RunName) -> Result<Self, StoreError> {
-        let file = disk.open(&folder.join(name.file_name()).with_extension(UNFINISHED), Access::Create)?;
+    pub fn create(disk: &Disk, directory: &Path, name: RunName) -> Result<Self, StoreError> {
+        let file = disk.open(&directory.join(name.file_name()).with_extension(UNFINISHED), Access::Create)?;
         let block_bytes = if name.level == 0 { BLOCK_BYTES } else { OLD_BLOCK_BYTES };
         Ok(Self {
             disk: disk.clone(),
-            folder: folder.to_owned(),
+            directory: directory.to_owned(),
             file,
             name,
             mark: name.mark(),
@@ -217,8 +217,8 @@ impl RunWriter {
         append_end(&footer, offset, &mut self.buffer);
         self.flush()?;
         self.sync()?;
-        self.disk.rename(self.file.path(), &self.folder.join(self.name.file_name()))?;
-        Run::open(&self.disk, &self.folder, self.name)
+        self.disk.rename(self.file.path(), &self.directory.join(self.name.file_name()))?;
+        Run::open(&self.disk, &self.directory, self.name)
     }
 }
 

@@ -9,7 +9,7 @@
 use std::path::Path;
 
 use super::BlockDigest;
-use super::packed::{Found, Table};
+use super::packed::{SectionLocation, Table};
 use crate::StoreError;
 use counterfoil_core::codec::{Decode, DecodeError, Encode, Reader, record};
 use counterfoil_core::event::{Record, RecordHead, RecordView};
@@ -138,35 +138,35 @@ impl Block {
     }
 
     /// Returns the encoded record at this index.
-    pub(super) fn encoded(&self, place: usize) -> &[u8] {
-        &self.raw[self.raw_range(place)][LENGTH_BYTES..]
+    pub(super) fn encoded(&self, position: usize) -> &[u8] {
+        &self.raw[self.raw_range(position)][LENGTH_BYTES..]
     }
 
     /// Returns the raw byte range of the record at this index, including its length prefix.
-    pub(super) fn raw_range(&self, place: usize) -> std::ops::Range<usize> {
-        let end = self.starts.get(place + 1).map_or(self.raw.len(), |next| next.offset as usize);
-        self.starts[place].offset as usize..end
+    pub(super) fn raw_range(&self, position: usize) -> std::ops::Range<usize> {
+        let end = self.starts.get(position + 1).map_or(self.raw.len(), |next| next.offset as usize);
+        self.starts[position].offset as usize..end
     }
 
     /// Returns the sequence of the first event of the record at this index.
-    pub(super) fn first_of(&self, place: usize) -> Sequence {
-        self.starts[place].sequence
+    pub(super) fn first_of(&self, position: usize) -> Sequence {
+        self.starts[position].sequence
     }
 
     /// Returns whether a record whose first event is `first` starts at this raw offset.
     fn begins_at(&self, offset: usize, first: Sequence) -> bool {
-        let place = self.starts.partition_point(|start| start.sequence < first);
-        self.starts.get(place).is_some_and(|start| (start.sequence, start.offset as usize) == (first, offset))
+        let position = self.starts.partition_point(|start| start.sequence < first);
+        self.starts.get(position).is_some_and(|start| (start.sequence, start.offset as usize) == (first, offset))
     }
 
     /// Returns the sequence of the last event of the record at this index.
-    pub(super) fn last_of(&self, place: usize) -> Sequence {
-        self.starts.get(place + 1).map_or(self.last, |next| Sequence(next.sequence.0 - 1))
+    pub(super) fn last_of(&self, position: usize) -> Sequence {
+        self.starts.get(position + 1).map_or(self.last, |next| Sequence(next.sequence.0 - 1))
     }
 
     /// Decodes the record at this index.
-    pub(super) fn record(&self, place: usize) -> Result<Record, DecodeError> {
-        Record::from_bytes(self.encoded(place))
+    pub(super) fn record(&self, position: usize) -> Result<Record, DecodeError> {
+        Record::from_bytes(self.encoded(position))
     }
 
     /// Returns the index of the record that contains this event, or `None` if the event is in another block.
@@ -180,8 +180,8 @@ impl Block {
     /// Returns the last event at or before this time.
     pub(super) fn last_at(&self, time: Timestamp) -> Result<Option<Sequence>, DecodeError> {
         let mut found = None;
-        for place in 0..self.starts.len() {
-            let head = RecordHead::read(self.encoded(place))?;
+        for position in 0..self.starts.len() {
+            let head = RecordHead::read(self.encoded(position))?;
             if head.stamp.time > time {
                 break;
             }
@@ -218,9 +218,9 @@ impl Block {
     /// Copies the records that end at or before `keep`.
     pub(super) fn up_to(&self, keep: Sequence) -> Self {
         let mut kept = Self::default();
-        for place in 0..self.starts.len() {
-            match RecordHead::read(self.encoded(place)) {
-                Ok(head) if head.last_sequence() <= keep => kept.push_encoded(&head, self.encoded(place)),
+        for position in 0..self.starts.len() {
+            match RecordHead::read(self.encoded(position)) {
+                Ok(head) if head.last_sequence() <= keep => kept.push_encoded(&head, self.encoded(position)),
                 _ => break,
             }
         }
@@ -367,7 +367,13 @@ impl BlockHeader {
     ///
     /// # Errors
     /// Returns [`StoreError::Corrupt`] if a check fails.
-    pub(super) fn find(&self, path: &Path, offset: u64, bytes: &[u8], event: Sequence) -> Result<Found, StoreError> {
+    pub(super) fn find(
+        &self,
+        path: &Path,
+        offset: u64,
+        bytes: &[u8],
+        event: Sequence,
+    ) -> Result<SectionLocation, StoreError> {
         let found = self.table(bytes).and_then(|table| table.find(event));
         found.map_err(|reason| self.corrupt(path, offset, reason))
     }
@@ -380,7 +386,7 @@ impl BlockHeader {
         &self,
         path: &Path,
         offset: u64,
-        found: &Found,
+        found: &SectionLocation,
         stored: &[u8],
     ) -> Result<Block, StoreError> {
         let mut raw = Vec::new();

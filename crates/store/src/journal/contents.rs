@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use super::BlockDigest;
 use super::block::BLOCK_HEADER_BYTES;
 use super::files::{self, BLOCKS_PER_SEGMENT};
-use super::places::BlockPlace;
+use super::locations::BlockLocation;
 use super::scan::{self, Cursor, Go};
 use crate::StoreError;
 use crate::file::{Access, Disk, File};
@@ -30,10 +30,10 @@ record! {
         digest: BlockDigest,
         /// The last event.
         last: Sequence,
-        first_block: BlockPlace,
-        last_block: BlockPlace,
+        first_block: BlockLocation,
+        last_block: BlockLocation,
         /// The CRC32C of the block locations, which follow the summary.
-        places_checksum: u32,
+        locations_checksum: u32,
     }
 }
 
@@ -41,7 +41,7 @@ record! {
 const HEAD_BYTES: usize = size_of::<u32>() + Summary::BYTES_MIN;
 
 /// The size of the whole file in bytes.
-const BYTES: usize = HEAD_BYTES + size_of::<u32>() + BLOCKS_PER_SEGMENT as usize * BlockPlace::BYTES_MIN;
+const BYTES: usize = HEAD_BYTES + size_of::<u32>() + BLOCKS_PER_SEGMENT as usize * BlockLocation::BYTES_MIN;
 
 /// Returns the path of the segment's block index.
 pub(super) fn path(segment: &Path) -> PathBuf {
@@ -53,7 +53,7 @@ pub(super) fn path(segment: &Path) -> PathBuf {
 ///
 /// # Errors
 /// Returns an error if the segment cannot be read.
-pub(super) fn write(disk: &Disk, segment: &File, number: u64, blocks: Vec<BlockPlace>) -> Result<(), StoreError> {
+pub(super) fn write(disk: &Disk, segment: &File, number: u64, blocks: Vec<BlockLocation>) -> Result<(), StoreError> {
     let (Some(first_block), Some(last_block)) = (blocks.first().copied(), blocks.last().copied()) else {
         return Ok(());
     };
@@ -62,7 +62,7 @@ pub(super) fn write(disk: &Disk, segment: &File, number: u64, blocks: Vec<BlockP
     else {
         return Ok(());
     };
-    let places = blocks.to_bytes();
+    let locations = blocks.to_bytes();
     let summary = Summary {
         magic: MAGIC,
         segment: number,
@@ -71,10 +71,10 @@ pub(super) fn write(disk: &Disk, segment: &File, number: u64, blocks: Vec<BlockP
         last: last.last,
         first_block,
         last_block,
-        places_checksum: crc32c::crc32c(&places),
+        locations_checksum: crc32c::crc32c(&locations),
     };
     let summary = summary.to_bytes();
-    let bytes = [&crc32c::crc32c(&summary).to_le_bytes(), &summary[..], &places].concat();
+    let bytes = [&crc32c::crc32c(&summary).to_le_bytes(), &summary[..], &locations].concat();
     let written = disk.open(&path(segment.path()), Access::Create).and_then(|file| file.write_at(&bytes, 0));
     if let Err(error) = written {
         tracing::warn!(%error, "failed to write the journal segment's block index");
@@ -106,15 +106,15 @@ fn summary_of(bytes: &[u8], segment: &File, number: u64) -> Result<Option<Summar
     let Some((checksum, summary)) = bytes.get(..HEAD_BYTES).and_then(<[u8]>::split_first_chunk) else {
         return Ok(None);
     };
-    let is_whole = u32::from_le_bytes(*checksum) == crc32c::crc32c(summary);
-    let Some(summary) = Summary::from_bytes(summary).ok().filter(|summary| is_whole && summary.magic == MAGIC) else {
+    let is_intact = u32::from_le_bytes(*checksum) == crc32c::crc32c(summary);
+    let Some(summary) = Summary::from_bytes(summary).ok().filter(|summary| is_intact && summary.magic == MAGIC) else {
         return Ok(None);
     };
-    let place = summary.last_block;
-    if summary.segment != number || Some(segment.len()?) != place.offset.checked_add(place.len.into()) {
+    let location = summary.last_block;
+    if summary.segment != number || Some(segment.len()?) != location.offset.checked_add(location.len.into()) {
         return Ok(None);
     }
-    let Ok(header) = scan::header_at(segment, place.offset)? else { return Ok(None) };
+    let Ok(header) = scan::header_at(segment, location.offset)? else { return Ok(None) };
     let last = (header.number, header.last, header.digest);
     let expected = ((number + 1) * BLOCKS_PER_SEGMENT - 1, summary.last, summary.digest);
     Ok((last == expected && scan::is_segment(segment, number)?).then_some(summary))
@@ -125,13 +125,13 @@ fn summary_of(bytes: &[u8], segment: &File, number: u64) -> Result<Option<Summar
 ///
 /// # Errors
 /// Returns an error if the segment cannot be read.
-pub(super) fn pass(
+pub(super) fn skip_segment(
     disk: &Disk,
     dir: &Path,
     number: u64,
     limit: Sequence,
     cursor: &mut Cursor,
-) -> Result<Option<BlockPlace>, StoreError> {
+) -> Result<Option<BlockLocation>, StoreError> {
     let path = files::segment_path(dir, number);
     let head = load(disk, &path, HEAD_BYTES);
     if head.is_empty() || cursor.number != number * BLOCKS_PER_SEGMENT {
@@ -150,12 +150,12 @@ pub(super) fn pass(
 ///
 /// # Errors
 /// Returns an error if the segment cannot be read, or if both the segment and its block index are corrupt.
-pub(super) fn read(disk: &Disk, segment: &File, number: u64) -> Result<Vec<BlockPlace>, StoreError> {
+pub(super) fn read(disk: &Disk, segment: &File, number: u64) -> Result<Vec<BlockLocation>, StoreError> {
     let bytes = load(disk, segment.path(), BYTES);
     if let Some(summary) = summary_of(&bytes, segment, number)?
-        && let Some(places) = bytes.get(HEAD_BYTES..)
-        && crc32c::crc32c(places) == summary.places_checksum
-        && let Ok(blocks) = Vec::from_bytes(places)
+        && let Some(locations) = bytes.get(HEAD_BYTES..)
+        && crc32c::crc32c(locations) == summary.locations_checksum
+        && let Ok(blocks) = Vec::from_bytes(locations)
         && fill(&blocks, &summary)
     {
         return Ok(blocks);
@@ -166,8 +166,8 @@ pub(super) fn read(disk: &Disk, segment: &File, number: u64) -> Result<Vec<Block
 }
 
 /// Returns whether the blocks are contiguous and exactly fill the segment. A valid checksum does not prove that.
-fn fill(blocks: &[BlockPlace], summary: &Summary) -> bool {
-    let follows = |pair: &[BlockPlace]| {
+fn fill(blocks: &[BlockLocation], summary: &Summary) -> bool {
+    let follows = |pair: &[BlockLocation]| {
         pair[0].offset.checked_add(pair[0].len.into()) == Some(pair[1].offset) && pair[0].first < pair[1].first
     };
     let ends = (blocks.first(), blocks.last()) == (Some(&summary.first_block), Some(&summary.last_block));
@@ -175,7 +175,7 @@ fn fill(blocks: &[BlockPlace], summary: &Summary) -> bool {
     ends && hold_headers && blocks.len() as u64 == BLOCKS_PER_SEGMENT && blocks.windows(2).all(follows)
 }
 
-fn read_headers(disk: &Disk, segment: &File, number: u64) -> Result<Vec<BlockPlace>, StoreError> {
+fn read_headers(disk: &Disk, segment: &File, number: u64) -> Result<Vec<BlockLocation>, StoreError> {
     let dir = segment.path().parent().unwrap_or(segment.path());
     let offset = files::SEGMENT_HEADER_BYTES as u64;
     let first =
@@ -188,7 +188,7 @@ fn read_headers(disk: &Disk, segment: &File, number: u64) -> Result<Vec<BlockPla
     };
     let mut blocks = Vec::new();
     let (end, damage) = scan::walk_from(begin, disk, dir, &[number], |visited| {
-        blocks.push(BlockPlace::of(&visited.header, visited.offset));
+        blocks.push(BlockLocation::of(&visited.header, visited.offset));
         Ok(Go::On)
     })?;
     match damage {
@@ -228,18 +228,18 @@ mod tests {
     /// Returns the cursor after the first segment, if that segment has a valid block index.
     fn passed(sim: &SimDisk) -> Option<Cursor> {
         let mut cursor = Cursor::default();
-        let first = pass(&sim.disk(), Path::new(DIR), 0, Sequence(u64::MAX), &mut cursor).expect("readable");
+        let first = skip_segment(&sim.disk(), Path::new(DIR), 0, Sequence(u64::MAX), &mut cursor).expect("readable");
         first.map(|_| cursor)
     }
 
     /// Returns the block locations of the first segment.
-    fn blocks(sim: &SimDisk) -> Vec<BlockPlace> {
+    fn blocks(sim: &SimDisk) -> Vec<BlockLocation> {
         let path = files::segment_path(Path::new(DIR), 0);
         read(&sim.disk(), &sim.disk().open(&path, Access::Read).expect("exists"), 0).expect("readable")
     }
 
     #[test]
-    fn a_start_does_not_read_the_headers_of_a_full_segment() {
+    fn startup_skips_the_headers_of_a_full_segment() {
         let (sim, last, _) = written();
         let segment = files::segment_path(Path::new(DIR), 0);
         let mut bytes = sim.content(&segment).expect("exists");
@@ -250,26 +250,26 @@ mod tests {
         assert_eq!(journal.last_sequence(), last);
         assert!(journal.reader().record_at(blocks[499].first).expect("intact").is_some());
         let found = journal.reader().record_at(blocks[500].first).expect_err("corrupt block");
-        assert!(found.is_damage(), "{found}");
+        assert!(found.is_corruption(), "{found}");
         assert!(verify_journal(&sim.disk(), Path::new(DIR), None).is_err());
         drop(journal);
         sim.disk().remove_file(&path(&files::segment_path(Path::new(DIR), 0))).expect("removed");
-        assert!(reopen(&sim, last).expect_err("without the index, startup reads all headers").is_damage());
+        assert!(reopen(&sim, last).expect_err("without the index, startup reads all headers").is_corruption());
     }
 
     #[test]
-    fn contents_that_are_damaged_are_written_anew() {
+    fn a_corrupt_block_index_is_rebuilt() {
         let (sim, last, _) = written();
         let contents = path(&files::segment_path(Path::new(DIR), 0));
         let good = sim.content(&contents).expect("exists");
-        let places = blocks(&sim);
+        let locations = blocks(&sim);
         for at in (0..HEAD_BYTES).step_by(13).chain((HEAD_BYTES..good.len()).step_by(3_001)) {
             let mut flipped = good.clone();
             flipped[at] ^= 1 << (at % 8);
             for bad in [&flipped, &good[..at]] {
                 sim.put(&contents, bad);
                 assert_eq!(passed(&sim).is_some(), at >= HEAD_BYTES, "byte {at}: startup must read only the summary");
-                assert!(blocks(&sim) == places, "byte {at}");
+                assert!(blocks(&sim) == locations, "byte {at}");
                 assert!(sim.content(&contents).as_ref() == Some(&good), "byte {at}");
             }
         }
@@ -279,36 +279,39 @@ mod tests {
     }
 
     #[test]
-    fn contents_with_good_checksums_and_impossible_places_are_written_anew() {
+    fn a_block_index_with_invalid_locations_is_rebuilt() {
         let (sim, _, _) = written();
         let segment = sim.disk().open(&files::segment_path(Path::new(DIR), 0), Access::Read).expect("exists");
-        let places = blocks(&sim);
-        let forge: [fn(&mut Vec<BlockPlace>); 4] = [
-            |places| places[500].len = 3,
-            |places| places[500].offset = u64::MAX,
-            |places| places[500].first = places[499].first,
-            |places| places.truncate(1_000),
+        let locations = blocks(&sim);
+        let forge: [fn(&mut Vec<BlockLocation>); 4] = [
+            |locations| locations[500].len = 3,
+            |locations| locations[500].offset = u64::MAX,
+            |locations| locations[500].first = locations[499].first,
+            |locations| locations.truncate(1_000),
         ];
         for forge in forge {
-            let mut forged = places.clone();
+            let mut forged = locations.clone();
             forge(&mut forged);
             write(&sim.disk(), &segment, 0, forged).expect("written");
-            assert!(blocks(&sim) == places);
+            assert!(blocks(&sim) == locations);
         }
     }
 
     #[test]
-    fn contents_that_are_not_those_of_the_segment_are_none() {
+    fn a_mismatched_block_index_is_ignored() {
         let (sim, _, full) = written();
         let segment = files::segment_path(Path::new(DIR), 0);
         let good = sim.content(&segment).expect("exists");
         let last_block = blocks(&sim).last().expect("the segment is full").offset as usize;
-        let pass = |limit, cursor: &mut Cursor| {
-            pass(&sim.disk(), Path::new(DIR), 0, limit, cursor).expect("readable").is_some()
+        let skip_segment = |limit, cursor: &mut Cursor| {
+            skip_segment(&sim.disk(), Path::new(DIR), 0, limit, cursor).expect("readable").is_some()
         };
-        assert!(pass(full, &mut Cursor::default()));
-        assert!(!pass(Sequence(full.0 - 1), &mut Cursor::default()), "the segment ends after the limit");
-        assert!(!pass(full, &mut Cursor { digest: [1; 32], ..Cursor::default() }), "the previous digest differs");
+        assert!(skip_segment(full, &mut Cursor::default()));
+        assert!(!skip_segment(Sequence(full.0 - 1), &mut Cursor::default()), "the segment ends after the limit");
+        assert!(
+            !skip_segment(full, &mut Cursor { digest: [1; 32], ..Cursor::default() }),
+            "the previous digest differs"
+        );
         sim.put(&segment, &good[..good.len() - 1]);
         assert!(passed(&sim).is_none(), "the segment's length differs");
         let mut bad = good.clone();
@@ -320,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn a_segment_that_is_cut_has_no_contents_until_it_is_full_again() {
+    fn a_truncated_segment_has_no_block_index_until_refilled() {
         let (sim, last, full) = written();
         let contents = path(&files::segment_path(Path::new(DIR), 0));
         let written = sim.content(&contents).expect("exists");

@@ -28,8 +28,8 @@ pub(super) fn segment_number(name: &str) -> Option<u64> {
 }
 
 /// Returns the path of tail file 0 or 1.
-pub(crate) fn tail_path(dir: &Path, place: u64) -> PathBuf {
-    dir.join(format!("tail.{place}"))
+pub(crate) fn tail_path(dir: &Path, tail_number: u64) -> PathBuf {
+    dir.join(format!("tail.{tail_number}"))
 }
 
 record! {

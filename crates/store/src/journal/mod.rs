@@ -17,16 +17,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::StoreError;
-use crate::file::{Disk, FolderLock};
+use crate::file::{DirLock, Disk};
 use counterfoil_core::event::RecordView;
 use counterfoil_core::types::Sequence;
 
 mod block;
 mod contents;
 mod files;
+mod locations;
 mod output;
 mod packed;
-mod places;
 mod reader;
 mod recovery;
 mod repair;
@@ -39,7 +39,7 @@ mod verify;
 #[cfg(any(test, feature = "testing"))]
 pub(crate) use files::{segment_path, tail_path};
 pub use reader::JournalReader;
-pub use repair::{DamagedBlock, damaged_blocks, mend, suspected_damage};
+pub use repair::{CorruptBlock, corrupt_blocks, mend, recheck_suspected_corruption};
 use shared::JournalInner;
 pub use verify::{JournalReport, verify_journal};
 
@@ -91,13 +91,13 @@ impl Journal {
     ///
     /// # Errors
     /// Returns [`StoreError::Locked`] or an I/O error.
-    pub fn open_whole(dir: &Path, options: JournalOptions) -> Result<Self, StoreError> {
-        Self::recover(dir, &options, recovery::Keep::AllWhole)
+    pub fn open_intact_prefix(dir: &Path, options: JournalOptions) -> Result<Self, StoreError> {
+        Self::recover(dir, &options, recovery::Keep::IntactPrefix)
     }
 
     fn recover(dir: &Path, options: &JournalOptions, keep: recovery::Keep) -> Result<Self, StoreError> {
-        options.disk.create_folder(dir)?;
-        let lock = options.disk.lock_folder(dir)?;
+        options.disk.create_dir(dir)?;
+        let lock = options.disk.lock_dir(dir)?;
         let recovered = recovery::recover(&options.disk, dir, keep)?;
         Ok(Self::assemble(dir, options, recovered, Some(lock)))
     }
@@ -105,8 +105,8 @@ impl Journal {
     fn assemble(
         dir: &Path,
         options: &JournalOptions,
-        recovered: recovery::Recovered,
-        lock: Option<FolderLock>,
+        recovered: recovery::RecoveredJournal,
+        lock: Option<DirLock>,
     ) -> Self {
         let shared = Arc::new(JournalInner::new(dir, &options.disk, options.cache_bytes, recovered.inner, lock));
         let output = Arc::new(output::Output::new(recovered.output));

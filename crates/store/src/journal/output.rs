@@ -7,8 +7,8 @@ use super::BlockDigest;
 use super::block::{self, BLOCK_HEADER_BYTES, BLOCK_RAW_BYTES_MAX, Block, BlockHeader};
 use super::contents;
 use super::files::{self, BLOCKS_PER_SEGMENT};
+use super::locations::BlockLocation;
 use super::packed::{self, TABLE_BYTES_MAX};
-use super::places::BlockPlace;
 use super::shared::{JournalInner, JournalState};
 use crate::StoreError;
 use crate::file::{Access, Disk, File};
@@ -66,7 +66,7 @@ impl std::fmt::Debug for OutputState {
 }
 
 /// The work that remains for a sync after the pending blocks are written.
-enum Rest {
+enum RemainingWork {
     /// More blocks became full in the meantime and must be written.
     MoreBlocks,
     /// None: the written blocks contain all requested events.
@@ -114,8 +114,8 @@ impl OutputState {
     fn write_out(&mut self, shared: &JournalInner) -> Result<(), StoreError> {
         loop {
             let Some(block) = shared.lock().pending.front().map(Arc::clone) else { return Ok(()) };
-            let place = self.write_block(&block)?;
-            let filled = shared.lock().places.filled_by(place);
+            let location = self.write_block(&block)?;
+            let filled = shared.lock().locations.filled_by(location);
             // The segment that just became full is the last one in `unsynced`.
             if let (Some(blocks), Some(segment)) = (filled, self.unsynced.last()) {
                 contents::write(&self.disk, segment, self.number / BLOCKS_PER_SEGMENT - 1, blocks)?;
@@ -123,7 +123,7 @@ impl OutputState {
             let mut inner = shared.lock();
             inner.pending.pop_front();
             inner.pending_bytes -= block.raw().len();
-            inner.places.push(place);
+            inner.locations.push(location);
             inner.written = block.last();
             inner.digest = self.digest;
             drop(inner);
@@ -131,7 +131,7 @@ impl OutputState {
         }
     }
 
-    fn write_block(&mut self, block: &Block) -> Result<BlockPlace, StoreError> {
+    fn write_block(&mut self, block: &Block) -> Result<BlockLocation, StoreError> {
         let raw = block.raw();
         if raw.len() > BLOCK_RAW_BYTES_MAX {
             return Err(StoreError::TooLarge { bytes: raw.len() as u64, max: BLOCK_RAW_BYTES_MAX as u64 });
@@ -176,7 +176,7 @@ impl OutputState {
             self.unsynced.extend(self.segment.take());
             self.evict_old();
         }
-        Ok(BlockPlace::of(&header, offset))
+        Ok(BlockLocation::of(&header, offset))
     }
 
     /// Evicts the segment that has just left the cached window from the page cache. Errors are ignored.
@@ -208,8 +208,8 @@ impl OutputState {
         }
         let rest = loop {
             self.write_out(shared)?;
-            match rest_of(&shared.lock(), upto) {
-                Rest::MoreBlocks => {}
+            match remaining_work(&shared.lock(), upto) {
+                RemainingWork::MoreBlocks => {}
                 rest => break rest,
             }
         };
@@ -217,7 +217,7 @@ impl OutputState {
         // records.
         self.sync_blocks()?;
         self.synced = self.synced.max(shared.lock().written);
-        if let Rest::Tail(records) = rest {
+        if let RemainingWork::Tail(records) = rest {
             self.write_tail(&records)?;
             self.synced = records.last();
         }
@@ -235,7 +235,7 @@ impl OutputState {
             file.sync()?;
         }
         if self.new_names {
-            self.disk.sync_folder(&self.dir)?;
+            self.disk.sync_dir(&self.dir)?;
             self.new_names = false;
         }
         self.dirty = false;
@@ -254,12 +254,12 @@ impl OutputState {
     }
 }
 
-fn rest_of(inner: &JournalState, upto: Sequence) -> Rest {
+fn remaining_work(inner: &JournalState, upto: Sequence) -> RemainingWork {
     if upto <= inner.written {
-        Rest::Nothing
+        RemainingWork::Nothing
     } else if inner.pending.is_empty() {
-        Rest::Tail(inner.open.clone())
+        RemainingWork::Tail(inner.open.clone())
     } else {
-        Rest::MoreBlocks
+        RemainingWork::MoreBlocks
     }
 }

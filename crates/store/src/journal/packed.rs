@@ -113,7 +113,7 @@ pub(super) struct Table {
 
 /// The location of the section that contains an event.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Found {
+pub(super) struct SectionLocation {
     /// The section.
     pub section: Section,
     /// The section's offset in the packed block.
@@ -122,7 +122,7 @@ pub(super) struct Found {
     pub next: Option<Sequence>,
 }
 
-impl Found {
+impl SectionLocation {
     /// Returns the section's packed size in bytes.
     pub(super) fn stored_len(&self) -> usize {
         self.section.stored_len as usize
@@ -187,14 +187,14 @@ impl Table {
     ///
     /// # Errors
     /// Returns an error if no section contains the event.
-    pub(super) fn find(&self, event: Sequence) -> Result<Found, String> {
+    pub(super) fn find(&self, event: Sequence) -> Result<SectionLocation, String> {
         let behind = self.sections.partition_point(|section| section.first <= event);
         let Some((section, before)) = self.sections[..behind].split_last() else {
             return Err(format!("no section holds event {event}"));
         };
         let at =
             table_bytes(self.sections.len()) + before.iter().map(|section| section.stored_len as usize).sum::<usize>();
-        Ok(Found { section: *section, at, next: self.sections.get(behind).map(|next| next.first) })
+        Ok(SectionLocation { section: *section, at, next: self.sections.get(behind).map(|next| next.first) })
     }
 }
 
@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn a_block_comes_back_whole_and_around_each_event() {
+    fn a_block_unpacks_whole_and_by_section() {
         let block = block();
         let bytes = pack(&block);
         let table = Table::read(&bytes[..TABLE_BYTES_MAX], &DIGEST, bytes.len(), block.raw().len()).expect("intact");
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn a_table_is_that_of_its_block_alone() {
+    fn a_section_table_is_bound_to_its_block() {
         let block = block();
         let bytes = pack(&block);
         assert!(Table::read(&bytes, &[8; 32], bytes.len(), block.raw().len()).is_err());
@@ -320,7 +320,7 @@ mod tests {
 
     /// The packing must never change: block repair requires a peer's records to pack to exactly the original bytes.
     #[test]
-    fn a_block_is_packed_as_ever() {
+    fn the_packed_format_is_stable() {
         assert_eq!(crc32c::crc32c(&pack(&block())), 0x4023_9d59);
     }
 
@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn a_table_that_lies_is_refused_before_room_is_made() {
+    fn an_invalid_table_is_rejected_before_allocation() {
         const RECORD: &[u8] = b"\x00\x02ab";
         let section =
             |raw_len, stored_len| Section { first: Sequence(1), raw_len, stored_len, checksum: crc32c::crc32c(RECORD) };
@@ -360,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn a_section_whose_records_lie_is_refused() {
+    fn a_section_with_invalid_records_is_rejected() {
         for (stored, raw_len) in [
             // A shared prefix without a previous record, and one longer than the previous record.
             (&b"\x01\x01a"[..], 6),

@@ -7,8 +7,8 @@ use super::BlockDigest;
 use super::block::{BLOCK_HEADER_BYTES, Block, BlockHeader};
 use super::contents;
 use super::files::{self, BLOCKS_PER_SEGMENT};
+use super::locations::{self, BlockLocation, BlockLookup};
 use super::packed::{SECTION_RAW_BYTES, TABLE_BYTES_MAX};
-use super::places::{self, BlockPlace, Known};
 use super::repair;
 use super::shared::JournalInner;
 use crate::StoreError;
@@ -141,7 +141,7 @@ impl JournalReader {
         if let Some(block) = self.shared.lock_cache().get(event, part_will_do) {
             return Ok(Some(block));
         }
-        let read = self.read_written(event, part_will_do).inspect_err(|error| self.note_damage(error));
+        let read = self.read_written(event, part_will_do).inspect_err(|error| self.record_corruption(error));
         let block = read?.map(Arc::new);
         if let Some(block) = &block {
             self.shared.lock_cache().put(Arc::clone(block), part_will_do);
@@ -149,8 +149,8 @@ impl JournalReader {
         Ok(block)
     }
 
-    fn note_damage(&self, error: &StoreError) {
-        if error.is_damage() {
+    fn record_corruption(&self, error: &StoreError) {
+        if error.is_corruption() {
             repair::note_suspect(&self.shared.disk, &self.shared.dir, error);
         }
     }
@@ -163,27 +163,30 @@ impl JournalReader {
     }
 
     /// Returns the number and location of the written block that contains an event.
-    fn place_of(&self, event: Sequence) -> Result<Option<(u64, BlockPlace)>, StoreError> {
+    fn place_of(&self, event: Sequence) -> Result<Option<(u64, BlockLocation)>, StoreError> {
         let is_written = event <= self.shared.lock().written;
-        if is_written { self.last_begun(|block| block.first <= event) } else { Ok(None) }
+        if is_written { self.last_matching(|block| block.first <= event) } else { Ok(None) }
     }
 
-    /// Returns the number and location of the last written block that satisfies `begun`, which must hold for a prefix
+    /// Returns the number and location of the last written block that satisfies `is_at_or_before`, which must hold for a prefix
     /// of the blocks.
-    fn last_begun(&self, begun: impl Fn(&BlockPlace) -> bool) -> Result<Option<(u64, BlockPlace)>, StoreError> {
-        let known = self.shared.lock().places.last_begun(&begun);
+    fn last_matching(
+        &self,
+        is_at_or_before: impl Fn(&BlockLocation) -> bool,
+    ) -> Result<Option<(u64, BlockLocation)>, StoreError> {
+        let known = self.shared.lock().locations.last_matching(&is_at_or_before);
         Ok(match known {
             None => None,
-            Some(Known::Block(number, place)) => Some((number, place)),
-            Some(Known::Segment(number)) => {
-                let blocks = self.blocks_of(number).inspect_err(|error| self.note_damage(error))?;
-                let last = places::last_begun(&blocks, begun);
+            Some(BlockLookup::Block(number, place)) => Some((number, place)),
+            Some(BlockLookup::Segment(number)) => {
+                let blocks = self.blocks_of(number).inspect_err(|error| self.record_corruption(error))?;
+                let last = locations::last_matching(&blocks, is_at_or_before);
                 last.map(|index| (number * BLOCKS_PER_SEGMENT + index as u64, blocks[index]))
             }
         })
     }
 
-    fn read_block(&self, number: u64, place: BlockPlace) -> Result<Block, StoreError> {
+    fn read_block(&self, number: u64, place: BlockLocation) -> Result<Block, StoreError> {
         let file = self.segment(number / BLOCKS_PER_SEGMENT)?;
         let mut bytes = vec![0; place.len as usize];
         file.read_exact_at(&mut bytes, place.offset)?;
@@ -192,7 +195,7 @@ impl JournalReader {
     }
 
     /// Reads only the section of a block that contains the event.
-    fn read_section(&self, number: u64, place: BlockPlace, event: Sequence) -> Result<Block, StoreError> {
+    fn read_section(&self, number: u64, place: BlockLocation, event: Sequence) -> Result<Block, StoreError> {
         let file = self.segment(number / BLOCKS_PER_SEGMENT)?;
         let mut head = [0; BLOCK_HEADER_BYTES + TABLE_BYTES_MAX];
         let head = &mut head[..(BLOCK_HEADER_BYTES + TABLE_BYTES_MAX).min(place.len as usize)];
@@ -217,7 +220,7 @@ impl JournalReader {
     }
 
     /// Returns the block locations of a full segment. Recently used segments are cached.
-    fn blocks_of(&self, segment: u64) -> Result<Arc<Vec<BlockPlace>>, StoreError> {
+    fn blocks_of(&self, segment: u64) -> Result<Arc<Vec<BlockLocation>>, StoreError> {
         if let Some(blocks) = self.shared.lock_contents().get(segment) {
             return Ok(blocks);
         }
@@ -236,11 +239,11 @@ impl JournalReader {
         let in_memory = inner.pending.iter().map(|block| (block.first_time(), block.first()));
         let open = (!inner.open.is_empty()).then(|| (inner.open.first_time(), inner.open.first()));
         // Record timestamps never decrease.
-        let begun = in_memory.chain(open).take_while(|(first_time, _)| *first_time <= time).last();
+        let is_at_or_before = in_memory.chain(open).take_while(|(first_time, _)| *first_time <= time).last();
         drop(inner);
-        let first = match begun {
+        let first = match is_at_or_before {
             Some((_, first)) => first,
-            None => match self.last_begun(|block| block.first_time <= time)? {
+            None => match self.last_matching(|block| block.first_time <= time)? {
                 Some((_, block)) => block.first,
                 None => return Ok(None),
             },
@@ -260,7 +263,7 @@ impl JournalReader {
             written
         } else {
             // Find the block that contains `end + 1`. The wanted block ends just before that block starts.
-            let behind = self.last_begun(|block| block.first <= end.plus(1))?;
+            let behind = self.last_matching(|block| block.first <= end.plus(1))?;
             behind.map_or(Sequence(0), |(_, block)| Sequence(block.first.0 - 1))
         };
         Ok(self.digest_at(last)?.map(|digest| (last, digest)))
@@ -282,13 +285,13 @@ impl JournalReader {
         let mut bytes = [0; BLOCK_HEADER_BYTES];
         let read = file.read_exact_at(&mut bytes, place.offset);
         let header = read.and_then(|()| read_header(file.path(), &bytes, number, place));
-        let header = header.inspect_err(|error| self.note_damage(error))?;
+        let header = header.inspect_err(|error| self.record_corruption(error))?;
         Ok((header.last == sequence).then_some(header.digest))
     }
 }
 
 /// Decodes a block header and checks that it matches the expected number and location.
-fn read_header(path: &Path, bytes: &[u8], number: u64, place: BlockPlace) -> Result<BlockHeader, StoreError> {
+fn read_header(path: &Path, bytes: &[u8], number: u64, place: BlockLocation) -> Result<BlockHeader, StoreError> {
     let corrupt = |reason: String| StoreError::corrupt(path, place.offset, format!("block {number}: {reason}"));
     let header = BlockHeader::read(bytes).map_err(corrupt)?;
     if header.number != number || header.first != place.first || header.disk_bytes() != u64::from(place.len) {

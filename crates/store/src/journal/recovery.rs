@@ -5,9 +5,9 @@ use std::path::Path;
 use super::block::Block;
 use super::contents;
 use super::files::{self, BLOCKS_PER_SEGMENT, Tail};
+use super::locations::{BlockLocation, BlockLocations};
 use super::output::OutputState;
-use super::places::{BlockPlace, Places};
-use super::scan::{self, Cursor, Damage, Go};
+use super::scan::{self, Corruption, Cursor, Go};
 use super::shared::JournalState;
 use crate::StoreError;
 use crate::file::{Access, Disk, File};
@@ -19,26 +19,26 @@ pub(super) enum Keep {
     /// Everything up to this event, which must be present.
     UpTo(Sequence),
     /// The longest intact prefix.
-    AllWhole,
+    IntactPrefix,
 }
 
 impl Keep {
     fn limit(self) -> Sequence {
         match self {
             Self::UpTo(keep) => keep,
-            Self::AllWhole => Sequence(u64::MAX),
+            Self::IntactPrefix => Sequence(u64::MAX),
         }
     }
 }
 
 /// A recovered journal, ready for appends.
-pub(super) struct Recovered {
+pub(super) struct RecoveredJournal {
     pub inner: JournalState,
     pub output: OutputState,
 }
 
 /// Opens the journal's files and truncates everything that is not kept.
-pub(super) fn recover(disk: &Disk, dir: &Path, keep: Keep) -> Result<Recovered, StoreError> {
+pub(super) fn recover(disk: &Disk, dir: &Path, keep: Keep) -> Result<RecoveredJournal, StoreError> {
     let numbers = scan::segments(disk, dir)?;
     let mut found = find_blocks(disk, dir, &numbers, keep)?;
     let tails = open_tails(disk, dir)?;
@@ -47,7 +47,7 @@ pub(super) fn recover(disk: &Disk, dir: &Path, keep: Keep) -> Result<Recovered, 
     check_kept(dir, &found, &open, keep)?;
     let cursor = found.cursor;
     let inner = JournalState {
-        places: found.places,
+        locations: found.locations,
         written: cursor.last,
         digest: cursor.digest,
         open: open.clone(),
@@ -72,50 +72,50 @@ pub(super) fn recover(disk: &Disk, dir: &Path, keep: Keep) -> Result<Recovered, 
     // to supersede the older tail.
     output.write_tail(&open)?;
     output.segment = cut(disk, dir, &numbers, &cursor)?;
-    Ok(Recovered { inner, output })
+    Ok(RecoveredJournal { inner, output })
 }
 
 /// The result of scanning the segments.
-struct Found {
+struct SegmentScan {
     cursor: Cursor,
-    places: Places,
+    locations: BlockLocations,
     /// The records of the block that extends past the truncation point.
     boundary: Option<Block>,
     /// Corruption found during the scan. It is reported only if required records are missing.
-    damage: Vec<Damage>,
+    damage: Vec<Corruption>,
 }
 
-fn find_blocks(disk: &Disk, dir: &Path, numbers: &[u64], keep: Keep) -> Result<Found, StoreError> {
-    let check_all = keep == Keep::AllWhole;
+fn find_blocks(disk: &Disk, dir: &Path, numbers: &[u64], keep: Keep) -> Result<SegmentScan, StoreError> {
+    let check_all = keep == Keep::IntactPrefix;
     let (mut cursor, mut damage) = (Cursor::default(), Vec::new());
-    let (mut places, mut boundary) = (Places::default(), None);
+    let (mut locations, mut boundary) = (BlockLocations::default(), None);
     for &number in numbers {
-        if !check_all && let Some(first) = contents::pass(disk, dir, number, keep.limit(), &mut cursor)? {
-            places.push_segment(first);
+        if !check_all && let Some(first) = contents::skip_segment(disk, dir, number, keep.limit(), &mut cursor)? {
+            locations.push_segment(first);
             continue;
         }
         let walked = scan::walk_from(cursor, disk, dir, &[number], |visited| {
             let header = &visited.header;
-            let reaches_behind = header.last > keep.limit();
-            if reaches_behind || check_all {
+            let extends_past_limit = header.last > keep.limit();
+            if extends_past_limit || check_all {
                 match scan::read_block(&visited) {
-                    Ok(block) if reaches_behind => boundary = Some(block),
+                    Ok(block) if extends_past_limit => boundary = Some(block),
                     Ok(_) => {}
                     Err(StoreError::Corrupt { path, offset, reason }) => {
-                        damage.push(Damage { path, offset, reason });
+                        damage.push(Corruption { path, offset, reason });
                         return Ok(Go::Stop);
                     }
                     Err(error) => return Err(error),
                 }
             }
-            if reaches_behind {
+            if extends_past_limit {
                 return Ok(Go::Stop);
             }
-            let place = BlockPlace::of(header, visited.offset);
-            if let Some(blocks) = places.filled_by(place) {
+            let place = BlockLocation::of(header, visited.offset);
+            if let Some(blocks) = locations.filled_by(place) {
                 contents::write(disk, visited.file, number, blocks)?;
             }
-            places.push(place);
+            locations.push(place);
             Ok(Go::On)
         })?;
         cursor = walked.0;
@@ -124,7 +124,7 @@ fn find_blocks(disk: &Disk, dir: &Path, numbers: &[u64], keep: Keep) -> Result<F
             break;
         }
     }
-    Ok(Found { cursor, places, boundary, damage })
+    Ok(SegmentScan { cursor, locations, boundary, damage })
 }
 
 fn open_tails(disk: &Disk, dir: &Path) -> Result<[File; 2], StoreError> {
@@ -137,7 +137,7 @@ fn open_tails(disk: &Disk, dir: &Path) -> Result<[File; 2], StoreError> {
     };
     let tails = [open(0)?, open(1)?];
     if created {
-        disk.sync_folder(dir)?;
+        disk.sync_dir(dir)?;
     }
     Ok(tails)
 }
@@ -146,13 +146,13 @@ fn open_tails(disk: &Disk, dir: &Path) -> Result<[File; 2], StoreError> {
 ///
 /// Only the newest tail is used: the other is stale, or holds records that a later startup truncated. An unreadable
 /// tail is recorded but is not an error by itself, because a crash can tear the tail being written.
-fn read_tails(tails: &[File; 2], found: &mut Found) -> Result<(Option<Tail>, u64), StoreError> {
+fn read_tails(tails: &[File; 2], found: &mut SegmentScan) -> Result<(Option<Tail>, u64), StoreError> {
     let mut newest: Option<Tail> = None;
     for file in tails {
         match file.read_all().and_then(|bytes| files::decode_tail(file.path(), &bytes)) {
             Ok(Some(tail)) if newest.as_ref().is_none_or(|newest| newest.write < tail.write) => newest = Some(tail),
             Ok(_) => {}
-            Err(StoreError::Corrupt { path, offset, reason }) => found.damage.push(Damage { path, offset, reason }),
+            Err(StoreError::Corrupt { path, offset, reason }) => found.damage.push(Corruption { path, offset, reason }),
             Err(error) => return Err(error),
         }
     }
@@ -162,7 +162,7 @@ fn read_tails(tails: &[File; 2], found: &mut Found) -> Result<(Option<Tail>, u64
 }
 
 /// Returns the records to keep after the last full block, from the boundary block or the tail, whichever has more.
-fn choose_open(found: &mut Found, tail: Option<Tail>, limit: Sequence) -> Block {
+fn choose_open(found: &mut SegmentScan, tail: Option<Tail>, limit: Sequence) -> Block {
     let sources = found.boundary.take().into_iter().chain(tail.map(|tail| tail.records));
     let expected = found.cursor.last.plus(1);
     let mut best = Block::default();
@@ -175,7 +175,7 @@ fn choose_open(found: &mut Found, tail: Option<Tail>, limit: Sequence) -> Block 
     best
 }
 
-fn check_kept(dir: &Path, found: &Found, open: &Block, keep: Keep) -> Result<(), StoreError> {
+fn check_kept(dir: &Path, found: &SegmentScan, open: &Block, keep: Keep) -> Result<(), StoreError> {
     let Keep::UpTo(need) = keep else { return Ok(()) };
     let have = if open.is_empty() { found.cursor.last } else { open.last() };
     if have >= need {
@@ -199,14 +199,14 @@ fn cut(disk: &Disk, dir: &Path, numbers: &[u64], cursor: &Cursor) -> Result<Opti
         }
         if number > cursor.segment() || (number == cursor.segment() && !inside) {
             disk.remove_file(&files::segment_path(dir, number))?;
-            disk.sync_folder(dir)?;
+            disk.sync_dir(dir)?;
         }
     }
     // The retained data may so far exist only in the page cache.
     for &number in numbers.iter().filter(|&&number| number < cursor.segment()) {
         disk.open(&files::segment_path(dir, number), Access::Write)?.sync()?;
     }
-    disk.sync_folder(dir)?;
+    disk.sync_dir(dir)?;
     if !inside {
         return Ok(None);
     }

@@ -35,7 +35,7 @@ pub(super) fn note_suspect(disk: &Disk, dir: &Path, error: &StoreError) {
 ///
 /// # Errors
 /// Returns an error if I/O fails.
-pub fn suspected_damage(disk: &Disk, dir: &Path) -> Result<Option<StoreError>, StoreError> {
+pub fn recheck_suspected_corruption(disk: &Disk, dir: &Path) -> Result<Option<StoreError>, StoreError> {
     let note = dir.join(SUSPECT);
     if !disk.exists(&note)? {
         return Ok(None);
@@ -46,7 +46,7 @@ pub fn suspected_damage(disk: &Disk, dir: &Path) -> Result<Option<StoreError>, S
         Ok(_) => {
             tracing::info!("the journal is intact, although a corrupt block was reported earlier");
             disk.remove_file(&note)?;
-            disk.sync_folder(dir)?;
+            disk.sync_dir(dir)?;
             Ok(None)
         }
     }
@@ -54,20 +54,20 @@ pub fn suspected_damage(disk: &Disk, dir: &Path) -> Result<Option<StoreError>, S
 
 /// A block with an intact header and a corrupt body.
 #[derive(Debug, Clone)]
-pub struct DamagedBlock {
+pub struct CorruptBlock {
     path: PathBuf,
     offset: u64,
     header: BlockHeader,
     reason: String,
 }
 
-impl std::fmt::Display for DamagedBlock {
+impl std::fmt::Display for CorruptBlock {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} is corrupt at byte {}: {}", self.path.display(), self.offset, self.reason)
     }
 }
 
-impl DamagedBlock {
+impl CorruptBlock {
     /// Returns the block's first and last event.
     #[must_use]
     pub fn events(&self) -> (Sequence, Sequence) {
@@ -80,7 +80,7 @@ impl DamagedBlock {
 ///
 /// # Errors
 /// Returns an error if I/O fails.
-pub fn damaged_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<DamagedBlock>>, StoreError> {
+pub fn corrupt_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<CorruptBlock>>, StoreError> {
     let mut found = Vec::new();
     let numbers = scan::segments(disk, dir)?;
     let (_, damage) = scan::walk(disk, dir, &numbers, |visited| {
@@ -94,18 +94,18 @@ pub fn damaged_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<DamagedBlock
         match whole {
             Ok(()) => {}
             Err(StoreError::Corrupt { reason, .. }) => {
-                found.push(DamagedBlock { path: path.to_owned(), offset: visited.offset, header, reason });
+                found.push(CorruptBlock { path: path.to_owned(), offset: visited.offset, header, reason });
             }
             Err(error) => return Err(error),
         }
         Ok(scan::Go::On)
     })?;
-    let is_whole = match damage {
+    let is_intact = match damage {
         None => true,
         // A torn end left by a crash is harmless, because startup truncates it.
         Some(damage) => scan::is_torn_end(disk, dir, &damage)?,
     };
-    Ok(is_whole.then_some(found))
+    Ok(is_intact.then_some(found))
 }
 
 /// Rewrites and fsyncs a corrupt block, using the records that
@@ -114,8 +114,8 @@ pub fn damaged_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<DamagedBlock
 /// # Errors
 /// Returns [`StoreError::Malformed`] or [`StoreError::RecordOutOfOrder`], without writing anything, if the records are
 /// not the block's. Also returns I/O errors.
-pub fn mend(disk: &Disk, block: &DamagedBlock, records: &[u8]) -> Result<(), StoreError> {
-    let DamagedBlock { path, offset, header, .. } = block;
+pub fn mend(disk: &Disk, block: &CorruptBlock, records: &[u8]) -> Result<(), StoreError> {
+    let CorruptBlock { path, offset, header, .. } = block;
     let mut whole = Block::default();
     for record in &block::split_shipped(records, header.first)? {
         whole.push(record.view());
@@ -148,7 +148,7 @@ mod tests {
     fn written() -> (SimDisk, Journal) {
         let sim = SimDisk::default();
         let options = JournalOptions { disk: sim.disk(), cache_bytes: 0 };
-        let mut journal = Journal::open_whole(Path::new(DIR), options).expect("opens");
+        let mut journal = Journal::open_intact_prefix(Path::new(DIR), options).expect("opens");
         let records = seeds::records();
         let mut sequence = Sequence(1);
         for number in 0..4_000 {
@@ -162,12 +162,12 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_block_is_made_good_by_the_records_of_another_node_and_by_no_others() {
+    fn a_corrupt_block_is_repaired_only_from_matching_records() {
         let (sim, other) = written();
         let disk = sim.disk();
         let path = segment_path(Path::new(DIR), 0);
         let good = sim.content(&path).expect("written");
-        assert!(damaged_blocks(&disk, Path::new(DIR)).expect("readable").is_some_and(|blocks| blocks.is_empty()));
+        assert!(corrupt_blocks(&disk, Path::new(DIR)).expect("readable").is_some_and(|blocks| blocks.is_empty()));
         let spoiled = |at: usize| {
             let mut bad = good.clone();
             bad[400] ^= 8;
@@ -176,18 +176,18 @@ mod tests {
         };
         let spares_headers = |bad: &Vec<u8>| {
             sim.put(&path, bad);
-            damaged_blocks(&disk, Path::new(DIR)).expect("readable").is_some()
+            corrupt_blocks(&disk, Path::new(DIR)).expect("readable").is_some()
         };
         let mut places = (good.len() / 2..good.len()).step_by(BLOCK_HEADER_BYTES).map(spoiled);
         let bad = places.find(spares_headers).expect("some offset is outside the headers");
-        let blocks = damaged_blocks(&disk, Path::new(DIR)).expect("readable").expect("the headers are intact");
+        let blocks = corrupt_blocks(&disk, Path::new(DIR)).expect("readable").expect("the headers are intact");
         assert_eq!(blocks.len(), 2, "{blocks:?}");
         sim.put(&path, &[&bad[..], &[7; 300]].concat());
-        let with_torn_end = damaged_blocks(&disk, Path::new(DIR)).expect("readable").expect("a torn end is tolerated");
+        let with_torn_end = corrupt_blocks(&disk, Path::new(DIR)).expect("readable").expect("a torn end is tolerated");
         assert_eq!(with_torn_end.len(), 2, "{with_torn_end:?}");
         sim.put(&path, &bad);
         assert!(blocks[0].to_string().contains("at byte 32"), "{}", blocks[0]);
-        let records = |block: &DamagedBlock| {
+        let records = |block: &CorruptBlock| {
             let (first, last) = block.events();
             // Read from the intact file, as another node would.
             sim.put(&path, &good);
@@ -211,28 +211,35 @@ mod tests {
     }
 
     #[test]
-    fn a_block_that_was_found_damaged_is_looked_for_at_the_next_start() {
+    fn a_corrupt_block_is_rechecked_at_the_next_startup() {
         let (sim, journal) = written();
         let (disk, dir) = (sim.disk(), Path::new(DIR));
-        assert!(suspected_damage(&disk, dir).expect("readable").is_none());
+        assert!(recheck_suspected_corruption(&disk, dir).expect("readable").is_none());
         let path = segment_path(dir, 0);
         let good = sim.content(&path).expect("written");
         let mut bad = good.clone();
         bad[400] ^= 8;
         sim.put(&path, &bad);
         drop(journal);
-        assert!(suspected_damage(&disk, dir).expect("readable").is_none(), "the block has not been read yet");
-        let journal = Journal::open_whole(dir, JournalOptions { disk: disk.clone(), cache_bytes: 0 });
+        assert!(
+            recheck_suspected_corruption(&disk, dir).expect("readable").is_none(),
+            "the block has not been read yet"
+        );
+        let journal = Journal::open_intact_prefix(dir, JournalOptions { disk: disk.clone(), cache_bytes: 0 });
         drop(journal);
         sim.put(&path, &good);
-        let journal = Journal::open_whole(dir, JournalOptions { disk: disk.clone(), cache_bytes: 0 }).expect("opens");
+        let journal =
+            Journal::open_intact_prefix(dir, JournalOptions { disk: disk.clone(), cache_bytes: 0 }).expect("opens");
         sim.put(&path, &bad);
         journal.reader().read(Sequence(1), 1, 0).expect_err("corrupt block");
         drop(journal);
-        assert!(matches!(suspected_damage(&disk, dir), Ok(Some(StoreError::Corrupt { .. }))));
+        assert!(matches!(recheck_suspected_corruption(&disk, dir), Ok(Some(StoreError::Corrupt { .. }))));
         sim.put(&path, &good);
         for _ in 0..2 {
-            assert!(suspected_damage(&disk, dir).expect("readable").is_none(), "the journal is intact again");
+            assert!(
+                recheck_suspected_corruption(&disk, dir).expect("readable").is_none(),
+                "the journal is intact again"
+            );
         }
     }
 }

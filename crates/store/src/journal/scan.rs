@@ -30,20 +30,20 @@ impl Cursor {
 
 /// The invalid data that stopped a scan before the end of the files.
 #[derive(Debug, Clone)]
-pub(super) struct Damage {
+pub(super) struct Corruption {
     pub path: PathBuf,
     pub offset: u64,
     pub reason: String,
 }
 
-impl Damage {
+impl Corruption {
     pub(super) fn into_error(self) -> StoreError {
         StoreError::corrupt(&self.path, self.offset, self.reason)
     }
 }
 
 /// A block reached by a scan.
-pub(super) struct Visited<'a> {
+pub(super) struct VisitedBlock<'a> {
     pub file: &'a File,
     pub offset: u64,
     pub header: BlockHeader,
@@ -71,8 +71,8 @@ pub(super) fn walk(
     disk: &Disk,
     dir: &Path,
     numbers: &[u64],
-    visit: impl FnMut(Visited<'_>) -> Result<Go, StoreError>,
-) -> Result<(Cursor, Option<Damage>), StoreError> {
+    visit: impl FnMut(VisitedBlock<'_>) -> Result<Go, StoreError>,
+) -> Result<(Cursor, Option<Corruption>), StoreError> {
     walk_from(Cursor::default(), disk, dir, numbers, visit)
 }
 
@@ -82,11 +82,11 @@ pub(super) fn walk_from(
     disk: &Disk,
     dir: &Path,
     numbers: &[u64],
-    mut visit: impl FnMut(Visited<'_>) -> Result<Go, StoreError>,
-) -> Result<(Cursor, Option<Damage>), StoreError> {
+    mut visit: impl FnMut(VisitedBlock<'_>) -> Result<Go, StoreError>,
+) -> Result<(Cursor, Option<Corruption>), StoreError> {
     for &number in numbers {
         let path = files::segment_path(dir, number);
-        let damaged = |offset, reason: String| Some(Damage { path: path.clone(), offset, reason });
+        let damaged = |offset, reason: String| Some(Corruption { path: path.clone(), offset, reason });
         if cursor.segment() != number || !cursor.number.is_multiple_of(BLOCKS_PER_SEGMENT) {
             let reason = format!("there is a gap before this segment: the journal ends at event {}", cursor.last);
             return Ok((cursor, damaged(0, reason)));
@@ -115,7 +115,7 @@ pub(super) fn walk_from(
                 digest: header.digest,
                 last: header.last,
             };
-            if visit(Visited { file: &file, offset: cursor.offset, header })? == Go::Stop {
+            if visit(VisitedBlock { file: &file, offset: cursor.offset, header })? == Go::Stop {
                 return Ok((cursor, None));
             }
             cursor = next;
@@ -175,7 +175,7 @@ fn read_header(file: &File, len: u64, cursor: &Cursor) -> Result<Result<BlockHea
 
 /// Returns whether the invalid data looks like a write torn by a crash, which is safe to discard: it is in the last
 /// segment, and there is no valid block header at or after it.
-pub(super) fn is_torn_end(disk: &Disk, dir: &Path, at: &Damage) -> Result<bool, StoreError> {
+pub(super) fn is_torn_end(disk: &Disk, dir: &Path, at: &Corruption) -> Result<bool, StoreError> {
     let last = segments(disk, dir)?.pop().map(|last| files::segment_path(dir, last));
     if last.as_ref() != Some(&at.path) {
         return Ok(false);
@@ -189,8 +189,8 @@ pub(super) fn is_torn_end(disk: &Disk, dir: &Path, at: &Damage) -> Result<bool, 
 }
 
 /// Reads the records of a visited block.
-pub(super) fn read_block(visited: &Visited<'_>) -> Result<Block, StoreError> {
-    let Visited { file, offset, header } = visited;
+pub(super) fn read_block(visited: &VisitedBlock<'_>) -> Result<Block, StoreError> {
+    let VisitedBlock { file, offset, header } = visited;
     let mut stored = vec![0; header.stored_len as usize];
     file.read_exact_at(&mut stored, offset + BLOCK_HEADER_BYTES as u64)?;
     header.unpack(file.path(), *offset, &stored)

@@ -6,10 +6,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::BlockDigest;
 use super::block::Block;
+use super::locations::{BlockLocation, BlockLocations};
 use super::packed::SECTIONS_MAX;
-use super::places::{BlockPlace, Places};
 use crate::StoreError;
-use crate::file::{Disk, File, FolderLock};
+use crate::file::{DirLock, Disk, File};
 use counterfoil_core::event::RecordView;
 use counterfoil_core::types::Sequence;
 
@@ -17,7 +17,7 @@ use counterfoil_core::types::Sequence;
 #[derive(Debug, Default)]
 pub(super) struct JournalState {
     /// The locations of the written blocks.
-    pub places: Places,
+    pub locations: BlockLocations,
     /// The last event of the last written block.
     pub written: Sequence,
     /// The hash chain's digest at the last written block.
@@ -83,18 +83,12 @@ pub(super) struct JournalInner {
     pub disk: Disk,
     cache: Mutex<BlockCache>,
     files: Mutex<Recent<File>>,
-    contents: Mutex<Recent<Vec<BlockPlace>>>,
-    _lock: Option<FolderLock>,
+    contents: Mutex<Recent<Vec<BlockLocation>>>,
+    _lock: Option<DirLock>,
 }
 
 impl JournalInner {
-    pub(super) fn new(
-        dir: &Path,
-        disk: &Disk,
-        cache_bytes: usize,
-        inner: JournalState,
-        lock: Option<FolderLock>,
-    ) -> Self {
+    pub(super) fn new(dir: &Path, disk: &Disk, cache_bytes: usize, inner: JournalState, lock: Option<DirLock>) -> Self {
         Self {
             inner: Mutex::new(inner),
             dir: dir.to_owned(),
@@ -118,7 +112,7 @@ impl JournalInner {
         self.files.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn lock_contents(&self) -> MutexGuard<'_, Recent<Vec<BlockPlace>>> {
+    pub(super) fn lock_contents(&self) -> MutexGuard<'_, Recent<Vec<BlockLocation>>> {
         self.contents.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -242,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn the_cache_gives_what_holds_the_event_and_forgets_what_was_used_least() {
+    fn the_cache_finds_blocks_and_evicts_the_least_recently_used() {
         let whole = block(1, 400);
         let behind = whole.last().0 + 1;
         let (early, late) = (block(1, 40), block(behind, behind + 40));

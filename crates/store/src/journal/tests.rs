@@ -138,7 +138,7 @@ fn records_are_readable_at_once_and_after_a_restart() {
 }
 
 #[test]
-fn a_journal_of_an_older_version_is_refused_and_left_as_it_is() {
+fn an_older_journal_format_is_rejected_and_left_unchanged() {
     let dir = tempfile::tempdir().expect("temp dir");
     let records = records(1500);
     filled(dir.path(), &records);
@@ -152,11 +152,11 @@ fn a_journal_of_an_older_version_is_refused_and_left_as_it_is() {
     for opened in [
         open(dir.path(), Sequence(0)).map(drop),
         open(dir.path(), last_of(&records)).map(drop),
-        Journal::open_whole(dir.path(), JournalOptions::default()).map(drop),
+        Journal::open_intact_prefix(dir.path(), JournalOptions::default()).map(drop),
         verify_journal(&Disk::real(), dir.path(), None).map(drop),
     ] {
         assert!(opened.as_ref().is_err_and(refused), "{opened:?}");
-        assert!(!opened.expect_err("rejected").is_damage());
+        assert!(!opened.expect_err("rejected").is_corruption());
     }
     assert!(fs::read(&path).expect("readable") == bytes);
 }
@@ -200,7 +200,7 @@ fn pages_times_and_digests() {
 }
 
 #[test]
-fn of_records_of_one_time_in_several_blocks_the_last_is_found() {
+fn a_time_lookup_finds_the_last_of_equal_timestamps() {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut records = records(6000);
     for (record, place) in records.iter_mut().zip(0..) {
@@ -254,7 +254,7 @@ fn every_node_writes_the_same_bytes_whenever_it_syncs_or_restarts() {
 }
 
 #[test]
-fn shipped_records_must_follow_and_be_whole() {
+fn shipped_records_must_be_contiguous_and_complete() {
     let dir = tempfile::tempdir().expect("temp dir");
     let records = records(50);
     filled(dir.path(), &records);
@@ -278,7 +278,7 @@ fn shipped_records_must_follow_and_be_whole() {
 }
 
 #[test]
-fn a_start_cuts_what_is_behind_the_state_and_refuses_what_is_missing() {
+fn startup_truncates_after_the_state_and_rejects_a_short_journal() {
     let dir = tempfile::tempdir().expect("temp dir");
     let records = records(2000);
     filled(dir.path(), &records);
@@ -302,7 +302,7 @@ fn a_start_cuts_what_is_behind_the_state_and_refuses_what_is_missing() {
 }
 
 #[test]
-fn a_last_block_that_was_half_written_is_no_damage_when_the_state_does_not_need_it() {
+fn a_torn_last_block_after_the_state_is_not_corruption() {
     let dir = tempfile::tempdir().expect("temp dir");
     filled(dir.path(), &records(1200));
     let path = segment_path(dir.path(), 0);
@@ -310,7 +310,7 @@ fn a_last_block_that_was_half_written_is_no_damage_when_the_state_does_not_need_
     *bytes.last_mut().expect("not empty") ^= 1;
     fs::write(&path, bytes).expect("written");
     let verify = |needed| verify_journal(&Disk::real(), dir.path(), needed);
-    assert!(verify(None).is_err_and(|error| error.is_damage()));
+    assert!(verify(None).is_err_and(|error| error.is_corruption()));
     let report = verify(Some(Sequence(0))).expect("nothing is needed");
     assert!(report.torn && report.blocks > 0, "{report:?}");
     assert!(verify(Some(report.last)).is_ok_and(|again| again == report));
@@ -322,7 +322,7 @@ fn a_last_block_that_was_half_written_is_no_damage_when_the_state_does_not_need_
 }
 
 #[test]
-fn a_keep_inside_a_record_is_refused() {
+fn truncation_inside_a_record_is_rejected() {
     let dir = tempfile::tempdir().expect("temp dir");
     let records = records(100);
     filled(dir.path(), &records);
@@ -334,17 +334,17 @@ fn a_keep_inside_a_record_is_refused() {
 }
 
 #[test]
-fn a_whole_journal_is_opened_without_knowing_its_end() {
+fn a_journal_opens_without_a_known_end() {
     let dir = tempfile::tempdir().expect("temp dir");
     let records = records(1500);
     filled(dir.path(), &records);
-    let journal = Journal::open_whole(dir.path(), JournalOptions::default()).expect("opens");
+    let journal = Journal::open_intact_prefix(dir.path(), JournalOptions::default()).expect("opens");
     assert_eq!(all(&journal).expect("read"), records);
     assert!(matches!(open(dir.path(), Sequence(1)).err(), Some(StoreError::Locked { .. })));
 }
 
 #[test]
-fn a_large_record_is_a_block_of_its_own_making() {
+fn an_oversized_record_round_trips() {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut large = record(1);
     let one = large.events[0].clone();
@@ -411,7 +411,7 @@ fn many_blocks_make_more_than_one_segment() {
 }
 
 #[test]
-fn what_was_synced_survives_a_power_cut_at_any_operation() {
+fn synced_records_survive_a_power_failure_at_any_operation() {
     let records = records(6000);
     let dir = Path::new("/journal");
     for seed in 0..150 {
@@ -496,7 +496,7 @@ fn damage(change: impl Fn(&mut Vec<u8>, &mut Rng)) {
 }
 
 #[test]
-fn a_flipped_bit_anywhere_is_found_or_meaningless() {
+fn any_bit_flip_is_detected_or_harmless() {
     damage(|bytes, random| {
         let place = random.below(bytes.len() as u64) as usize;
         bytes[place] ^= 1 << random.below(8);
@@ -504,6 +504,6 @@ fn a_flipped_bit_anywhere_is_found_or_meaningless() {
 }
 
 #[test]
-fn a_cut_file_is_found() {
+fn a_truncated_file_is_detected() {
     damage(|bytes, random| bytes.truncate(random.below(bytes.len() as u64) as usize));
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 use super::BlockDigest;
 use super::block;
 use super::files;
-use super::scan::{self, Damage, Go, Visited};
+use super::scan::{self, Corruption, Go, VisitedBlock};
 use crate::StoreError;
 use crate::file::Disk;
 use counterfoil_core::types::Sequence;
@@ -45,7 +45,7 @@ pub fn verify_journal(disk: &Disk, dir: &Path, needed: Option<Sequence>) -> Resu
             Ok(Go::On)
         }
         Err(StoreError::Corrupt { path, offset, reason }) => {
-            damaged = Some(Damage { path, offset, reason });
+            damaged = Some(Corruption { path, offset, reason });
             Ok(Go::Stop)
         }
         Err(error) => Err(error),
@@ -71,15 +71,15 @@ pub fn verify_journal(disk: &Disk, dir: &Path, needed: Option<Sequence>) -> Resu
 }
 
 /// Verifies a block's body. Returns its number of records.
-fn check_block(visited: &Visited<'_>) -> Result<u64, StoreError> {
-    let Visited { file, offset, header } = visited;
+fn check_block(visited: &VisitedBlock<'_>) -> Result<u64, StoreError> {
+    let VisitedBlock { file, offset, header } = visited;
     let corrupt = |reason: String| StoreError::corrupt(file.path(), *offset, reason);
     let block = scan::read_block(visited)?;
     if block::chain(&header.previous, block.raw()) != header.digest {
         return Err(corrupt(format!("block {}: digest mismatch", header.number)));
     }
-    for place in 0..block.record_count() {
-        block.record(place).map_err(|error| corrupt(format!("record {place} of the block: {error}")))?;
+    for position in 0..block.record_count() {
+        block.record(position).map_err(|error| corrupt(format!("record {position} of the block: {error}")))?;
     }
     Ok(block.record_count() as u64)
 }
@@ -88,14 +88,14 @@ fn check_block(visited: &Visited<'_>) -> Result<u64, StoreError> {
 fn add_tail(disk: &Disk, dir: &Path, report: &mut JournalReport) -> Result<(), StoreError> {
     let blocks_end = report.last;
     let mut count = 0;
-    for place in 0..2 {
-        let path = files::tail_path(dir, place);
+    for position in 0..2 {
+        let path = files::tail_path(dir, position);
         let Some(bytes) = disk.read_file(&path)? else { continue };
         match files::decode_tail(&path, &bytes) {
             Ok(Some(tail)) if tail.block == report.blocks && tail.previous == report.digest => {
                 let records = &tail.records;
-                for place in 0..records.record_count() {
-                    records.record(place).map_err(|error| StoreError::corrupt(&path, 0, error.to_string()))?;
+                for position in 0..records.record_count() {
+                    records.record(position).map_err(|error| StoreError::corrupt(&path, 0, error.to_string()))?;
                 }
                 if records.first() == blocks_end.plus(1) && records.last() > report.last {
                     report.last = records.last();

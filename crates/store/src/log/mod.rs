@@ -34,7 +34,7 @@ mod writer;
 
 #[cfg(any(test, feature = "testing"))]
 pub(crate) use files::segment_path;
-use shared::{Ask, LogInner};
+use shared::{LogInner, LogOp};
 pub use sync_times::SyncTimes;
 pub use writer::LogWriter;
 
@@ -145,7 +145,7 @@ impl Log {
     /// # Errors
     /// Returns an error if I/O fails.
     pub fn create_with_vote(disk: &Disk, dir: &Path, segment_bytes: u64, vote: &[u8]) -> Result<(), StoreError> {
-        disk.create_folder(dir)?;
+        disk.create_dir(dir)?;
         recovery::create_first(disk, dir, segment_bytes, 1, Some(vote))
     }
 
@@ -176,7 +176,7 @@ impl Log {
         self.shared().enqueue(done, |view| {
             fits(vote.len(), MARK_BYTES_MAX as u64)?;
             view.vote = Some(vote.clone());
-            Ok(Ask::Vote(vote))
+            Ok(LogOp::Vote(vote))
         });
     }
 
@@ -236,7 +236,7 @@ impl Log {
         self.shared().enqueue(done, |view| {
             entries.iter().try_for_each(|entry| fits(entry.bytes.len(), max))?;
             let first_serial = view.append(&entries)?;
-            Ok(Ask::Append { entries, first_serial })
+            Ok(LogOp::Append { entries, first_serial })
         });
     }
 
@@ -244,7 +244,7 @@ impl Log {
     pub fn truncate_after(&self, last: Option<Position>, done: Done) {
         self.shared().enqueue(done, |view| {
             view.truncate_after(last);
-            Ok(Ask::Truncate(last))
+            Ok(LogOp::Truncate(last))
         });
     }
 
@@ -252,7 +252,7 @@ impl Log {
     pub fn purge_to(&self, position: Position, done: Done) {
         self.shared().enqueue(done, |view| {
             view.purge_to(position);
-            Ok(Ask::Purge(position))
+            Ok(LogOp::Purge(position))
         });
     }
 

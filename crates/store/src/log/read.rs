@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::LogEntry;
-use super::view::{Found, OnDisk};
+use super::view::{EntryLookup, OnDisk};
 use crate::StoreError;
 use crate::segment::{Kind, decode_record, record_bytes};
 
@@ -64,12 +64,12 @@ fn check<'a>(entry: &OnDisk, bytes: &'a [u8]) -> Result<&'a [u8], StoreError> {
 }
 
 /// Returns the entries, reading the uncached ones from disk.
-pub(super) fn load(found: Vec<Found>) -> Result<Vec<LogEntry>, StoreError> {
+pub(super) fn load(found: Vec<EntryLookup>) -> Result<Vec<LogEntry>, StoreError> {
     let mut out = Vec::with_capacity(found.len());
     let mut run: Option<Run> = None;
     for found in found {
         match found {
-            Found::OnDisk(entry) => {
+            EntryLookup::OnDisk(entry) => {
                 let elsewhere = match &mut run {
                     Some(run) => run.extend(entry),
                     None => Some(entry),
@@ -80,7 +80,7 @@ pub(super) fn load(found: Vec<Found>) -> Result<Vec<LogEntry>, StoreError> {
                     finished.read(&mut out)?;
                 }
             }
-            Found::Cached(entry) => {
+            EntryLookup::Cached(entry) => {
                 if let Some(finished) = run.take() {
                     finished.read(&mut out)?;
                 }

@@ -8,8 +8,8 @@ use bytes::Bytes;
 
 use super::files::{self, Name};
 use super::spares::{self, Spares};
-use super::view::{Place, View};
-use super::writer::{LogWriter, Marks, Tail, Used};
+use super::view::{EntryLocation, View};
+use super::writer::{LiveSegment, LogWriter, Marks, Tail};
 use super::{LogOptions, shared::LogInner};
 use crate::file::{Access, Disk, File};
 use crate::segment::{self, Kind, Leftovers, Record, Segment};
@@ -18,7 +18,7 @@ use crate::{Position, StoreError};
 use counterfoil_core::types::LogIndex;
 
 /// The result of scanning a segment.
-struct Scanned {
+struct SegmentScan {
     segment: Arc<Segment>,
     bytes: Vec<u8>,
     heads_end: u64,
@@ -30,7 +30,7 @@ struct Scanned {
     /// Whether the segment has been written to after its creation.
     used: bool,
     /// Whether a `Mark` record confirms that the log ends here.
-    rests: bool,
+    has_end_mark: bool,
     /// The start offset of the last group.
     group: u64,
     leftovers: Leftovers,
@@ -41,8 +41,8 @@ struct Scanned {
 /// Opens or creates the log.
 pub(super) fn open(dir: &Path, options: LogOptions) -> Result<LogWriter, StoreError> {
     let disk = options.disk.clone();
-    disk.create_folder(dir)?;
-    let lock = disk.lock_folder(dir)?;
+    disk.create_dir(dir)?;
+    let lock = disk.lock_dir(dir)?;
     let mut generations = Vec::new();
     let mut spare_numbers = Vec::new();
     for name in disk.list(dir)? {
@@ -67,10 +67,10 @@ pub(super) fn open(dir: &Path, options: LogOptions) -> Result<LogWriter, StoreEr
     let mut replay = Replay { view: View::new(options.cache_bytes), marks: Marks::default(), expected: None };
     let (segments, tail) = scan_all(&disk, dir, &generations, &mut replay)?;
     replay.check_complete(dir, generations[0])?;
-    let mut spares = whole_spares(&disk, dir, &spare_numbers, options.segment_bytes)?;
+    let mut spares = valid_spares(&disk, dir, &spare_numbers, options.segment_bytes)?;
     if let Some(unused) = generations.get(segments.len()) {
         let (path, spare) = (files::segment_path(dir, *unused), files::spare_path(dir, next_spare));
-        if take_back(&disk, &path, &spare, options.segment_bytes)? {
+        if recycle_unused_segment(&disk, &path, &spare, options.segment_bytes)? {
             spares.push_back(spare);
             next_spare += 1;
         }
@@ -104,7 +104,7 @@ pub(super) fn create_first(
 }
 
 /// Returns the spares that have the right size and deletes the others.
-fn whole_spares(
+fn valid_spares(
     disk: &Disk,
     dir: &Path,
     numbers: &[u64],
@@ -124,18 +124,18 @@ fn whole_spares(
 
 /// Turns a prepared but unused segment back into a spare, so that its disk space stays reserved. Deletes the segment
 /// instead if it has the wrong size or cannot be read in full. Returns whether it was kept.
-fn take_back(disk: &Disk, unused: &Path, spare: &Path, segment_bytes: u64) -> Result<bool, StoreError> {
-    let is_whole = match disk.open(unused, Access::Read)?.read_all() {
+fn recycle_unused_segment(disk: &Disk, unused: &Path, spare: &Path, segment_bytes: u64) -> Result<bool, StoreError> {
+    let is_intact = match disk.open(unused, Access::Read)?.read_all() {
         Ok(bytes) => bytes.len() as u64 == segment_bytes,
-        Err(error) if error.is_damage() => false,
+        Err(error) if error.is_corruption() => false,
         Err(error) => return Err(error),
     };
-    if is_whole {
+    if is_intact {
         disk.rename(unused, spare)?
     } else {
         spares::delete(disk, unused)?
     }
-    Ok(is_whole)
+    Ok(is_intact)
 }
 
 fn scan_all(
@@ -143,7 +143,7 @@ fn scan_all(
     dir: &Path,
     generations: &[u64],
     replay: &mut Replay,
-) -> Result<(VecDeque<Used>, Tail), StoreError> {
+) -> Result<(VecDeque<LiveSegment>, Tail), StoreError> {
     let mut segments = VecDeque::with_capacity(generations.len());
     for (at, &generation) in generations.iter().enumerate() {
         let path = files::segment_path(dir, generation);
@@ -164,14 +164,14 @@ fn scan_all(
                 write_group_again(&scanned)?;
                 scanned.segment.file.sync()?;
             }
-            segments.push_back(Used { segment: scanned.segment, index_max: scanned.index_max });
+            segments.push_back(LiveSegment { segment: scanned.segment, index_max: scanned.index_max });
             continue;
         }
         if !last {
             check_unused_successor(disk, dir, generation, generations.len() - at, &scanned)?;
         }
         let tail = repair_tail(&scanned)?;
-        segments.push_back(Used { segment: scanned.segment, index_max: scanned.index_max });
+        segments.push_back(LiveSegment { segment: scanned.segment, index_max: scanned.index_max });
         return Ok((segments, tail));
     }
     Err(StoreError::Missing { path: dir.to_owned(), reason: "the log has no segment" })
@@ -183,14 +183,14 @@ fn check_unused_successor(
     dir: &Path,
     generation: u64,
     count: usize,
-    unsealed: &Scanned,
+    unsealed: &SegmentScan,
 ) -> Result<(), StoreError> {
     let path = files::segment_path(dir, generation + 1);
     let unused = count == 2
         && match disk.open(&path, Access::Read).and_then(|file| scan(file, generation + 1, &mut Replay::default())) {
             Ok(successor) => !successor.used,
             // The successor holds no log data: its first record would have been written after a seal.
-            Err(error) if error.is_damage() && unsealed.rests => true,
+            Err(error) if error.is_corruption() && unsealed.has_end_mark => true,
             Err(error) => return Err(error),
         };
     if !unused {
@@ -201,18 +201,18 @@ fn check_unused_successor(
 }
 
 /// Reads a segment and replays its records up to the first invalid one.
-fn scan(file: File, generation: u64, replay: &mut Replay) -> Result<Scanned, StoreError> {
+fn scan(file: File, generation: u64, replay: &mut Replay) -> Result<SegmentScan, StoreError> {
     let bytes = file.read_all()?;
     let segment::Header { heads_end, durable } = segment::check_header(file.path(), &bytes, generation)?;
     let segment = Arc::new(Segment { generation, bytes: bytes.len() as u64, file });
-    let mut scanned = Scanned {
+    let mut scanned = SegmentScan {
         segment,
         heads_end,
         index_max: None,
         tail: segment::SEGMENT_HEADER_BYTES as u64,
         sealed: false,
         used: false,
-        rests: false,
+        has_end_mark: false,
         group: heads_end,
         leftovers: Leftovers::default(),
         end_reason: "no room for a record",
@@ -236,7 +236,7 @@ fn scan(file: File, generation: u64, replay: &mut Replay) -> Result<Scanned, Sto
             }
         };
         if record.kind == Kind::Mark {
-            (scanned.used, scanned.rests) = (true, true);
+            (scanned.used, scanned.has_end_mark) = (true, true);
             scanned.end_reason = "the log ends here";
             break;
         }
@@ -273,13 +273,13 @@ fn corrupt(segment: &Segment, offset: u64, reason: impl Into<String>) -> StoreEr
 
 /// Rewrites a segment's last group before the caller fsyncs it. A failed fsync before the crash may have left the group
 /// only in the page cache, marked clean. Rewriting dirties the pages so that they reach the disk.
-fn write_group_again(scanned: &Scanned) -> Result<(), StoreError> {
+fn write_group_again(scanned: &SegmentScan) -> Result<(), StoreError> {
     let group = &scanned.bytes[scanned.group as usize..scanned.tail as usize];
     if group.is_empty() { Ok(()) } else { scanned.segment.file.write_at(group, scanned.group) }
 }
 
 /// Prepares the last segment for appends: makes the valid records durable and durably erases the torn tail.
-fn repair_tail(scanned: &Scanned) -> Result<Tail, StoreError> {
+fn repair_tail(scanned: &SegmentScan) -> Result<Tail, StoreError> {
     let file = &scanned.segment.file;
     write_group_again(scanned)?;
     if scanned.leftovers.end > scanned.tail {
@@ -325,8 +325,8 @@ impl Replay {
                     return Err(format!("found entry {index}, expected {expected}"));
                 }
                 self.expected = Some(index + 1);
-                let place = Place { generation, offset: offset as u32 };
-                self.view.restore(position, record.payload.len() as u32, place);
+                let location = EntryLocation { generation, offset: offset as u32 };
+                self.view.restore(position, record.payload.len() as u32, location);
             }
             Kind::Vote => self.marks.vote = Some(Bytes::copy_from_slice(record.payload)),
             Kind::Committed => self.marks.committed = Some(Bytes::copy_from_slice(record.payload)),

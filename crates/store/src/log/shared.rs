@@ -10,12 +10,12 @@ use bytes::Bytes;
 use super::sync_times::SyncClock;
 use super::view::View;
 use super::{Done, LogEntry};
-use crate::file::FolderLock;
+use crate::file::DirLock;
 use crate::{Position, StoreError};
 use counterfoil_machine::Signal;
 
 /// An operation for the log thread to write.
-pub(super) enum Ask {
+pub(super) enum LogOp {
     Append { entries: Vec<LogEntry>, first_serial: u64 },
     Vote(Bytes),
     Truncate(Option<Position>),
@@ -24,17 +24,17 @@ pub(super) enum Ask {
 
 /// An operation and its completion callback.
 pub(super) struct Job {
-    pub ask: Ask,
+    pub op: LogOp,
     pub done: Done,
 }
 
 impl Job {
     /// Returns the payload size in bytes, excluding record overhead.
     fn bytes(&self) -> usize {
-        match &self.ask {
-            Ask::Append { entries, .. } => entries.iter().map(|entry| entry.bytes.len()).sum(),
-            Ask::Vote(vote) => vote.len(),
-            Ask::Truncate(_) | Ask::Purge(_) => 0,
+        match &self.op {
+            LogOp::Append { entries, .. } => entries.iter().map(|entry| entry.bytes.len()).sum(),
+            LogOp::Vote(vote) => vote.len(),
+            LogOp::Truncate(_) | LogOp::Purge(_) => 0,
         }
     }
 }
@@ -57,7 +57,7 @@ pub(super) struct LogInner {
     pub queue_bytes_max: usize,
     pub dir: PathBuf,
     pub syncs: SyncClock,
-    _lock: FolderLock,
+    _lock: DirLock,
 }
 
 impl std::fmt::Debug for LogInner {
@@ -75,7 +75,7 @@ pub(super) struct Work {
 }
 
 impl LogInner {
-    pub(super) fn new(view: View, queue_bytes_max: usize, dir: PathBuf, lock: FolderLock) -> Self {
+    pub(super) fn new(view: View, queue_bytes_max: usize, dir: PathBuf, lock: DirLock) -> Self {
         let inner = LogState { view, queue: VecDeque::new(), queue_bytes: 0, committed: None, ended: None };
         Self {
             inner: Mutex::new(inner),
@@ -99,15 +99,15 @@ impl LogInner {
     }
 
     /// Applies `change` to the view and queues the resulting operation, or calls `done` with the error. Never blocks.
-    pub(super) fn enqueue(&self, done: Done, change: impl FnOnce(&mut View) -> Result<Ask, StoreError>) {
+    pub(super) fn enqueue(&self, done: Done, change: impl FnOnce(&mut View) -> Result<LogOp, StoreError>) {
         let mut inner = self.lock();
         let accepted = match &inner.ended {
             Some(error) => Err(error.clone()),
             None => change(&mut inner.view),
         };
         match accepted {
-            Ok(ask) => {
-                let job = Job { ask, done };
+            Ok(op) => {
+                let job = Job { op, done };
                 inner.queue_bytes += job.bytes();
                 inner.queue.push_back(job);
                 drop(inner);

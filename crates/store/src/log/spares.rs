@@ -22,9 +22,9 @@ use counterfoil_machine::{self as machine, Instant};
 const ZERO_CHUNK_BYTES: usize = 512 << 10;
 
 /// After each chunk, zero-filling pauses for this multiple of the chunk's duration to leave the disk to other writers.
-/// The pause is capped at [`REST_MAX`], because the log may start waiting for the spare in the meantime.
-const ZERO_REST: u32 = 2;
-const REST_MAX: Duration = Duration::from_millis(50);
+/// The pause is capped at [`PAUSE_MAX`], because the log may start waiting for the spare in the meantime.
+const ZERO_PAUSE_FACTOR: u32 = 2;
+const PAUSE_MAX: Duration = Duration::from_millis(50);
 
 /// A task for the spare thread.
 pub(super) enum Task {
@@ -39,67 +39,67 @@ pub(super) enum Task {
 }
 
 /// The result of a task. A successful deletion has no result.
-pub(super) enum Answer {
+pub(super) enum TaskResult {
     /// A spare is ready.
     Ready(PathBuf),
     /// A spare could not be created. No log data is affected.
-    NotMade(StoreError),
+    CreationFailed(StoreError),
     /// The next segment is ready.
-    Begun,
+    SegmentReady,
     /// A segment could not be initialized, renamed or deleted.
     Broken(StoreError),
 }
 
 /// Executes tasks for the log thread.
-pub(super) struct Helper {
+pub(super) struct SpareWorker {
     pub disk: Disk,
     pub segment_bytes: u64,
     /// Whether the log thread is waiting for a result.
     pub awaited: Arc<AtomicBool>,
 }
 
-impl Helper {
+impl SpareWorker {
     /// The spare thread's main loop. Runs tasks in order until the channel closes.
-    pub fn serve(&self, tasks: &Receiver<Task>, answers: &Sender<Answer>) {
+    pub fn serve(&self, tasks: &Receiver<Task>, results: &Sender<TaskResult>) {
         while let Ok(task) = machine::receive(tasks) {
-            if let Some(answer) = self.run_task(task) {
+            if let Some(task_result) = self.run_task(task) {
                 // The log thread may have exited. Its queued tasks are still executed.
-                let _ = answers.send(answer);
+                let _ = results.send(task_result);
             }
         }
     }
 
-    fn run_task(&self, task: Task) -> Option<Answer> {
+    fn run_task(&self, task: Task) -> Option<TaskResult> {
         let (disk, bytes) = (&self.disk, self.segment_bytes);
-        let answer = match task {
-            Task::Make { path } => match make(disk, &path, bytes, |took| self.rest_after(took)) {
-                Ok(()) => Answer::Ready(path),
+        let task_result = match task {
+            Task::Make { path } => match make(disk, &path, bytes, |took| self.pause_after(took)) {
+                Ok(()) => TaskResult::Ready(path),
                 Err(error) => {
                     // Free the partial file, or a full disk would stay full. If this fails, the next startup removes
                     // it.
                     let _ = disk.remove_file(&path.with_extension(files::UNFINISHED));
-                    Answer::NotMade(error)
+                    TaskResult::CreationFailed(error)
                 }
             },
             Task::Recycle { from, path } => match disk.rename(&from, &path) {
-                Ok(()) => Answer::Ready(path),
-                Err(error) => Answer::Broken(error),
+                Ok(()) => TaskResult::Ready(path),
+                Err(error) => TaskResult::Broken(error),
             },
             Task::Delete { path } => match delete(disk, &path) {
                 Ok(()) => return None,
-                Err(error) => Answer::Broken(error),
+                Err(error) => TaskResult::Broken(error),
             },
             Task::Begin { spare, generation } => match begin(disk, &spare, generation, bytes, &[]) {
-                Ok(()) => Answer::Begun,
-                Err(error) => Answer::Broken(error),
+                Ok(()) => TaskResult::SegmentReady,
+                Err(error) => TaskResult::Broken(error),
             },
         };
-        Some(answer)
+        Some(task_result)
     }
 
-    fn rest_after(&self, took: Duration) {
+    fn pause_after(&self, took: Duration) {
         if !self.awaited.load(Ordering::Relaxed) {
-            machine::rest((took * ZERO_REST).min(REST_MAX));
+            machine::rest((took * ZERO_PAUSE_FACTOR).min(PAUSE_MAX));
         }
     }
 }
@@ -107,10 +107,10 @@ impl Helper {
 /// Deletes a file durably, so that segments disappear in the order in which they were purged.
 pub(super) fn delete(disk: &Disk, path: &Path) -> Result<(), StoreError> {
     disk.remove_file(path)?;
-    disk.sync_folder(folder_of(path))
+    disk.sync_dir(parent_dir(path))
 }
 
-fn folder_of(path: &Path) -> &Path {
+fn parent_dir(path: &Path) -> &Path {
     path.parent().unwrap_or(Path::new("."))
 }
 
@@ -123,12 +123,12 @@ pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, rest: impl Fn(D
     let zeroes = vec![0; ZERO_CHUNK_BYTES.min(segment_bytes as usize)];
     let mut at = 0;
     while at < segment_bytes {
-        let begun = Instant::now();
+        let started = Instant::now();
         let count = zeroes.len().min((segment_bytes - at) as usize);
         file.write_at(&zeroes[..count], at)?;
         file.sync()?;
         at += count as u64;
-        rest(begun.elapsed());
+        rest(started.elapsed());
     }
     disk.rename(&unfinished, path)
 }
@@ -145,15 +145,15 @@ pub(super) fn begin(
     file.write_at(&segment::encode_header(generation, segment_bytes, heads), 0)?;
     file.sync()?;
     drop(file);
-    disk.rename(spare, &files::segment_path(folder_of(spare), generation))
+    disk.rename(spare, &files::segment_path(parent_dir(spare), generation))
 }
 
 /// The status of the segment after the active one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Next {
-    NotAsked,
-    Coming,
-    There,
+    NotRequested,
+    InProgress,
+    Prepared,
 }
 
 /// The log thread's pool of spares.
@@ -163,68 +163,77 @@ pub(super) struct Spares {
     next_number: u64,
     max: usize,
     /// The number of spares requested but not yet reported.
-    coming: usize,
+    requested: usize,
     next: Next,
     awaited: Arc<AtomicBool>,
-    link: Option<Link>,
+    link: Option<Executor>,
 }
 
 /// The executor of tasks.
-enum Link {
+enum Executor {
     /// The spare thread.
-    Thread { tasks: Sender<Task>, answers: Receiver<Answer> },
+    Thread { tasks: Sender<Task>, results: Receiver<TaskResult> },
     /// The log thread itself, synchronously. For tests that need a deterministic order.
     #[cfg(test)]
-    Here { helper: Helper, answers: VecDeque<Answer> },
+    Here { helper: SpareWorker, results: VecDeque<TaskResult> },
 }
 
-impl Link {
+impl Executor {
     fn send(&mut self, task: Task) -> Result<(), StoreError> {
         match self {
             Self::Thread { tasks, .. } => tasks.send(task).map_err(|_| StoreError::Closed),
             #[cfg(test)]
-            Self::Here { helper, answers } => {
-                answers.extend(helper.run_task(task));
+            Self::Here { helper, results } => {
+                results.extend(helper.run_task(task));
                 Ok(())
             }
         }
     }
 
     /// Waits for the next result.
-    fn receive(&mut self) -> Result<Answer, StoreError> {
+    fn receive(&mut self) -> Result<TaskResult, StoreError> {
         match self {
-            Self::Thread { answers, .. } => machine::receive(answers).map_err(|_| StoreError::Closed),
+            Self::Thread { results, .. } => machine::receive(results).map_err(|_| StoreError::Closed),
             #[cfg(test)]
-            Self::Here { answers, .. } => answers.pop_front().ok_or(StoreError::Closed),
+            Self::Here { results, .. } => results.pop_front().ok_or(StoreError::Closed),
         }
     }
 
     /// Returns the next result if one is available.
-    fn try_receive(&mut self) -> Option<Answer> {
+    fn try_receive(&mut self) -> Option<TaskResult> {
         match self {
-            Self::Thread { answers, .. } => answers.try_recv().ok(),
+            Self::Thread { results, .. } => results.try_recv().ok(),
             #[cfg(test)]
-            Self::Here { answers, .. } => answers.pop_front(),
+            Self::Here { results, .. } => results.pop_front(),
         }
     }
 }
 
 impl Spares {
     pub(super) fn new(dir: PathBuf, ready: VecDeque<PathBuf>, next_number: u64, max: usize) -> Self {
-        Self { dir, ready, next_number, max, coming: 0, next: Next::NotAsked, awaited: Arc::default(), link: None }
+        Self {
+            dir,
+            ready,
+            next_number,
+            max,
+            requested: 0,
+            next: Next::NotRequested,
+            awaited: Arc::default(),
+            link: None,
+        }
     }
 
     /// Creates the executor for this pool's tasks.
-    pub(super) fn helper(&self, disk: &Disk, segment_bytes: u64) -> Helper {
-        Helper { disk: disk.clone(), segment_bytes, awaited: Arc::clone(&self.awaited) }
+    pub(super) fn helper(&self, disk: &Disk, segment_bytes: u64) -> SpareWorker {
+        SpareWorker { disk: disk.clone(), segment_bytes, awaited: Arc::clone(&self.awaited) }
     }
 
     /// Connects the spare thread and requests a spare if there is none.
     ///
     /// # Errors
     /// Returns [`StoreError::Closed`] if the spare thread has exited.
-    pub(super) fn start(&mut self, tasks: Sender<Task>, answers: Receiver<Answer>) -> Result<(), StoreError> {
-        self.link = Some(Link::Thread { tasks, answers });
+    pub(super) fn start(&mut self, tasks: Sender<Task>, results: Receiver<TaskResult>) -> Result<(), StoreError> {
+        self.link = Some(Executor::Thread { tasks, results });
         self.top_up()
     }
 
@@ -232,7 +241,7 @@ impl Spares {
     #[cfg(test)]
     pub(super) fn start_here(&mut self, disk: &Disk, segment_bytes: u64) -> Result<(), StoreError> {
         if self.link.is_none() {
-            self.link = Some(Link::Here { helper: self.helper(disk, segment_bytes), answers: VecDeque::new() });
+            self.link = Some(Executor::Here { helper: self.helper(disk, segment_bytes), results: VecDeque::new() });
         }
         self.top_up()
     }
@@ -253,10 +262,10 @@ impl Spares {
     }
 
     fn top_up(&mut self) -> Result<(), StoreError> {
-        if self.ready.is_empty() && self.coming == 0 {
+        if self.ready.is_empty() && self.requested == 0 {
             let path = self.new_path();
             self.send(Task::Make { path })?;
-            self.coming += 1;
+            self.requested += 1;
         }
         Ok(())
     }
@@ -267,11 +276,11 @@ impl Spares {
     /// Returns any error from the spare thread.
     pub(super) fn begin_ahead(&mut self, generation: u64) -> Result<(), StoreError> {
         self.collect()?;
-        if self.next == Next::NotAsked
+        if self.next == Next::NotRequested
             && let Some(spare) = self.ready.pop_front()
         {
             self.send(Task::Begin { spare, generation })?;
-            self.next = Next::Coming;
+            self.next = Next::InProgress;
             self.top_up()?;
         }
         Ok(())
@@ -290,8 +299,8 @@ impl Spares {
         loop {
             self.begin_ahead(generation)?;
             self.top_up()?;
-            if self.next == Next::There {
-                self.next = Next::NotAsked;
+            if self.next == Next::Prepared {
+                self.next = Next::NotRequested;
                 return Ok(());
             }
             if let Some(error) = self.wait()? {
@@ -306,35 +315,35 @@ impl Spares {
     /// Waits for a result. Returns `Some(error)` if a spare could not be created.
     fn wait(&mut self) -> Result<Option<StoreError>, StoreError> {
         self.awaited.store(true, Ordering::Relaxed);
-        let answer = self.link.as_mut().ok_or(StoreError::Closed)?.receive();
+        let task_result = self.link.as_mut().ok_or(StoreError::Closed)?.receive();
         self.awaited.store(false, Ordering::Relaxed);
-        self.note(answer?)
+        self.note(task_result?)
     }
 
     fn collect(&mut self) -> Result<(), StoreError> {
-        while let Some(answer) = self.link.as_mut().and_then(Link::try_receive) {
-            self.note(answer)?;
+        while let Some(task_result) = self.link.as_mut().and_then(Executor::try_receive) {
+            self.note(task_result)?;
         }
         Ok(())
     }
 
     /// Processes a result. Returns `Some(error)` if a spare could not be created.
-    fn note(&mut self, answer: Answer) -> Result<Option<StoreError>, StoreError> {
-        match answer {
-            Answer::Ready(path) => {
-                self.coming -= 1;
+    fn note(&mut self, task_result: TaskResult) -> Result<Option<StoreError>, StoreError> {
+        match task_result {
+            TaskResult::Ready(path) => {
+                self.requested -= 1;
                 self.ready.push_back(path);
                 Ok(None)
             }
-            Answer::NotMade(error) => {
-                self.coming -= 1;
+            TaskResult::CreationFailed(error) => {
+                self.requested -= 1;
                 Ok(Some(error))
             }
-            Answer::Begun => {
-                self.next = Next::There;
+            TaskResult::SegmentReady => {
+                self.next = Next::Prepared;
                 Ok(None)
             }
-            Answer::Broken(error) => Err(error),
+            TaskResult::Broken(error) => Err(error),
         }
     }
 
@@ -343,14 +352,14 @@ impl Spares {
     ///
     /// # Errors
     /// Returns any error from the spare thread.
-    pub(super) fn give_back(&mut self, from: PathBuf, whole: bool) -> Result<(), StoreError> {
+    pub(super) fn release(&mut self, from: PathBuf, whole: bool) -> Result<(), StoreError> {
         self.collect()?;
-        if !whole || self.ready.len() + self.coming >= self.max {
+        if !whole || self.ready.len() + self.requested >= self.max {
             return self.send(Task::Delete { path: from });
         }
         let path = self.new_path();
         self.send(Task::Recycle { from, path })?;
-        self.coming += 1;
+        self.requested += 1;
         Ok(())
     }
 }

@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sync_is_seen_while_it_runs_and_counted_after() {
+    fn a_sync_is_visible_while_running_and_counted_afterwards() {
         let clock = SyncClock::default();
         assert_eq!((clock.running(), clock.times()), (None, SyncTimes::default()));
         clock.time(|| {

@@ -44,9 +44,9 @@ struct Running {
 type Acknowledged = mpsc::Receiver<Result<(), StoreError>>;
 
 fn ticket() -> (Done, Acknowledged) {
-    let (tell, told) = mpsc::channel();
+    let (notify, completion) = mpsc::channel();
     // The caller may have dropped the receiver.
-    (Box::new(move |result| drop(tell.send(result))), told)
+    (Box::new(move |result| drop(notify.send(result))), completion)
 }
 
 impl Running {
@@ -59,10 +59,10 @@ impl Running {
         Self::try_open(dir, options()).expect("opens")
     }
 
-    fn wait(&self, ask: impl FnOnce(&Log, Done)) -> Result<(), StoreError> {
-        let (done, told) = ticket();
-        ask(&self.log, done);
-        told.recv().expect("every callback runs")
+    fn wait(&self, submit_op: impl FnOnce(&Log, Done)) -> Result<(), StoreError> {
+        let (done, completion) = ticket();
+        submit_op(&self.log, done);
+        completion.recv().expect("every callback runs")
     }
 
     fn append(&self, entries: Vec<LogEntry>) {
@@ -99,14 +99,14 @@ fn files(dir: &Path, suffix: &str) -> Vec<PathBuf> {
 }
 
 #[test]
-fn a_full_log_says_so_and_holds_up_nobody() {
+fn a_full_queue_is_reported_and_does_not_block() {
     let dir = tempfile::tempdir().expect("temp dir");
     let bytes: usize = entries(1, 0..10).iter().map(|entry| entry.bytes.len()).sum();
     let (log, mut writer) = Log::open(dir.path(), LogOptions { queue_bytes_max: bytes, ..options() }).expect("opens");
     let append = |range| {
-        let (done, told) = ticket();
+        let (done, completion) = ticket();
         log.append(entries(1, range), done);
-        told
+        completion
     };
     // No writer is running, so a blocking append would hang here.
     let first = append(0..10);
@@ -117,13 +117,13 @@ fn a_full_log_says_so_and_holds_up_nobody() {
     while log.is_full() {
         writer.step().expect("written");
     }
-    for told in [first, second, third] {
-        told.recv().expect("responded").expect("appended");
+    for completion in [first, second, third] {
+        completion.recv().expect("responded").expect("appended");
     }
 }
 
 #[test]
-fn what_was_saved_is_there_after_a_restart() {
+fn saved_data_survives_a_restart() {
     let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     assert_eq!(running.log.bounds(), LogBounds::default());
@@ -194,19 +194,19 @@ fn a_read_is_the_same_from_memory_and_from_disk() {
 fn entries_are_readable_before_they_are_on_disk() {
     let dir = tempfile::tempdir().expect("temp dir");
     let (log, writer) = Log::open(dir.path(), options()).expect("opens");
-    let (done, told) = ticket();
+    let (done, completion) = ticket();
     log.append(entries(1, 0..5), done);
     assert_eq!(log.read(LogIndex(0), LogIndex(9), usize::MAX).expect("read"), entries(1, 0..5));
-    assert!(told.try_recv().is_err(), "the entries must not be acknowledged before they are written");
+    assert!(completion.try_recv().is_err(), "the entries must not be acknowledged before they are written");
     let thread = std::thread::spawn(move || writer.run());
-    told.recv().expect("received").expect("on disk");
+    completion.recv().expect("received").expect("on disk");
     log.close();
     thread.join().expect("no panic").expect("clean shutdown");
     assert!(matches!(log.read(LogIndex(0), LogIndex(9), 1), Err(StoreError::Closed)));
 }
 
 #[test]
-fn the_vote_outlives_its_segment_and_segments_are_used_again() {
+fn the_vote_survives_segment_recycling() {
     let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     running.vote(b"the vote");
@@ -235,7 +235,7 @@ fn the_vote_outlives_its_segment_and_segments_are_used_again() {
 }
 
 #[test]
-fn what_does_not_fit_is_refused_and_the_log_goes_on() {
+fn an_invalid_append_fails_without_stopping_the_log() {
     let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     running.append(entries(1, 0..5));
@@ -254,7 +254,7 @@ fn what_does_not_fit_is_refused_and_the_log_goes_on() {
 }
 
 #[test]
-fn a_folder_in_use_and_a_log_that_must_be_there() {
+fn opening_fails_if_the_log_is_locked_or_missing() {
     let dir = tempfile::tempdir().expect("temp dir");
     let missing = Running::try_open(dir.path(), LogOptions { create: false, ..options() });
     assert!(matches!(missing.err(), Some(StoreError::Missing { .. })));
@@ -264,16 +264,16 @@ fn a_folder_in_use_and_a_log_that_must_be_there() {
 }
 
 #[test]
-fn a_disk_error_is_final_and_everyone_is_told() {
+fn a_disk_error_is_fatal_and_reaches_every_caller() {
     for kind in [std::io::ErrorKind::Other, std::io::ErrorKind::StorageFull] {
         let sim = SimDisk::default();
         let running = Running::try_open(Path::new("/log"), LogOptions { disk: sim.disk(), ..options() });
         let running = running.expect("opens");
         running.append(entries(1, 0..5));
         sim.fail_after(0, kind);
-        let (done, told) = ticket();
+        let (done, completion) = ticket();
         running.log.append(entries(1, 5..6), done);
-        assert!(told.recv().expect("received").is_err());
+        assert!(completion.recv().expect("received").is_err());
         let later = running.wait(|log, done| log.save_vote(Bytes::new(), done));
         assert!(later.is_err() && running.log.read(LogIndex(0), LogIndex(1), 1).is_err());
         let end = running.stop();
@@ -285,7 +285,7 @@ fn a_disk_error_is_final_and_everyone_is_told() {
 }
 
 #[test]
-fn a_full_disk_leaves_the_space_that_was_reserved() {
+fn reserved_space_is_usable_on_a_full_disk() {
     let sim = SimDisk::default();
     let open = || Running::try_open(Path::new("/log"), LogOptions { disk: sim.disk(), ..options() });
     let running = open().expect("opens");
@@ -322,16 +322,16 @@ fn copy(from: &Path) -> tempfile::TempDir {
 
 /// The observable state of a log.
 #[derive(Debug, PartialEq)]
-struct Shown {
+struct LogContents {
     bounds: LogBounds,
     vote: Option<Bytes>,
     entries: Vec<LogEntry>,
 }
 
-fn show(dir: &Path) -> Result<Shown, StoreError> {
+fn read_contents(dir: &Path) -> Result<LogContents, StoreError> {
     let (log, _writer) = Log::open(dir, options())?;
     let entries = log.read(LogIndex(0), LogIndex(u64::MAX), usize::MAX)?;
-    Ok(Shown { bounds: log.bounds(), vote: log.vote(), entries })
+    Ok(LogContents { bounds: log.bounds(), vote: log.vote(), entries })
 }
 
 /// Writes a log of a few segments and closes it cleanly.
@@ -348,10 +348,10 @@ fn filled(dir: &Path) {
 }
 
 #[test]
-fn a_flipped_bit_anywhere_is_found_or_meaningless() {
+fn any_bit_flip_is_detected_or_harmless() {
     let dir = tempfile::tempdir().expect("temp dir");
     filled(dir.path());
-    let whole = show(dir.path()).expect("intact");
+    let whole = read_contents(dir.path()).expect("intact");
     let mut random = Rng::new(1);
     let segments = files(dir.path(), "log");
     let mut found = 0;
@@ -362,8 +362,8 @@ fn a_flipped_bit_anywhere_is_found_or_meaningless() {
         let place = random.below(bytes.len() as u64) as usize;
         bytes[place] ^= 1 << random.below(8);
         fs::write(&path, &bytes).expect("written");
-        match show(damaged.path()) {
-            Ok(shown) => assert_eq!(shown, whole, "byte {place} of {}", path.display()),
+        match read_contents(damaged.path()) {
+            Ok(contents) => assert_eq!(contents, whole, "byte {place} of {}", path.display()),
             Err(StoreError::Corrupt { path: named, offset, .. }) => {
                 assert_eq!(named, path);
                 assert!(offset as usize <= place, "corruption at {place} was reported at {offset}");
@@ -376,10 +376,10 @@ fn a_flipped_bit_anywhere_is_found_or_meaningless() {
 }
 
 #[test]
-fn a_cut_or_missing_segment_is_found() {
+fn a_truncated_or_missing_segment_is_detected() {
     let dir = tempfile::tempdir().expect("temp dir");
     filled(dir.path());
-    let whole = show(dir.path()).expect("intact");
+    let whole = read_contents(dir.path()).expect("intact");
     let mut random = Rng::new(2);
     let segments = files(dir.path(), "log");
     // The newest segment may have been prepared in advance and still be empty.
@@ -390,25 +390,25 @@ fn a_cut_or_missing_segment_is_found() {
         let path = damaged.path().join(segment.file_name().expect("a name"));
         let cut = random.below(SEGMENT_BYTES);
         fs::OpenOptions::new().write(true).open(&path).expect("opens").set_len(cut).expect("truncated");
-        match show(damaged.path()) {
+        match read_contents(damaged.path()) {
             Err(StoreError::Corrupt { path: named, .. }) => assert_eq!(named, path),
-            Ok(shown) if segment == newest => assert!(shown == whole, "truncated at {cut}: data was lost"),
-            other => panic!("{} truncated at {cut}: {:?}", segment.display(), other.map(|shown| shown.bounds)),
+            Ok(contents) if segment == newest => assert!(contents == whole, "truncated at {cut}: data was lost"),
+            other => panic!("{} truncated at {cut}: {:?}", segment.display(), other.map(|contents| contents.bounds)),
         }
     }
     for segment in &segments {
         let damaged = copy(dir.path());
         fs::remove_file(damaged.path().join(segment.file_name().expect("a name"))).expect("removed");
-        match show(damaged.path()) {
+        match read_contents(damaged.path()) {
             Err(StoreError::Missing { .. }) => {}
-            Ok(shown) if segment == newest => assert!(shown == whole, "data was lost"),
-            other => panic!("without {}: {:?}", segment.display(), other.map(|shown| shown.bounds)),
+            Ok(contents) if segment == newest => assert!(contents == whole, "data was lost"),
+            other => panic!("without {}: {:?}", segment.display(), other.map(|contents| contents.bounds)),
         }
     }
 }
 
 #[test]
-fn a_segment_that_was_begun_ahead_costs_nothing() {
+fn an_unused_prepared_segment_is_harmless() {
     let dir = tempfile::tempdir().expect("temp dir");
     let (log, mut writer) = Log::open(dir.path(), options()).expect("opens");
     let mut next = 0;
@@ -435,7 +435,7 @@ fn a_segment_that_was_begun_ahead_costs_nothing() {
         // Open it read-only, as `verify` does.
         let dry = LogOptions { disk: dry_run(&Disk::real()), ..options() };
         assert!(Log::open(copied.path(), dry).is_ok(), "{case}");
-        assert_eq!(show(copied.path()).expect(case).entries, entries(1, 0..next), "{case}");
+        assert_eq!(read_contents(copied.path()).expect(case).entries, entries(1, 0..next), "{case}");
         assert_eq!(files(copied.path(), "log").len(), 1, "{case}");
         let kept = usize::from(bytes.len() as u64 == SEGMENT_BYTES);
         assert_eq!(files(copied.path(), "spare").len(), spares + kept, "{case}");
@@ -443,7 +443,7 @@ fn a_segment_that_was_begun_ahead_costs_nothing() {
 }
 
 #[test]
-fn a_damaged_entry_is_not_served() {
+fn a_corrupt_entry_is_not_served() {
     let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     running.append(entries(1, 0..60));
@@ -460,7 +460,7 @@ fn a_damaged_entry_is_not_served() {
 }
 
 #[test]
-fn readers_are_not_disturbed_by_segments_that_are_used_again() {
+fn segment_recycling_does_not_affect_readers() {
     let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     let reading = running.log.clone();
@@ -494,7 +494,7 @@ fn readers_are_not_disturbed_by_segments_that_are_used_again() {
 }
 
 #[test]
-fn a_torn_group_is_cut_and_does_not_come_back() {
+fn a_torn_group_is_discarded_permanently() {
     let sim = SimDisk::default();
     let open = || Running::try_open(Path::new("/log"), LogOptions { disk: sim.disk(), ..options() }).expect("opens");
     let running = open();
@@ -527,7 +527,7 @@ fn a_torn_group_is_cut_and_does_not_come_back() {
 }
 
 #[test]
-fn a_page_that_holds_the_last_group_and_its_mark_is_missed() {
+fn losing_the_last_group_and_its_mark_is_detected() {
     let dir = tempfile::tempdir().expect("temp dir");
     let running = Running::open(dir.path());
     running.append(entries(1, 0..10));
@@ -539,7 +539,7 @@ fn a_page_that_holds_the_last_group_and_its_mark_is_missed() {
     let last_group = SEGMENT_HEADER_BYTES + (0..10).map(len).sum::<usize>();
     bytes[last_group..].fill(0);
     fs::write(&path, &bytes).expect("written");
-    match show(dir.path()) {
+    match read_contents(dir.path()) {
         Err(StoreError::Corrupt { path: named, offset, .. }) => assert_eq!((named, offset), (path, last_group as u64)),
         other => panic!("{other:?}"),
     }

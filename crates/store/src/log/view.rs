@@ -15,7 +15,7 @@ use counterfoil_core::types::{LogIndex, Term};
 
 /// The on-disk location of an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct EntryLocation {
     /// The segment.
     pub generation: u64,
     /// The record's offset in the segment.
@@ -30,7 +30,7 @@ pub(super) struct Slot {
     /// The payload length in bytes.
     pub len: u32,
     /// The on-disk location, or `None` until the entry is written.
-    pub place: Option<Place>,
+    pub location: Option<EntryLocation>,
     /// Distinguishes this entry from a truncated entry with the same index.
     pub serial: u64,
 }
@@ -46,7 +46,7 @@ pub(super) struct OnDisk {
 
 /// The result of a lookup: a cached entry or its on-disk location.
 #[derive(Debug, Clone)]
-pub(super) enum Found {
+pub(super) enum EntryLookup {
     Cached(LogEntry),
     OnDisk(OnDisk),
 }
@@ -127,26 +127,26 @@ impl View {
         Ok(serial)
     }
 
-    fn push_slot(&mut self, term: Term, len: u32, place: Option<Place>) {
-        self.slots.push_back(Slot { term, len, place, serial: self.next_serial });
+    fn push_slot(&mut self, term: Term, len: u32, location: Option<EntryLocation>) {
+        self.slots.push_back(Slot { term, len, location, serial: self.next_serial });
         self.next_serial += 1;
     }
 
     /// Adds an entry found during recovery. It must be the first entry or follow the last one.
-    pub(super) fn restore(&mut self, position: Position, len: u32, place: Place) {
+    pub(super) fn restore(&mut self, position: Position, len: u32, location: EntryLocation) {
         if self.slots.is_empty() {
             self.first = position.index.0;
         }
-        self.push_slot(position.term, len, Some(place));
+        self.push_slot(position.term, len, Some(location));
     }
 
     /// Records an entry's on-disk location, unless the entry has since been removed.
-    pub(super) fn place(&mut self, index: LogIndex, serial: u64, place: Place) {
+    pub(super) fn location(&mut self, index: LogIndex, serial: u64, location: EntryLocation) {
         let Some(at) = index.0.checked_sub(self.first) else { return };
         if let Some(slot) = self.slots.get_mut(at as usize)
             && slot.serial == serial
         {
-            slot.place = Some(place);
+            slot.location = Some(location);
         }
     }
 
@@ -184,14 +184,14 @@ impl View {
         while self.cache_bytes > self.cache_bytes_max {
             let oldest = self.slots.len() - self.cache.len();
             match self.slots.get(oldest) {
-                Some(slot) if slot.place.is_some() => self.drop_oldest_cached(),
+                Some(slot) if slot.location.is_some() => self.drop_oldest_cached(),
                 _ => return,
             }
         }
     }
 
     /// Looks up the entries in `from..to`, limited to `bytes_max` payload bytes. The first entry may exceed the limit.
-    pub(super) fn find(&self, from: LogIndex, to: LogIndex, bytes_max: usize) -> Vec<Found> {
+    pub(super) fn find(&self, from: LogIndex, to: LogIndex, bytes_max: usize) -> Vec<EntryLookup> {
         let mut found = Vec::new();
         let mut bytes = 0;
         for index in from.0.max(self.first)..to.0.min(self.end()) {
@@ -205,17 +205,17 @@ impl View {
         found
     }
 
-    fn found(&self, index: LogIndex, slot: &Slot) -> Found {
+    fn found(&self, index: LogIndex, slot: &Slot) -> EntryLookup {
         let from_end = (self.end() - index.0) as usize;
         if let Some(at) = self.cache.len().checked_sub(from_end) {
-            return Found::Cached(self.cache[at].clone());
+            return EntryLookup::Cached(self.cache[at].clone());
         }
-        let place = slot.place.expect("an entry leaves the cache only when it is on disk");
-        let segment = self.segments.get(&place.generation).expect("a segment with a live entry is never released");
-        Found::OnDisk(OnDisk {
+        let location = slot.location.expect("an entry leaves the cache only when it is on disk");
+        let segment = self.segments.get(&location.generation).expect("a segment with a live entry is never released");
+        EntryLookup::OnDisk(OnDisk {
             position: Position { term: slot.term, index },
             len: slot.len,
-            offset: place.offset,
+            offset: location.offset,
             segment: Arc::clone(segment),
         })
     }
@@ -235,15 +235,15 @@ mod tests {
 
     fn indexes(view: &View, from: u64, to: u64, bytes_max: usize) -> Vec<u64> {
         let found = view.find(LogIndex(from), LogIndex(to), bytes_max);
-        let index = |found: &Found| match found {
-            Found::Cached(entry) => entry.position.index.0,
-            Found::OnDisk(entry) => entry.position.index.0,
+        let index = |found: &EntryLookup| match found {
+            EntryLookup::Cached(entry) => entry.position.index.0,
+            EntryLookup::OnDisk(entry) => entry.position.index.0,
         };
         found.iter().map(index).collect()
     }
 
     #[test]
-    fn entries_follow_each_other() {
+    fn entries_must_be_contiguous() {
         let mut view = View::new(1 << 20);
         assert_eq!(view.bounds(), LogBounds::default());
         view.append(&[entry(1, 0, 10), entry(1, 1, 10)]).expect("any index may be the first");
@@ -263,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn a_read_is_bounded_but_never_empty_handed() {
+    fn a_read_is_bounded_but_returns_at_least_one_entry() {
         let mut view = View::new(1 << 20);
         view.append(&[entry(1, 5, 10), entry(1, 6, 10), entry(1, 7, 10)]).expect("appended");
         assert_eq!(indexes(&view, 0, 100, 25), [5, 6]);
@@ -274,12 +274,12 @@ mod tests {
     }
 
     #[test]
-    fn only_what_is_on_disk_leaves_memory() {
+    fn only_written_entries_are_evicted() {
         let mut view = View::new(15);
         let serial = view.append(&[entry(1, 0, 10), entry(1, 1, 10)]).expect("appended");
         view.shrink_cache();
         assert_eq!(view.cache.len(), 2);
-        view.place(LogIndex(0), serial, Place { generation: 1, offset: 64 });
+        view.location(LogIndex(0), serial, EntryLocation { generation: 1, offset: 64 });
         view.shrink_cache();
         assert_eq!(view.cache.len(), 1);
         view.purge_to(at(1, 0));
@@ -289,14 +289,14 @@ mod tests {
     }
 
     #[test]
-    fn a_truncated_entry_does_not_lend_its_place_to_the_next() {
+    fn a_replacement_entry_does_not_inherit_a_location() {
         let mut view = View::new(0);
         let old = view.append(&[entry(1, 0, 10)]).expect("appended");
         view.truncate_after(None);
         let new = view.append(&[entry(1, 0, 10)]).expect("appended");
-        view.place(LogIndex(0), old, Place { generation: 1, offset: 64 });
-        assert_eq!(view.slots[0].place, None);
-        view.place(LogIndex(0), new, Place { generation: 1, offset: 128 });
-        assert!(view.slots[0].place.is_some());
+        view.location(LogIndex(0), old, EntryLocation { generation: 1, offset: 64 });
+        assert_eq!(view.slots[0].location, None);
+        view.location(LogIndex(0), new, EntryLocation { generation: 1, offset: 128 });
+        assert!(view.slots[0].location.is_some());
     }
 }

@@ -5,9 +5,9 @@ use std::sync::{Arc, mpsc};
 
 use bytes::Bytes;
 
-use super::shared::{Ask, LogInner, Work};
+use super::shared::{LogInner, LogOp, Work};
 use super::spares::Spares;
-use super::view::Place;
+use super::view::EntryLocation;
 use super::{Done, LogOptions, files};
 use crate::file::Access;
 use crate::segment::{self, Kind, RECORD_HEADER_BYTES, Record, SEGMENT_HEADER_BYTES, Segment, record_bytes};
@@ -38,7 +38,7 @@ impl Marks {
 
 /// A segment and its highest entry index, which determines when the segment can be released.
 #[derive(Debug)]
-pub(super) struct Used {
+pub(super) struct LiveSegment {
     pub segment: Arc<Segment>,
     pub index_max: Option<LogIndex>,
 }
@@ -53,10 +53,10 @@ pub(super) struct Tail {
 }
 
 /// An entry written in the current group.
-struct Placed {
+struct WrittenEntry {
     index: LogIndex,
     serial: u64,
-    place: Place,
+    location: EntryLocation,
 }
 
 /// The state and main loop of the log thread.
@@ -65,7 +65,7 @@ pub struct LogWriter {
     pub(super) options: LogOptions,
     pub(super) spares: Spares,
     /// Every segment, oldest first; the last one is active.
-    pub(super) segments: VecDeque<Used>,
+    pub(super) segments: VecDeque<LiveSegment>,
     pub(super) tail: Tail,
     pub(super) marks: Marks,
     /// Whether the next group must repeat `marks`. A crash may have torn the active segment's first group, which
@@ -112,36 +112,36 @@ impl LogWriter {
 
     fn run_with_spares(&mut self) -> Result<(), StoreError> {
         let (tasks, tasks_out) = mpsc::channel();
-        let (answers_in, answers) = mpsc::channel();
+        let (results_in, results) = mpsc::channel();
         let helper = self.spares.helper(&self.options.disk, self.options.segment_bytes);
         // If the spare thread panics, the channel closes without a message.
         let (ended_in, ended) = mpsc::sync_channel(1);
         let help = move || {
-            helper.serve(&tasks_out, &answers_in);
+            helper.serve(&tasks_out, &results_in);
             let _ = ended_in.send(());
         };
         machine::spawn("log-spares", help)
             .map_err(|error| StoreError::io("start a thread for", &self.shared.dir, error))?;
-        let result = self.spares.start(tasks, answers).and_then(|()| self.serve());
+        let result = self.spares.start(tasks, results).and_then(|()| self.serve());
         self.spares.stop();
         let helped = machine::receive(&ended).map_err(|_| StoreError::Closed);
         result.and(helped)
     }
 
     fn serve(&mut self) -> Result<(), StoreError> {
-        while self.turn()? {}
+        while self.process_next_group()? {}
         Ok(())
     }
 
     /// Waits for one group and processes it. Returns whether more groups may follow.
-    fn turn(&mut self) -> Result<bool, StoreError> {
+    fn process_next_group(&mut self) -> Result<bool, StoreError> {
         let work = self.shared.next_work(self.options.group_bytes_max)?;
         let last = work.last;
         self.group(work)?;
         if last {
             self.finish()?;
         } else {
-            self.rest()?;
+            self.mark_if_idle()?;
         }
         Ok(!last)
     }
@@ -151,7 +151,7 @@ impl LogWriter {
     #[cfg(test)]
     pub(crate) fn step(&mut self) -> Result<(), StoreError> {
         let (disk, segment_bytes) = (self.options.disk.clone(), self.options.segment_bytes);
-        let result = self.spares.start_here(&disk, segment_bytes).and_then(|()| self.turn());
+        let result = self.spares.start_here(&disk, segment_bytes).and_then(|()| self.process_next_group());
         if let Err(error) = &result {
             self.shared.fail(error);
         }
@@ -160,10 +160,10 @@ impl LogWriter {
 
     /// Writes and fsyncs one group, then runs its callbacks.
     fn group(&mut self, work: Work) -> Result<(), StoreError> {
-        let mut placed = Vec::new();
+        let mut written_entries = Vec::new();
         let mut waiting = Vec::with_capacity(work.jobs.len());
         let last = work.last;
-        let written = self.write_group(work, &mut placed, &mut waiting);
+        let written = self.write_group(work, &mut written_entries, &mut waiting);
         if let Err(error) = written {
             self.shared.fail(&error);
             for done in waiting {
@@ -172,8 +172,8 @@ impl LogWriter {
             return Err(error);
         }
         let mut inner = self.shared.lock();
-        for entry in placed {
-            inner.view.place(entry.index, entry.serial, entry.place);
+        for entry in written_entries {
+            inner.view.location(entry.index, entry.serial, entry.location);
         }
         inner.view.shrink_cache();
         drop(inner);
@@ -181,17 +181,22 @@ impl LogWriter {
             done(Ok(()));
         }
         if !last {
-            self.look_ahead()?;
+            self.prepare_next_segment()?;
         }
         self.release_purged()
     }
 
-    fn write_group(&mut self, work: Work, placed: &mut Vec<Placed>, waiting: &mut Vec<Done>) -> Result<(), StoreError> {
+    fn write_group(
+        &mut self,
+        work: Work,
+        written_entries: &mut Vec<WrittenEntry>,
+        waiting: &mut Vec<Done>,
+    ) -> Result<(), StoreError> {
         // Collect the callbacks first, so that all of them run even if a write below fails.
-        let mut asks = Vec::with_capacity(work.jobs.len());
+        let mut ops = Vec::with_capacity(work.jobs.len());
         for job in work.jobs {
             waiting.push(job.done);
-            asks.push(job.ask);
+            ops.push(job.op);
         }
         if std::mem::take(&mut self.marks_due) {
             for Record { kind, position, payload, .. } in self.marks.clone().records() {
@@ -199,28 +204,28 @@ impl LogWriter {
             }
         }
         let mut voted = false;
-        for ask in asks {
-            match ask {
-                Ask::Append { entries, first_serial } => {
+        for op in ops {
+            match op {
+                LogOp::Append { entries, first_serial } => {
                     for (entry, serial) in entries.iter().zip(first_serial..) {
-                        let place = self.put(Kind::Entry, entry.position, &entry.bytes)?;
+                        let location = self.put(Kind::Entry, entry.position, &entry.bytes)?;
                         let index = entry.position.index;
-                        placed.push(Placed { index, serial, place });
+                        written_entries.push(WrittenEntry { index, serial, location });
                         if let Some(active) = self.segments.back_mut() {
                             active.index_max = active.index_max.max(Some(index));
                         }
                     }
                 }
-                Ask::Vote(_) if injected_bugs::is_active(Bug::VoteNotKept) => {}
-                Ask::Truncate(_) if injected_bugs::is_active(Bug::TruncationForgotten) => {}
-                Ask::Vote(vote) => {
+                LogOp::Vote(_) if injected_bugs::is_active(Bug::VoteNotPersisted) => {}
+                LogOp::Truncate(_) if injected_bugs::is_active(Bug::TruncationForgotten) => {}
+                LogOp::Vote(vote) => {
                     self.put(Kind::Vote, Position::default(), &vote)?;
                     self.marks.vote = Some(vote);
                     voted = true;
                 }
-                Ask::Truncate(Some(last)) => drop(self.put(Kind::Truncate, last, &[])?),
-                Ask::Truncate(None) => drop(self.put(Kind::TruncateAll, Position::default(), &[])?),
-                Ask::Purge(position) => {
+                LogOp::Truncate(Some(last)) => drop(self.put(Kind::Truncate, last, &[])?),
+                LogOp::Truncate(None) => drop(self.put(Kind::TruncateAll, Position::default(), &[])?),
+                LogOp::Purge(position) => {
                     self.put(Kind::Purge, position, &[])?;
                     if self.marks.purged.is_none_or(|purged| purged.index < position.index) {
                         self.marks.purged = Some(position);
@@ -252,7 +257,7 @@ impl LogWriter {
     }
 
     /// Adds a record to the group, rotating to the next segment if the active one is full.
-    fn put(&mut self, kind: Kind, position: Position, payload: &[u8]) -> Result<Place, StoreError> {
+    fn put(&mut self, kind: Kind, position: Position, payload: &[u8]) -> Result<EntryLocation, StoreError> {
         let max = entry_bytes_max(self.options.segment_bytes);
         if payload.len() as u64 > max {
             return Err(StoreError::TooLarge { bytes: payload.len() as u64, max });
@@ -264,12 +269,12 @@ impl LogWriter {
         Ok(self.encode(kind, position, payload))
     }
 
-    fn encode(&mut self, kind: Kind, position: Position, payload: &[u8]) -> Place {
+    fn encode(&mut self, kind: Kind, position: Position, payload: &[u8]) -> EntryLocation {
         let generation = self.active().generation;
         let offset = self.tail.offset + self.buffer.len() as u64;
         let record = Record { kind, position, synced_before: self.tail.synced, payload };
         segment::encode_record(&mut self.buffer, generation, offset, &record);
-        Place { generation, offset: offset as u32 }
+        EntryLocation { generation, offset: offset as u32 }
     }
 
     fn write(&mut self) -> Result<(), StoreError> {
@@ -304,7 +309,7 @@ impl LogWriter {
         self.tail = Tail { offset: begin, synced: begin };
         let segment = Arc::new(Segment { generation, bytes: self.options.segment_bytes, file });
         self.shared.lock().view.segments.insert(generation, Arc::clone(&segment));
-        self.segments.push_back(Used { segment, index_max: None });
+        self.segments.push_back(LiveSegment { segment, index_max: None });
         // Repeat the metadata in the new segment before the older segments that hold it can be released.
         let marks = self.marks.clone();
         for Record { kind, position, payload, .. } in marks.records() {
@@ -315,7 +320,7 @@ impl LogWriter {
 
     /// Starts preparing the next segment once the active one is half full, so that rotation does not wait for the
     /// header write and the rename.
-    fn look_ahead(&mut self) -> Result<(), StoreError> {
+    fn prepare_next_segment(&mut self) -> Result<(), StoreError> {
         let active = self.active();
         if self.tail.offset < active.bytes / 2 { Ok(()) } else { self.spares.begin_ahead(active.generation + 1) }
     }
@@ -330,7 +335,7 @@ impl LogWriter {
             let unread = Arc::strong_count(&used.segment) == 1;
             let whole = unread && used.segment.bytes == self.options.segment_bytes;
             drop(used);
-            self.spares.give_back(path, whole)?;
+            self.spares.release(path, whole)?;
         }
         Ok(())
     }
@@ -338,7 +343,7 @@ impl LogWriter {
     /// If the queue is empty, writes a `Mark` record with the durable offset after the last record. Recovery uses it to
     /// distinguish corruption of the last group from a torn tail. The mark is not fsynced, because losing it loses no
     /// data.
-    fn rest(&mut self) -> Result<(), StoreError> {
+    fn mark_if_idle(&mut self) -> Result<(), StoreError> {
         let (idle, committed) = self.shared.is_idle();
         if !idle {
             return Ok(());

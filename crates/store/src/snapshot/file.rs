@@ -165,16 +165,16 @@ impl<'a, S: Source> Pages<&'a S> {
         let Some(raw) = chunks.next()? else { return Ok(None) };
         let mut rest = &raw[..];
         while let [_, table, ..] = rest {
-            let table = Table::from_number(*table).ok_or_else(|| chunks.damaged("page of an unknown table"))?;
+            let table = Table::from_number(*table).ok_or_else(|| chunks.corrupt_error("page of an unknown table"))?;
             let Some((page, behind)) = rest.split_at_checked(page_len(table)) else {
-                return Err(chunks.damaged("truncated page"));
+                return Err(chunks.corrupt_error("truncated page"));
             };
-            let page = Page::decode(page).map_err(|error| chunks.damaged(&error.to_string()))?;
-            take(page).map_err(|error| chunks.damaged(&error.to_string()))?;
+            let page = Page::decode(page).map_err(|error| chunks.corrupt_error(&error.to_string()))?;
+            take(page).map_err(|error| chunks.corrupt_error(&error.to_string()))?;
             rest = behind;
         }
         if !rest.is_empty() {
-            return Err(chunks.damaged("truncated page"));
+            return Err(chunks.corrupt_error("truncated page"));
         }
         Ok(Some(raw))
     }
@@ -182,16 +182,16 @@ impl<'a, S: Source> Pages<&'a S> {
     /// Checks the page count and the records' digest and count against the header.
     fn check(&self, pages: usize, sums: (StateDigest, u64)) -> Result<(), StoreError> {
         if pages as u64 != self.header.pages {
-            return Err(self.chunks.damaged(&format!("found {pages} pages, expected {}", self.header.pages)));
+            return Err(self.chunks.corrupt_error(&format!("found {pages} pages, expected {}", self.header.pages)));
         }
-        self.header.checkpoint.check(sums).map_err(|reason| self.chunks.damaged(&reason))
+        self.header.checkpoint.check(sums).map_err(|reason| self.chunks.corrupt_error(&reason))
     }
 }
 
 /// Streams a snapshot of synthetic orders, which may be too large for memory. The digest and record count of
 /// `checkpoint` are ignored and recomputed.
 #[cfg(test)]
-pub(crate) fn write_made_up(
+pub(crate) fn write_synthetic(
     path: &Path,
     cluster: ClusterId,
     checkpoint: Checkpoint,
@@ -237,11 +237,11 @@ pub(crate) fn write_made_up(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::image::made_up;
+    use crate::image::synthetic_page;
     use counterfoil_core::types::Sequence;
 
     fn state() -> (Vec<Page>, Checkpoint) {
-        let pages: Vec<Page> = (0..800).map(|page| made_up(Table::Order, page, page as u8)).collect();
+        let pages: Vec<Page> = (0..800).map(|page| synthetic_page(Table::Order, page, page as u8)).collect();
         let mut made = PageSums::default();
         pages.iter().for_each(|page| made.add(page).expect("in order"));
         let (digest, records) = made.sums();
@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_reads_back_and_damage_anywhere_is_found() {
+    fn a_snapshot_round_trips_and_corruption_is_detected() {
         let dir = tempfile::tempdir().expect("temp dir");
         let path = dir.path().join("one.snapshot");
         let (pages, checkpoint) = state();

@@ -17,16 +17,16 @@ use crate::checkpoint::Checkpoint;
 use crate::file::File;
 use crate::identity::ClusterId;
 use crate::image::{Image, Page};
-use crate::worker_queue::Link;
+use crate::worker_queue::WorkerQueue;
 use crate::{Disk, Position, StoreError, state_writer};
 use counterfoil_core::injected_bugs::{self, Bug};
 
 /// The number of snapshot files retained.
-const KEPT: usize = 2;
+const RETAINED_SNAPSHOTS: usize = 2;
 
 const SUFFIX: &str = "snapshot";
 pub(crate) const UNFINISHED: &str = "unfinished";
-const DAMAGED: &str = "damaged";
+const CORRUPT_SUFFIX: &str = "damaged";
 
 /// A verified snapshot file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,7 +59,7 @@ pub struct Snapshots {
 #[derive(Debug)]
 struct SnapshotsInner {
     disk: Disk,
-    folder: PathBuf,
+    directory: PathBuf,
     cluster: ClusterId,
     latest: Mutex<Option<SnapshotMeta>>,
     /// The number of snapshot files started since the directory was opened.
@@ -68,14 +68,14 @@ struct SnapshotsInner {
 
 impl Snapshots {
     /// Opens the snapshot directory, creating it if needed, and removes unfinished files. Does not verify any snapshot.
-    pub(crate) fn open(disk: &Disk, folder: &Path, cluster: ClusterId) -> Result<Self, StoreError> {
-        disk.create_folder(folder)?;
-        remove_unfinished(disk, folder)?;
+    pub(crate) fn open(disk: &Disk, directory: &Path, cluster: ClusterId) -> Result<Self, StoreError> {
+        disk.create_dir(directory)?;
+        remove_unfinished(disk, directory)?;
         // The previous process may have exited before fsyncing the rename of its last snapshot, which this process will
         // rely on.
-        disk.sync_folder(folder)?;
-        let (disk, folder) = (disk.clone(), folder.to_owned());
-        let shared = SnapshotsInner { disk, folder, cluster, latest: Mutex::default(), files: AtomicU64::default() };
+        disk.sync_dir(directory)?;
+        let (disk, directory) = (disk.clone(), directory.to_owned());
+        let shared = SnapshotsInner { disk, directory, cluster, latest: Mutex::default(), files: AtomicU64::default() };
         Ok(Self { shared: Arc::new(shared) })
     }
 
@@ -117,7 +117,7 @@ impl Snapshots {
     /// # Errors
     /// Returns an error if the files cannot be created.
     pub fn receive(&self, incoming: Incoming) -> Result<Inbox, StoreError> {
-        Inbox::begin(&self.shared.disk, &self.shared.folder, self.shared.cluster, incoming)
+        Inbox::begin(&self.shared.disk, &self.shared.directory, self.shared.cluster, incoming)
     }
 
     /// Writes a state to a temporary snapshot file. `pages` is the page count and the pages.
@@ -126,10 +126,10 @@ impl Snapshots {
         checkpoint: &Checkpoint,
         pages: (usize, impl Iterator<Item = Result<Page, StoreError>>),
     ) -> Result<Unverified, StoreError> {
-        let SnapshotsInner { disk, folder, cluster, files, .. } = self.shared.as_ref();
+        let SnapshotsInner { disk, directory, cluster, files, .. } = self.shared.as_ref();
         // The name must be unique: another snapshot, even of the same state, may be written while this one is verified.
         let number = files.fetch_add(1, Ordering::Relaxed);
-        let path = folder.join(format!("{number}.{UNFINISHED}"));
+        let path = directory.join(format!("{number}.{UNFINISHED}"));
         let written = file::write(disk, &path, *cluster, checkpoint, pages).inspect_err(|_| {
             // The node is about to stop. If the disk is full, this file is part of the cause.
             let _ = disk.remove_file(&path);
@@ -140,7 +140,7 @@ impl Snapshots {
 
     /// Returns the snapshot files, newest first according to their names.
     pub(crate) fn files(&self) -> Result<Vec<(Position, PathBuf)>, StoreError> {
-        list(&self.shared.disk, &self.shared.folder)
+        list(&self.shared.disk, &self.shared.directory)
     }
 
     /// Finds the newest snapshot with valid checksums, makes it the latest, and returns its checkpoint.
@@ -180,7 +180,7 @@ impl Snapshots {
                 Ok(_) => {}
                 Err(error @ StoreError::Corrupt { .. }) => {
                     tracing::error!(%error, "skipping a corrupt snapshot");
-                    set_aside(&self.shared.disk, &path)?;
+                    quarantine(&self.shared.disk, &path)?;
                 }
                 Err(error) => return Err(error),
             }
@@ -191,7 +191,7 @@ impl Snapshots {
     /// Durably renames a verified file into place, makes it the latest unless a newer snapshot exists, and deletes old
     /// snapshots.
     fn adopt(&self, from: &Path, checkpoint: Checkpoint, bytes: u64) -> Result<SnapshotMeta, StoreError> {
-        let path = self.shared.folder.join(file_name(checkpoint.position.unwrap_or_default()));
+        let path = self.shared.directory.join(file_name(checkpoint.position.unwrap_or_default()));
         self.shared.disk.rename(from, &path)?;
         let meta = SnapshotMeta::new(checkpoint, bytes, path);
         let mut latest = self.lock();
@@ -199,30 +199,31 @@ impl Snapshots {
             *latest = Some(meta.clone());
         }
         drop(latest);
-        for (_, old) in self.files()?.into_iter().skip(KEPT) {
+        for (_, old) in self.files()?.into_iter().skip(RETAINED_SNAPSHOTS) {
             self.shared.disk.remove_file(&old)?;
         }
         // Corrupt snapshots were kept for salvage only until an intact one existed again.
-        for name in self.shared.disk.list(&self.shared.folder)?.iter().filter(|name| name.ends_with(DAMAGED)) {
-            self.shared.disk.remove_file(&self.shared.folder.join(name))?;
+        for name in self.shared.disk.list(&self.shared.directory)?.iter().filter(|name| name.ends_with(CORRUPT_SUFFIX))
+        {
+            self.shared.disk.remove_file(&self.shared.directory.join(name))?;
         }
         Ok(meta)
     }
 }
 
 /// Renames a corrupt snapshot so that it is not tried again.
-fn set_aside(disk: &Disk, path: &Path) -> Result<(), StoreError> {
-    disk.rename(path, &path.with_extension(DAMAGED))
+fn quarantine(disk: &Disk, path: &Path) -> Result<(), StoreError> {
+    disk.rename(path, &path.with_extension(CORRUPT_SUFFIX))
 }
 
 /// Removes partially written and partially received snapshots.
-pub(crate) fn remove_unfinished(disk: &Disk, folder: &Path) -> Result<(), StoreError> {
-    if !disk.exists(folder)? {
+pub(crate) fn remove_unfinished(disk: &Disk, directory: &Path) -> Result<(), StoreError> {
+    if !disk.exists(directory)? {
         return Ok(());
     }
-    for name in disk.list(folder)? {
+    for name in disk.list(directory)? {
         if name.ends_with(UNFINISHED) || name.starts_with(transfer::INCOMING) {
-            disk.remove_file(&folder.join(name))?;
+            disk.remove_file(&directory.join(name))?;
         }
     }
     Ok(())
@@ -233,7 +234,7 @@ pub(crate) fn file_name(position: Position) -> String {
 }
 
 /// Returns the snapshot files in a directory, newest first according to their names.
-pub(crate) fn list(disk: &Disk, folder: &Path) -> Result<Vec<(Position, PathBuf)>, StoreError> {
+pub(crate) fn list(disk: &Disk, directory: &Path) -> Result<Vec<(Position, PathBuf)>, StoreError> {
     let parse = |name: &str| {
         let (index, term) = name.strip_suffix(SUFFIX)?.strip_suffix('.')?.split_once('-')?;
         Some(Position {
@@ -241,9 +242,9 @@ pub(crate) fn list(disk: &Disk, folder: &Path) -> Result<Vec<(Position, PathBuf)
             index: counterfoil_core::types::LogIndex(index.parse().ok()?),
         })
     };
-    let names = disk.list(folder)?;
+    let names = disk.list(directory)?;
     let mut found: Vec<_> =
-        names.iter().filter_map(|name| parse(name).map(|position| (position, folder.join(name)))).collect();
+        names.iter().filter_map(|name| parse(name).map(|position| (position, directory.join(name)))).collect();
     found.sort_by_key(|(position, _)| std::cmp::Reverse(position.index));
     Ok(found)
 }
@@ -252,13 +253,13 @@ pub(crate) fn list(disk: &Disk, folder: &Path) -> Result<Vec<(Position, PathBuf)
 ///
 /// # Errors
 /// Returns an error if I/O fails.
-pub fn rename_cluster(disk: &Disk, folder: &Path, cluster: ClusterId) -> Result<(), StoreError> {
-    for (_, path) in list(disk, folder)? {
+pub fn rename_cluster(disk: &Disk, directory: &Path, cluster: ClusterId) -> Result<(), StoreError> {
+    for (_, path) in list(disk, directory)? {
         let contents = match file::read(disk, &path) {
             Ok(contents) if contents.header.cluster == cluster => continue,
             Ok(contents) => contents,
             Err(StoreError::Corrupt { .. }) => {
-                set_aside(disk, &path)?;
+                quarantine(disk, &path)?;
                 continue;
             }
             Err(error) => return Err(error),
@@ -277,8 +278,8 @@ pub fn rename_cluster(disk: &Disk, folder: &Path, cluster: ClusterId) -> Result<
 ///
 /// # Errors
 /// Returns an error if I/O fails.
-pub fn newest_membership(disk: &Disk, folder: &Path) -> Result<Option<bytes::Bytes>, StoreError> {
-    for (_, path) in list(disk, folder)? {
+pub fn newest_membership(disk: &Disk, directory: &Path) -> Result<Option<bytes::Bytes>, StoreError> {
+    for (_, path) in list(disk, directory)? {
         match file::read(disk, &path) {
             Ok(contents) => return Ok(contents.header.checkpoint.membership.map(|(_, bytes)| bytes)),
             Err(StoreError::Corrupt { .. }) => {}
@@ -293,8 +294,8 @@ pub fn newest_membership(disk: &Disk, folder: &Path) -> Result<Option<bytes::Byt
 /// # Errors
 /// Returns the error of the first corrupt snapshot, or an I/O error.
 #[cfg(any(test, feature = "testing"))]
-pub fn check_all(disk: &Disk, folder: &Path) -> Result<(), StoreError> {
-    let found = if disk.exists(folder)? { list(disk, folder)? } else { Vec::new() };
+pub fn check_all(disk: &Disk, directory: &Path) -> Result<(), StoreError> {
+    let found = if disk.exists(directory)? { list(disk, directory)? } else { Vec::new() };
     found.iter().try_for_each(|(_, path)| file::check(disk, path).map(drop))
 }
 
@@ -312,11 +313,11 @@ pub(crate) struct Unverified {
 pub struct SnapshotJob {
     snapshots: Snapshots,
     written: Arc<OnceLock<Unverified>>,
-    writer: Arc<Link<state_writer::Job>>,
+    writer: Arc<WorkerQueue<state_writer::Job>>,
 }
 
 impl SnapshotJob {
-    pub(crate) fn new(snapshots: &Snapshots, writer: &Arc<Link<state_writer::Job>>) -> Self {
+    pub(crate) fn new(snapshots: &Snapshots, writer: &Arc<WorkerQueue<state_writer::Job>>) -> Self {
         Self { snapshots: snapshots.clone(), written: Arc::default(), writer: Arc::clone(writer) }
     }
 

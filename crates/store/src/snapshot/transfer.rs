@@ -49,17 +49,17 @@ impl Inbox {
     /// Starts a transfer. The file names are numbered so that an abandoned transfer cannot write into the next one.
     pub(super) fn begin(
         disk: &Disk,
-        folder: &Path,
+        directory: &Path,
         cluster: ClusterId,
         incoming: Incoming,
     ) -> Result<Self, StoreError> {
         let mut number = 0;
-        for name in disk.list(folder)?.iter().filter(|name| name.starts_with(INCOMING)) {
+        for name in disk.list(directory)?.iter().filter(|name| name.starts_with(INCOMING)) {
             let before = name[INCOMING.len()..].split('.').next().and_then(|number| number.parse().ok());
             number = number.max(before.unwrap_or(0) + 1);
-            disk.remove_file(&folder.join(name))?;
+            disk.remove_file(&directory.join(name))?;
         }
-        let open = |what| disk.open(&folder.join(format!("{INCOMING}{number}.{what}")), Access::Create);
+        let open = |what| disk.open(&directory.join(format!("{INCOMING}{number}.{what}")), Access::Create);
         Ok(Self {
             disk: disk.clone(),
             cluster,

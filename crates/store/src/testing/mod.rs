@@ -49,7 +49,7 @@ struct State {
     names: BTreeMap<PathBuf, usize>,
     durable_names: BTreeMap<PathBuf, usize>,
     unsynced_names: Vec<NameChange>,
-    folders: BTreeSet<PathBuf>,
+    dirs: BTreeSet<PathBuf>,
     locked: BTreeSet<PathBuf>,
     operations: u64,
     fails_from: Option<(u64, io::ErrorKind)>,
@@ -159,26 +159,26 @@ impl SimDisk {
         state.inodes.push(Inode { now: bytes.to_vec(), durable: bytes.to_vec(), unsynced: Vec::new() });
         state.names.insert(path.to_owned(), inode);
         state.durable_names.insert(path.to_owned(), inode);
-        state.folders.extend(path.ancestors().skip(1).map(Path::to_owned));
+        state.dirs.extend(path.ancestors().skip(1).map(Path::to_owned));
     }
 
-    /// Returns a new disk with durable copies of the files in `folder`, placed under `to`.
-    pub fn copy_of(&self, folder: &Path, to: &Path) -> Self {
+    /// Returns a new disk with durable copies of the files in `directory`, placed under `to`.
+    pub fn copy_of(&self, directory: &Path, to: &Path) -> Self {
         let copy = Self::default();
         let state = self.lock_state();
         for (path, inode) in &state.names {
-            if let Ok(below) = path.strip_prefix(folder) {
+            if let Ok(below) = path.strip_prefix(directory) {
                 copy.put(&to.join(below), &state.inodes[*inode].now);
             }
         }
-        let folders = state.folders.iter().filter_map(|path| path.strip_prefix(folder).ok());
-        copy.lock_state().folders.extend(folders.map(|below| to.join(below)));
+        let dirs = state.dirs.iter().filter_map(|path| path.strip_prefix(directory).ok());
+        copy.lock_state().dirs.extend(dirs.map(|below| to.join(below)));
         copy
     }
 
     /// Returns all files under a directory.
-    pub fn files(&self, folder: &Path) -> Vec<PathBuf> {
-        self.lock_state().names.keys().filter(|path| path.starts_with(folder)).cloned().collect()
+    pub fn files(&self, directory: &Path) -> Vec<PathBuf> {
+        self.lock_state().names.keys().filter(|path| path.starts_with(directory)).cloned().collect()
     }
 
     /// Simulates a process restart: keeps all writes, synced or not, and clears locks and injected faults.
@@ -298,21 +298,21 @@ impl FileSystem for SimDisk {
         Ok(Box::new(SimFile { disk: self.clone(), inode }))
     }
 
-    fn list(&self, folder: &Path) -> io::Result<Vec<String>> {
+    fn list(&self, directory: &Path) -> io::Result<Vec<String>> {
         let state = self.lock_state();
-        let inside = state.names.keys().filter(|path| path.parent() == Some(folder));
+        let inside = state.names.keys().filter(|path| path.parent() == Some(directory));
         Ok(inside.filter_map(|path| Some(path.file_name()?.to_string_lossy().into_owned())).collect())
     }
 
     fn exists(&self, path: &Path) -> io::Result<bool> {
         let state = self.lock_state();
-        Ok(path == Path::new("/") || state.names.contains_key(path) || state.folders.contains(path))
+        Ok(path == Path::new("/") || state.names.contains_key(path) || state.dirs.contains(path))
     }
 
-    fn create_folder(&self, path: &Path) -> io::Result<()> {
+    fn create_dir(&self, path: &Path) -> io::Result<()> {
         let mut state = self.lock_state();
         state.change()?;
-        state.folders.insert(path.to_owned());
+        state.dirs.insert(path.to_owned());
         Ok(())
     }
 
@@ -332,18 +332,18 @@ impl FileSystem for SimDisk {
         Ok(())
     }
 
-    fn remove_folder(&self, path: &Path) -> io::Result<()> {
+    fn remove_dir_all(&self, path: &Path) -> io::Result<()> {
         let mut state = self.lock_state();
         state.change()?;
         let inside: Vec<PathBuf> = state.names.keys().filter(|name| name.starts_with(path)).cloned().collect();
         for name in inside {
             state.name(NameChange::Unset(name));
         }
-        state.folders.retain(|folder| !folder.starts_with(path));
+        state.dirs.retain(|directory| !directory.starts_with(path));
         Ok(())
     }
 
-    fn sync_folder(&self, path: &Path) -> io::Result<()> {
+    fn sync_dir(&self, path: &Path) -> io::Result<()> {
         let mut state = self.lock_state();
         state.change()?;
         let state = &mut *state;
@@ -367,7 +367,7 @@ impl FileSystem for SimDisk {
         Ok(Some(Box::new(SimLock { disk: self.clone(), path: path.to_owned() })))
     }
 
-    fn free_bytes(&self, _folder: &Path) -> io::Result<u64> {
+    fn free_bytes(&self, _directory: &Path) -> io::Result<u64> {
         let state = self.lock_state();
         let max = state.bytes_max.unwrap_or(1 << 40);
         Ok(max.saturating_sub(state.used_bytes()) as u64)
@@ -395,14 +395,14 @@ impl FileSystem for Split {
     fn open(&self, path: &Path, access: Access) -> io::Result<Box<dyn RawFile>> {
         self.of(path).open(path, access)
     }
-    fn list(&self, folder: &Path) -> io::Result<Vec<String>> {
-        self.of(folder).list(folder)
+    fn list(&self, directory: &Path) -> io::Result<Vec<String>> {
+        self.of(directory).list(directory)
     }
     fn exists(&self, path: &Path) -> io::Result<bool> {
         self.of(path).exists(path)
     }
-    fn create_folder(&self, path: &Path) -> io::Result<()> {
-        self.of(path).create_folder(path)
+    fn create_dir(&self, path: &Path) -> io::Result<()> {
+        self.of(path).create_dir(path)
     }
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
         self.of(to).rename(from, to)
@@ -410,16 +410,16 @@ impl FileSystem for Split {
     fn remove_file(&self, path: &Path) -> io::Result<()> {
         self.of(path).remove_file(path)
     }
-    fn remove_folder(&self, path: &Path) -> io::Result<()> {
-        self.of(path).remove_folder(path)
+    fn remove_dir_all(&self, path: &Path) -> io::Result<()> {
+        self.of(path).remove_dir_all(path)
     }
-    fn sync_folder(&self, path: &Path) -> io::Result<()> {
-        self.of(path).sync_folder(path)
+    fn sync_dir(&self, path: &Path) -> io::Result<()> {
+        self.of(path).sync_dir(path)
     }
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Send + Sync>>> {
         self.of(path).lock(path)
     }
-    fn free_bytes(&self, folder: &Path) -> io::Result<u64> {
-        self.of(folder).free_bytes(folder)
+    fn free_bytes(&self, directory: &Path) -> io::Result<u64> {
+        self.of(directory).free_bytes(directory)
     }
 }

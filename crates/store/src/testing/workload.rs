@@ -3,17 +3,17 @@
 
 mod access;
 mod fractions;
-mod gone;
 mod planning;
 mod production;
 mod stops;
 mod supply;
+mod write_off;
 
 pub use access::access;
 pub use fractions::fractions;
-pub use gone::gone;
 pub use stops::stops;
 pub use supply::supply;
+pub use write_off::write_off;
 
 use crate::Position;
 use crate::engine::Payload;

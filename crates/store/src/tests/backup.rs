@@ -1,8 +1,8 @@
 //! Tests of online backups and point-in-time restores.
 
 mod damage;
-mod detour;
-mod ends;
+mod fallback;
+mod mass_expiry;
 mod memory;
 
 use std::collections::BTreeMap;
@@ -87,11 +87,11 @@ impl Node {
 
     fn back_up_from(&mut self, log: &dyn LogSource, vault: &dyn Vault, kind: Kind) -> Result<Manifest, BackupError> {
         let begun = self.begin()?;
-        self.go_on(&begun, log, vault, kind)
+        self.finish_backup(&begun, log, vault, kind)
     }
 
     /// Opens the snapshot and chooses the end of a backup.
-    fn begin(&mut self) -> Result<Begun, StoreError> {
+    fn begin(&mut self) -> Result<StartedBackup, StoreError> {
         let engine = &mut self.running.engine;
         let image = engine.snapshots().send_latest()?;
         let applied = engine.applied();
@@ -101,12 +101,12 @@ impl Node {
             digest: engine.digest(),
             feature_level: engine.ledger().feature_level(),
         };
-        Ok(Begun { image, end })
+        Ok(StartedBackup { image, end })
     }
 
-    fn go_on(
+    fn finish_backup(
         &mut self,
-        begun: &Begun,
+        begun: &StartedBackup,
         log: &dyn LogSource,
         vault: &dyn Vault,
         kind: Kind,
@@ -125,7 +125,7 @@ impl Node {
 }
 
 /// The newest snapshot, and the end that was chosen after it.
-struct Begun {
+struct StartedBackup {
     image: Option<(SnapshotMeta, Outbox)>,
     end: Point,
 }
@@ -247,7 +247,7 @@ fn every_point_between_backups_is_restored_as_it_was() {
 }
 
 #[test]
-fn a_restored_folder_goes_on_as_the_old_one_would_have() {
+fn a_restored_directory_continues_like_the_original() {
     let vault = MemoryVault::default();
     let (mut node, last) = backed_up(&vault);
     let expected = node.running.facts();
@@ -255,9 +255,12 @@ fn a_restored_folder_goes_on_as_the_old_one_would_have() {
     let goal = Goal::Backup("004-incremental".to_owned());
     let restored = restore_to(&vault, &goal, dir.path()).expect("restored");
     assert_eq!(restored.position.map(|position| position.index.0), Some(650));
-    assert!(matches!(restore::refuse_unfinished(&Disk::real(), dir.path()), Err(StoreError::Unfinished { .. })));
+    assert!(matches!(
+        restore::ensure_no_unfinished_restore(&Disk::real(), dir.path()),
+        Err(StoreError::Unfinished { .. })
+    ));
     restore::finish(&Disk::real(), dir.path()).expect("finished");
-    restore::refuse_unfinished(&Disk::real(), dir.path()).expect("a node may start");
+    restore::ensure_no_unfinished_restore(&Disk::real(), dir.path()).expect("a node may start");
     let options = EngineOptions { cluster: NEW_CLUSTER, log_purged: restored.position, ..options() };
     let mut running = Running::open_with(dir.path(), options).expect("opens");
     assert_eq!(running.engine.applied().membership, None, "the old membership must not be restored");
@@ -286,7 +289,7 @@ fn a_restore_from_the_beginning_needs_no_image() {
 
 /// The node keeps running during the backup, and newer snapshots replace the one that the backup started with.
 #[test]
-fn a_backup_holds_the_snapshot_that_it_began_with() {
+fn a_backup_keeps_its_initial_snapshot() {
     let vault = MemoryVault::default();
     let mut node = Node::new();
     node.apply_to(200);
@@ -298,14 +301,14 @@ fn a_backup_holds_the_snapshot_that_it_began_with() {
         node.apply_to(last);
         node.snapshot();
     }
-    let made = node.go_on(&begun, &PurgedLog(node.purged), &vault, Kind::Full).expect("written");
+    let made = node.finish_backup(&begun, &PurgedLog(node.purged), &vault, Kind::Full).expect("written");
     let facts = made.image.as_ref().expect("an image");
     assert_eq!((facts.at.next_index(), made.end.next_index()), (LogIndex(201), LogIndex(301)));
     let dir = tempfile::tempdir().expect("temp dir");
     let restored = restore_to(&vault, &Goal::Newest, dir.path()).expect("restored");
     assert_eq!(restored.digest, reference(300).behind[&300]);
-    let further = Begun { image: node.begin().expect("started").image, ..begun };
-    let refused = node.go_on(&further, &PurgedLog(node.purged), &MemoryVault::default(), Kind::Full);
+    let further = StartedBackup { image: node.begin().expect("started").image, ..begun };
+    let refused = node.finish_backup(&further, &PurgedLog(node.purged), &MemoryVault::default(), Kind::Full);
     assert!(matches!(refused, Err(BackupError::NotCaughtUp { .. })), "{refused:?}");
 }
 
@@ -324,7 +327,7 @@ impl LogSource for WithMore {
 }
 
 #[test]
-fn a_chain_is_restored_whole_or_not_at_all() {
+fn a_linked_chain_is_restored_atomically() {
     let (issuer, holder, money) = (AccountId(100), AccountId(1), AssetId(1));
     let transfer = |id: u128, linked| {
         let (amount, mode) = (Amount(1), TransferMode::Immediate);
@@ -361,7 +364,7 @@ fn a_chain_is_restored_whole_or_not_at_all() {
 }
 
 #[test]
-fn what_has_left_the_log_needs_an_image() {
+fn a_purged_log_requires_an_image() {
     let vault = MemoryVault::default();
     let mut node = Node::new();
     node.apply_to(100);
@@ -370,7 +373,7 @@ fn what_has_left_the_log_needs_an_image() {
     node.snapshot();
     node.purged = Some(200);
     let refused = node.back_up(&vault, Kind::Incremental);
-    assert!(matches!(refused, Err(BackupError::LogGone { .. })), "{refused:?}");
+    assert!(matches!(refused, Err(BackupError::LogPurged { .. })), "{refused:?}");
     node.back_up(&vault, Kind::Full).expect("written");
     let catalogue = catalogue(&vault);
     let lost = catalogue.plan(&Goal::Sequence(Sequence(catalogue.backups[0].end.sequence + 50)));
@@ -378,7 +381,7 @@ fn what_has_left_the_log_needs_an_image() {
 }
 
 #[test]
-fn another_history_under_the_same_name_is_refused() {
+fn a_diverged_history_is_rejected() {
     let vault = MemoryVault::default();
     let mut node = Node::new();
     node.apply_to(900);
@@ -395,7 +398,7 @@ fn another_history_under_the_same_name_is_refused() {
 }
 
 #[test]
-fn a_backup_that_is_broken_off_anywhere_is_none() {
+fn an_interrupted_backup_is_not_listed() {
     let vault = MemoryVault::default();
     let mut node = Node::new();
     node.apply_to(120);
@@ -423,9 +426,9 @@ fn a_backup_that_is_broken_off_anywhere_is_none() {
 
 /// A vault that fails after a given number of reads.
 #[derive(Debug)]
-struct Tiring<'a>(&'a MemoryVault, AtomicU64);
+struct FailingReads<'a>(&'a MemoryVault, AtomicU64);
 
-impl Vault for Tiring<'_> {
+impl Vault for FailingReads<'_> {
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
         self.0.put(name, bytes)
     }
@@ -446,7 +449,7 @@ impl Vault for Tiring<'_> {
 }
 
 #[test]
-fn a_restore_that_is_broken_off_goes_on_where_it_was() {
+fn an_interrupted_restore_resumes() {
     let vault = MemoryVault::default();
     let (node, _) = backed_up(&vault);
     let catalogue = catalogue(&vault);
@@ -454,16 +457,16 @@ fn a_restore_that_is_broken_off_goes_on_where_it_was() {
     let whole = tempfile::tempdir().expect("temp dir");
     let expected = restore(&vault, &plan, whole.path(), &restore_options(), &Control::default()).expect("restored");
     let dir = tempfile::tempdir().expect("temp dir");
-    let mut broken_off = 0;
+    let mut interruptions = 0;
     let restored = loop {
-        let tiring = Tiring(&vault, AtomicU64::new(broken_off));
+        let tiring = FailingReads(&vault, AtomicU64::new(interruptions));
         match restore(&tiring, &plan, dir.path(), &restore_options(), &Control::default()) {
             Ok(restored) => break restored,
-            Err(BackupError::Target { .. }) => broken_off += 1,
+            Err(BackupError::Target { .. }) => interruptions += 1,
             Err(error) => panic!("{error}"),
         }
     };
-    assert!(broken_off >= 3, "the restore was interrupted only {broken_off} times");
+    assert!(interruptions >= 3, "the restore was interrupted only {interruptions} times");
     assert_eq!(restored, expected);
     let begun = tempfile::tempdir().expect("temp dir");
     std::fs::write(begun.path().join("RESTORING.unfinished"), "clus").expect("written");
@@ -479,7 +482,7 @@ fn a_restore_that_is_broken_off_goes_on_where_it_was() {
 }
 
 #[test]
-fn a_trial_builds_no_state_that_is_too_large() {
+fn a_test_restore_does_not_build_an_oversized_state() {
     let vault = MemoryVault::default();
     let (_node, _) = backed_up(&vault);
     let catalogue = catalogue(&vault);
@@ -495,7 +498,7 @@ fn a_trial_builds_no_state_that_is_too_large() {
 }
 
 #[test]
-fn entries_that_do_something_else_are_found_although_every_checksum_holds() {
+fn a_replay_mismatch_is_detected_despite_valid_checksums() {
     let vault = MemoryVault::default();
     let (_node, _) = backed_up(&vault);
     let mut whole = catalogue(&vault);
@@ -515,5 +518,5 @@ fn entries_that_do_something_else_are_found_although_every_checksum_holds() {
     let plan = swapped.plan(&goal).expect("exists");
     let dir = tempfile::tempdir().expect("temp dir");
     let refused = restore(&vault, &plan, dir.path(), &restore_options(), &Control::default());
-    assert!(refused.expect_err("rejected").is_damage());
+    assert!(refused.expect_err("rejected").is_corruption());
 }

@@ -1,15 +1,15 @@
 //! Flipped bits and truncated files must be rebuilt or rejected, and never served.
 
-use super::transfer::copy_folder;
+use super::transfer::copy_dir;
 use super::*;
 
 const WORKLOAD: Workload = Workload(51);
 const LAST: u64 = 700;
 
 /// Returns every non-empty file under the directory, with its length.
-pub(super) fn files(folder: &Path) -> Vec<(std::path::PathBuf, u64)> {
+pub(super) fn files(directory: &Path) -> Vec<(std::path::PathBuf, u64)> {
     let mut found = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("listed") {
+    for entry in std::fs::read_dir(directory).expect("listed") {
         let entry = entry.expect("an entry");
         let meta = entry.metadata().expect("readable");
         if meta.is_dir() {
@@ -23,7 +23,7 @@ pub(super) fn files(folder: &Path) -> Vec<(std::path::PathBuf, u64)> {
 }
 
 /// Creates a closed data directory with a state, a journal, an index and snapshots.
-fn folder() -> (tempfile::TempDir, Facts) {
+fn directory() -> (tempfile::TempDir, Facts) {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     for index in [300, 500] {
@@ -44,12 +44,12 @@ fn seldom() -> EngineOptions {
 /// Corrupts copies of the directory at `positions` offsets spread over the files of one kind. The whole log is
 /// available, so every case must recover to the correct state; an error would mean a node that can never start.
 fn damage(kind: &str, positions: u64) {
-    let (dir, facts) = folder();
+    let (dir, facts) = directory();
     let all = files(&dir.path().join(kind));
     assert!(!all.is_empty());
     for place in 0..positions {
         let copy = tempfile::tempdir().expect("temp dir");
-        copy_folder(dir.path(), copy.path());
+        copy_dir(dir.path(), copy.path());
         let (path, len) = &all[(place % all.len() as u64) as usize];
         let path = copy.path().join(path.strip_prefix(dir.path()).expect("under the root"));
         let at = (place * 0x9e37_79b9 + place) % len;
@@ -80,23 +80,23 @@ fn damage(kind: &str, positions: u64) {
 }
 
 #[test]
-fn a_damaged_state_is_rebuilt() {
+fn a_corrupt_state_is_rebuilt() {
     damage("state", 100);
 }
 
 #[test]
-fn a_damaged_snapshot_is_not_used() {
+fn a_corrupt_snapshot_is_not_used() {
     damage("snapshots", 24);
 }
 
 #[test]
-fn a_damaged_index_is_rebuilt() {
+fn a_corrupt_index_is_rebuilt() {
     damage("index", 40);
 }
 
 #[test]
-fn a_damaged_snapshot_and_a_lost_state_start_from_the_log() {
-    let (dir, facts) = folder();
+fn corrupt_snapshots_and_a_lost_state_recover_from_the_log() {
+    let (dir, facts) = directory();
     std::fs::remove_dir_all(dir.path().join("state")).expect("removed");
     for (path, len) in files(&dir.path().join("snapshots")) {
         let mut bytes = std::fs::read(&path).expect("readable");

@@ -27,7 +27,7 @@ pub(super) fn pending(number: u128) -> Command {
 }
 
 #[test]
-fn what_ends_at_once_is_taken_in_part_by_part() {
+fn a_mass_expiry_is_processed_in_batches() {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(Workload(11), 1).expect("applied");

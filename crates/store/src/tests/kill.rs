@@ -8,7 +8,7 @@ use super::*;
 const WORKLOAD: Workload = Workload(37);
 
 /// The environment variable with the child's data directory.
-const FOLDER: &str = "COUNTERFOIL_KILL_TEST_FOLDER";
+const DIRECTORY: &str = "COUNTERFOIL_KILL_TEST_FOLDER";
 
 /// The environment variable that overrides the number of kills.
 const KILLS: &str = "COUNTERFOIL_KILLS";
@@ -23,9 +23,9 @@ const LAST: u64 = 1_000_000;
 /// Runs only as the child of the test below. Applies entries until it is killed.
 #[test]
 fn child() {
-    let Ok(folder) = std::env::var(FOLDER) else { return };
+    let Ok(directory) = std::env::var(DIRECTORY) else { return };
     let _ = tracing_subscriber::fmt().with_writer(std::io::stderr).with_max_level(tracing::Level::WARN).try_init();
-    let mut running = Running::open(Path::new(&folder)).expect("opens");
+    let mut running = Running::open(Path::new(&directory)).expect("opens");
     println!("{OPEN}");
     let from = running.engine.applied().position.map_or(0, |position| position.index.0);
     for index in from + 1..LAST {
@@ -44,7 +44,7 @@ fn a_killed_process_loses_nothing() {
     for kill in 0..kills {
         let mut child = Command::new(std::env::current_exe().expect("test binary"))
             .args(["--exact", "tests::kill::child", "--nocapture"])
-            .env(FOLDER, dir.path())
+            .env(DIRECTORY, dir.path())
             .stdout(Stdio::piped())
             .stderr(Stdio::inherit())
             .spawn()

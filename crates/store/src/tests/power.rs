@@ -42,7 +42,7 @@ fn live(dir: &Path, disk: &Disk, from_snapshot: &mut u64, random: &mut Rng) -> R
 }
 
 #[test]
-fn a_power_cut_at_any_operation_loses_no_snapshot_and_no_truth() {
+fn a_power_failure_loses_no_snapshot_and_corrupts_nothing() {
     let dir = tempfile::tempdir().expect("temp dir");
     let sim = SimDisk::default();
     let mut random = Rng::new(5);
@@ -79,7 +79,7 @@ fn a_power_cut_at_any_operation_loses_no_snapshot_and_no_truth() {
 }
 
 #[test]
-fn a_full_disk_is_a_fault_and_more_space_ends_it() {
+fn a_full_disk_is_an_error_until_space_is_freed() {
     let dir = tempfile::tempdir().expect("temp dir");
     let sim = SimDisk::default();
     let split = Split { simulated: sim.disk(), real: Disk::real(), state: dir.path().join("state") };

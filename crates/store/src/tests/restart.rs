@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::digests::Schedule;
-use crate::recovery::Folders;
+use crate::recovery::DataDirs;
 use crate::{Disk, remove_unfinished};
 use counterfoil_core::types::LogIndex;
 
@@ -27,7 +27,7 @@ fn a_closed_engine_starts_where_it_stopped() {
 }
 
 #[test]
-fn an_abandoned_engine_is_brought_up_from_the_log() {
+fn an_abandoned_engine_catches_up_from_the_log() {
     let dir = tempfile::tempdir().expect("temp dir");
     let expected = undisturbed(WORKLOAD, 2_000);
     let mut reached = 0;
@@ -78,7 +78,7 @@ fn a_stop_does_not_wait_for_a_snapshot_to_be_copied() {
 }
 
 #[test]
-fn a_lost_state_comes_back_from_snapshot_journal_and_log() {
+fn a_lost_state_is_rebuilt_from_snapshot_journal_and_log() {
     let dir = tempfile::tempdir().expect("temp dir");
     let expected = undisturbed(WORKLOAD, 1_500);
     let mut running = Running::open(dir.path()).expect("opens");
@@ -90,23 +90,23 @@ fn a_lost_state_comes_back_from_snapshot_journal_and_log() {
     }
     running.apply_to(WORKLOAD, 1_500).expect("applied");
     running.close();
-    let folders = Folders::of(dir.path());
-    assert_eq!(std::fs::read_dir(&folders.snapshots).expect("listed").count(), 2, "older snapshots are deleted");
+    let dirs = DataDirs::of(dir.path());
+    assert_eq!(std::fs::read_dir(&dirs.snapshots).expect("listed").count(), 2, "older snapshots are deleted");
 
-    std::fs::remove_dir_all(&folders.state).expect("removed");
+    std::fs::remove_dir_all(&dirs.state).expect("removed");
     let mut running = Running::open(dir.path()).expect("opens");
     assert_eq!(running.engine.applied().position.map(|position| position.index.0), Some(1_200));
     running.apply_to(WORKLOAD, 1_500).expect("applied");
     assert_eq!(running.facts(), expected);
     running.close();
 
-    std::fs::remove_dir_all(&folders.index).expect("removed");
+    std::fs::remove_dir_all(&dirs.index).expect("removed");
     let mut running = Running::open(dir.path()).expect("opens");
     assert_eq!(running.facts(), expected, "the index is rebuilt from the journal");
     running.close();
 
     // Without the journal, the stored state and the snapshots are unusable, but the log is still complete.
-    std::fs::remove_dir_all(&folders.journal).expect("removed");
+    std::fs::remove_dir_all(&dirs.journal).expect("removed");
     let mut running = Running::open(dir.path()).expect("opens");
     assert_eq!(running.engine.applied().position, None);
     running.apply_to(WORKLOAD, 1_500).expect("applied");
@@ -115,14 +115,14 @@ fn a_lost_state_comes_back_from_snapshot_journal_and_log() {
 }
 
 #[test]
-fn an_index_that_is_made_again_is_merged() {
+fn a_rebuilt_index_is_merged() {
     let dir = tempfile::tempdir().expect("temp dir");
     let options = || EngineOptions { index_table_entries: 20, ..options() };
     let mut running = Running::open_with(dir.path(), options()).expect("opens");
     running.apply_to(WORKLOAD, 600).expect("applied");
     let expected = running.facts();
     running.close();
-    let index = Folders::of(dir.path()).index;
+    let index = DataDirs::of(dir.path()).index;
     std::fs::remove_dir_all(&index).expect("removed");
     wait_for_sled(dir.path());
     // The persister never runs, so any merging happened during recovery.
@@ -133,7 +133,7 @@ fn an_index_that_is_made_again_is_merged() {
 }
 
 #[test]
-fn what_the_log_does_not_hold_any_more_is_not_made_up() {
+fn a_lost_state_with_a_purged_log_is_unrecoverable() {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(WORKLOAD, 400).expect("applied");
@@ -145,7 +145,7 @@ fn what_the_log_does_not_hold_any_more_is_not_made_up() {
 }
 
 #[test]
-fn entries_that_do_not_follow_or_decode_stop_the_engine() {
+fn out_of_order_or_undecodable_entries_stop_the_engine() {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(WORKLOAD, 10).expect("applied");
@@ -186,7 +186,7 @@ fn digests_are_kept_at_agreed_indexes() {
 }
 
 #[test]
-fn what_is_applied_can_be_read() {
+fn applied_records_are_readable() {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     let readers = running.engine.readers();
@@ -200,18 +200,18 @@ fn what_is_applied_can_be_read() {
 
 /// On a full disk, unfinished files would prevent startup, so the node removes them first.
 #[test]
-fn what_was_not_finished_is_removed_and_what_counts_is_kept() {
+fn unfinished_files_are_removed_and_live_files_are_kept() {
     let dir = tempfile::tempdir().expect("temp dir");
     let names = || {
-        let of = |folder: &str| std::fs::read_dir(dir.path().join(folder)).expect("temp dir");
+        let of = |directory: &str| std::fs::read_dir(dir.path().join(directory)).expect("temp dir");
         let mut names: Vec<_> =
             ["snapshots", "state"].into_iter().flat_map(of).map(|entry| entry.expect("an entry").file_name()).collect();
         names.sort();
         names
     };
     remove_unfinished(&Disk::real(), dir.path()).expect("empty directory");
-    for folder in ["snapshots", "state/000002", "state/000003", "state/damaged-1"] {
-        std::fs::create_dir_all(dir.path().join(folder)).expect("created");
+    for directory in ["snapshots", "state/000002", "state/000003", "state/damaged-1"] {
+        std::fs::create_dir_all(dir.path().join(directory)).expect("created");
     }
     for file in ["1.unfinished", "incoming-0.pages", "1-1.snapshot"] {
         std::fs::write(dir.path().join("snapshots").join(file), "it").expect("written");

@@ -24,7 +24,7 @@ fn apply(dir: &Path, index: u64, bodies: &[Body]) -> Vec<Option<Rejection>> {
 }
 
 #[test]
-fn no_more_is_reversed_than_was_moved_whatever_restarts_lie_between() {
+fn reversals_never_exceed_the_transfer_across_restarts() {
     let dir = tempfile::tempdir().expect("temp dir");
     let Body::Transfer(one) = pending(0).body else { unreachable!("it is a transfer") };
     let held = Transfer { amount: Amount(9), ..one };

@@ -1,7 +1,7 @@
 //! Tests of snapshot transfer to a lagging node.
 
 use super::*;
-use crate::candles::Behind;
+use crate::candles::CandleLookup;
 use crate::snapshot::{Inbox, Incoming, ReceivedSnapshot};
 use counterfoil_core::types::{MarketId, Sequence, Timestamp};
 
@@ -42,7 +42,7 @@ pub(super) fn send(from: &Engine, to: &Engine) -> Result<Inbox, StoreError> {
 }
 
 #[test]
-fn a_node_that_is_behind_installs_a_snapshot_and_goes_on() {
+fn a_lagging_node_installs_a_snapshot_and_continues() {
     let (one, two) = (tempfile::tempdir().expect("temp dir"), tempfile::tempdir().expect("temp dir"));
     let expected = undisturbed(WORKLOAD, 2_000);
     let mut ahead = Running::open(one.path()).expect("opens");
@@ -59,8 +59,8 @@ fn a_node_that_is_behind_installs_a_snapshot_and_goes_on() {
     assert_eq!(behind.engine.applied().position.map(|position| position.index.0), Some(1_500));
     assert!(behind.engine.applied().membership.is_some());
     let trades = |node: &Running| node.engine.readers().candles.behind(MarketId(1), Sequence(0), Timestamp(u64::MAX));
-    assert!(matches!(trades(&ahead), Behind::Newest(all) if !all.is_empty()));
-    assert_eq!(trades(&behind), Behind::InJournal(behind.engine.applied().sequence), "the cache missed trades");
+    assert!(matches!(trades(&ahead), CandleLookup::Newest(all) if !all.is_empty()));
+    assert_eq!(trades(&behind), CandleLookup::InJournal(behind.engine.applied().sequence), "the cache missed trades");
     behind.apply_to(WORKLOAD, 2_000).expect("applied");
     assert_eq!(behind.facts(), expected);
     assert!(behind.engine.snapshots().latest().is_some(), "the node must be able to send the snapshot on");
@@ -82,7 +82,7 @@ fn a_crash_right_after_the_install_starts_from_the_snapshot() {
     behind.apply_to(WORKLOAD, 200).expect("applied");
     behind.close();
     let old_state = tempfile::tempdir().expect("temp dir");
-    copy_folder(&two.path().join("state"), &old_state.path().join("state"));
+    copy_dir(&two.path().join("state"), &old_state.path().join("state"));
 
     let mut behind = Running::open(two.path()).expect("opens");
     let received = ship(&ahead.engine, &behind.engine).expect("verified");
@@ -90,7 +90,7 @@ fn a_crash_right_after_the_install_starts_from_the_snapshot() {
     behind.close();
     // Simulate a crash before the new state was written.
     std::fs::remove_dir_all(two.path().join("state")).expect("removed");
-    copy_folder(&old_state.path().join("state"), &two.path().join("state"));
+    copy_dir(&old_state.path().join("state"), &two.path().join("state"));
     let mut behind = Running::open(two.path()).expect("opens");
     assert_eq!(behind.engine.applied().position.map(|position| position.index.0), Some(900));
     assert_eq!(behind.facts(), facts);
@@ -99,7 +99,7 @@ fn a_crash_right_after_the_install_starts_from_the_snapshot() {
 }
 
 #[test]
-fn a_transfer_that_went_wrong_is_refused() {
+fn an_invalid_transfer_is_rejected() {
     let (one, two) = (tempfile::tempdir().expect("temp dir"), tempfile::tempdir().expect("temp dir"));
     let mut ahead = Running::open(one.path()).expect("opens");
     ahead.apply_to(WORKLOAD, 300).expect("applied");
@@ -130,13 +130,13 @@ fn a_transfer_that_went_wrong_is_refused() {
 }
 
 /// Copies a directory recursively.
-pub(super) fn copy_folder(from: &Path, to: &Path) {
+pub(super) fn copy_dir(from: &Path, to: &Path) {
     std::fs::create_dir_all(to).expect("created");
     for entry in std::fs::read_dir(from).expect("listed") {
         let entry = entry.expect("an entry");
         let target = to.join(entry.file_name());
         if entry.file_type().expect("readable").is_dir() {
-            copy_folder(&entry.path(), &target);
+            copy_dir(&entry.path(), &target);
         } else {
             std::fs::copy(entry.path(), target).expect("copied");
         }

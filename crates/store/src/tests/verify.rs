@@ -1,14 +1,14 @@
 //! Offline verification must report nothing for a healthy directory, and name the problems of a corrupt one.
 
-use super::transfer::copy_folder;
+use super::transfer::copy_dir;
 use super::*;
 use crate::Disk;
 use crate::state::StateStore;
-use crate::verify::{VerifyReport, verify_folder};
+use crate::verify::{VerifyReport, verify_data_dir};
 
 const WORKLOAD: Workload = Workload(77);
 
-fn folder() -> tempfile::TempDir {
+fn directory() -> tempfile::TempDir {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut running = Running::open(dir.path()).expect("opens");
     running.apply_to(WORKLOAD, 900).expect("applied");
@@ -19,20 +19,20 @@ fn folder() -> tempfile::TempDir {
 }
 
 fn verify(dir: &Path) -> VerifyReport {
-    verify_folder(&Disk::real(), dir).expect("not running")
+    verify_data_dir(&Disk::real(), dir).expect("not running")
 }
 
 /// Returns the index files that the state references. Files from later merges may also exist, but are unused.
 fn listed_runs(dir: &Path) -> Vec<String> {
     let copy = tempfile::tempdir().expect("temp dir");
-    copy_folder(&dir.join("state"), copy.path());
+    copy_dir(&dir.join("state"), copy.path());
     let opened = StateStore::open(&Disk::real(), copy.path()).expect("intact").expect("exists");
     opened.runs.iter().map(|name| name.file_name()).collect()
 }
 
 #[test]
-fn a_sound_folder_has_no_problem_and_does_not_change() {
-    let dir = folder();
+fn a_healthy_directory_verifies_and_is_unchanged() {
+    let dir = directory();
     let before = super::damage::files(dir.path());
     let report = verify(dir.path());
     assert_eq!(report.problems, []);
@@ -48,8 +48,8 @@ fn a_sound_folder_has_no_problem_and_does_not_change() {
 }
 
 #[test]
-fn damage_is_named_with_its_file() {
-    let dir = folder();
+fn corruption_is_reported_with_its_file() {
+    let dir = directory();
     let listed = listed_runs(dir.path());
     for kind in ["journal", "index", "snapshots"] {
         let (path, len) = super::damage::files(&dir.path().join(kind))
@@ -58,7 +58,7 @@ fn damage_is_named_with_its_file() {
             .max_by_key(|(_, len)| *len)
             .expect("files");
         let copy = tempfile::tempdir().expect("temp dir");
-        copy_folder(dir.path(), copy.path());
+        copy_dir(dir.path(), copy.path());
         let path = copy.path().join(path.strip_prefix(dir.path()).expect("under the root"));
         let mut bytes = std::fs::read(&path).expect("readable");
         bytes[len as usize / 3] ^= 32;
@@ -70,15 +70,15 @@ fn damage_is_named_with_its_file() {
         );
     }
     let copy = tempfile::tempdir().expect("temp dir");
-    copy_folder(dir.path(), copy.path());
+    copy_dir(dir.path(), copy.path());
     std::fs::write(copy.path().join("state/CURRENT"), "9\n").expect("written");
     assert_eq!(verify(copy.path()).problems.len(), 1);
 }
 
 #[test]
 fn a_running_node_is_left_alone() {
-    let dir = folder();
-    let lock = Disk::real().lock_folder(dir.path()).expect("free");
-    assert!(matches!(verify_folder(&Disk::real(), dir.path()), Err(StoreError::Locked { .. })));
+    let dir = directory();
+    let lock = Disk::real().lock_dir(dir.path()).expect("free");
+    assert!(matches!(verify_data_dir(&Disk::real(), dir.path()), Err(StoreError::Locked { .. })));
     drop(lock);
 }

@@ -43,14 +43,14 @@ impl Production {
         loop {
             let phantom = |(_, (item, _)): &(usize, &(AssetId, u64))| self.items[item].phantom;
             let deepest = required.iter().enumerate().filter(phantom).max_by_key(|(_, (item, _))| self.height(*item));
-            let Some((place, _)) = deepest else {
+            let Some((index, _)) = deepest else {
                 yields.retain(|_, quantity| *quantity > 0);
                 let yields = yields.into_iter().map(|((asset, per), quantity)| (asset, quantity, per));
                 let mut yields: Vec<_> = yields.collect();
                 yields.sort_unstable();
                 return (required, yields);
             };
-            let (item, quantity) = required.remove(place);
+            let (item, quantity) = required.remove(index);
             let phantom = self.in_effect(item, order.due);
             for by in &phantom.by_products {
                 let all = u128::from(by.quantity.0) * u128::from(quantity) / u128::from(phantom.output.0);

@@ -10,7 +10,7 @@ use super::Fold;
 impl Fold {
     /// Asserts that an event's lots are reported in the next event and nowhere else.
     pub(super) fn expect_lots(&mut self, body: &EventBody, postings: &[Posting]) {
-        let untold = std::mem::take(&mut self.production.untold);
+        let unreported = std::mem::take(&mut self.production.unreported);
         let moving = self.production.moving.take();
         if let (EventBody::LotsMoved(lots), Some((order, back))) = (body, moving) {
             self.lots_of_order(order, back, lots);
@@ -23,11 +23,11 @@ impl Fold {
             _ => None,
         };
         match body {
-            EventBody::LotsMoved(lots) => self.lots_moved(lots, &untold),
-            _ => assert!(untold.is_empty(), "the lots of {untold:?} were not reported"),
+            EventBody::LotsMoved(lots) => self.lots_moved(lots, &unreported),
+            _ => assert!(unreported.is_empty(), "the lots of {unreported:?} were not reported"),
         }
         let moved = postings.iter().filter(|posting| posting.amount.0 != 0);
-        self.production.untold = moved.filter(|posting| self.is_tracked(posting.asset)).copied().collect();
+        self.production.unreported = moved.filter(|posting| self.is_tracked(posting.asset)).copied().collect();
     }
 
     /// Checks that a work order returns materials only from lots that were issued to it.
@@ -48,8 +48,12 @@ impl Fold {
     }
 
     /// Asserts that the lots of every event have been reported.
-    pub(super) fn expect_all_told(&self) {
-        assert!(self.production.untold.is_empty(), "the lots of {:?} were not reported", self.production.untold);
+    pub(super) fn assert_lots_reported(&self) {
+        assert!(
+            self.production.unreported.is_empty(),
+            "the lots of {:?} were not reported",
+            self.production.unreported
+        );
     }
 
     fn lots_moved(&mut self, lots: &LotsMoved, postings: &[Posting]) {
@@ -58,7 +62,7 @@ impl Fold {
         let mut moves = lots.moves.iter();
         for posting in postings.iter().filter(|posting| posting.amount.0 > 0) {
             // A receipt covers a negative balance first. Only the remainder is stored as a lot.
-            let mut lacking = (posting.amount.0 - posting.posted.0).max(0).unsigned_abs();
+            let mut deficit = (posting.amount.0 - posting.posted.0).max(0).unsigned_abs();
             let mut left = posting.amount.0.unsigned_abs();
             while left > 0 {
                 let part = moves.next().expect("every unit received must belong to a lot");
@@ -66,8 +70,8 @@ impl Fold {
                 assert!(part.quantity.0 > 0);
                 left = left.checked_sub(part.quantity.0).expect("the lots must not exceed the quantity received");
                 *given.entry((part.from, part.asset)).or_default() += part.quantity.0 as i64;
-                let kept = part.quantity.0 - part.quantity.0.min(lacking);
-                lacking -= part.quantity.0 - kept;
+                let kept = part.quantity.0 - part.quantity.0.min(deficit);
+                deficit -= part.quantity.0 - kept;
                 let held = self.production.lots.get_mut(&(part.from, part.asset, part.lot));
                 if let Some(held) = held {
                     *held = held.checked_sub(part.quantity.0).expect("a move must not exceed the lot's quantity");

@@ -24,22 +24,22 @@ impl Fold {
     pub(super) fn master_data_event(&mut self, sequence: Sequence, body: &EventBody) {
         let data = &mut self.master_data;
         match body.clone() {
-            EventBody::ItemDescribed(said) => {
-                let item = self.production.items.get_mut(&said.asset).expect("an item");
-                if let Some(cost) = said.fine_cost {
+            EventBody::ItemDescribed(details_set) => {
+                let item = self.production.items.get_mut(&details_set.asset).expect("an item");
+                if let Some(cost) = details_set.fine_cost {
                     item.standard_cost = Price((cost + 500_000) / 1_000_000);
-                    data.fine_costs.insert(said.asset, cost);
+                    data.fine_costs.insert(details_set.asset, cost);
                 }
-                let changes_plans = said.substitutes.is_some() || said.suppliers.is_some();
-                let before = data.details.remove(&said.asset).unwrap_or_default();
+                let changes_plans = details_set.substitutes.is_some() || details_set.suppliers.is_some();
+                let before = data.details.remove(&details_set.asset).unwrap_or_default();
                 let details = ItemDetails {
-                    name: said.name.unwrap_or(before.name),
-                    description: said.description.unwrap_or(before.description),
-                    units: said.units.unwrap_or(before.units),
-                    substitutes: said.substitutes.unwrap_or(before.substitutes),
-                    suppliers: said.suppliers.unwrap_or(before.suppliers),
+                    name: details_set.name.unwrap_or(before.name),
+                    description: details_set.description.unwrap_or(before.description),
+                    units: details_set.units.unwrap_or(before.units),
+                    substitutes: details_set.substitutes.unwrap_or(before.substitutes),
+                    suppliers: details_set.suppliers.unwrap_or(before.suppliers),
                 };
-                data.details.insert(said.asset, details);
+                data.details.insert(details_set.asset, details);
                 if changes_plans {
                     self.rules_changed(sequence);
                 }
@@ -94,9 +94,9 @@ impl Fold {
         };
         assert!(named.keys().all(|item| lines.iter().any(|line| line.component == *item)));
         let mut changes = Vec::new();
-        for (place, line) in lines.iter().enumerate() {
+        for (index, line) in lines.iter().enumerate() {
             assert_eq!(line.required.0, named.get(&line.component).copied().unwrap_or(required(line.component)));
-            let old = open.lines.get(place).inspect(|old| assert_eq!(old.component, line.component));
+            let old = open.lines.get(index).inspect(|old| assert_eq!(old.component, line.component));
             let (issued, cost, reserved) = old.map_or((0, 0, 0), |old| (old.issued.0, old.cost, old.reserved.0));
             assert_eq!((line.issued.0, line.cost, line.reserved.0), (issued, cost, reserved.min(line.outstanding())));
             changes.push((order.location, line.component, 0, line.reserved.0 as i64 - reserved as i64));

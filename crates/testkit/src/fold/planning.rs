@@ -23,7 +23,7 @@ pub struct Planning {
     /// The last event that changed an input common to all plans.
     pub changed: Sequence,
     /// Orders not yet reported by a `PlanFirmed` event.
-    untold: Vec<Sequence>,
+    unreported: Vec<Sequence>,
     /// The purchase and quantity that the previous trade filled.
     bought: Option<(PurchaseId, u64)>,
     /// The stock that the current record has removed from plants so far.
@@ -70,7 +70,7 @@ impl Fold {
                 assert!(self.production.items.contains_key(&purchase.item) && purchase.release <= purchase.due);
                 assert!(self.production.plants[&purchase.plant].locations.contains(&purchase.location));
                 self.planning.purchases.insert(purchase.id, purchase);
-                self.planning.untold.push(sequence);
+                self.planning.unreported.push(sequence);
             }
             EventBody::PurchaseReceived(received) => {
                 let purchase = self.planning.purchases.get_mut(&received.purchase.id).expect("the purchase is open");
@@ -153,7 +153,7 @@ impl Fold {
                 assert!(kept, "{returned:?}");
             }
             EventBody::DemandDelivered(delivered) => {
-                let expected = self.used_up();
+                let expected = self.consumed_demand();
                 let lines = delivered.lines.iter().map(|it| ((it.plan, it.line), it.quantity.0));
                 assert_eq!(lines.collect::<Vec<_>>(), expected, "the earliest demand must be consumed first");
                 for it in &delivered.lines {
@@ -224,20 +224,20 @@ impl Fold {
     }
 
     /// Returns the demand that the removed stock consumes: first the receivers' own orders, then other firmed plans.
-    fn used_up(&self) -> Vec<((PlanId, PlanLineId), u64)> {
+    fn consumed_demand(&self) -> Vec<((PlanId, PlanLineId), u64)> {
         let mut used = Vec::new();
         for (of, receivers) in &self.planning.taken {
             let mut rest = 0;
             for (customer, quantity) in receivers {
-                rest += self.used_up_by(*of, Some(*customer), *quantity, &mut used);
+                rest += self.consume_demand(*of, Some(*customer), *quantity, &mut used);
             }
-            self.used_up_by(*of, None, rest, &mut used);
+            self.consume_demand(*of, None, rest, &mut used);
         }
         used
     }
 
     /// Consumes demand, earliest first. Returns the quantity left over.
-    fn used_up_by(
+    fn consume_demand(
         &self,
         (asset, plant): (AssetId, PlantId),
         customer: Option<AccountId>,
@@ -265,16 +265,16 @@ impl Fold {
     }
 
     /// Asserts that the record reported all its deliveries.
-    pub(super) fn expect_all_deliveries_told(&mut self) {
-        let untold = self.used_up();
-        assert!(untold.is_empty(), "the deliveries {untold:?} were not reported");
+    pub(super) fn assert_deliveries_reported(&mut self) {
+        let unreported = self.consumed_demand();
+        assert!(unreported.is_empty(), "the deliveries {unreported:?} were not reported");
         self.planning.taken.clear();
     }
 
     /// Checks a firming. An outdated calculation must have been rejected, so it must not appear here.
     fn firmed(&mut self, sequence: Sequence, firmed: &PlanFirmed) {
-        let untold = std::mem::take(&mut self.planning.untold);
-        assert_eq!(untold.len(), firmed.orders as usize, "{firmed:?}");
+        let unreported = std::mem::take(&mut self.planning.unreported);
+        assert_eq!(unreported.len(), firmed.orders as usize, "{firmed:?}");
         let mut pegged: BTreeMap<Sequence, u64> = BTreeMap::new();
         for peg in &firmed.pegs {
             assert!(self.planning.plans[&peg.plan].lines.contains_key(&peg.line), "{peg:?}");
@@ -286,17 +286,17 @@ impl Fold {
             let bought = self.planning.purchases.get(&PurchaseId(order.0));
             let (quantity, plan) =
                 made.or(bought.map(|it| (it.quantity, Some(it.plan)))).expect("a peg refers to a new order");
-            assert!(untold.contains(&order) && pegs <= quantity.0 && plan == Some(firmed.plan.id));
+            assert!(unreported.contains(&order) && pegs <= quantity.0 && plan == Some(firmed.plan.id));
         }
         let changed = self.planning.changed;
         let open = self.planning.plans.get_mut(&firmed.plan.id).expect("the plan is open");
         let newer = changed.max(open.plan.changed);
-        let goes_on =
+        let continued =
             open.plan.firming.is_some_and(|firming| firming.computed_at == firmed.computed_at && firming.last == newer);
-        assert!(goes_on || newer <= firmed.computed_at, "{firmed:?} has been outdated since {newer}");
-        let goes_on = Firming { computed_at: firmed.computed_at, last: sequence };
+        assert!(continued || newer <= firmed.computed_at, "{firmed:?} has been outdated since {newer}");
+        let continued = Firming { computed_at: firmed.computed_at, last: sequence };
         open.plan.state = PlanState::Firmed;
-        open.plan.firming = firmed.plan.firming.map(|_| goes_on);
+        open.plan.firming = firmed.plan.firming.map(|_| continued);
         assert_eq!(open.plan, firmed.plan);
         self.planning.changed = sequence;
     }
@@ -305,7 +305,7 @@ impl Fold {
     pub(super) fn ordered(&mut self, sequence: Sequence, plan: Option<PlanId>) {
         if let Some(plan) = plan {
             assert!(self.planning.plans.contains_key(&plan));
-            self.planning.untold.push(sequence);
+            self.planning.unreported.push(sequence);
         }
     }
 
@@ -317,9 +317,9 @@ impl Fold {
     }
 
     /// Asserts that all orders created for plans and all purchase receipts have been reported.
-    pub(super) fn expect_all_orders_told(&self) {
+    pub(super) fn assert_orders_reported(&self) {
         assert_eq!(self.planning.bought, None, "a trade was not reported as a receipt");
-        assert!(self.planning.untold.is_empty(), "the orders {:?} were not reported", self.planning.untold);
+        assert!(self.planning.unreported.is_empty(), "the orders {:?} were not reported", self.planning.unreported);
     }
 
     /// Notes a change to an input common to all plans.

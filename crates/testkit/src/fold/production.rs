@@ -13,7 +13,7 @@ use counterfoil_core::types::{
     WorkOrderId, WorkOrderState,
 };
 
-use super::{Fold, Held, expect};
+use super::{Fold, FoldBalance, expect};
 
 /// Balance changes: account, asset, change of `posted`, change of `reserved`.
 pub(super) type Changes = Vec<(AccountId, AssetId, i64, i64)>;
@@ -38,7 +38,7 @@ pub struct Production {
     /// The number of work orders that have ended.
     pub ended: u64,
     /// The postings of the previous event whose lots have not been reported yet.
-    pub(super) untold: Vec<Posting>,
+    pub(super) unreported: Vec<Posting>,
     /// The work order whose materials the previous event moved, and whether that was a return.
     pub(super) moving: Option<(WorkOrderId, bool)>,
 }
@@ -250,8 +250,8 @@ impl Fold {
         assert_eq!(yields, open.yields, "the by-products must match the bill and its phantoms");
         assert_eq!(lines.len(), open.lines.len());
         // Adopt the ledger's order of the lines.
-        let place = |line: &Requirement| lines.iter().position(|new| new.component == line.component);
-        open.lines.sort_by_key(place);
+        let index = |line: &Requirement| lines.iter().position(|new| new.component == line.component);
+        open.lines.sort_by_key(index);
         let mut changes = Vec::new();
         for (old, new) in open.lines.iter_mut().zip(lines) {
             let held = new.reserved.0.checked_sub(old.reserved.0).expect("a release must not reduce a reservation");
@@ -287,7 +287,7 @@ impl Fold {
             }
         }
         if matches!(change, WorkOrderChange::Close | WorkOrderChange::Cancel) {
-            open.give_back(&mut changes);
+            open.release_reservations(&mut changes);
             assert_eq!(open.order, order);
             self.production.orders.remove(&order.id);
             self.production.ended += 1;
@@ -313,10 +313,10 @@ impl Fold {
         let makes_more = self.level >= 2;
         let open = self.production.orders.get_mut(&id).expect("open");
         assert!(!open.order.held, "no work is allowed on an order on hold");
-        let goes_on =
+        let continued =
             makes_more && (open.order.state, open.order.over_issue) == (WorkOrderState::Completed, OverIssue::Warn);
         let at_work = matches!(open.order.state, WorkOrderState::Released | WorkOrderState::InProgress);
-        assert!(at_work || goes_on, "{open:?}");
+        assert!(at_work || continued, "{open:?}");
         open.order.state = WorkOrderState::InProgress;
         open
     }
@@ -364,13 +364,13 @@ impl Fold {
     fn reported(&mut self, reported: &OperationReported) -> Changes {
         let OperationReported { order, operation, good, scrap, materials, by_products } = reported;
         let production = self.production.plants[&order.plant].production;
-        let place = *operation as usize;
+        let index = *operation as usize;
         let makes_more = self.level >= 2;
         let open = self.at_work(order.id);
         let most =
             if makes_more && open.order.over_issue == OverIssue::Warn { u64::MAX } else { open.order.quantity.0 };
-        let reached = if place == 0 { most } else { open.operations[place - 1].0 };
-        let done = &mut open.operations[place];
+        let reached = if index == 0 { most } else { open.operations[index - 1].0 };
+        let done = &mut open.operations[index];
         (done.0, done.1) = (done.0 + good.0, done.1 + scrap.0);
         assert!(done.0 + done.1 <= reached && good.0 + scrap.0 > 0, "operations must be reported in order");
         let mut changes = Vec::new();
@@ -460,7 +460,7 @@ impl Fold {
         assert!(done <= quantity || makes_more && open.order.over_issue == OverIssue::Warn);
         if done >= quantity {
             open.order.state = WorkOrderState::Completed;
-            open.give_back(changes);
+            open.release_reservations(changes);
         }
         self.expect_order(order);
     }
@@ -476,13 +476,13 @@ impl Fold {
     }
 
     /// Returns an account's balance of an asset.
-    pub fn held(&self, account: AccountId, asset: AssetId) -> Held {
+    pub fn held(&self, account: AccountId, asset: AssetId) -> FoldBalance {
         self.balances.get(&(account, asset)).copied().unwrap_or_default()
     }
 }
 
 impl OpenOrder {
-    fn give_back(&mut self, changes: &mut Changes) {
+    fn release_reservations(&mut self, changes: &mut Changes) {
         for line in &mut self.lines {
             let reserved = std::mem::take(&mut line.reserved);
             changes.push((self.order.location, line.component, 0, -(reserved.0 as i64)));

@@ -6,7 +6,7 @@ use counterfoil_core::types::{
     AccountId, AssetId, CancelReason, FeeRate, OrderId, Phase, Price, Quantity, Sequence, Side,
 };
 
-use super::{Fold, Held, Order, expect};
+use super::{Fold, FoldBalance, Order, expect};
 
 impl Fold {
     pub(super) fn trading(&mut self, sequence: Sequence, body: &EventBody, postings: &[Posting]) {
@@ -176,7 +176,7 @@ impl Fold {
         let earned = ((sold + exact) / unit - sold / unit) as i64;
         let rounds = self.rounds(&market);
         assert!(rounds || (exact == i128::from(paid) * unit && earned == paid), "exact: {trade:?}");
-        let kept_back = i64::from(rounds && self.could_spend_one(market.fee_account, market.quote, postings));
+        let rounding_refund = i64::from(rounds && self.could_spend_one(market.fee_account, market.quote, postings));
         let mut expected = Vec::new();
         let ends = [
             (
@@ -215,7 +215,7 @@ impl Fold {
                 order.fee_exact += i128::from(paid - earned) * i128::from(FeeRate::UNIT);
                 // The fee account refunds a unit withheld by rounding, if it can. A sell's fee never exceeds its
                 // proceeds.
-                (least, most) = (least - kept_back, paid);
+                (least, most) = (least - rounding_refund, paid);
             }
             let rounded = (order.fee_exact + i128::from(FeeRate::UNIT) - 1).div_euclid(i128::from(FeeRate::UNIT));
             let due = (rounded - i128::from(order.fee_paid)).clamp(i128::from(least), i128::from(most));
@@ -272,7 +272,7 @@ impl Fold {
         let credit = terms.terms.get(&asset).map_or(0, |terms| terms.0);
         let own = postings.iter().filter(|posting| (posting.account, posting.asset) == (account, asset));
         let change: i128 = own.map(|posting| i128::from(posting.amount.0) - i128::from(posting.hold.0)).sum();
-        let available = self.balances.get(&(account, asset)).map_or(0, Held::available) - change;
+        let available = self.balances.get(&(account, asset)).map_or(0, FoldBalance::available) - change;
         !self.is_tracked(asset) && (terms.issuer || available + i128::from(credit) >= 1)
     }
 

@@ -103,8 +103,8 @@ impl Generator {
     fn firm(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let plan = self.plan(rng, fold);
         let open = fold.planning.plans.get(&plan);
-        let goes_on = open.and_then(|open| open.plan.firming).filter(|_| rng.chance(70));
-        let computed_at = match goes_on {
+        let continued = open.and_then(|open| open.plan.firming).filter(|_| rng.chance(70));
+        let computed_at = match continued {
             Some(firming) => firming.computed_at,
             None if rng.chance(80) => Sequence(fold.sequence),
             None => Sequence(rng.below(fold.sequence + 3)),

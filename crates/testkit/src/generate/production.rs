@@ -354,8 +354,8 @@ impl Generator {
 
     pub(super) fn complete(&self, rng: &mut Rng, fold: &Fold) -> Body {
         // Sometimes overproduce, even after the order is completed.
-        let goes_on = [AT_WORK[0], AT_WORK[1], WorkOrderState::Completed];
-        let states: &[WorkOrderState] = if rng.chance(10) { &goes_on } else { &AT_WORK };
+        let continued = [AT_WORK[0], AT_WORK[1], WorkOrderState::Completed];
+        let states: &[WorkOrderState] = if rng.chance(10) { &continued } else { &AT_WORK };
         let (work_order, open) = self.work_order(rng, fold, states);
         let mut left = open.map_or(1, |open| open.order.left());
         if let Some(open) = open.filter(|open| !open.operations.is_empty()) {

@@ -2,7 +2,7 @@
 
 use super::super::pages::PageArgs;
 use super::super::values::{above_zero, in_units, parse, positive};
-use super::super::{Context, Fresh, Key, print};
+use super::super::{ConsistencyArgs, Context, Key, print};
 use super::day;
 use super::settings::{number, settings, split, unknown};
 use crate::cli::CliError;
@@ -31,7 +31,7 @@ pub enum Verb {
         #[arg(long, group = "which", value_parser = day, value_name = "DATE")]
         on: Option<i32>,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List all versions of a product's bill of materials
     List {
@@ -40,7 +40,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List the components required for a quantity of a product, at all levels, with their cost
     Explode {
@@ -53,7 +53,7 @@ pub enum Verb {
         #[arg(long, value_parser = day, value_name = "DATE")]
         on: i32,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List the bills of materials that use an item
     WhereUsed {
@@ -62,7 +62,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -106,23 +106,23 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let product_id = context.names.asset(&product).await?.asset_id;
             let key = bom_version.map(Which::Version).or(on.map(Which::OnDay));
             let request = api::GetBomRequest { product_id, key, consistency: fresh.consistency() };
-            let answer = context.client.get_bom(request).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_boms(context, answer.bom.as_slice()).await }
+            let response = context.client.get_bom(request).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_boms(context, response.bom.as_slice()).await }
         }
         Verb::List { product, page, fresh } => {
             let product_id = context.names.asset(&product).await?.asset_id;
             let (client, consistency) = (context.client.clone(), fresh.consistency());
             let fetch =
                 async |page| client.list_boms(api::ListBomsRequest { product_id, page: Some(page), consistency }).await;
-            context.print_pages(&page, fetch, async |context, answer| print_boms(context, &answer.boms).await).await
+            context.print_pages(&page, fetch, async |context, response| print_boms(context, &response.boms).await).await
         }
         Verb::Explode { product, quantity, on, fresh } => {
             let product = context.names.asset(&product).await?;
             let quantity = positive("--quantity", &quantity, product.scale)?;
             let (product_id, on_day, consistency) = (product.asset_id, on, fresh.consistency());
             let request = api::ExplodeBomRequest { product_id, quantity, on_day, consistency };
-            let answer = context.client.explode_bom(request).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_needs(context, &answer).await }
+            let response = context.client.explode_bom(request).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_explosion(context, &response).await }
         }
         Verb::WhereUsed { component, page, fresh } => {
             let component = context.names.asset(&component).await?;
@@ -131,8 +131,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let fetch = async |page| {
                 client.list_where_used(api::ListWhereUsedRequest { component_id, page: Some(page), consistency }).await
             };
-            let show = async |context: &mut Context, answer: &api::ListWhereUsedResponse| {
-                print_uses(context, &component, &answer.uses).await
+            let show = async |context: &mut Context, response: &api::ListWhereUsedResponse| {
+                print_uses(context, &component, &response.uses).await
             };
             context.print_pages(&page, fetch, show).await
         }
@@ -270,9 +270,9 @@ async fn print_operations(context: &mut Context, bom: &api::Bom) -> Result<(), C
     let request = api::GetItemRequest { asset_id: bom.product_id, consistency: None };
     let item = context.client.get_item(request).await?.item.unwrap_or_default();
     let currency = context.names.asset_by_id(item.currency_asset_id).await?;
-    let rows = bom.operations.iter().enumerate().map(|(place, operation)| {
+    let rows = bom.operations.iter().enumerate().map(|(index, operation)| {
         vec![
-            place.to_string(),
+            index.to_string(),
             operation.work_centre.clone(),
             operation.setup_seconds.to_string(),
             operation.run_seconds.to_string(),
@@ -291,10 +291,10 @@ async fn print_operations(context: &mut Context, bom: &api::Bom) -> Result<(), C
     print(&table(&columns, rows))
 }
 
-async fn print_needs(context: &mut Context, answer: &api::ExplodeBomResponse) -> Result<(), CliError> {
-    let currency = context.names.asset_by_id(answer.currency_asset_id).await?;
+async fn print_explosion(context: &mut Context, response: &api::ExplodeBomResponse) -> Result<(), CliError> {
+    let currency = context.names.asset_by_id(response.currency_asset_id).await?;
     let (mut rows, mut leaves, mut units) = (Vec::new(), 0_u32, 0_i128);
-    for need in &answer.needs {
+    for need in &response.needs {
         let asset = context.names.asset_by_id(need.asset_id).await?;
         let cost = if need.leaf { amount(need.cost, currency.scale) } else { String::new() };
         if need.leaf {
@@ -307,7 +307,7 @@ async fn print_needs(context: &mut Context, answer: &api::ExplodeBomResponse) ->
     print(&table(&[Column::Text("component"), Column::Number("quantity"), Column::Number("cost")], rows))?;
     let units = amount(units, SCALE_MAX);
     let units = units.trim_end_matches('0').trim_end_matches('.');
-    let cost = amount(answer.cost, currency.scale);
+    let cost = amount(response.cost, currency.scale);
     print(&format!("{leaves} purchased parts, {units} units, {cost} {}", currency.code))
 }
 
@@ -351,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_is_written_in_one_word() {
+    fn parses_a_line_with_settings() {
         let line = read_line("GLUE=0.5,loss=2.5,setup=1,multiple=0.5,optional").expect("a line");
         let expected =
             api::BomLine { component_id: 7, quantity: 5, attrition: 25_000, setup: 10, multiple: 5, optional: true };
@@ -363,7 +363,7 @@ mod tests {
     }
 
     #[test]
-    fn an_operation_is_written_in_one_word() {
+    fn parses_an_operation_with_settings() {
         let operation = operation("PAINT,setup=600,run=30,days=1,cost=45.00", 2).expect("an operation");
         let expected = api::Operation {
             work_centre: "PAINT".to_owned(),

@@ -3,7 +3,7 @@
 
 use super::super::values::parse;
 use super::super::{Context, Key};
-use super::requirements::{self, Ask};
+use super::requirements::{self, RequirementsArgs};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
 use crate::client::{api, dates};
@@ -33,9 +33,9 @@ pub struct WorkCentre {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct Scheduled {
+pub struct ScheduleArgs {
     #[command(flatten)]
-    ask: Ask,
+    query: RequirementsArgs,
     /// Allow orders to start up to this many working days early if capacity and materials are available
     #[arg(long, default_value_t = 0, value_name = "DAYS")]
     ahead: u32,
@@ -78,12 +78,12 @@ pub fn described(centre: &api::WorkCentre) -> String {
     format!("{}: {} hours{}", centre.name, hours(capacity.seconds_per_day), days.collect::<String>())
 }
 
-pub async fn show_load(context: &mut Context, asked: Scheduled) -> Result<(), CliError> {
-    let answer = requirements::calculate(context, asked.ask, &[Part::Load], asked.ahead).await?;
-    if context.printed_list_json(&answer)? {
+pub async fn show_load(context: &mut Context, args: ScheduleArgs) -> Result<(), CliError> {
+    let response = requirements::calculate(context, args.query, &[Part::Load], args.ahead).await?;
+    if context.printed_list_json(&response)? {
         return Ok(());
     }
-    let rows = answer.load.iter().map(|it| {
+    let rows = response.load.iter().map(|it| {
         let over = it.planned_seconds.saturating_sub(it.capacity_seconds);
         let over = if over == 0 { String::new() } else { hours(over) };
         let [capacity, planned, scheduled] = [it.capacity_seconds, it.planned_seconds, it.scheduled_seconds].map(hours);
@@ -91,17 +91,17 @@ pub async fn show_load(context: &mut Context, asked: Scheduled) -> Result<(), Cl
     });
     let numbers = ["hours", "planned", "too many", "scheduled"].map(Column::Number);
     context.print_table(&[&[Column::Text("work centre"), Column::Text("from")][..], &numbers].concat(), rows)?;
-    requirements::warn_if_cut(answer.load_truncated);
+    requirements::warn_if_cut(response.load_truncated);
     Ok(())
 }
 
-pub async fn show_schedule(context: &mut Context, asked: Scheduled) -> Result<(), CliError> {
-    let answer = requirements::calculate(context, asked.ask, &[Part::Schedule], asked.ahead).await?;
-    if context.printed_list_json(&answer)? {
+pub async fn show_schedule(context: &mut Context, args: ScheduleArgs) -> Result<(), CliError> {
+    let response = requirements::calculate(context, args.query, &[Part::Schedule], args.ahead).await?;
+    if context.printed_list_json(&response)? {
         return Ok(());
     }
     let mut rows = Vec::new();
-    for order in &answer.schedule {
+    for order in &response.schedule {
         let item = context.names.asset_by_id(order.item_id).await?;
         let id = if order.work_order_id == 0 { "proposed".to_owned() } else { order.work_order_id.to_string() };
         let ready = order.ready_day.map_or_else(|| "not in ten years".to_owned(), dates::format);
@@ -121,6 +121,6 @@ pub async fn show_schedule(context: &mut Context, asked: Scheduled) -> Result<()
         ["work order", "item", "due", "ready", "work centre", "first day", "last day"].map(Column::Text);
     let [quantity, late, hours] = ["quantity", "days late", "hours"].map(Column::Number);
     context.print_table(&[order, item, quantity, due, ready, late, centre, hours, first, last], rows)?;
-    requirements::warn_if_cut(answer.schedule_truncated);
+    requirements::warn_if_cut(response.schedule_truncated);
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! `ctl production customer-order` and `promise`.
 
 use super::super::values::positive;
-use super::super::{Context, Fresh, Key, print};
+use super::super::{ConsistencyArgs, Context, Key, print};
 use super::day;
 use super::demand::demand_lines;
 use crate::cli::CliError;
@@ -44,7 +44,7 @@ pub struct Promise {
     #[arg(long)]
     quantity: Option<String>,
     #[command(flatten)]
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 }
 
 pub async fn place(context: &mut Context, order: CustomerOrder) -> Result<(), CliError> {
@@ -59,21 +59,21 @@ pub async fn place(context: &mut Context, order: CustomerOrder) -> Result<(), Cl
     context.execute(order.key, Body::PlaceCustomerOrder(place)).await
 }
 
-pub async fn promise(context: &mut Context, ask: Promise) -> Result<(), CliError> {
-    let plant_id = context.names.plant(&ask.plant).await?.plant_id;
-    let item = context.names.asset(&ask.item).await?;
-    let wanted = ask.quantity.map(|text| positive("--quantity", &text, item.scale)).transpose()?;
-    let (item_id, planning_day, consistency) = (item.asset_id, ask.on, ask.fresh.consistency());
+pub async fn promise(context: &mut Context, query: Promise) -> Result<(), CliError> {
+    let plant_id = context.names.plant(&query.plant).await?.plant_id;
+    let item = context.names.asset(&query.item).await?;
+    let wanted = query.quantity.map(|text| positive("--quantity", &text, item.scale)).transpose()?;
+    let (item_id, planning_day, consistency) = (item.asset_id, query.on, query.fresh.consistency());
     let request = api::GetPromiseRequest { plant_id, item_id, planning_day, consistency };
-    let answer = context.client.get_promise(request).await?;
-    if context.printed_json(&answer)? {
+    let response = context.client.get_promise(request).await?;
+    if context.printed_json(&response)? {
         return Ok(());
     }
-    let rows = answer.promised.iter().map(|it| vec![dates::format(it.from_day), amount(it.quantity, item.scale)]);
+    let rows = response.promised.iter().map(|it| vec![dates::format(it.from_day), amount(it.quantity, item.scale)]);
     print(&table(&[Column::Text("from"), Column::Number(PROMISED)], rows))?;
     let Some(wanted) = wanted else { return Ok(()) };
     let what = format!("{} {}", amount(wanted, item.scale), item.code);
-    match answer.promised.iter().find(|it| it.quantity >= wanted) {
+    match response.promised.iter().find(|it| it.quantity >= wanted) {
         Some(it) => print(&format!("{what} can be promised for {}", dates::format(it.from_day))),
         None => print(&format!("{what} must be made or bought first: see `plan requirements --what-if`")),
     }

@@ -49,20 +49,20 @@ enum List {
     Suppliers,
 }
 
-pub async fn describe(context: &mut Context, said: Describe) -> Result<(), CliError> {
-    let asset = context.names.asset(&said.asset).await?;
+pub async fn describe(context: &mut Context, args: Describe) -> Result<(), CliError> {
+    let asset = context.names.asset(&args.asset).await?;
     let item = context.names.item(asset.asset_id).await?;
     let currency = context.names.asset_by_id(item.currency_asset_id).await?;
-    let is_said = |list, texts: &[String]| !texts.is_empty() || said.without.contains(&list);
+    let is_given = |list, texts: &[String]| !texts.is_empty() || args.without.contains(&list);
 
     let mut units = item.details.and_then(|details| details.units).unwrap_or_default();
-    let has_units = said.unit.is_some() || is_said(List::Conversions, &said.conversions);
-    units.stock_unit = said.unit.unwrap_or(units.stock_unit);
-    if is_said(List::Conversions, &said.conversions) {
+    let has_units = args.unit.is_some() || is_given(List::Conversions, &args.conversions);
+    units.stock_unit = args.unit.unwrap_or(units.stock_unit);
+    if is_given(List::Conversions, &args.conversions) {
         units.conversions.clear();
     }
     check("--unit", &units)?;
-    for text in &said.conversions {
+    for text in &args.conversions {
         const OPTION: &str = "--conversion";
         let wrong = || CliError::Usage { option: OPTION, reason: format!("{text:?} is not in the form UNIT=QUANTITY") };
         let (unit, quantity) =
@@ -72,21 +72,21 @@ pub async fn describe(context: &mut Context, said: Describe) -> Result<(), CliEr
         check(OPTION, &units)?;
     }
     let mut substitutes = Vec::new();
-    for text in &said.substitutes {
+    for text in &args.substitutes {
         substitutes.push(substitute(context, text, &asset, &units).await?);
     }
     let suppliers =
-        said.suppliers.iter().map(|text| supplier(text, &asset, &units, &currency)).collect::<Result<_, _>>()?;
+        args.suppliers.iter().map(|text| supplier(text, &asset, &units, &currency)).collect::<Result<_, _>>()?;
     let describe = api::DescribeItem {
         asset_id: asset.asset_id,
-        name: said.name,
-        description: said.description,
+        name: args.name,
+        description: args.description,
         units: has_units.then_some(units),
-        substitutes: is_said(List::Substitutes, &said.substitutes).then_some(api::Substitutes { substitutes }),
-        suppliers: is_said(List::Suppliers, &said.suppliers).then_some(api::Suppliers { suppliers }),
+        substitutes: is_given(List::Substitutes, &args.substitutes).then_some(api::Substitutes { substitutes }),
+        suppliers: is_given(List::Suppliers, &args.suppliers).then_some(api::Suppliers { suppliers }),
         fine_cost: None,
     };
-    context.execute(said.key, api::command::Body::DescribeItem(Box::new(describe))).await
+    context.execute(args.key, api::command::Body::DescribeItem(Box::new(describe))).await
 }
 
 /// Validates units as a node would. This is done locally because the other options are parsed with these units.
@@ -152,14 +152,14 @@ pub async fn print_details(context: &mut Context, item: &api::Item) -> Result<()
         let other = context.names.asset_by_id(it.item_id).await?;
         substitutes.push(format!("{} {} for {}", amount(it.quantity, other.scale), other.code, quantity(it.per)));
     }
-    let said = [
+    let args = [
         ("description", details.description.clone()),
         ("other units", conversions.join(", ")),
         ("substitutes", substitutes.join(", ")),
     ];
-    let said: Vec<_> = said.into_iter().filter(|(_, text)| !text.is_empty()).collect();
-    if !said.is_empty() {
-        print(&list(said))?;
+    let args: Vec<_> = args.into_iter().filter(|(_, text)| !text.is_empty()).collect();
+    if !args.is_empty() {
+        print(&list(args))?;
     }
     if details.suppliers.is_empty() {
         return Ok(());

@@ -3,7 +3,7 @@
 use super::super::send::send_error;
 use super::super::{Context, Key, print, words};
 use super::day;
-use super::requirements::Trial;
+use super::requirements::WhatIfArgs;
 use crate::cli::CliError;
 use crate::cli::ctl::rejection;
 use crate::client::firming::{self, Firming, FirmingError};
@@ -33,7 +33,7 @@ pub struct Firm {
     #[arg(long)]
     allow_over_issue: bool,
     #[command(flatten)]
-    trial: Trial,
+    assumptions: WhatIfArgs,
     #[command(flatten)]
     key: Key,
 }
@@ -53,9 +53,9 @@ pub async fn run(context: &mut Context, firm: Firm) -> Result<(), CliError> {
         output_location_id: firm.output_location,
         backflush: firm.backflush,
         allow_over_issue: firm.allow_over_issue,
-        versions: firm.trial.read(context).await?,
-        expedited: firm.trial.expedited,
-        substituted: firm.trial.substituted,
+        versions: firm.assumptions.read(context).await?,
+        expedited: firm.assumptions.expedited,
+        substituted: firm.assumptions.substituted,
     };
     let outcome = firming.run(&context.client, &plan, id).await.map_err(|error| match error {
         FirmingError::Client(error) => send_error(error, id),

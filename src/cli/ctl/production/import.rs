@@ -61,7 +61,7 @@ pub struct Import {
     encoding: Option<&'static Encoding>,
     /// How to handle stock of parts that are neither in a bill of materials nor existing items
     #[arg(long, value_enum, value_name = "CHOICE")]
-    unknown_parts: Option<Unknown>,
+    unknown_parts: Option<UnknownPartsChoice>,
     /// Lead time of new purchased items, in working days
     #[arg(long, default_value_t = 0)]
     lead_days: u32,
@@ -85,7 +85,7 @@ enum Mark {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-enum Unknown {
+enum UnknownPartsChoice {
     /// Create them as new parts
     Add,
     /// Ignore them
@@ -124,8 +124,8 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
         }),
         encoding: import.encoding,
         unknown_parts: import.unknown_parts.map(|choice| match choice {
-            Unknown::Add => UnknownParts::Add,
-            Unknown::Skip => UnknownParts::Skip,
+            UnknownPartsChoice::Add => UnknownParts::Add,
+            UnknownPartsChoice::Skip => UnknownParts::Skip,
         }),
         lead_days: import.lead_days,
         lot_tracked: import.lot_tracked,

@@ -3,7 +3,7 @@
 use super::super::pages::PageArgs;
 use super::super::values::{parse, positive};
 use super::super::words::{self, Source};
-use super::super::{Context, Fresh, Key, print};
+use super::super::{ConsistencyArgs, Context, Key, print};
 use super::{day, details};
 use crate::cli::CliError;
 use crate::cli::table::{Column, FINE_PLACES, amount, fine_amount, table};
@@ -22,7 +22,7 @@ pub enum Verb {
         /// Item code or id
         asset: String,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// Show the rolled-up unit cost of an item and its components, split into materials and operations
     Cost {
@@ -32,14 +32,14 @@ pub enum Verb {
         #[arg(long, value_parser = day, value_name = "DATE")]
         on: i32,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List items
     List {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -127,29 +127,31 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 return context.execute(define.key, define_item).await;
             }
             let describe = api::DescribeItem { asset_id: asset.asset_id, fine_cost, ..api::DescribeItem::default() };
-            define_finely(context, define.key, define_item, describe).await
+            define_with_fine_cost(context, define.key, define_item, describe).await
         }
         Verb::Describe(describe) => details::describe(context, describe).await,
         Verb::Get { asset, fresh } => {
             let asset_id = context.names.asset(&asset).await?.asset_id;
             let request = api::GetItemRequest { asset_id, consistency: fresh.consistency() };
-            let answer = context.client.get_item(request).await?;
-            if context.printed_json(&answer)? {
+            let response = context.client.get_item(request).await?;
+            if context.printed_json(&response)? {
                 return Ok(());
             }
-            print_items(context, answer.item.as_slice()).await?;
-            details::print_details(context, &answer.item.unwrap_or_default()).await
+            print_items(context, response.item.as_slice()).await?;
+            details::print_details(context, &response.item.unwrap_or_default()).await
         }
         Verb::Cost { asset, on: on_day, fresh } => {
             let product_id = context.names.asset(&asset).await?.asset_id;
             let request = api::RollUpCostRequest { product_id, on_day, consistency: fresh.consistency() };
-            let answer = context.client.roll_up_cost(request).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_costs(context, &answer).await }
+            let response = context.client.roll_up_cost(request).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_costs(context, &response).await }
         }
         Verb::List { page, fresh } => {
             let (client, consistency) = (context.client.clone(), fresh.consistency());
             let fetch = async |page| client.list_items(api::ListItemsRequest { page: Some(page), consistency }).await;
-            context.print_pages(&page, fetch, async |context, answer| print_items(context, &answer.items).await).await
+            context
+                .print_pages(&page, fetch, async |context, response| print_items(context, &response.items).await)
+                .await
         }
     }
 }
@@ -164,7 +166,7 @@ fn cost(text: &str, scale: u32) -> Result<(u64, Option<u64>), CliError> {
 }
 
 /// Defines an item and, if that succeeds, sets its high-precision cost with a second command.
-async fn define_finely(
+async fn define_with_fine_cost(
     context: &mut Context,
     key: Key,
     define: api::command::Body,
@@ -178,18 +180,18 @@ async fn define_finely(
     }
     let id = key.id.unwrap_or_else(crate::client::random_id);
     let command = |id, body| api::Command { id: id_to_bytes(id), linked: false, body: Some(body) };
-    let mut told = context.client.execute(command(id, define)).await?;
-    if told.rejection == 0 {
+    let mut result = context.client.execute(command(id, define)).await?;
+    if result.rejection == 0 {
         let second = context.client.execute(command(derived_id(&[b"fine cost", &id_to_bytes(id)]), describe)).await?;
-        told = if second.rejection == 0 { told } else { second };
+        result = if second.rejection == 0 { result } else { second };
     }
-    context.report(&told, None).await
+    context.report(&result, None).await
 }
 
-async fn print_costs(context: &mut Context, answer: &api::RollUpCostResponse) -> Result<(), CliError> {
-    let currency = context.names.asset_by_id(answer.currency_asset_id).await?;
+async fn print_costs(context: &mut Context, response: &api::RollUpCostResponse) -> Result<(), CliError> {
+    let currency = context.names.asset_by_id(response.currency_asset_id).await?;
     let mut rows = Vec::new();
-    for cost in &answer.costs {
+    for cost in &response.costs {
         let asset = context.names.asset_by_id(cost.asset_id).await?;
         let mut lot = amount(cost.lot, asset.scale);
         let [mut materials, operations, mut total] =

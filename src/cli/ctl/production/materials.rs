@@ -1,6 +1,6 @@
 //! `ctl production work-order require`, `substitute` and `cost`: deviations from the bill of materials, and their cost.
 
-use super::super::{Context, Fresh, Key};
+use super::super::{ConsistencyArgs, Context, Key};
 use super::settings::{split, unknown};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
@@ -38,7 +38,7 @@ pub enum Verb {
         /// Work order id
         work_order: u64,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -79,13 +79,13 @@ pub async fn material(context: &mut Context, option: &'static str, text: &str) -
     Ok(api::Material { component_id: component.asset_id, quantity, lot: lot.unwrap_or_default().to_owned() })
 }
 
-async fn cost(context: &mut Context, work_order_id: u64, fresh: Fresh) -> Result<(), CliError> {
+async fn cost(context: &mut Context, work_order_id: u64, fresh: ConsistencyArgs) -> Result<(), CliError> {
     let request = api::GetWorkOrderRequest { work_order_id, consistency: fresh.consistency(), with_standard: true };
-    let answer = context.client.get_work_order(request).await?;
-    if context.printed_list_json(&answer)? {
+    let response = context.client.get_work_order(request).await?;
+    if context.printed_list_json(&response)? {
         return Ok(());
     }
-    let detail = answer.work_order.unwrap_or_default();
+    let detail = response.work_order.unwrap_or_default();
     let currency = context.names.currency_of(detail.work_order.unwrap_or_default().product_id).await?;
     let money = |[should, did]: [i128; 2]| [should, did, did - should].map(|it| amount(it, currency.scale));
     let mut components: Vec<u32> = detail.standard.iter().map(|it| it.component_id).collect();

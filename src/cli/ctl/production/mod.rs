@@ -20,7 +20,7 @@ mod work_order;
 
 pub(super) use self::materials::material;
 pub use self::plant::weekdays;
-use super::{Context, Fresh};
+use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
 use crate::client::dates;
 
@@ -56,7 +56,7 @@ pub enum Noun {
         /// Plant name or id
         plant: String,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -68,7 +68,7 @@ pub async fn run(context: &mut Context, noun: Noun) -> Result<(), CliError> {
         Noun::WorkOrder(verb) => work_order::run(context, *verb).await,
         Noun::Plan(verb) => plan::run(context, *verb).await,
         Noun::CustomerOrder(order) => customer_order::place(context, *order).await,
-        Noun::Promise(ask) => customer_order::promise(context, *ask).await,
+        Noun::Promise(query) => customer_order::promise(context, *query).await,
         Noun::Purchase(verb) => purchase::run(context, *verb).await,
         Noun::Import(import) => import::run(context, *import).await,
         Noun::State { plant, fresh } => state::run(context, &plant, fresh).await,

@@ -2,10 +2,10 @@
 
 use super::super::pages::PageArgs;
 use super::super::words;
-use super::super::{Context, Fresh, Key, print};
+use super::super::{ConsistencyArgs, Context, Key, print};
 use super::demand::demand_lines;
 use super::firm::{self, Firm};
-use super::requirements::{self, Ask};
+use super::requirements::{self, RequirementsArgs};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
 use crate::client::{api, dates};
@@ -50,7 +50,7 @@ pub enum Verb {
         /// Plan name or id
         plan: String,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List plans that are not closed
     List {
@@ -60,19 +60,19 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// Calculate what must be made and bought, when, and for which demand line, without changing anything
-    Requirements(Ask),
+    Requirements(RequirementsArgs),
     /// Calculate which demand lines cannot be met on time, which items delay them, and their earliest feasible dates
-    Shortages(Ask),
+    Shortages(RequirementsArgs),
     /// Calculate requirements and list only the proposed orders, with suppliers and prices; supports CSV and XLSX
     /// output
-    Orders(Ask),
+    Orders(RequirementsArgs),
     /// Calculate the load on each work centre and compare it with the capacity
-    Load(super::capacity::Scheduled),
+    Load(super::capacity::ScheduleArgs),
     /// Calculate a finite-capacity schedule with each order's completion date
-    Schedule(super::capacity::Scheduled),
+    Schedule(super::capacity::ScheduleArgs),
     /// Calculate requirements and create the planned work orders and planned purchases
     Firm(Firm),
     /// Close a plan; its existing orders are kept
@@ -102,8 +102,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Show { plan, fresh } => {
             let plan_id = context.names.plan(&plan).await?.plan_id;
             let request = api::GetPlanRequest { plan_id, consistency: fresh.consistency() };
-            let answer = context.client.get_plan(request).await?;
-            if context.printed_json(&answer)? { Ok(()) } else { print_plan(context, &answer).await }
+            let response = context.client.get_plan(request).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print_plan(context, &response).await }
         }
         Verb::List { plant, page, fresh } => {
             let plant_id = match plant {
@@ -113,13 +113,15 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let (client, consistency) = (context.client.clone(), fresh.consistency());
             let fetch =
                 async |page| client.list_plans(api::ListPlansRequest { plant_id, page: Some(page), consistency }).await;
-            context.print_pages(&page, fetch, async |context, answer| print_plans(context, &answer.plans).await).await
+            context
+                .print_pages(&page, fetch, async |context, response| print_plans(context, &response.plans).await)
+                .await
         }
-        Verb::Requirements(ask) => requirements::show(context, ask).await,
-        Verb::Shortages(ask) => requirements::show_shortages(context, ask).await,
-        Verb::Orders(ask) => requirements::show_orders(context, ask).await,
-        Verb::Load(asked) => super::capacity::show_load(context, asked).await,
-        Verb::Schedule(asked) => super::capacity::show_schedule(context, asked).await,
+        Verb::Requirements(query) => requirements::show(context, query).await,
+        Verb::Shortages(query) => requirements::show_shortages(context, query).await,
+        Verb::Orders(query) => requirements::show_orders(context, query).await,
+        Verb::Load(args) => super::capacity::show_load(context, args).await,
+        Verb::Schedule(args) => super::capacity::show_schedule(context, args).await,
         Verb::Firm(firm) => firm::run(context, firm).await,
         Verb::Close { plan, key } => {
             let plan_id = context.names.plan(&plan).await?.plan_id;
@@ -146,13 +148,13 @@ async fn add(context: &mut Context, plan: &str, demand: &[String], key: Key) -> 
     context.execute(key, Body::SetPlanLines(add)).await
 }
 
-async fn print_plan(context: &mut Context, answer: &api::GetPlanResponse) -> Result<(), CliError> {
-    print_plans(context, answer.plan.as_slice()).await?;
-    if answer.lines.is_empty() {
+async fn print_plan(context: &mut Context, response: &api::GetPlanResponse) -> Result<(), CliError> {
+    print_plans(context, response.plan.as_slice()).await?;
+    if response.lines.is_empty() {
         return Ok(());
     }
     let mut rows = Vec::new();
-    for line in &answer.lines {
+    for line in &response.lines {
         let product = context.names.asset_by_id(line.product_id).await?;
         let [quantity, delivered] = [line.quantity, line.delivered].map(|number| amount(number, product.scale));
         rows.push(vec![line.line_id.to_string(), product.code, quantity, delivered, dates::format(line.due_day)]);

@@ -1,7 +1,7 @@
 //! `ctl production plant`: defines and shows plants and their calendars.
 
 use super::super::pages::PageArgs;
-use super::super::{Context, Fresh, Key, print};
+use super::super::{ConsistencyArgs, Context, Key, print};
 use super::{capacity, day};
 use crate::cli::CliError;
 use crate::cli::table::{Column, list};
@@ -59,20 +59,20 @@ pub enum Verb {
         /// Plant name or id
         plant: String,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List plants
     List {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
 fn weekday(text: &str) -> Result<u32, String> {
-    let place = WEEKDAYS.iter().position(|day| day.eq_ignore_ascii_case(text.trim()));
-    place.map(|place| place as u32).ok_or_else(|| format!("expected one of {}", WEEKDAYS.join(", ")))
+    let index = WEEKDAYS.iter().position(|day| day.eq_ignore_ascii_case(text.trim()));
+    index.map(|index| index as u32).ok_or_else(|| format!("expected one of {}", WEEKDAYS.join(", ")))
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
@@ -100,16 +100,16 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Get { plant, fresh } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
             let request = api::GetPlantRequest { plant_id, consistency: fresh.consistency() };
-            let answer = context.client.get_plant(request).await?;
-            if context.printed_json(&answer)? {
+            let response = context.client.get_plant(request).await?;
+            if context.printed_json(&response)? {
                 return Ok(());
             }
-            answer.plant.map_or(Ok(()), |plant| print(&list(described(&plant))))
+            response.plant.map_or(Ok(()), |plant| print(&list(described(&plant))))
         }
         Verb::List { page, fresh } => {
             let (client, consistency) = (context.client.clone(), fresh.consistency());
             let fetch = async |page| client.list_plants(api::ListPlantsRequest { page: Some(page), consistency }).await;
-            context.print_pages(&page, fetch, async |context, answer| print_plants(context, &answer.plants)).await
+            context.print_pages(&page, fetch, async |context, response| print_plants(context, &response.plants)).await
         }
     }
 }
@@ -120,7 +120,7 @@ fn locations(plant: &api::Plant) -> String {
 
 /// Formats the weekdays whose bits are set.
 pub fn weekdays(bits: u32) -> String {
-    let days = WEEKDAYS.iter().enumerate().filter(|(place, _)| bits >> place & 1 == 1);
+    let days = WEEKDAYS.iter().enumerate().filter(|(index, _)| bits >> index & 1 == 1);
     days.map(|(_, day)| *day).collect::<Vec<_>>().join(" ")
 }
 

@@ -1,7 +1,7 @@
 //! `ctl production purchase`: shows, receives and closes purchases.
 
 use super::super::pages::PageArgs;
-use super::super::{Context, Fresh, Key};
+use super::super::{ConsistencyArgs, Context, Key};
 use super::purchase_order;
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
@@ -18,7 +18,7 @@ pub enum Verb {
         /// Purchase id
         purchase: u64,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List a plant's open purchases
     List {
@@ -33,7 +33,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// Record a receipt against a purchase. The purchase closes when it is fully received
     Receive {
@@ -77,11 +77,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Order(verb) => purchase_order::run(context, verb).await,
         Verb::Get { purchase: purchase_id, fresh } => {
             let request = api::GetPurchaseRequest { purchase_id, consistency: fresh.consistency() };
-            let answer = context.client.get_purchase(request).await?;
-            if context.printed_json(&answer)? {
+            let response = context.client.get_purchase(request).await?;
+            if context.printed_json(&response)? {
                 Ok(())
             } else {
-                print_purchases(context, answer.purchase.as_slice()).await
+                print_purchases(context, response.purchase.as_slice()).await
             }
         }
         Verb::List { plant, plan, item, page, fresh } => {
@@ -101,13 +101,15 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 client.list_purchases(request).await
             };
             context
-                .print_pages(&page, fetch, async |context, answer| print_purchases(context, &answer.purchases).await)
+                .print_pages(&page, fetch, async |context, response| {
+                    print_purchases(context, &response.purchases).await
+                })
                 .await
         }
         Verb::Receive { purchase: purchase_id, quantity, from, lot, key } => {
             let request = api::GetPurchaseRequest { purchase_id, consistency: None };
             let item_id = match context.client.get_purchase(request).await {
-                Ok(answer) => answer.purchase.unwrap_or_default().item_id,
+                Ok(response) => response.purchase.unwrap_or_default().item_id,
                 // The purchase may have been closed by an earlier attempt of this command. A retry must still get its
                 // result.
                 Err(error) => planned_item(context, key, purchase_id).await?.ok_or(error)?,
@@ -131,8 +133,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 /// Returns the item of a closed purchase from the event that planned it, provided that a command with this key has a
 /// result after that event.
 async fn planned_item(context: &Context, key: Key, purchase_id: u64) -> Result<Option<u32>, CliError> {
-    let answered = context.answered_before(key).await?.and_then(|result| result.position);
-    if answered.is_none_or(|position| position.sequence <= purchase_id) || purchase_id == 0 {
+    let earlier = context.earlier_production_result(key).await?.and_then(|result| result.position);
+    if earlier.is_none_or(|position| position.sequence <= purchase_id) || purchase_id == 0 {
         return Ok(None);
     }
     let event = context.client.record_events(purchase_id).await?.into_iter().next();

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use super::super::{Context, Fresh, print};
+use super::super::{ConsistencyArgs, Context, print};
 use super::day;
 use super::demand::demand_lines;
 use super::settings::{number, split};
@@ -15,7 +15,7 @@ use api::RequirementsPart as Part;
 /// The options of a requirements calculation.
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("whose").required(true))]
-pub struct Ask {
+pub struct RequirementsArgs {
     /// Plan to calculate together with all firmed plans; it may be a draft (name or id)
     #[arg(group = "whose")]
     plan: Option<String>,
@@ -26,7 +26,7 @@ pub struct Ask {
     #[arg(long, value_parser = day, value_name = "DATE")]
     on: i32,
     #[command(flatten)]
-    trial: Trial,
+    assumptions: WhatIfArgs,
     /// Additional demand that is not in any plan, such as LAMP=10,due=2027-02-01 (repeatable)
     #[arg(long, value_name = "ITEM=QUANTITY,due=DATE")]
     what_if: Vec<String>,
@@ -43,12 +43,12 @@ pub struct Ask {
     #[arg(long, default_value_t = 10)]
     pegs: u32,
     #[command(flatten)]
-    fresh: Fresh,
+    fresh: ConsistencyArgs,
 }
 
 /// The what-if assumptions of a calculation.
 #[derive(Debug, clap::Args)]
-pub struct Trial {
+pub struct WhatIfArgs {
     /// Use this version of an item's bill of materials (repeatable)
     #[arg(long = "by-version", value_name = "ITEM=VERSION")]
     versions: Vec<String>,
@@ -60,7 +60,7 @@ pub struct Trial {
     pub substituted: bool,
 }
 
-impl Trial {
+impl WhatIfArgs {
     /// Parses the bill of materials versions given with `--by-version`.
     pub async fn read(&self, context: &mut Context) -> Result<Vec<api::ChosenVersion>, CliError> {
         const OPTION: &str = "--by-version";
@@ -77,47 +77,47 @@ impl Trial {
     }
 }
 
-pub async fn show(context: &mut Context, ask: Ask) -> Result<(), CliError> {
-    let answer = calculate(context, ask, &[], 0).await?;
-    if context.printed_json(&answer)? {
+pub async fn show(context: &mut Context, query: RequirementsArgs) -> Result<(), CliError> {
+    let response = calculate(context, query, &[], 0).await?;
+    if context.printed_json(&response)? {
         return Ok(());
     }
-    let plans = Plans::of(context, answer.plant_id).await?;
-    print_heading(context, &answer).await?;
-    print_orders(context, &plans, &answer).await?;
-    more(answer.orders_truncated)?;
-    print_shortages(context, &plans, &answer.shortages).await?;
-    more(answer.shortages_truncated)?;
-    print_advice(context, &answer.advice).await?;
-    more(answer.advice_truncated)?;
-    print_substitutes(context, &answer.substitutes).await?;
-    more(answer.substitutes_truncated)?;
-    print_items(context, &plans, &answer.items).await?;
-    more(answer.items_truncated)
+    let plans = Plans::of(context, response.plant_id).await?;
+    print_heading(context, &response).await?;
+    print_orders(context, &plans, &response).await?;
+    more(response.orders_truncated)?;
+    print_shortages(context, &plans, &response.shortages).await?;
+    more(response.shortages_truncated)?;
+    print_advice(context, &response.advice).await?;
+    more(response.advice_truncated)?;
+    print_substitutes(context, &response.substitutes).await?;
+    more(response.substitutes_truncated)?;
+    print_items(context, &plans, &response.items).await?;
+    more(response.items_truncated)
 }
 
-pub async fn show_shortages(context: &mut Context, ask: Ask) -> Result<(), CliError> {
-    let answer = calculate(context, ask, &[Part::Shortages], 0).await?;
-    if context.printed_json(&answer)? {
+pub async fn show_shortages(context: &mut Context, query: RequirementsArgs) -> Result<(), CliError> {
+    let response = calculate(context, query, &[Part::Shortages], 0).await?;
+    if context.printed_json(&response)? {
         return Ok(());
     }
-    let plans = Plans::of(context, answer.plant_id).await?;
-    print_heading(context, &answer).await?;
-    if answer.shortages.is_empty() {
+    let plans = Plans::of(context, response.plant_id).await?;
+    print_heading(context, &response).await?;
+    if response.shortages.is_empty() {
         return print("no shortages: all demand can be met on time");
     }
-    print_shortages(context, &plans, &answer.shortages).await?;
-    more(answer.shortages_truncated)
+    print_shortages(context, &plans, &response.shortages).await?;
+    more(response.shortages_truncated)
 }
 
 /// Prints all proposed work orders, purchases and transfers as one table.
-pub async fn show_orders(context: &mut Context, ask: Ask) -> Result<(), CliError> {
-    let answer = calculate(context, ask, &[Part::Orders], 0).await?;
-    if context.printed_list_json(&answer)? {
+pub async fn show_orders(context: &mut Context, query: RequirementsArgs) -> Result<(), CliError> {
+    let response = calculate(context, query, &[Part::Orders], 0).await?;
+    if context.printed_list_json(&response)? {
         return Ok(());
     }
     let (mut rows, mut currencies) = (Vec::new(), BTreeMap::new());
-    for order in &answer.orders {
+    for order in &response.orders {
         let item = context.names.asset_by_id(order.item_id).await?;
         let from = Some(order.supplier_account_id.max(order.from_location_id)).filter(|id| *id != 0);
         let mut row = vec![action(order).to_owned(), item.code, amount(order.quantity, item.scale)];
@@ -136,7 +136,7 @@ pub async fn show_orders(context: &mut Context, ask: Ask) -> Result<(), CliError
     let [what, item, begin, due, currency] = ["what", "item", "begin", "due", "currency"].map(Column::Text);
     let [quantity, from, price] = ["quantity", "from", "one costs"].map(Column::Number);
     context.print_table(&[what, item, quantity, begin, due, from, price, currency], rows)?;
-    warn_if_cut(answer.orders_truncated);
+    warn_if_cut(response.orders_truncated);
     Ok(())
 }
 
@@ -158,41 +158,41 @@ pub fn warn_if_cut(truncated: bool) {
 /// Runs the calculation and returns the given parts of the result, or the default parts if `parts` is empty.
 pub async fn calculate(
     context: &mut Context,
-    ask: Ask,
+    query: RequirementsArgs,
     parts: &[Part],
     ahead_days: u32,
 ) -> Result<api::GetRequirementsResponse, CliError> {
-    let plan_id = match ask.plan {
+    let plan_id = match query.plan {
         Some(plan) => context.names.plan(&plan).await?.plan_id,
         None => 0,
     };
-    let plant_id = match ask.plant {
+    let plant_id = match query.plant {
         Some(plant) => context.names.plant(&plant).await?.plant_id,
         None => 0,
     };
-    let mut what_if = demand_lines(context, "--what-if", &ask.what_if).await?;
+    let mut what_if = demand_lines(context, "--what-if", &query.what_if).await?;
     let last = what_if.iter().map(|line| line.line_id).max().unwrap_or_default();
     for (line, after) in what_if.iter_mut().filter(|line| line.line_id == 0).zip(1..) {
         line.line_id = last.saturating_add(after);
     }
     let mut item_ids = Vec::new();
-    for item in &ask.items {
+    for item in &query.items {
         item_ids.push(context.names.asset(item).await?.asset_id);
     }
     let request = api::GetRequirementsRequest {
         plant_id,
         plan_id,
         what_if,
-        versions: ask.trial.read(context).await?,
-        planning_day: ask.on,
-        bucket_days: ask.bucket_days,
-        bucket_count: ask.buckets,
+        versions: query.assumptions.read(context).await?,
+        planning_day: query.on,
+        bucket_days: query.bucket_days,
+        bucket_count: query.buckets,
         item_ids,
-        pegs_max: ask.pegs,
+        pegs_max: query.pegs,
         parts: parts.iter().map(|part| (*part).into()).collect(),
-        consistency: ask.fresh.consistency(),
-        expedited: ask.trial.expedited,
-        substituted: ask.trial.substituted,
+        consistency: query.fresh.consistency(),
+        expedited: query.assumptions.expedited,
+        substituted: query.assumptions.substituted,
         ahead_days,
     };
     Ok(context.client.get_requirements(request).await?)
@@ -255,21 +255,25 @@ fn more(truncated: bool) -> Result<(), CliError> {
     if truncated { print("… and more") } else { Ok(()) }
 }
 
-async fn print_heading(context: &mut Context, answer: &api::GetRequirementsResponse) -> Result<(), CliError> {
-    let plant = context.names.plant_by_id(answer.plant_id).await?.name;
-    print(&format!("{plant}, planning date {}, at sequence {}", dates::format(answer.planning_day), answer.computed_at))
+async fn print_heading(context: &mut Context, response: &api::GetRequirementsResponse) -> Result<(), CliError> {
+    let plant = context.names.plant_by_id(response.plant_id).await?.name;
+    print(&format!(
+        "{plant}, planning date {}, at sequence {}",
+        dates::format(response.planning_day),
+        response.computed_at
+    ))
 }
 
 /// Prints the proposed work orders, purchases and transfers from other plants, as one table each.
 async fn print_orders(
     context: &mut Context,
     plans: &Plans,
-    answer: &api::GetRequirementsResponse,
+    response: &api::GetRequirementsResponse,
 ) -> Result<(), CliError> {
     for what in ["make", "buy", "transfer"] {
         let made = what == "make";
         let mut rows = Vec::new();
-        for order in answer.orders.iter().filter(|order| action(order) == what) {
+        for order in response.orders.iter().filter(|order| action(order) == what) {
             let item = context.names.asset_by_id(order.item_id).await?;
             let mut row = vec![item.code, amount(order.quantity, item.scale)];
             row.extend(order.version.map(|version| version.to_string()));
@@ -288,7 +292,7 @@ async fn print_orders(
         columns.extend([Column::Text("due"), Column::Text("not before"), Column::Text("for")]);
         print(&table(&columns, rows))?;
     }
-    if answer.orders.is_empty() { print("nothing has to be made or bought") } else { Ok(()) }
+    if response.orders.is_empty() { print("nothing has to be made or bought") } else { Ok(()) }
 }
 
 async fn print_shortages(
@@ -299,15 +303,15 @@ async fn print_shortages(
     let mut rows = Vec::new();
     for shortage in shortages {
         let item = context.names.asset_by_id(shortage.item_id).await?;
-        let asked = shortage.demand.unwrap_or_default();
+        let demand_peg = shortage.demand.unwrap_or_default();
         let mut waits_for = Vec::new();
         for id in &shortage.waits_for_item_ids {
             waits_for.push(context.names.asset_by_id(*id).await?.code);
         }
         rows.push(vec![
-            plans.cause(context, &asked).await?,
+            plans.cause(context, &demand_peg).await?,
             item.code,
-            amount(asked.quantity, item.scale),
+            amount(demand_peg.quantity, item.scale),
             dates::format(shortage.due_day),
             amount(shortage.short, item.scale),
             dates::format(shortage.feasible_day),
@@ -340,14 +344,14 @@ async fn print_advice(context: &mut Context, advice: &[api::OrderAdvice]) -> Res
             Some(Order::PurchaseId(id)) => format!("purchase {id}"),
             None => String::new(),
         };
-        let told = match it.advice {
+        let action_text = match it.advice {
             Some(Advice::ExpediteToDay(day)) => format!("expedite to {}", dates::format(day)),
             Some(Advice::PostponeToDay(day)) => format!("postpone to {}", dates::format(day)),
             Some(Advice::ReduceTo(quantity)) => format!("reduce to {}", amount(quantity, item.scale)),
             Some(Advice::Cancel(_)) => "cancel".to_owned(),
             None => String::new(),
         };
-        rows.push(vec![order, item.code, amount(it.quantity, item.scale), dates::format(it.due_day), told]);
+        rows.push(vec![order, item.code, amount(it.quantity, item.scale), dates::format(it.due_day), action_text]);
     }
     if rows.is_empty() {
         return Ok(());

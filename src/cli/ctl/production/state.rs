@@ -1,14 +1,14 @@
 //! `ctl production state`: an overview of one plant.
 
 use super::super::inventory::print_stock;
-use super::super::{Context, Fresh, print, words};
+use super::super::{ConsistencyArgs, Context, print, words};
 use super::purchase::print_purchases;
 use super::work_order::print_orders;
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
 use crate::client::{api, dates};
 
-pub async fn run(context: &mut Context, plant: &str, fresh: Fresh) -> Result<(), CliError> {
+pub async fn run(context: &mut Context, plant: &str, fresh: ConsistencyArgs) -> Result<(), CliError> {
     let plant_id = context.names.plant(plant).await?.plant_id;
     let request = api::GetProductionStateRequest { plant_id, consistency: fresh.consistency() };
     let state = context.client.get_production_state(request).await?;
@@ -32,7 +32,7 @@ pub async fn run(context: &mut Context, plant: &str, fresh: Fresh) -> Result<(),
     more(state.purchases_truncated)?;
     print_shortages(context, &state.shortages).await?;
     more(state.shortages_truncated)?;
-    print_making(context, &state.work_in_progress).await?;
+    print_work_in_progress(context, &state.work_in_progress).await?;
     more(state.work_in_progress_truncated)?;
     print_stock(context, &state.stock).await?;
     more(state.stock_truncated)
@@ -91,9 +91,9 @@ async fn print_operations(context: &mut Context, orders: &[api::WorkOrderDetail]
     let mut rows = Vec::new();
     for detail in orders {
         let order = detail.work_order.clone().unwrap_or_default();
-        for (place, operation) in detail.operations.iter().enumerate() {
+        for (index, operation) in detail.operations.iter().enumerate() {
             let scale = context.names.asset_by_id(order.product_id).await?.scale;
-            let mut row = vec![order.work_order_id.to_string(), place.to_string(), operation.work_centre.clone()];
+            let mut row = vec![order.work_order_id.to_string(), index.to_string(), operation.work_centre.clone()];
             row.extend([operation.good, operation.scrap, operation.waiting].map(|units| amount(units, scale)));
             rows.push(row);
         }
@@ -125,7 +125,7 @@ async fn print_shortages(context: &mut Context, shortages: &[api::MaterialShorta
     print(&table(&[Column::Number("work order"), Column::Text("missing"), Column::Number("quantity")], rows))
 }
 
-async fn print_making(context: &mut Context, making: &[api::WorkInProgress]) -> Result<(), CliError> {
+async fn print_work_in_progress(context: &mut Context, making: &[api::WorkInProgress]) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for made in making {
         let product = context.names.asset_by_id(made.product_id).await?;

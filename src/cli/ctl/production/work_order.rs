@@ -3,7 +3,7 @@
 use super::super::pages::PageArgs;
 use super::super::values::{parse, positive};
 use super::super::words::{self, WorkOrderState};
-use super::super::{Context, Fresh, Key, print};
+use super::super::{ConsistencyArgs, Context, Key, print};
 use super::day;
 use super::materials::{self, material};
 use crate::cli::CliError;
@@ -122,7 +122,7 @@ pub enum Verb {
         /// Work order id
         work_order: u64,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
     /// List a plant's work orders
     List {
@@ -140,7 +140,7 @@ pub enum Verb {
         #[command(flatten)]
         page: PageArgs,
         #[command(flatten)]
-        fresh: Fresh,
+        fresh: ConsistencyArgs,
     },
 }
 
@@ -265,11 +265,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Get { work_order: work_order_id, fresh } => {
             let request =
                 api::GetWorkOrderRequest { work_order_id, consistency: fresh.consistency(), with_standard: false };
-            let answer = context.client.get_work_order(request).await?;
-            if context.printed_json(&answer)? {
+            let response = context.client.get_work_order(request).await?;
+            if context.printed_json(&response)? {
                 return Ok(());
             }
-            match &answer.work_order {
+            match &response.work_order {
                 Some(detail) => print_detail(context, detail).await,
                 None => Ok(()),
             }
@@ -288,8 +288,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                     api::ListWorkOrdersRequest { plant_id, state, product_id, page, consistency, include_ended };
                 client.list_work_orders(request).await
             };
-            let show = async |context: &mut Context, answer: &api::ListWorkOrdersResponse| {
-                print_orders(context, answer.work_orders.iter()).await
+            let show = async |context: &mut Context, response: &api::ListWorkOrdersResponse| {
+                print_orders(context, response.work_orders.iter()).await
             };
             context.print_pages(&page, fetch, show).await
         }
@@ -376,8 +376,8 @@ async fn print_detail(context: &mut Context, detail: &api::WorkOrderDetail) -> R
     let mut rows = Vec::new();
     for order_yield in &detail.yields {
         let asset = context.names.asset_by_id(order_yield.asset_id).await?;
-        let besides = amount(order_yield.quantity, asset.scale);
-        rows.push(vec![asset.code, besides, quantity(order_yield.per)]);
+        let by_product_quantity = amount(order_yield.quantity, asset.scale);
+        rows.push(vec![asset.code, by_product_quantity, quantity(order_yield.per)]);
     }
     if !rows.is_empty() {
         print(&table(&[Column::Text("by-product"), Column::Number("quantity"), Column::Number("per")], rows))?;
@@ -385,8 +385,8 @@ async fn print_detail(context: &mut Context, detail: &api::WorkOrderDetail) -> R
     if detail.operations.is_empty() {
         return Ok(());
     }
-    let rows = detail.operations.iter().enumerate().map(|(place, operation)| {
-        let mut row = vec![place.to_string(), operation.work_centre.clone()];
+    let rows = detail.operations.iter().enumerate().map(|(index, operation)| {
+        let mut row = vec![index.to_string(), operation.work_centre.clone()];
         row.extend([operation.good, operation.scrap, operation.waiting].map(quantity));
         row
     });

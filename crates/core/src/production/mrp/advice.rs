@@ -35,14 +35,14 @@ impl Plan {
         for (section, node) in self.sections.iter().zip(&network.nodes) {
             let mut start = 0_u64;
             for lot in section.lots.clone() {
-                let place = &self.lots[lot as usize];
-                if matches!(place.origin, Origin::Order(_)) {
+                let entry = &self.lots[lot as usize];
+                if matches!(entry.origin, Origin::Order(_)) {
                     continue;
                 }
                 let span = self.span_of_lot(lot as usize);
                 let quantity = span.end - span.start;
                 let used = section.needed.saturating_sub(start).min(quantity);
-                if let Origin::Receipt(receipt) = place.origin {
+                if let Origin::Receipt(receipt) = entry.origin {
                     let rows = &self.rows[section.rows.start as usize..section.rows.end as usize];
                     let needed = rows.partition_point(|row| row.start <= start).checked_sub(1).map(|row| rows[row].day);
                     match needed.filter(|_| used > 0) {
@@ -55,7 +55,7 @@ impl Plan {
                                 advice.push((receipt, Advice::Reduce(Quantity(used))));
                             }
                             let due = situation.receipts[receipt as usize].due;
-                            advice.extend(moved(&situation.calendar, due, place.day, needed).map(|it| (receipt, it)));
+                            advice.extend(moved(&situation.calendar, due, entry.day, needed).map(|it| (receipt, it)));
                         }
                     }
                 }

@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn counting_agrees_with_walking() {
+    fn offsets_match_day_by_day_counting() {
         let weeks: [Week; 4] = [OFFICE, [true; 7], [false, false, false, false, false, false, true], {
             [true, false, true, false, true, true, false]
         }];
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ends_of_time_are_not_passed() {
+    fn out_of_range_days_return_none() {
         let calendar = Calendar::new([true; 7], &[Day(i32::MIN), Day(i32::MAX)], 1).expect("the calendar is valid");
         assert_eq!(calendar.back(Day(i32::MIN + 1), 0), Some(Day(i32::MIN + 1)));
         assert_eq!(calendar.back(Day(i32::MIN + 1), 1), None);
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn a_calendar_works_sometimes() {
+    fn calendar_requires_working_days_and_time() {
         assert_eq!(Calendar::new([false; 7], &[], 1), Err(CalendarError::NoWorkingDay));
         assert_eq!(Calendar::new(OFFICE, &[], 0), Err(CalendarError::NoWorkingTime));
     }

@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_fit_is_rounded_up_a_little() {
+    fn oversized_fractions_are_rounded_up() {
         // Coprime denominators of 89 and 61 bits.
         let (small, large) = (cost(1, (1 << 89) - 1), cost(7, (1 << 61) - 1));
         // In units of 2⁻⁶⁴, these are slightly more than 56 and slightly more than 0.
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_too_large_is_said_so() {
+    fn overflow_is_reported() {
         assert_eq!(cost(u128::MAX, 1).plus(cost(1, 1)), Err(Overflow));
         assert_eq!(cost(u128::MAX, 2).times(4), Err(Overflow));
         assert_eq!(cost(1 << 63, 1).of(Quantity(1)), Err(Overflow));

@@ -55,9 +55,9 @@ impl Levels {
         let down = || components.iter().copied().chain(yields.iter().map(|of| of.edge));
         let up = || components.iter().copied().chain(yields.iter().map(|of| of.edge.turned()));
         let mut counted = vec![true; yields.iter().map(|of| of.by_product as usize + 1).max().unwrap_or_default()];
-        for circle in [Graph::new(count, down()).strong_components(), Graph::new(count, up()).strong_components()] {
+        for scc in [Graph::new(count, down()).strong_components(), Graph::new(count, up()).strong_components()] {
             for Yield { by_product, edge } in yields {
-                counted[*by_product as usize] &= circle[edge.from as usize] != circle[edge.to as usize];
+                counted[*by_product as usize] &= scc[edge.from as usize] != scc[edge.to as usize];
             }
         }
         // Every cycle has lost its by-product edges, and the component edges alone are acyclic.

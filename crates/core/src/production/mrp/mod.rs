@@ -47,7 +47,7 @@ pub use pegging::Pegging;
 pub use plan::{
     Need, OrderIndex, Origin, Peg, Plan, PlannedOrder, Promise, Requirement, RequirementIndex, Supply, SupplyIndex,
 };
-pub use schedule::{Job, Load, Schedule, Scheduled, ScheduledStep, Scheduling, Step, UnderWay, Workshop};
+pub use schedule::{Job, Load, OpenOrder, Schedule, ScheduledJob, ScheduledStep, Scheduling, Step, Workshop};
 pub use situation::{Demand, ORDERS_MAX, PlanError, REQUIREMENTS_MAX, Receipt, STEPS_MAX, Situation, Stock};
 pub use trace::{Cause, Contribution, Downward, Share};
 

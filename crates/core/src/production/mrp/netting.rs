@@ -22,7 +22,7 @@ use crate::types::{AssetId, Quantity};
 
 /// A requirement for an item that has not been netted yet.
 #[derive(Debug, Clone, Copy)]
-struct Pending {
+struct PendingRequirement {
     quantity: u64,
     day: Day,
     need: Need,
@@ -30,7 +30,7 @@ struct Pending {
 
 /// A supply that exists without a planned order for it.
 #[derive(Debug, Clone, Copy)]
-struct Given {
+struct ExistingSupply {
     quantity: u64,
     day: Day,
     origin: Origin,
@@ -40,8 +40,8 @@ pub(super) struct Netting<'a> {
     network: &'a Network,
     situation: &'a Situation,
     /// For each item: the requirements collected before it is netted.
-    pending: Vec<Vec<Pending>>,
-    given: Vec<Vec<Given>>,
+    pending: Vec<Vec<PendingRequirement>>,
+    given: Vec<Vec<ExistingSupply>>,
     /// The number of requirements and by-products so far, counted to limit memory use.
     count: usize,
     /// The maximum number of orders: [`ORDERS_MAX`], except in tests.
@@ -101,13 +101,17 @@ impl<'a> Netting<'a> {
             stock[item] = sum(stock[item], held.quantity.0).map_err(|_| PlanError::Overflow(held.item))?;
         }
         for (given, quantity) in self.given.iter_mut().zip(stock).filter(|(_, quantity)| *quantity > 0) {
-            given.push(Given { quantity, day: today, origin: Origin::Stock });
+            given.push(ExistingSupply { quantity, day: today, origin: Origin::Stock });
         }
         for (index, receipt) in (0..).zip(&self.situation.receipts) {
             let item = self.place(receipt.item)?;
             if receipt.quantity.0 > 0 {
                 let day = receipt.due.max(today);
-                self.given[item].push(Given { quantity: receipt.quantity.0, day, origin: Origin::Receipt(index) });
+                self.given[item].push(ExistingSupply {
+                    quantity: receipt.quantity.0,
+                    day,
+                    origin: Origin::Receipt(index),
+                });
             }
         }
         Ok(())
@@ -133,7 +137,7 @@ impl<'a> Netting<'a> {
         }
         self.count_one(item)?;
         let day = day.max(self.situation.planning_date);
-        self.pending[item].push(Pending { quantity, day, need });
+        self.pending[item].push(PendingRequirement { quantity, day, need });
         Ok(())
     }
 
@@ -263,7 +267,7 @@ impl<'a> Netting<'a> {
                 Flow::Gives { by_product, quantity } if by_product.counted => {
                     self.count_one(by_product.item as usize)?;
                     let day = due.max(self.situation.planning_date);
-                    let given = Given { quantity: quantity.0, day, origin: Origin::ByProduct(order) };
+                    let given = ExistingSupply { quantity: quantity.0, day, origin: Origin::ByProduct(order) };
                     self.given[by_product.item as usize].push(given);
                 }
                 Flow::Gives { .. } => {}
@@ -274,7 +278,7 @@ impl<'a> Netting<'a> {
         Ok(())
     }
 
-    fn lay_rows(&mut self, item: usize, needs: &[Pending]) {
+    fn lay_rows(&mut self, item: usize, needs: &[PendingRequirement]) {
         let first = self.plan.rows.len() as u32;
         let mut start = 0;
         for need in needs {
@@ -287,14 +291,19 @@ impl<'a> Netting<'a> {
     }
 
     /// Merges the existing supplies and the planned orders, both sorted by day, into one list sorted by day.
-    fn lay_lots(&mut self, item: usize, given: Vec<Given>, orders: std::ops::Range<u32>) -> Result<(), PlanError> {
+    fn lay_lots(
+        &mut self,
+        item: usize,
+        given: Vec<ExistingSupply>,
+        orders: std::ops::Range<u32>,
+    ) -> Result<(), PlanError> {
         let first = self.plan.lots.len() as u32;
         let mut start = 0;
         let mut given = given.into_iter().peekable();
         let mut orders = orders.peekable();
         loop {
             let due = orders.peek().map(|order| self.plan.orders[*order as usize].due);
-            let before = |given: &Given| due.is_none_or(|due| given.day <= due);
+            let before = |given: &ExistingSupply| due.is_none_or(|due| given.day <= due);
             let (quantity, day, origin) = if let Some(given) = given.next_if(before) {
                 (given.quantity, given.day, given.origin)
             } else if let Some(index) = orders.next() {

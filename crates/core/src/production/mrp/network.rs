@@ -42,7 +42,7 @@ pub enum NetworkError {
 impl NetworkError {
     /// Formats the error, using `name` to display items.
     #[must_use]
-    pub fn told(&self, name: &dyn Fn(AssetId) -> String) -> String {
+    pub fn describe(&self, name: &dyn Fn(AssetId) -> String) -> String {
         match self {
             Self::DuplicateItem(id) => format!("item {} is defined twice", name(*id)),
             Self::UnknownItem { parent, named } => {
@@ -65,7 +65,7 @@ impl NetworkError {
 
 impl std::fmt::Display for NetworkError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.pad(&self.told(&|id| id.to_string()))
+        f.pad(&self.describe(&|id| id.to_string()))
     }
 }
 

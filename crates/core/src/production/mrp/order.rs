@@ -72,14 +72,14 @@ pub(super) struct Explosion {
 }
 
 impl Explosion {
-    /// Calls `tell` for each non-zero input and output of an order.
+    /// Calls `emit` for each non-zero input and output of an order.
     pub(super) fn each<'a>(
         &mut self,
         network: &'a Network,
         version: &'a Version,
         size: Quantity,
         due: Day,
-        mut tell: impl FnMut(Flow<'a>) -> Result<(), PlanError>,
+        mut emit: impl FnMut(Flow<'a>) -> Result<(), PlanError>,
     ) -> Result<(), PlanError> {
         self.phantoms.clear();
         let mut next = Some((version, size));
@@ -96,14 +96,14 @@ impl Explosion {
                     let all = self.phantoms.entry(network.rank[item]).or_default();
                     all.0 = sum(all.0, quantity.0).map_err(overflow)?;
                 } else {
-                    tell(Flow::Takes { item, quantity })?;
+                    emit(Flow::Takes { item, quantity })?;
                 }
             }
             for by_product in network.by_products_of(version) {
                 let overflow = |Overflow| PlanError::Overflow(network.nodes[by_product.item as usize].id);
                 let quantity = by_product.by_product.yielded(size, version.output).map_err(overflow)?;
                 if quantity.0 > 0 {
-                    tell(Flow::Gives { by_product, quantity })?;
+                    emit(Flow::Gives { by_product, quantity })?;
                 }
             }
             next = self.phantoms.pop_first().and_then(|(rank, quantity)| {

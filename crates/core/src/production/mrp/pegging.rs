@@ -63,10 +63,10 @@ impl Pegging<'_> {
 fn bound(cuts: &mut Cuts, causes_max: usize, parts_max: usize) {
     let Some(&(end, _)) = cuts.last() else { return };
     let mut seen = BTreeSet::new();
-    let mut is_told_apart = |cause: Cause| {
+    let mut is_listed = |cause: Cause| {
         cause == Cause::Others || seen.contains(&cause) || (seen.len() < causes_max && seen.insert(cause))
     };
-    let kept = cuts.iter().take(parts_max).take_while(|(_, cause)| is_told_apart(*cause)).count();
+    let kept = cuts.iter().take(parts_max).take_while(|(_, cause)| is_listed(*cause)).count();
     if kept < cuts.len() {
         cuts.truncate(kept);
         push(cuts, end, Cause::Others);
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_cut_off_stays_a_part() {
+    fn truncated_causes_become_a_remainder() {
         let [one, two, three] = [0, 1, 2].map(Cause::Demand);
         let whole = vec![(3, one), (5, two), (6, one), (9, three), (12, two)];
         let bounded = |causes, parts| {

@@ -333,8 +333,8 @@ impl Plan {
     }
 
     pub(super) fn section(&self, item: AssetId) -> Option<&Section> {
-        let place = self.sections.binary_search_by_key(&item, |section| section.id).ok()?;
-        self.sections.get(place)
+        let entry = self.sections.binary_search_by_key(&item, |section| section.id).ok()?;
+        self.sections.get(entry)
     }
 
     /// Returns a requirement's range on its item's quantity axis.
@@ -388,14 +388,14 @@ impl Plan {
     }
 
     fn show_row(&self, row: usize) -> Requirement {
-        let (place, span) = (&self.rows[row], self.span_of_row(row));
+        let (entry, span) = (&self.rows[row], self.span_of_row(row));
         let quantity = Quantity(span.end - span.start);
         Requirement {
-            item: self.sections[place.item as usize].id,
+            item: self.sections[entry.item as usize].id,
             quantity,
-            day: place.day,
-            ready: self.ready_of_row(row).max(place.day),
-            need: place.need,
+            day: entry.day,
+            ready: self.ready_of_row(row).max(entry.day),
+            need: entry.need,
         }
     }
 
@@ -406,13 +406,13 @@ impl Plan {
     }
 
     fn show_lot(&self, lot: usize) -> Supply {
-        let (place, span) = (&self.lots[lot], self.span_of_lot(lot));
+        let (entry, span) = (&self.lots[lot], self.span_of_lot(lot));
         Supply {
-            item: self.sections[place.item as usize].id,
+            item: self.sections[entry.item as usize].id,
             quantity: Quantity(span.end - span.start),
-            day: place.day,
-            ready: place.ready,
-            origin: place.origin,
+            day: entry.day,
+            ready: entry.ready,
+            origin: entry.origin,
         }
     }
 }

@@ -51,8 +51,8 @@ fn settle_item(item: usize, calendar: &Calendar, plan: &mut Plan, materials: &mu
     }
     let late = |(row, ready): (&Row, Day)| ready > row.day && row.need != Need::SafetyStock;
     if each_ready(rows, section.needed, lots).any(late) {
-        lay_anew(rows, section.needed, |row| &mut row.start, |row| (row.need == Need::SafetyStock, row.day));
-        lay_anew(lots, section.supplied, |lot| &mut lot.start, |lot| (lot.ready, lot.day, lot.origin));
+        reorder_segments(rows, section.needed, |row| &mut row.start, |row| (row.need == Need::SafetyStock, row.day));
+        reorder_segments(lots, section.supplied, |lot| &mut lot.start, |lot| (lot.ready, lot.day, lot.origin));
     }
     for (row, ready) in each_ready(rows, section.needed, lots) {
         if let Need::Order(order) = row.need {
@@ -87,7 +87,7 @@ fn each_ready<'a>(rows: &'a [Row], needed: u64, lots: &'a [Lot]) -> impl Iterato
 }
 
 /// Stably sorts adjacent segments that extend up to `end` by `key`, and recomputes their start offsets.
-fn lay_anew<T, K: Ord>(items: &mut [T], end: u64, start: impl Fn(&mut T) -> &mut u64, key: impl Fn(&T) -> K) {
+fn reorder_segments<T, K: Ord>(items: &mut [T], end: u64, start: impl Fn(&mut T) -> &mut u64, key: impl Fn(&T) -> K) {
     let mut end = end;
     for item in items.iter_mut().rev() {
         let start = start(item);

@@ -13,7 +13,7 @@ use super::calendar::{Calendar, Day};
 use super::network::Network;
 use super::plan::{OrderIndex, Origin, Plan, RequirementIndex, Supply};
 use super::situation::{PlanError, STEPS_MAX, Situation};
-use super::timeline::{Moment, Taken, Timeline};
+use super::timeline::{Bookings, Moment, Timeline};
 use super::trace::Downward;
 use crate::command::Capacity;
 use crate::types::Code;
@@ -33,12 +33,12 @@ pub struct Workshop {
     /// The capacities of the work centres that differ from the plant's calendar.
     pub capacities: BTreeMap<Code, Capacity>,
     /// The open work orders, in the order of their receipts.
-    pub under_way: Vec<UnderWay>,
+    pub open_orders: Vec<OpenOrder>,
 }
 
 /// The remaining work of an open work order.
 #[derive(Debug, Clone)]
-pub struct UnderWay {
+pub struct OpenOrder {
     /// The start day.
     pub start: Day,
     /// The due day.
@@ -74,14 +74,14 @@ impl Step {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Job {
     /// An open work order, by the index of its product in the situation's receipts.
-    UnderWay(u32),
+    OpenOrder(u32),
     /// A planned order.
     Planned(OrderIndex),
 }
 
 /// The scheduled timing of an order.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Scheduled {
+pub struct ScheduledJob {
     /// The order.
     pub job: Job,
     /// The due day.
@@ -124,7 +124,7 @@ pub struct Load {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Schedule {
     /// The orders, in the sequence in which they were scheduled.
-    pub orders: Vec<Scheduled>,
+    pub orders: Vec<ScheduledJob>,
     /// The buckets that have any work, ordered by work centre and day.
     pub load: Vec<Load>,
 }
@@ -153,7 +153,7 @@ impl Plan {
         let mut centres = Centres::new(self.planning_date, calendar, workshop, &how.bounds);
         // For each visited job: its index in the schedule, once it has been scheduled.
         let mut met: BTreeMap<Job, Option<usize>> = BTreeMap::new();
-        let mut orders: Vec<Scheduled> = Vec::new();
+        let mut orders: Vec<ScheduledJob> = Vec::new();
         let mut open: Vec<(Job, bool)> = jobs.by_due_day().into_iter().rev().map(|job| (job, false)).collect();
         while let Some((job, is_next)) = open.pop() {
             if is_next {
@@ -199,16 +199,16 @@ struct Work {
 
 impl Jobs<'_> {
     fn by_due_day(&self) -> Vec<Job> {
-        let under_way = self.workshop.under_way.iter().map(|it| (it.due, Job::UnderWay(it.receipts.start)));
+        let open_orders = self.workshop.open_orders.iter().map(|it| (it.due, Job::OpenOrder(it.receipts.start)));
         let made = self.plan.orders().filter(|(_, order)| order.version.is_some());
-        let mut jobs: Vec<_> = under_way.chain(made.map(|(index, order)| (order.due, Job::Planned(index)))).collect();
+        let mut jobs: Vec<_> = open_orders.chain(made.map(|(index, order)| (order.due, Job::Planned(index)))).collect();
         jobs.sort_unstable();
         jobs.into_iter().map(|(_, job)| job).collect()
     }
 
     /// Returns the work order that produces a receipt.
-    fn under_way(&self, receipt: u32) -> Option<&UnderWay> {
-        let orders = &self.workshop.under_way;
+    fn open_orders(&self, receipt: u32) -> Option<&OpenOrder> {
+        let orders = &self.workshop.open_orders;
         orders.get(orders.partition_point(|it| it.receipts.end <= receipt)).filter(|it| it.receipts.contains(&receipt))
     }
 
@@ -216,8 +216,8 @@ impl Jobs<'_> {
     fn supplies(&self, job: Job) -> impl Iterator<Item = Supply> {
         let rows: Vec<RequirementIndex> = match job {
             Job::Planned(order) => self.downward.materials(order).collect(),
-            Job::UnderWay(receipt) => {
-                let demands = self.under_way(receipt).into_iter().flat_map(|it| it.demands.clone());
+            Job::OpenOrder(receipt) => {
+                let demands = self.open_orders(receipt).into_iter().flat_map(|it| it.demands.clone());
                 demands.filter_map(|demand| self.plan.requirement_of_demand(demand as usize)).collect()
             }
         };
@@ -230,7 +230,7 @@ impl Jobs<'_> {
     fn maker(&self, supply: &Supply) -> Option<Job> {
         match supply.origin {
             Origin::Stock => None,
-            Origin::Receipt(receipt) => self.under_way(receipt).map(|it| Job::UnderWay(it.receipts.start)),
+            Origin::Receipt(receipt) => self.open_orders(receipt).map(|it| Job::OpenOrder(it.receipts.start)),
             Origin::Order(order) | Origin::ByProduct(order) => {
                 self.plan.order(order)?.version.map(|_| Job::Planned(order))
             }
@@ -252,8 +252,8 @@ impl Jobs<'_> {
 
     fn work(&self, job: Job) -> Work {
         let (start, due, lead_days_min, steps) = match job {
-            Job::UnderWay(receipt) => {
-                let order = self.under_way(receipt).expect("the job belongs to a work order");
+            Job::OpenOrder(receipt) => {
+                let order = self.open_orders(receipt).expect("the job belongs to a work order");
                 (order.start, order.due, 0, order.steps.clone())
             }
             Job::Planned(index) => {
@@ -278,7 +278,7 @@ struct Centres<'a> {
     /// The plant's timeline, used by every work centre that has no capacity of its own.
     usual: Timeline,
     own: BTreeMap<Code, Timeline>,
-    taken: BTreeMap<Code, Taken>,
+    taken: BTreeMap<Code, Bookings>,
     /// The planned load in seconds, by work centre and bucket.
     planned: BTreeMap<(Code, usize), u64>,
 }
@@ -291,9 +291,9 @@ impl<'a> Centres<'a> {
     }
 
     /// Allocates working time to a job. Allocates none if `materials` is `None`, which means beyond the horizon.
-    fn lay(&mut self, job: Job, work: &Work, materials: Option<Day>) -> Scheduled {
+    fn lay(&mut self, job: Job, work: &Work, materials: Option<Day>) -> ScheduledJob {
         let (calendar, usual) = (self.calendar, &self.usual);
-        go_through(calendar, work.start, &work.steps, |step, from| {
+        run_steps(calendar, work.start, &work.steps, |step, from| {
             let stretch = usual.at(from)..usual.at(from).saturating_add(step.seconds);
             add_up(&mut self.planned, step.work_centre, usual, self.bounds, &stretch);
             usual.moment(stretch.end)
@@ -301,7 +301,7 @@ impl<'a> Centres<'a> {
         let mut steps = Vec::new();
         let ready = materials.and_then(|materials| {
             let begin = materials.max(work.earliest);
-            let ready = go_through(calendar, begin, &work.steps, |&Step { work_centre, seconds, .. }, from| {
+            let ready = run_steps(calendar, begin, &work.steps, |&Step { work_centre, seconds, .. }, from| {
                 let timeline = self.own.get(&work_centre).unwrap_or(usual);
                 let stretch = self.taken.entry(work_centre).or_default().take(timeline.at(from), seconds);
                 let end = timeline.moment(stretch.end)?;
@@ -315,7 +315,7 @@ impl<'a> Centres<'a> {
             });
             Some(ready?.max(calendar.forward(begin, work.lead_days_min)?))
         });
-        Scheduled { job, due: work.due, ready, steps }
+        ScheduledJob { job, due: work.due, ready, steps }
     }
 
     fn load(self) -> Vec<Load> {
@@ -336,7 +336,7 @@ impl<'a> Centres<'a> {
 
 /// Runs through the operations starting on `begin`. `work` returns the end of an operation, given its earliest start.
 /// Returns the order's ready day, counted in the same way as lead times.
-fn go_through(
+fn run_steps(
     calendar: &Calendar,
     begin: Day,
     steps: &[Step],

@@ -83,7 +83,7 @@ pub enum PlanError {
 impl PlanError {
     /// Formats the error, using `name` to display items.
     #[must_use]
-    pub fn told(&self, name: &dyn Fn(AssetId) -> String) -> String {
+    pub fn describe(&self, name: &dyn Fn(AssetId) -> String) -> String {
         match self {
             Self::UnknownItem(id) => format!("item {} does not exist", name(*id)),
             Self::Overflow(id) => format!("a quantity of item {} does not fit in 63 bits", name(*id)),
@@ -104,7 +104,7 @@ impl PlanError {
 
 impl std::fmt::Display for PlanError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.pad(&self.told(&|id| id.to_string()))
+        f.pad(&self.describe(&|id| id.to_string()))
     }
 }
 

@@ -60,9 +60,9 @@ impl Timeline {
 
 /// The booked intervals of a timeline. Adjacent intervals are merged.
 #[derive(Debug, Default)]
-pub(super) struct Taken(BTreeMap<u64, u64>);
+pub(super) struct Bookings(BTreeMap<u64, u64>);
 
-impl Taken {
+impl Bookings {
     /// Books the first free `seconds` at or after `from`, across as many gaps as needed. Returns the range from the
     /// first to the last booked second.
     pub(super) fn take(&mut self, from: u64, seconds: u64) -> Range<u64> {

@@ -184,7 +184,7 @@ impl Downward<'_> {
     #[must_use]
     pub fn contributions(&self, demand: usize) -> Vec<Contribution> {
         let plan = self.plan;
-        let mut taken = Taken { plan, contributions: Vec::new(), orders: BTreeMap::new() };
+        let mut taken = ContributionCollector { plan, contributions: Vec::new(), orders: BTreeMap::new() };
         let Some(row) = plan.demand_rows.get(demand).filter(|row| **row != NO_ROW) else {
             return Vec::new();
         };
@@ -237,14 +237,14 @@ impl Downward<'_> {
 }
 
 /// The contributions found so far for one demand line.
-struct Taken<'a> {
+struct ContributionCollector<'a> {
     plan: &'a Plan,
     contributions: Vec<Contribution>,
     /// The ranges used of the orders whose materials have not been visited yet.
     orders: BTreeMap<u32, Vec<Range<u64>>>,
 }
 
-impl Taken<'_> {
+impl ContributionCollector<'_> {
     /// Records the use of `part` on the quantity axis of the row's item.
     fn take(&mut self, row: u32, part: Range<u64>) {
         for (lot, span) in self.plan.lots_over(row as usize, part) {

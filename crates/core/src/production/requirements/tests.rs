@@ -13,9 +13,9 @@ fn planned(shop: &mut Shop, quantity: u64) -> PlanId {
     plan
 }
 
-fn ask(shop: &Shop, draft: Option<PlanId>) -> Requirements {
-    let question = Question { draft, ..Question::new(PLANT, Day(10)) };
-    shop.ledger.inquire(&question).and_then(Inquiry::calculate).expect("the calculation succeeds")
+fn calculate_for(shop: &Shop, draft: Option<PlanId>) -> Requirements {
+    let question = RequirementsQuery { draft, ..RequirementsQuery::new(PLANT, Day(10)) };
+    shop.ledger.requirements_input(&question).and_then(RequirementsInput::calculate).expect("the calculation succeeds")
 }
 
 fn orders(requirements: &Requirements) -> Vec<(AssetId, u64)> {
@@ -25,7 +25,7 @@ fn orders(requirements: &Requirements) -> Vec<(AssetId, u64)> {
 }
 
 fn firm(shop: &mut Shop, plan: PlanId) {
-    let requirements = ask(shop, Some(plan));
+    let requirements = calculate_for(shop, Some(plan));
     let unpegged = |(_, order): (_, mrp::PlannedOrder)| {
         let mrp::PlannedOrder { item, quantity, release, due, .. } = order;
         OrderToFirm { item, version: order.version.map(BomVersion), quantity, release, due, pegs: Vec::new() }
@@ -44,47 +44,48 @@ fn firm(shop: &mut Shop, plan: PlanId) {
 }
 
 #[test]
-fn what_is_firmed_is_not_planned_again() {
+fn firmed_orders_are_not_planned_again() {
     let mut shop = Shop::stocked();
     let plan = planned(&mut shop, 8);
-    assert_eq!(orders(&ask(&shop, None)), [], "a draft is ignored by default");
+    assert_eq!(orders(&calculate_for(&shop, None)), [], "a draft is ignored by default");
     // The plan needs 32 wheels, 16 axles and 9 units of glue. The stock is 20, 12 and 9.
-    assert_eq!(orders(&ask(&shop, Some(plan))), [(CART, 8), (WHEEL, 12), (AXLE, 4)]);
+    assert_eq!(orders(&calculate_for(&shop, Some(plan))), [(CART, 8), (WHEEL, 12), (AXLE, 4)]);
     firm(&mut shop, plan);
-    assert_eq!(orders(&ask(&shop, None)), []);
+    assert_eq!(orders(&calculate_for(&shop, None)), []);
     let line = DemandLine { line: PlanLineId(2), product: CART, quantity: Quantity(2), due: Day(31) };
     shop.accept(Body::SetPlanLines(SetPlanLines { plan, set: vec![line], remove: Vec::new() }));
-    assert_eq!(orders(&ask(&shop, None)), [(CART, 2), (WHEEL, 8), (AXLE, 4), (GLUE, 3)]);
+    assert_eq!(orders(&calculate_for(&shop, None)), [(CART, 2), (WHEEL, 8), (AXLE, 4), (GLUE, 3)]);
 }
 
 #[test]
-fn every_order_says_which_line_it_is_for() {
+fn every_order_is_pegged_to_its_line() {
     let mut shop = Shop::stocked();
     let plan = planned(&mut shop, 8);
-    let requirements = ask(&shop, Some(plan));
-    assert_eq!(requirements.askers, [Asker::Line(plan, PlanLineId(1))]);
+    let requirements = calculate_for(&shop, Some(plan));
+    assert_eq!(requirements.demand_sources, [DemandSource::Line(plan, PlanLineId(1))]);
     let pegging = requirements.plan.pegging(1);
     for (index, order) in requirements.plan.orders() {
-        let pegs: Vec<_> = pegging.causes_of_order(index).into_iter().map(|share| (share.cause, share.quantity)).collect();
+        let pegs: Vec<_> =
+            pegging.causes_of_order(index).into_iter().map(|share| (share.cause, share.quantity)).collect();
         assert_eq!(pegs, [(mrp::Cause::Demand(0), order.quantity)]);
         assert_eq!(order.version.is_some(), order.item == CART);
     }
 }
 
 #[test]
-fn what_an_order_holds_is_not_available_and_what_it_lacks_is_needed() {
+fn reservations_are_unavailable_and_shortages_are_demand() {
     let mut shop = Shop::stocked();
     let work_order = shop.create(cart(6));
     // 24 wheels are needed and 20 are in stock, whether the order is planned or released.
-    assert_eq!(orders(&ask(&shop, None)), [(WHEEL, 4)]);
+    assert_eq!(orders(&calculate_for(&shop, None)), [(WHEEL, 4)]);
     shop.accept(Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: true }));
-    assert_eq!(orders(&ask(&shop, None)), [(WHEEL, 4)]);
-    let requirements = ask(&shop, None);
-    assert_eq!(requirements.askers, [Asker::WorkOrder(work_order)]);
-    assert_eq!(requirements.coming, [Coming::WorkOrder(work_order)]);
+    assert_eq!(orders(&calculate_for(&shop, None)), [(WHEEL, 4)]);
+    let requirements = calculate_for(&shop, None);
+    assert_eq!(requirements.demand_sources, [DemandSource::WorkOrder(work_order)]);
+    assert_eq!(requirements.receipt_sources, [ReceiptSource::WorkOrder(work_order)]);
     // The work order's output is a scheduled receipt.
     let plan = planned(&mut shop, 6);
-    assert_eq!(orders(&ask(&shop, Some(plan))), [(WHEEL, 4)]);
+    assert_eq!(orders(&calculate_for(&shop, Some(plan))), [(WHEEL, 4)]);
 }
 
 #[test]
@@ -92,14 +93,18 @@ fn a_what_if_changes_nothing() {
     let shop = Shop::stocked();
     let before = shop.content();
     let line = DemandLine { line: PlanLineId(1), product: CART, quantity: Quantity(10), due: Day(30) };
-    let question = Question { what_if: vec![line], ..Question::new(PLANT, Day(10)) };
-    let found = shop.ledger.inquire(&question).and_then(Inquiry::calculate).expect("the calculation succeeds");
+    let question = RequirementsQuery { what_if: vec![line], ..RequirementsQuery::new(PLANT, Day(10)) };
+    let found = shop
+        .ledger
+        .requirements_input(&question)
+        .and_then(RequirementsInput::calculate)
+        .expect("the calculation succeeds");
     assert_eq!(orders(&found), [(CART, 10), (WHEEL, 20), (AXLE, 8), (GLUE, 2)]);
-    assert_eq!(found.askers, [Asker::WhatIf(PlanLineId(1))]);
+    assert_eq!(found.demand_sources, [DemandSource::WhatIf(PlanLineId(1))]);
     assert_eq!(shop.content(), before);
-    let missing = Question { versions: vec![(CART, BomVersion(9))], ..question };
-    let refused = shop.ledger.inquire(&missing).map(|_| ());
+    let missing = RequirementsQuery { versions: vec![(CART, BomVersion(9))], ..question };
+    let refused = shop.ledger.requirements_input(&missing).map(|_| ());
     assert_eq!(refused, Err(RequirementsError::Rejected(Rejection::UnknownBom)));
-    let nowhere = shop.ledger.inquire(&Question::new(PlantId(9), Day(1))).map(|_| ());
+    let nowhere = shop.ledger.requirements_input(&RequirementsQuery::new(PlantId(9), Day(1))).map(|_| ());
     assert_eq!(nowhere, Err(RequirementsError::Rejected(Rejection::UnknownPlant)));
 }

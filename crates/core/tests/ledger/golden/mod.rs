@@ -77,8 +77,8 @@ impl Transcript {
     fn given(&mut self, line: &str) -> Result<(), String> {
         let shown = self.out.len();
         self.command(line)?;
-        let refused = matches!(self.bench.records.last(), Some(record) if matches!(record.events[0].body, EventBody::Rejected(_)));
-        if refused {
+        let is_rejected = matches!(self.bench.records.last(), Some(record) if matches!(record.events[0].body, EventBody::Rejected(_)));
+        if is_rejected {
             return Err(format!("setup command rejected: {}", &self.out[shown..]));
         }
         self.out.truncate(shown);
@@ -106,17 +106,17 @@ impl Transcript {
             self.last.clone_from(&commands);
         }
         let (outcomes, first) = self.bench.propose_by(self.by, self.now, commands.clone());
-        let mut answered = first;
+        let mut next_record = first;
         let by_time = self.bench.records[first..].iter().take_while(|record| record.origin.is_none()).count();
-        for place in first..first + by_time {
-            self.show(place, None);
-            answered += 1;
+        for position in first..first + by_time {
+            self.show(position, None);
+            next_record += 1;
         }
         for (command, outcome) in commands.iter().zip(&outcomes) {
             match outcome {
                 Outcome::Applied { .. } => {
-                    self.show(answered, Some(command));
-                    answered += 1;
+                    self.show(next_record, Some(command));
+                    next_record += 1;
                 }
                 Outcome::Duplicate { sequence } => writeln!(self.out, "  answered before, at #{sequence}").unwrap(),
                 Outcome::IdReused { sequence } => {
@@ -124,16 +124,16 @@ impl Transcript {
                 }
             }
         }
-        if answered == first && outcomes.is_empty() {
+        if next_record == first && outcomes.is_empty() {
             let _ = writeln!(self.out, "  nothing is due");
         }
-        assert_eq!(answered, self.bench.records.len(), "every record must belong to a command or a deadline");
+        assert_eq!(next_record, self.bench.records.len(), "every record must belong to a command or a deadline");
         self.check(&outcomes, first);
         Ok(())
     }
 
-    fn show(&mut self, place: usize, command: Option<&Command>) {
-        let record = self.bench.records[place].clone();
+    fn show(&mut self, position: usize, command: Option<&Command>) {
+        let record = self.bench.records[position].clone();
         self.fold.add(&record, command);
         self.fold.check_limits();
         for event in &record.events {
@@ -168,7 +168,7 @@ impl Transcript {
     /// Checks the invariants that must hold after every line, regardless of the expected output.
     fn check(&self, outcomes: &[Outcome], first: usize) {
         self.fold.check_books();
-        let rejected = |place: usize| matches!(self.bench.records[place].events[0].body, EventBody::Rejected(_));
+        let rejected = |position: usize| matches!(self.bench.records[position].events[0].body, EventBody::Rejected(_));
         let nothing_done = (first..self.bench.records.len()).all(rejected);
         if nothing_done && !outcomes.is_empty() {
             let header = |key: &RecordKey| key.table == counterfoil_core::Table::Header;
@@ -239,12 +239,12 @@ fn difference(wanted: &str, got: &str) -> String {
 }
 
 #[test]
-fn every_transcript_comes_true() {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
-    let mut files: Vec<_> = std::fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+fn transcripts_match() {
+    let dir = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
+    let mut files: Vec<_> = std::fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
     files.sort();
-    assert!(files.len() >= 20, "too few transcripts in {}", folder.display());
+    assert!(files.len() >= 20, "too few transcripts in {}", dir.display());
     let update = std::env::var_os("UPDATE_GOLDEN").is_some();
     let mut failures = String::new();
     for file in files {
@@ -262,7 +262,7 @@ fn every_transcript_comes_true() {
 }
 
 #[test]
-fn a_wrong_transcript_does_not_pass() {
+fn wrong_transcript_fails() {
     let text = "> asset USD 2\n  #1 asset USD\n> account bob\n  #2 account bob\n";
     assert_eq!(run(text).as_deref(), Ok(text));
     let wrong = text.replace("#2 account bob", "#2 account eve");

@@ -29,14 +29,14 @@ impl Parser<'_, '_> {
     fn describe(&mut self) -> Result<Body> {
         let asset = self.known_asset()?;
         let cents = self.names.asset("USD").scale;
-        let mut said = DescribeItem { asset: asset.id, ..DescribeItem::default() };
+        let mut details = DescribeItem { asset: asset.id, ..DescribeItem::default() };
         if self.eat("cost") {
-            said.fine_cost = Some(self.decimal("a cost", cents + 6)?);
+            details.fine_cost = Some(self.decimal("a cost", cents + 6)?);
         }
         while self.eat("substitute") {
             let (quantity, item) = self.goods()?;
             let per = Quantity(self.keyed("for", asset.scale, 1)?);
-            said.substitutes.get_or_insert_default().push(Substitute { item: item.id, quantity, per });
+            details.substitutes.get_or_insert_default().push(Substitute { item: item.id, quantity, per });
         }
         while self.eat("supplier") {
             let mut supplier = Supplier {
@@ -51,9 +51,9 @@ impl Parser<'_, '_> {
                 let price = Price(self.decimal("a price", cents)?);
                 supplier.prices.push(PriceBreak { from: Quantity(self.keyed("from", asset.scale, 0)?), price });
             }
-            said.suppliers.get_or_insert_default().push(supplier);
+            details.suppliers.get_or_insert_default().push(supplier);
         }
-        Ok(Body::DescribeItem(Box::new(said)))
+        Ok(Body::DescribeItem(Box::new(details)))
     }
 
     fn keep(&mut self) -> Result<Body> {

@@ -5,7 +5,7 @@ use counterfoil_core::command::{
     PlaceCustomerOrder, PlacePurchaseOrder, PurchaseOrderLine, PurchaseReceipt, ReceivePurchase, ReturnPurchase,
     SetPlanLines,
 };
-use counterfoil_core::production::Question;
+use counterfoil_core::production::RequirementsQuery;
 use counterfoil_core::production::mrp::Scheduling;
 use counterfoil_core::types::{AssetId, BomVersion, Code, OverIssue, PlanId, PlanLineId, Price, PurchaseId, Quantity};
 
@@ -167,14 +167,14 @@ impl Parser<'_, '_> {
 }
 
 /// `WEST on 10 [plan p1] [what-if 1: 12 CART due 15 …] [version CART 2 …]`.
-pub fn question(line: &str, names: &mut Names) -> Result<Question> {
+pub fn question(line: &str, names: &mut Names) -> Result<RequirementsQuery> {
     let mut parser = Parser::new(line, names);
     let plant = parser.next("a plant")?;
     let plant = parser.names.plant(plant);
     if !parser.eat("on") {
         return Err("on DAY is missing".to_owned());
     }
-    let mut question = Question::new(plant, parser.day()?);
+    let mut question = RequirementsQuery::new(plant, parser.day()?);
     if parser.eat("plan") {
         question.draft = Some(parser.known_plan()?);
     }
@@ -196,7 +196,7 @@ pub fn question(line: &str, names: &mut Names) -> Result<Question> {
 }
 
 /// `CART of WEST on 10`.
-pub fn promise(line: &str, names: &mut Names) -> Result<(AssetId, Question)> {
+pub fn promise(line: &str, names: &mut Names) -> Result<(AssetId, RequirementsQuery)> {
     let mut parser = Parser::new(line, names);
     let item = parser.known_asset()?.id;
     if !parser.eat("of") {
@@ -207,7 +207,7 @@ pub fn promise(line: &str, names: &mut Names) -> Result<(AssetId, Question)> {
     if !parser.eat("on") {
         return Err("on DAY is missing".to_owned());
     }
-    let question = Question::new(plant, parser.day()?);
+    let question = RequirementsQuery::new(plant, parser.day()?);
     parser.end()?;
     Ok((item, question))
 }

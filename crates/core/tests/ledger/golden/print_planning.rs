@@ -10,7 +10,9 @@ use counterfoil_core::production::mrp::{
     Advice, Cause, Job, Need, Origin, Pegging, PlannedOrder, Schedule, Share, SupplyIndex,
 };
 use counterfoil_core::production::records::Purchase;
-use counterfoil_core::production::{Asker, Coming, Inquiry, Procurement, Question, Requirements};
+use counterfoil_core::production::{
+    DemandSource, Procurement, ReceiptSource, Requirements, RequirementsInput, RequirementsQuery,
+};
 use counterfoil_core::types::{AssetId, PlanId, PlanLineId, Quantity, WorkOrderId};
 
 use crate::golden::names::Names;
@@ -105,8 +107,8 @@ fn peg(peg: &OrderPeg, names: &Names) -> String {
 }
 
 /// Calculates the requirements, writes what to make and buy, and saves the result for `firm`.
-pub fn requirements(ledger: &Ledger, question: &Question, names: &mut Names, out: &mut String) {
-    let found = match ledger.inquire(question).and_then(Inquiry::calculate) {
+pub fn requirements(ledger: &Ledger, question: &RequirementsQuery, names: &mut Names, out: &mut String) {
+    let found = match ledger.requirements_input(question).and_then(RequirementsInput::calculate) {
         Ok(found) => found,
         Err(error) => {
             let _ = writeln!(out, "  {error}");
@@ -128,8 +130,8 @@ pub fn requirements(ledger: &Ledger, question: &Question, names: &mut Names, out
 }
 
 /// Writes the available-to-promise quantities of an item by day.
-pub fn promise(ledger: &Ledger, item: AssetId, question: &Question, names: &Names, out: &mut String) {
-    match ledger.inquire(question) {
+pub fn promise(ledger: &Ledger, item: AssetId, question: &RequirementsQuery, names: &Names, out: &mut String) {
+    match ledger.requirements_input(question) {
         Err(error) => drop(writeln!(out, "  {error}")),
         Ok(inquiry) => {
             for promised in inquiry.promised(item) {
@@ -149,10 +151,10 @@ struct Printer<'a> {
 impl Printer<'_> {
     /// Formats the recommended changes to open orders.
     fn advice(&self) -> Vec<String> {
-        let told = self.found.advice.iter().map(|it| {
+        let formatted = self.found.advice.iter().map(|it| {
             let label = match it.order {
-                Coming::WorkOrder(id) => self.names.work_order_label(id),
-                Coming::Purchase(id) => label_of(id.0, self.names),
+                ReceiptSource::WorkOrder(id) => self.names.work_order_label(id),
+                ReceiptSource::Purchase(id) => label_of(id.0, self.names),
             };
             let what = goods(it.quantity, it.item, self.names);
             let advice = match it.advice {
@@ -163,14 +165,14 @@ impl Printer<'_> {
             };
             format!("{label}, {what} on day {}: {advice}", it.due)
         });
-        told.collect()
+        formatted.collect()
     }
 
     fn substitutes(&self) -> Vec<String> {
-        let told = self.found.substitutes.iter().map(|it| {
+        let formatted = self.found.substitutes.iter().map(|it| {
             format!("use {} for {}", goods(it.by_quantity, it.by, self.names), goods(it.quantity, it.item, self.names))
         });
-        told.collect()
+        formatted.collect()
     }
 
     /// Formats each order's schedule and the daily load of the work centres.
@@ -179,9 +181,9 @@ impl Printer<'_> {
         let orders = schedule.orders.iter().map(|it| {
             let what = match it.job {
                 Job::Planned(order) => self.found.plan.order(order).map(|it| goods(it.quantity, it.item, self.names)),
-                Job::UnderWay(receipt) => match self.found.coming[receipt as usize] {
-                    Coming::WorkOrder(id) => Some(self.work_order(id)),
-                    Coming::Purchase(_) => None,
+                Job::OpenOrder(receipt) => match self.found.receipt_sources[receipt as usize] {
+                    ReceiptSource::WorkOrder(id) => Some(self.work_order(id)),
+                    ReceiptSource::Purchase(_) => None,
                 },
             };
             let steps = it
@@ -228,9 +230,9 @@ impl Printer<'_> {
         let quantity = self.amount(supply.item, supply.quantity.0);
         let from = match supply.origin {
             Origin::Stock => return format!("{quantity} available"),
-            Origin::Receipt(receipt) => match self.found.coming[receipt as usize] {
-                Coming::WorkOrder(order) => self.work_order(order),
-                Coming::Purchase(purchase) => label_of(purchase.0, self.names),
+            Origin::Receipt(receipt) => match self.found.receipt_sources[receipt as usize] {
+                ReceiptSource::WorkOrder(order) => self.work_order(order),
+                ReceiptSource::Purchase(purchase) => label_of(purchase.0, self.names),
             },
             Origin::ByProduct(order) => {
                 let order = self.found.plan.order(order).expect("an order of the plan");
@@ -268,12 +270,12 @@ impl Printer<'_> {
         let plan = &self.found.plan;
         let downward = plan.downward();
         let short = plan.promises().enumerate().filter(|(_, promise)| promise.short().0 > 0);
-        let line = |(place, promise): (usize, counterfoil_core::production::mrp::Promise)| {
+        let line = |(position, promise): (usize, counterfoil_core::production::mrp::Promise)| {
             let item = |supply: SupplyIndex| plan.supply(supply).map(|supply| self.code(supply.item));
-            let path: Vec<String> = downward.critical_path(place).into_iter().filter_map(item).collect();
+            let path: Vec<String> = downward.critical_path(position).into_iter().filter_map(item).collect();
             format!(
                 "short: {} lacks {} of {} on day {}, has all on day {}, waits for {}",
-                self.asker(place),
+                self.demand_source(position),
                 self.amount(promise.demand.item, promise.short().0),
                 goods(promise.demand.quantity, promise.demand.item, self.names),
                 promise.demand.due,
@@ -289,7 +291,7 @@ impl Printer<'_> {
         shares.iter().for_each(|share| *sums.entry(share.cause).or_default() += share.quantity.0);
         let cause = |(cause, quantity): (Cause, u64)| {
             let for_what = match cause {
-                Cause::Demand(demand) => format!("for {}", self.asker(demand as usize)),
+                Cause::Demand(demand) => format!("for {}", self.demand_source(demand as usize)),
                 Cause::SafetyStock(item) => format!("to keep of {}", self.code(item)),
                 Cause::LotRule(item) => format!("by the lot rule of {}", self.code(item)),
                 Cause::Others => "for others".to_owned(),
@@ -299,12 +301,12 @@ impl Printer<'_> {
         sums.into_iter().map(cause).collect::<Vec<_>>().join(", ")
     }
 
-    fn asker(&self, demand: usize) -> String {
-        match self.found.askers[demand] {
-            Asker::WorkOrder(order) => self.work_order(order),
-            Asker::Line(plan, line) => line_of(plan, line, self.names),
-            Asker::WhatIf(line) => format!("what-if line {line}"),
-            Asker::Transfer(purchase) => label_of(purchase.0, self.names),
+    fn demand_source(&self, demand: usize) -> String {
+        match self.found.demand_sources[demand] {
+            DemandSource::WorkOrder(order) => self.work_order(order),
+            DemandSource::Line(plan, line) => line_of(plan, line, self.names),
+            DemandSource::WhatIf(line) => format!("what-if line {line}"),
+            DemandSource::Transfer(purchase) => label_of(purchase.0, self.names),
         }
     }
 

@@ -8,7 +8,7 @@ use counterfoil_core::command::{ByProduct, LotChange};
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::{EventBody, LotMove, MaterialMoved, StockMoved};
 use counterfoil_core::production::records::{LotTerms, Requirement, WorkOrder};
-use counterfoil_core::production::{StockCause, StockValue, UnitCost, Worth};
+use counterfoil_core::production::{StockCause, StockValue, UnitCost, Valuation};
 use counterfoil_core::types::{AccountId, AssetId, Code, Quantity, StockMoveKind, WorkOrderId};
 
 use crate::golden::names::Names;
@@ -82,13 +82,13 @@ pub fn event(body: &EventBody, names: &Names) -> String {
             reported.operation,
             reported.good,
             reported.scrap,
-            besides(&reported.by_products, names),
+            format_by_products(&reported.by_products, names),
             consumed(&reported.materials, names),
             state(&reported.order, names),
         ),
         EventBody::WorkOrderCompleted(completed) => {
             let unit = |quantity| goods(quantity, completed.order.product, names);
-            let by = besides(&completed.by_products, names);
+            let by = format_by_products(&completed.by_products, names);
             format!(
                 "{} completed {}, scrapped {}, lost {}{by}{} | {}",
                 order(&completed.order, names),
@@ -112,12 +112,12 @@ pub fn event(body: &EventBody, names: &Names) -> String {
             goods(undone.good, undone.order.product, names),
             undone.scrap,
             undone.loss,
-            besides(&undone.by_products, names),
+            format_by_products(&undone.by_products, names),
             state(&undone.order, names),
         ),
         EventBody::ReservationLost(lost) => {
             let component = lost.line.component;
-            let (gone, short) = (lost.lost, Quantity(lost.order.lacks(&lost.line)));
+            let (gone, short) = (lost.lost, Quantity(lost.order.shortage_of(&lost.line)));
             let [gone, short] = [gone, short].map(|quantity| goods(quantity, component, names));
             format!("{} holds {gone} no more, short of {short}", order(&lost.order, names))
         }
@@ -131,7 +131,8 @@ pub fn event(body: &EventBody, names: &Names) -> String {
 }
 
 fn short_of(order: &WorkOrder, lines: &[Requirement], names: &Names) -> String {
-    let short = lines.iter().map(|line| (Quantity(order.lacks(line)), line.component)).filter(|(short, _)| short.0 > 0);
+    let short =
+        lines.iter().map(|line| (Quantity(order.shortage_of(line)), line.component)).filter(|(short, _)| short.0 > 0);
     let short: Vec<String> = short.map(|(short, component)| goods(short, component, names)).collect();
     if short.is_empty() { String::new() } else { format!(", short of {}", short.join(", ")) }
 }
@@ -144,10 +145,10 @@ pub fn goods(quantity: Quantity, asset: AssetId, names: &Names) -> String {
 
 /// Formats a lot and its terms.
 fn known(terms: &LotTerms, names: &Names) -> String {
-    format!("{} of {}{}", terms.number, names.asset_code(terms.asset).0, said(terms))
+    format!("{} of {}{}", terms.number, names.asset_code(terms.asset).0, details(terms))
 }
 
-fn said(terms: &LotTerms) -> String {
+fn details(terms: &LotTerms) -> String {
     let day = match terms.expires {
         Some(day) if terms.expired => format!(" expired after day {day}"),
         Some(day) => format!(" expires after day {day}"),
@@ -206,7 +207,7 @@ fn materials(moved: &[MaterialMoved], names: &Names) -> String {
 }
 
 /// Formats by-products.
-fn besides(by_products: &[ByProduct], names: &Names) -> String {
+fn format_by_products(by_products: &[ByProduct], names: &Names) -> String {
     let by: Vec<String> = by_products.iter().map(|by| goods(by.quantity, by.asset, names)).collect();
     if by.is_empty() { String::new() } else { format!(", and {}", by.join(", ")) }
 }
@@ -234,8 +235,8 @@ pub fn work_order(ledger: &Ledger, id: WorkOrderId, names: &Names, out: &mut Str
         let per = goods(order_yield.per, view.order.product, names);
         let _ = writeln!(out, "  yields {what} for {per}");
     }
-    for (place, operation) in view.operations.into_iter().enumerate() {
-        let _ = writeln!(out, "  operation {place} good {} spoilt {}", operation.good, operation.scrap);
+    for (position, operation) in view.operations.into_iter().enumerate() {
+        let _ = writeln!(out, "  operation {position} good {} spoilt {}", operation.good, operation.scrap);
     }
 }
 
@@ -244,8 +245,8 @@ pub fn lots(ledger: &Ledger, account: AccountId, names: &Names, out: &mut String
     let mut none = true;
     for balance in ledger.balances(account) {
         for lot in ledger.lots(account, balance.asset) {
-            let said = said(&ledger.lot_terms(lot.asset, lot.number));
-            let _ = writeln!(out, "  {} of {}{said}", goods(lot.quantity, lot.asset, names), lot.number);
+            let details = details(&ledger.lot_terms(lot.asset, lot.number));
+            let _ = writeln!(out, "  {} of {}{details}", goods(lot.quantity, lot.asset, names), lot.number);
             none = false;
         }
     }
@@ -302,14 +303,15 @@ pub fn value(bench: &Bench, plant: &str, names: &Names, out: &mut String) {
         let stock = ledger.stock_in(&locations, item.asset).on_hand;
         assert_eq!(value.closing.quantity, stock, "the stock must equal the sum of its movements");
         let (currency, cents) = names.asset_code(item.currency);
-        let told = |worth: &Worth| format!("{} for {}", decimal(worth.quantity, scale), decimal(worth.value, cents));
+        let formatted =
+            |worth: &Valuation| format!("{} for {}", decimal(worth.quantity, scale), decimal(worth.value, cents));
         let mut causes = Vec::new();
         for (cause, worth) in &value.changes {
             *sums.entry(word(cause)).or_default() += worth.value;
-            causes.push(format!("{} {}", word(cause), told(worth)));
+            causes.push(format!("{} {}", word(cause), formatted(worth)));
         }
         *sums.entry("worth".to_owned()).or_default() += value.closing.value;
-        let _ = writeln!(out, "  {code} {} {currency}: {}", told(&value.closing), causes.join(", "));
+        let _ = writeln!(out, "  {code} {} {currency}: {}", formatted(&value.closing), causes.join(", "));
     }
     let sums: Vec<String> = sums.iter().map(|(cause, sum)| format!("{cause} {}", decimal(*sum, 2))).collect();
     let _ = writeln!(out, "  in all: {}", sums.join(", "));

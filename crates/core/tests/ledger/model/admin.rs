@@ -8,9 +8,9 @@ use counterfoil_core::types::{AccountState, CancelReason, OrderId};
 use super::{Account, Model};
 
 impl Model {
-    pub(super) fn check_asset(&self, new: &CreateAsset, no: &mut Vec<Rejection>) {
+    pub(super) fn check_asset(&self, new: &CreateAsset, rejections: &mut Vec<Rejection>) {
         if self.assets.iter().any(|asset| asset.asset == new.asset || asset.code == new.code) {
-            no.push(Rejection::AssetExists);
+            rejections.push(Rejection::AssetExists);
         }
     }
 
@@ -19,57 +19,57 @@ impl Model {
         self.markets.iter().any(|(market, _)| market.fee_account == set.account && market.quote == set.asset)
     }
 
-    pub(super) fn check_account_state(&self, set: &SetAccountState, no: &mut Vec<Rejection>) {
+    pub(super) fn check_account_state(&self, set: &SetAccountState, rejections: &mut Vec<Rejection>) {
         let Some(account) = self.accounts.get(&set.account) else {
-            return no.push(Rejection::UnknownAccount);
+            return rejections.push(Rejection::UnknownAccount);
         };
         if account.state == AccountState::Closed {
-            no.push(Rejection::AccountClosed);
+            rejections.push(Rejection::AccountClosed);
         }
         let collects = self.markets.iter().any(|(market, _)| market.fee_account == set.account);
         if set.state != AccountState::Active && collects {
-            no.push(Rejection::AccountInUse);
+            rejections.push(Rejection::AccountInUse);
         }
         let mut own = self.balances.iter().filter(|((account, _), _)| *account == set.account);
         if set.state == AccountState::Closed && own.any(|(_, balance)| balance.posted != 0 || balance.reserved != 0) {
-            no.push(Rejection::AccountNotEmpty);
+            rejections.push(Rejection::AccountNotEmpty);
         }
     }
 
-    pub(super) fn check_account_asset(&self, set: &SetAccountAsset, no: &mut Vec<Rejection>) {
+    pub(super) fn check_account_asset(&self, set: &SetAccountAsset, rejections: &mut Vec<Rejection>) {
         if !self.assets.iter().any(|asset| asset.asset == set.asset) {
-            no.push(Rejection::UnknownAsset);
+            rejections.push(Rejection::UnknownAsset);
         }
         let Some(account) = self.accounts.get(&set.account) else {
-            return no.push(Rejection::UnknownAccount);
+            return rejections.push(Rejection::UnknownAccount);
         };
         if account.state == AccountState::Closed {
-            no.push(Rejection::AccountClosed);
+            rejections.push(Rejection::AccountClosed);
         }
         if account.restricted && !set.allowed && self.collects_fees(set) {
-            no.push(Rejection::AccountInUse);
+            rejections.push(Rejection::AccountInUse);
         }
         let balance = self.balance(set.account, set.asset);
         if !account.issuer && balance.posted - balance.reserved < -i128::from(set.credit_limit.0) {
-            no.push(Rejection::InsufficientAvailable);
+            rejections.push(Rejection::InsufficientAvailable);
         }
     }
 
-    pub(super) fn check_market(&self, new: &CreateMarket, no: &mut Vec<Rejection>) {
+    pub(super) fn check_market(&self, new: &CreateMarket, rejections: &mut Vec<Rejection>) {
         if self.markets.iter().any(|(market, _)| market.market == new.market || market.symbol == new.symbol) {
-            no.push(Rejection::MarketExists);
+            rejections.push(Rejection::MarketExists);
         }
         if new.base == new.quote {
-            no.push(Rejection::SameAsset);
+            rejections.push(Rejection::SameAsset);
         }
         for asset in [new.base, new.quote] {
             match self.assets.iter().find(|known| known.asset == asset) {
-                None => no.push(Rejection::UnknownAsset),
+                None => rejections.push(Rejection::UnknownAsset),
                 Some(base) if asset == new.base => {
                     let unit = 10_u128.pow(base.scale.into());
                     let is_exact = (u128::from(new.tick.0) * u128::from(new.lot.0)).is_multiple_of(unit);
                     if self.level < 2 && !is_exact {
-                        no.push(Rejection::TickLotInexact);
+                        rejections.push(Rejection::TickLotInexact);
                     }
                 }
                 Some(_) => {}
@@ -77,13 +77,13 @@ impl Model {
         }
         let (maker, taker) = (new.maker_fee.0, new.taker_fee.0);
         if maker > 1_000_000 || taker > 1_000_000 || maker < -taker || taker < 0 {
-            no.push(Rejection::FeeOutOfRange);
+            rejections.push(Rejection::FeeOutOfRange);
         }
-        self.check_active(new.fee_account, no);
-        self.check_allowed(new.fee_account, new.quote, no);
+        self.check_active(new.fee_account, rejections);
+        self.check_allowed(new.fee_account, new.quote, rejections);
     }
 
-    pub(super) fn carry_out_admin(&mut self, command: &Command) -> Vec<EventBody> {
+    pub(super) fn apply_admin(&mut self, command: &Command) -> Vec<EventBody> {
         match &command.body {
             Body::CreateAsset(new) => {
                 self.assets.push(new.clone());

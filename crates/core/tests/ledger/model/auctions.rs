@@ -130,8 +130,8 @@ impl Model {
                 SelfTradePrevention::CancelBoth => (maker.open, taker.open),
                 SelfTradePrevention::Decrement => (common, common),
             };
-            self.part_with(maker.id, from_maker, events);
-            return self.part_with(taker.id, from_taker, events);
+            self.reduce_for_self_trade(maker.id, from_maker, events);
+            return self.reduce_for_self_trade(taker.id, from_taker, events);
         }
         let mut taker = self.take(taker.id);
         self.trade(&mut taker, maker.id, quantity, price, events);
@@ -157,7 +157,7 @@ impl Model {
         Price(low)..=Price(high)
     }
 
-    pub(super) fn meet_band(&mut self, order: &mut Order, events: &mut Vec<EventBody>) {
+    pub(super) fn handle_band_breach(&mut self, order: &mut Order, events: &mut Vec<EventBody>) {
         let market = order.new.market;
         let seconds = self.bands[&market].auction_seconds;
         if seconds == 0 || !order.stays() {
@@ -170,7 +170,7 @@ impl Model {
         self.rest(order.clone(), events);
     }
 
-    pub(super) fn check_limits(&self, order: &Order, no: &mut Vec<Rejection>) {
+    pub(super) fn check_limits(&self, order: &Order, rejections: &mut Vec<Rejection>) {
         let account = order.new.account;
         let limits = |asset| self.limits.get(&(account, asset)).copied().unwrap_or_default();
         let passes = |limit: Amount, amount: i128| limit.0 > 0 && amount > i128::from(limit.0);
@@ -184,6 +184,6 @@ impl Model {
             let position = self.balance(account, base).posted + buys.map(|it| it.open).sum::<i128>() + order.open;
             is_passed |= passes(limits(base).position_max, position);
         }
-        no.extend(is_passed.then_some(Rejection::AboveTradingLimit));
+        rejections.extend(is_passed.then_some(Rejection::AboveTradingLimit));
     }
 }

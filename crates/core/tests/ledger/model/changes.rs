@@ -5,7 +5,7 @@ use counterfoil_core::command::{CancelAllAfter, MassCancel, Pricing, ReplaceOrde
 use counterfoil_core::event::{CancelAllSet, EventBody, MassCancelled, OrderReplaced};
 use counterfoil_core::types::{Side, Timestamp};
 
-use super::trading::{display_refusal, lose_hidden, phase_refusal};
+use super::trading::{display_rejection, lose_hidden, phase_rejection};
 use super::{CancelReason, Model, Order, OrderId, Quantity, Sequence};
 
 impl Model {
@@ -28,29 +28,33 @@ impl Model {
         old.terms.waits() || (old.new.pricing == new.new.pricing && new.open <= old.open)
     }
 
-    pub(super) fn check_replace(&self, replace: &ReplaceOrder, no: &mut Vec<Rejection>) {
-        self.check_active(replace.account, no);
+    pub(super) fn check_replace(&self, replace: &ReplaceOrder, rejections: &mut Vec<Rejection>) {
+        self.check_active(replace.account, rejections);
         let Some(old) = self.find_order(replace.account, replace.order) else {
-            return no.extend(self.not_open(replace.account, replace.order));
+            return rejections.extend(self.not_open(replace.account, replace.order));
         };
         let (market, phase) = self.market(old.new.market).expect("an order's market exists");
         let order = self.replaced(old, replace);
-        no.extend(phase_refusal(&order.new, *phase, old.terms.waits()));
-        self.check_terms(market, &order, no);
+        rejections.extend(phase_rejection(&order.new, *phase, old.terms.waits()));
+        self.check_terms(market, &order, rejections);
         let display = order.display.map(|display| Quantity(display as u64));
-        no.extend(display.and_then(|display| display_refusal(display, replace.quantity, market.lot)));
-        let asks_for_more = old.terms.waits() && self.worst_case(&order) > old.held;
-        if !no.is_empty() || order.open == 0 {
+        rejections.extend(display.and_then(|display| display_rejection(display, replace.quantity, market.lot)));
+        let needs_more = old.terms.waits() && self.worst_case(&order) > old.held;
+        if !rejections.is_empty() || order.open == 0 {
             return;
         }
-        if Self::keeps_priority(old, &order) && !asks_for_more {
+        if Self::keeps_priority(old, &order) && !needs_more {
             // At a lower price a waiting order can buy more, so check its limits again.
             return if old.terms.waits() {
-                self.check_limits(&order, no)
+                self.check_limits(&order, rejections)
             };
         }
-        self.check_allowed(order.new.account, if order.new.side == Side::Buy { market.base } else { market.quote }, no);
-        self.check_entry(&order, no);
+        self.check_allowed(
+            order.new.account,
+            if order.new.side == Side::Buy { market.base } else { market.quote },
+            rejections,
+        );
+        self.check_entry(&order, rejections);
     }
 
     pub(super) fn replace(&mut self, replace: &ReplaceOrder) -> Vec<EventBody> {
@@ -91,9 +95,9 @@ impl Model {
     pub(super) fn cancel_all_after(&mut self, set: &CancelAllAfter) -> EventBody {
         let CancelAllAfter { account, seconds } = *set;
         let at = Timestamp(self.time.0 + u64::from(seconds) * 1_000_000_000);
-        self.uncalled.remove(&account);
+        self.cancel_timers.remove(&account);
         if seconds > 0 {
-            self.uncalled.insert(account, at);
+            self.cancel_timers.insert(account, at);
         }
         EventBody::CancelAllSet(CancelAllSet { account, at: (seconds > 0).then_some(at) })
     }

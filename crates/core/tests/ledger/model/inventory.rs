@@ -45,79 +45,81 @@ impl Model {
         from == product || lines.any(|line| self.reaches(line.component, product))
     }
 
-    pub(super) fn check_definition(&self, body: &Body, no: &mut Vec<Rejection>) {
+    pub(super) fn check_definition(&self, body: &Body, rejections: &mut Vec<Rejection>) {
         match body {
-            Body::DefinePlant(new) => self.check_plant(new, no),
+            Body::DefinePlant(new) => self.check_plant(new, rejections),
             Body::SetCalendar(set) => {
-                no.extend(self.plant(set.plant).is_none().then_some(Rejection::UnknownPlant));
+                rejections.extend(self.plant(set.plant).is_none().then_some(Rejection::UnknownPlant));
                 let can_be = (1..=127).contains(&set.weekdays) && set.seconds_per_day > 0;
                 let in_order = set.holidays.windows(2).all(|pair| pair[0] < pair[1]);
-                no.extend((!can_be || !in_order).then_some(Rejection::Overflow));
+                rejections.extend((!can_be || !in_order).then_some(Rejection::Overflow));
             }
-            Body::DefineItem(new) => self.check_item(new, no),
-            Body::DefineBom(new) => self.check_bom(new, no),
+            Body::DefineItem(new) => self.check_item(new, rejections),
+            Body::DefineBom(new) => self.check_bom(new, rejections),
             other => unreachable!("{other:?} is not a definition"),
         }
     }
 
-    fn check_plant(&self, new: &DefinePlant, no: &mut Vec<Rejection>) {
+    fn check_plant(&self, new: &DefinePlant, rejections: &mut Vec<Rejection>) {
         let taken = self.plants.iter().any(|other| other.plant != new.plant && other.name == new.name);
-        no.extend(taken.then_some(Rejection::PlantNameTaken));
+        rejections.extend(taken.then_some(Rejection::PlantNameTaken));
         for account in [new.production, new.scrap, new.adjustment] {
-            self.check_active(account, no);
+            self.check_active(account, rejections);
             let is_issuer = self.accounts.get(&account).is_some_and(|account| account.issuer);
-            no.extend((!is_issuer).then_some(Rejection::NotAnIssuer));
+            rejections.extend((!is_issuer).then_some(Rejection::NotAnIssuer));
         }
         let kept = self.plant(new.plant).map_or(&[][..], |plant| &plant.locations);
-        for (place, location) in new.locations.iter().enumerate() {
+        for (index, location) in new.locations.iter().enumerate() {
             if !kept.contains(location) {
-                self.check_active(*location, no);
+                self.check_active(*location, rejections);
             }
             let is_issuer = self.accounts.get(location).is_some_and(|account| account.issuer);
-            no.extend(is_issuer.then_some(Rejection::IssuerAsLocation));
+            rejections.extend(is_issuer.then_some(Rejection::IssuerAsLocation));
             let others = self.plant_of(*location).is_some_and(|plant| plant.plant != new.plant);
-            let twice = new.locations[..place].contains(location);
-            no.extend((others || twice).then_some(Rejection::LocationInUse));
+            let twice = new.locations[..index].contains(location);
+            rejections.extend((others || twice).then_some(Rejection::LocationInUse));
         }
         let loses = kept.iter().any(|location| !new.locations.contains(location));
-        no.extend(loses.then_some(Rejection::LocationInUse));
+        rejections.extend(loses.then_some(Rejection::LocationInUse));
     }
 
-    fn check_item(&self, new: &DefineItem, no: &mut Vec<Rejection>) {
+    fn check_item(&self, new: &DefineItem, rejections: &mut Vec<Rejection>) {
         for asset in [new.asset, new.currency] {
             let known = self.assets.iter().any(|known| known.asset == asset);
-            no.extend((!known).then_some(Rejection::UnknownAsset));
+            rejections.extend((!known).then_some(Rejection::UnknownAsset));
         }
         match self.item(new.asset) {
             Some(old) if (old.currency, old.lot_tracked) != (new.currency, new.lot_tracked) => {
-                no.push(Rejection::ItemFixed);
+                rejections.push(Rejection::ItemFixed);
             }
             Some(_) => {}
             None => {
                 let had = self.balances.keys().any(|(_, asset)| *asset == new.asset);
-                no.extend((new.lot_tracked && had).then_some(Rejection::AssetInUse));
+                rejections.extend((new.lot_tracked && had).then_some(Rejection::AssetInUse));
             }
         }
     }
 
-    fn check_bom(&self, new: &DefineBom, no: &mut Vec<Rejection>) {
+    fn check_bom(&self, new: &DefineBom, rejections: &mut Vec<Rejection>) {
         let currency = self.item(new.product).map(|item| item.currency);
-        no.extend(currency.is_none().then_some(Rejection::UnknownItem));
+        rejections.extend(currency.is_none().then_some(Rejection::UnknownItem));
         let exists = self.boms_of(new.product).any(|bom| bom.version == new.version);
-        no.extend(exists.then_some(Rejection::BomExists));
+        rejections.extend(exists.then_some(Rejection::BomExists));
         let taken = self.boms_of(new.product).any(|bom| bom.from == new.from);
-        no.extend(taken.then_some(Rejection::BomDateTaken));
+        rejections.extend(taken.then_some(Rejection::BomDateTaken));
         for line in &new.lines {
             match self.item(line.component) {
-                None => no.push(Rejection::UnknownItem),
-                Some(item) => no.extend((Some(item.currency) != currency).then_some(Rejection::CurrencyDiffers)),
+                None => rejections.push(Rejection::UnknownItem),
+                Some(item) => {
+                    rejections.extend((Some(item.currency) != currency).then_some(Rejection::CurrencyDiffers))
+                }
             }
-            no.extend(self.reaches(line.component, new.product).then_some(Rejection::BomCycle));
+            rejections.extend(self.reaches(line.component, new.product).then_some(Rejection::BomCycle));
         }
-        for (place, by_product) in new.by_products.iter().enumerate() {
-            no.extend(self.item(by_product.asset).is_none().then_some(Rejection::UnknownItem));
-            let twice = new.by_products[..place].iter().any(|other| other.asset == by_product.asset);
-            no.extend((twice || by_product.asset == new.product).then_some(Rejection::SameAsset));
+        for (index, by_product) in new.by_products.iter().enumerate() {
+            rejections.extend(self.item(by_product.asset).is_none().then_some(Rejection::UnknownItem));
+            let twice = new.by_products[..index].iter().any(|other| other.asset == by_product.asset);
+            rejections.extend((twice || by_product.asset == new.product).then_some(Rejection::SameAsset));
         }
     }
 
@@ -155,31 +157,31 @@ impl Model {
         }
     }
 
-    fn check_place(&self, location: AccountId, no: &mut Vec<Rejection>) {
-        self.check_known(location, no);
-        no.extend(self.plant_of(location).is_none().then_some(Rejection::NotALocation));
+    fn check_location(&self, location: AccountId, rejections: &mut Vec<Rejection>) {
+        self.check_known(location, rejections);
+        rejections.extend(self.plant_of(location).is_none().then_some(Rejection::NotALocation));
     }
 
-    pub(super) fn check_stock(&self, body: &Body, no: &mut Vec<Rejection>) {
+    pub(super) fn check_stock(&self, body: &Body, rejections: &mut Vec<Rejection>) {
         match body {
             Body::MoveStock(MoveStock { from, to, .. }) => {
-                self.check_place(*from, no);
-                self.check_place(*to, no);
+                self.check_location(*from, rejections);
+                self.check_location(*to, rejections);
             }
             Body::CountStock(CountStock { location, asset, lot, .. }) => {
-                self.check_place(*location, no);
+                self.check_location(*location, rejections);
                 let known = self.assets.iter().any(|known| known.asset == *asset);
-                no.extend((!known).then_some(Rejection::UnknownAsset));
-                self.check_tracked(*asset, *lot, no);
+                rejections.extend((!known).then_some(Rejection::UnknownAsset));
+                self.check_tracked(*asset, *lot, rejections);
             }
             Body::ReceiveStock(ReceiveStock { location, .. })
             | Body::IssueStock(IssueStock { location, .. })
             | Body::AdjustStock(AdjustStock { location, .. })
-            | Body::ScrapStock(ScrapStock { location, .. }) => self.check_place(*location, no),
+            | Body::ScrapStock(ScrapStock { location, .. }) => self.check_location(*location, rejections),
             other => unreachable!("{other:?} is not a stock movement"),
         }
-        if no.is_empty() {
-            self.check_goods(&self.stock_move(body), no);
+        if rejections.is_empty() {
+            self.check_goods(&self.stock_move(body), rejections);
         }
     }
 
@@ -247,38 +249,39 @@ impl Model {
         from: AccountId,
         asset: AssetId,
         quantity: i128,
-        is_bad: bool,
-        no: &mut Vec<Rejection>,
+        is_blocked_lot: bool,
+        rejections: &mut Vec<Rejection>,
     ) {
-        if !is_bad {
-            return self.check_spend(from, asset, quantity, no);
+        if !is_blocked_lot {
+            return self.check_spend(from, asset, quantity, rejections);
         }
         let balance = self.balance(from, asset);
         let there = balance.posted - balance.reserved + balance.credit;
-        no.extend((there < quantity).then_some(Rejection::InsufficientAvailable));
+        rejections.extend((there < quantity).then_some(Rejection::InsufficientAvailable));
     }
 
-    pub(super) fn check_goods(&self, moved: &StockMoved, no: &mut Vec<Rejection>) {
+    pub(super) fn check_goods(&self, moved: &StockMoved, rejections: &mut Vec<Rejection>) {
         let StockMoved { kind, from, to, asset, quantity, lot, .. } = *moved;
         if quantity.0 == 0 {
             // A count that matches the balance moves nothing.
-            return no.extend((kind != StockMoveKind::Count).then_some(Rejection::Overflow));
+            return rejections.extend((kind != StockMoveKind::Count).then_some(Rejection::Overflow));
         }
-        no.extend((from == to).then_some(Rejection::SameAccount));
+        rejections.extend((from == to).then_some(Rejection::SameAccount));
         let known = self.assets.iter().any(|known| known.asset == asset);
-        no.extend((!known).then_some(Rejection::UnknownAsset));
-        self.check_active(from, no);
-        self.check_active(to, no);
-        self.check_allowed(to, asset, no);
-        let is_bad = lot.is_some_and(|number| self.is_bad(asset, number)) && self.plant_of(from).is_some();
+        rejections.extend((!known).then_some(Rejection::UnknownAsset));
+        self.check_active(from, rejections);
+        self.check_active(to, rejections);
+        self.check_allowed(to, asset, rejections);
+        let is_blocked_lot =
+            lot.is_some_and(|number| self.is_blocked_lot(asset, number)) && self.plant_of(from).is_some();
         let is_use = [StockMoveKind::Receipt, StockMoveKind::Issue].contains(&kind);
-        no.extend((is_bad && is_use).then_some(Rejection::LotBlocked));
-        if self.finds_gone(moved) {
-            self.check_there(moved, no);
+        rejections.extend((is_blocked_lot && is_use).then_some(Rejection::LotBlocked));
+        if self.is_write_off(moved) {
+            self.check_on_hand(moved, rejections);
         } else {
-            self.check_given(from, asset, quantity.0.into(), is_bad, no);
+            self.check_given(from, asset, quantity.0.into(), is_blocked_lot, rejections);
         }
-        self.check_lot(from, asset, lot, quantity.0.into(), no);
+        self.check_lot(from, asset, lot, quantity.0.into(), rejections);
     }
 
     pub(super) fn move_stock(&mut self, body: &Body) -> EventBody {

@@ -16,14 +16,14 @@ impl Model {
     }
 
     /// Returns whether a lot is blocked: expired or in quarantine.
-    pub(super) fn is_bad(&self, asset: AssetId, number: Code) -> bool {
+    pub(super) fn is_blocked_lot(&self, asset: AssetId, number: Code) -> bool {
         let terms = self.terms(asset, number);
         terms.expired || terms.quarantined
     }
 
     /// Returns the blocked quantity at a plant's location.
     pub(super) fn blocked(&self, account: AccountId, asset: AssetId) -> i128 {
-        let own = |lot: &&Lot| (lot.account, lot.asset) == (account, asset) && self.is_bad(asset, lot.number);
+        let own = |lot: &&Lot| (lot.account, lot.asset) == (account, asset) && self.is_blocked_lot(asset, lot.number);
         let is_location = self.plant_of(account).is_some();
         self.lots.iter().filter(own).filter(|_| is_location).map(|lot| lot.quantity).sum()
     }
@@ -37,13 +37,13 @@ impl Model {
     /// Returns the picking order of a lot: usable lots first, then earliest expiry, then oldest.
     pub(super) fn turn(&self, lot: &Lot) -> (bool, Day, u64, Code) {
         let last = self.terms(lot.asset, lot.number).expires.unwrap_or(Day(i32::MAX));
-        (self.is_bad(lot.asset, lot.number), last, lot.since, lot.number)
+        (self.is_blocked_lot(lot.asset, lot.number), last, lot.since, lot.number)
     }
 
-    pub(super) fn check_set_lot(&self, set: &SetLot, no: &mut Vec<Rejection>) {
+    pub(super) fn check_set_lot(&self, set: &SetLot, rejections: &mut Vec<Rejection>) {
         let known = self.assets.iter().any(|asset| asset.asset == set.asset);
-        no.extend((!known).then_some(Rejection::UnknownAsset));
-        self.check_tracked(set.asset, Some(set.lot), no);
+        rejections.extend((!known).then_some(Rejection::UnknownAsset));
+        self.check_tracked(set.asset, Some(set.lot), rejections);
     }
 
     pub(super) fn set_lot(&mut self, set: &SetLot) -> Vec<EventBody> {
@@ -72,12 +72,12 @@ impl Model {
     /// Stores a lot's terms. A lot that becomes blocked can no longer back reservations.
     fn put_terms(&mut self, terms: LotTerms) -> Vec<EventBody> {
         let (asset, number) = (terms.asset, terms.number);
-        let was_bad = self.is_bad(asset, number);
+        let was_bad = self.is_blocked_lot(asset, number);
         self.lot_terms.insert((asset, number), terms);
         let mut events = Vec::new();
         let mut locations: Vec<AccountId> = self.plants.iter().flat_map(|plant| plant.locations.clone()).collect();
         locations.sort_unstable();
-        let turned_bad = self.is_bad(asset, number) && !was_bad;
+        let turned_bad = self.is_blocked_lot(asset, number) && !was_bad;
         for location in locations.into_iter().filter(|_| turned_bad) {
             if self.lot_quantity(location, asset, number) > 0 {
                 let missing = -self.unheld(location, asset);

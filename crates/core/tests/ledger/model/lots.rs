@@ -52,11 +52,11 @@ impl OpenOrder {
         component: AssetId,
         number: Option<Code>,
         quantity: i128,
-        no: &mut Vec<Rejection>,
+        rejections: &mut Vec<Rejection>,
     ) {
         let Some(number) = number else { return };
         let own = self.lots.iter().find(|lot| (lot.component, lot.number) == (component, number));
-        no.extend(match own {
+        rejections.extend(match own {
             None => Some(Rejection::LotNotIssued),
             Some(lot) if quantity > lot.quantity => Some(Rejection::ReturnAboveIssued),
             Some(_) => None,
@@ -130,9 +130,9 @@ impl Model {
     }
 
     /// Rejects a lot number for an asset that is not lot-tracked.
-    pub(super) fn check_tracked(&self, asset: AssetId, number: Option<Code>, no: &mut Vec<Rejection>) {
+    pub(super) fn check_tracked(&self, asset: AssetId, number: Option<Code>, rejections: &mut Vec<Rejection>) {
         if number.is_some() && !self.is_tracked(asset) {
-            no.push(Rejection::NotLotTracked);
+            rejections.push(Rejection::NotLotTracked);
         }
     }
 
@@ -143,12 +143,12 @@ impl Model {
         asset: AssetId,
         number: Option<Code>,
         quantity: i128,
-        no: &mut Vec<Rejection>,
+        rejections: &mut Vec<Rejection>,
     ) {
-        self.check_tracked(asset, number, no);
+        self.check_tracked(asset, number, rejections);
         let is_issuer = self.accounts.get(&account).is_some_and(|account| account.issuer);
         if let Some(number) = number.filter(|_| !is_issuer) {
-            no.extend((self.lot_quantity(account, asset, number) < quantity).then_some(Rejection::LotTooSmall));
+            rejections.extend((self.lot_quantity(account, asset, number) < quantity).then_some(Rejection::LotTooSmall));
         }
     }
 
@@ -158,7 +158,7 @@ impl Model {
     }
 
     /// Emits an event, followed by the lots that it moved.
-    pub(super) fn tell(&mut self, events: &mut Vec<EventBody>, body: EventBody) {
+    pub(super) fn emit(&mut self, events: &mut Vec<EventBody>, body: EventBody) {
         events.push(body);
         let sequence = self.sequence + events.len() as u64;
         let mut movements = std::mem::take(&mut self.movements);
@@ -224,20 +224,20 @@ impl Model {
         let named = self.named.iter().find(|(of, _)| *of == asset).map(|(_, number)| *number);
         let new = named.unwrap_or_else(|| Code::new(&format!("L{sequence}")).expect("a code"));
         let is_issuer = self.accounts[&account].issuer;
-        let (mut lacking, mut left) = ((-before).max(0), amount);
+        let (mut deficit, mut left) = ((-before).max(0), amount);
         while left > 0 {
-            let place = on_the_way.iter().position(|piece| piece.asset == asset).expect("every credit has a debit");
-            let piece = &mut on_the_way[place];
+            let index = on_the_way.iter().position(|piece| piece.asset == asset).expect("every credit has a debit");
+            let piece = &mut on_the_way[index];
             let quantity = left.min(piece.quantity);
             piece.quantity -= quantity;
             let (number, since) = piece.lot.unwrap_or((new, sequence));
             let from = piece.from;
             if piece.quantity == 0 {
-                on_the_way.remove(place);
+                on_the_way.remove(index);
             }
             left -= quantity;
-            let kept = (quantity - lacking).max(0);
-            lacking -= quantity - kept;
+            let kept = (quantity - deficit).max(0);
+            deficit -= quantity - kept;
             if kept > 0 && !is_issuer {
                 let known = |lot: &&mut Lot| (lot.account, lot.asset, lot.number) == (account, asset, number);
                 match self.lots.iter_mut().find(known) {

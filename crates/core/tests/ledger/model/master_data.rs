@@ -13,53 +13,55 @@ use super::Model;
 use super::work_orders::{AT_WORK, OpenOrder};
 
 impl Model {
-    pub(super) fn check_master_data(&self, body: &Body, no: &mut Vec<Rejection>) {
+    pub(super) fn check_master_data(&self, body: &Body, rejections: &mut Vec<Rejection>) {
         match body {
-            Body::DescribeItem(describe) => self.check_describe(describe, no),
-            Body::SetStockPolicy(set) => self.check_policy(set, no),
+            Body::DescribeItem(describe) => self.check_describe(describe, rejections),
+            Body::SetStockPolicy(set) => self.check_policy(set, rejections),
             Body::SetWorkCentre(set) => {
-                no.extend(self.plant(set.key.plant).is_none().then_some(Rejection::UnknownPlant))
+                rejections.extend(self.plant(set.key.plant).is_none().then_some(Rejection::UnknownPlant))
             }
             other => unreachable!("{other:?} is not a master data command"),
         }
     }
 
-    fn check_describe(&self, describe: &DescribeItem, no: &mut Vec<Rejection>) {
-        let Some(item) = self.item(describe.asset) else { return no.push(Rejection::UnknownItem) };
+    fn check_describe(&self, describe: &DescribeItem, rejections: &mut Vec<Rejection>) {
+        let Some(item) = self.item(describe.asset) else { return rejections.push(Rejection::UnknownItem) };
         let mut named = vec![describe.asset];
         for substitute in describe.substitutes.iter().flatten() {
-            no.extend(named.contains(&substitute.item).then_some(Rejection::ComponentTwice));
+            rejections.extend(named.contains(&substitute.item).then_some(Rejection::ComponentTwice));
             named.push(substitute.item);
             match self.item(substitute.item) {
-                None => no.push(Rejection::UnknownItem),
-                Some(other) => no.extend((other.currency != item.currency).then_some(Rejection::CurrencyDiffers)),
+                None => rejections.push(Rejection::UnknownItem),
+                Some(other) => {
+                    rejections.extend((other.currency != item.currency).then_some(Rejection::CurrencyDiffers))
+                }
             }
         }
         let suppliers = describe.suppliers.as_deref().unwrap_or_default();
         for supplier in suppliers {
-            self.check_known(supplier.account, no);
+            self.check_known(supplier.account, rejections);
             let times = suppliers.iter().filter(|other| other.account == supplier.account).count();
-            no.extend((times > 1).then_some(Rejection::SameAccount));
+            rejections.extend((times > 1).then_some(Rejection::SameAccount));
         }
     }
 
-    fn check_policy(&self, SetStockPolicy { key, policy }: &SetStockPolicy, no: &mut Vec<Rejection>) {
+    fn check_policy(&self, SetStockPolicy { key, policy }: &SetStockPolicy, rejections: &mut Vec<Rejection>) {
         let policy = policy.unwrap_or_default();
-        no.extend(self.plant(key.plant).is_none().then_some(Rejection::UnknownPlant));
-        no.extend(self.item(key.item).is_none().then_some(Rejection::UnknownItem));
+        rejections.extend(self.plant(key.plant).is_none().then_some(Rejection::UnknownPlant));
+        rejections.extend(self.item(key.item).is_none().then_some(Rejection::UnknownItem));
         for location in [key.location, policy.from].into_iter().flatten() {
-            self.check_known(location, no);
+            self.check_known(location, rejections);
             let fits = self.plant_of(location).is_some_and(|plant| key.location.is_none() || plant.plant == key.plant);
-            no.extend((!fits).then_some(Rejection::NotALocation));
+            rejections.extend((!fits).then_some(Rejection::NotALocation));
         }
         let is_low = policy.maximum < policy.safety_stock || policy.maximum <= policy.reorder_point;
-        no.extend((policy.maximum.0 > 0 && is_low).then_some(Rejection::Overflow));
-        let mut from = policy.from.filter(|_| no.is_empty());
+        rejections.extend((policy.maximum.0 > 0 && is_low).then_some(Rejection::Overflow));
+        let mut from = policy.from.filter(|_| rejections.is_empty());
         while let Some(location) = from {
             let plant = self.plant_of(location).expect("checked").plant;
             let giver = PolicyKey { plant, item: key.item, location: key.location.map(|_| location) };
             if giver == *key {
-                return no.push(Rejection::TransferCycle);
+                return rejections.push(Rejection::TransferCycle);
             }
             from = self.policies.get(&giver).and_then(|policy| policy.from);
         }
@@ -125,16 +127,19 @@ impl Model {
         }
     }
 
-    pub(super) fn check_change(&self, change: &ChangeMaterials, no: &mut Vec<Rejection>) {
-        let Some(open) = self.workable(change.work_order, &AT_WORK, no) else { return };
-        no.extend(self.required(&open.order).is_none().then_some(Rejection::UnknownBom));
+    pub(super) fn check_change(&self, change: &ChangeMaterials, rejections: &mut Vec<Rejection>) {
+        let Some(open) = self.workable(change.work_order, &AT_WORK, rejections) else { return };
+        rejections.extend(self.required(&open.order).is_none().then_some(Rejection::UnknownBom));
         let currency = |item| self.item(item).map(|item| item.currency);
-        for (component, required) in self.changed(open, change).map_err(|reason| no.push(reason)).unwrap_or_default() {
-            no.extend(currency(component).is_none().then_some(Rejection::UnknownItem));
-            no.extend((currency(component) != currency(open.order.product)).then_some(Rejection::CurrencyDiffers));
-            no.extend((component == open.order.product).then_some(Rejection::BomCycle));
+        for (component, required) in
+            self.changed(open, change).map_err(|reason| rejections.push(reason)).unwrap_or_default()
+        {
+            rejections.extend(currency(component).is_none().then_some(Rejection::UnknownItem));
+            rejections
+                .extend((currency(component) != currency(open.order.product)).then_some(Rejection::CurrencyDiffers));
+            rejections.extend((component == open.order.product).then_some(Rejection::BomCycle));
             let is_over = open.lines.iter().any(|line| line.component == component && line.issued.0 > required);
-            no.extend(is_over.then_some(Rejection::OverIssue));
+            rejections.extend(is_over.then_some(Rejection::OverIssue));
         }
     }
 
@@ -177,14 +182,14 @@ impl Model {
         Some(moves.collect())
     }
 
-    pub(super) fn check_disassemble(&self, disassemble: &Disassemble, no: &mut Vec<Rejection>) {
-        self.check_known(disassemble.location, no);
-        let Some(moves) = self.disassembled(disassemble) else { return no.push(Rejection::NotALocation) };
+    pub(super) fn check_disassemble(&self, disassemble: &Disassemble, rejections: &mut Vec<Rejection>) {
+        self.check_known(disassemble.location, rejections);
+        let Some(moves) = self.disassembled(disassemble) else { return rejections.push(Rejection::NotALocation) };
         for moved in &moves {
-            no.extend(self.item(moved.asset).is_none().then_some(Rejection::UnknownItem));
+            rejections.extend(self.item(moved.asset).is_none().then_some(Rejection::UnknownItem));
             let times = moves.iter().filter(|other| other.asset == moved.asset).count();
-            no.extend((times > 1).then_some(Rejection::ComponentTwice));
-            self.check_goods(moved, no);
+            rejections.extend((times > 1).then_some(Rejection::ComponentTwice));
+            self.check_goods(moved, rejections);
         }
     }
 
@@ -192,7 +197,7 @@ impl Model {
         let mut events = Vec::new();
         for moved in self.disassembled(disassemble).expect("checked") {
             let event = self.put_goods(moved);
-            self.tell(&mut events, event);
+            self.emit(&mut events, event);
         }
         events
     }

@@ -7,7 +7,6 @@
 mod admin;
 mod auctions;
 mod changes;
-mod gone;
 mod inventory;
 mod lot_terms;
 mod lots;
@@ -20,6 +19,7 @@ mod supply;
 mod trading;
 mod transfers;
 mod work_orders;
+mod write_off;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -87,7 +87,7 @@ pub struct Model {
     /// Scheduled phase changes, by market and time.
     pub schedule: BTreeMap<(MarketId, Timestamp), Phase>,
     /// The expiry time of each account's cancel-all timer.
-    pub uncalled: BTreeMap<AccountId, Timestamp>,
+    pub cancel_timers: BTreeMap<AccountId, Timestamp>,
     pub ever_pending: BTreeSet<CommandId>,
     /// Settled transfers, each with the amount not yet reversed.
     pub settled: BTreeMap<CommandId, Transfer>,
@@ -119,7 +119,7 @@ pub struct Model {
     /// The lots being returned from production, each with the event that created it.
     pub coming_back: Vec<(AssetId, Code, u64, i128)>,
     /// Every command that has a result, with the sequence of its first event.
-    pub answered: BTreeMap<CommandKey, (Command, u64)>,
+    pub results_by_key: BTreeMap<CommandKey, (Command, u64)>,
 }
 
 /// A kind of deadline. Simultaneous deadlines are processed in the order of these variants, then by id.
@@ -139,11 +139,11 @@ pub enum Expected {
     /// A duplicate of the command at this sequence.
     Duplicate(u64),
     /// Its id belongs to a different command at this sequence.
-    Taken(u64),
+    IdReused(u64),
     /// Rejected for one of these reasons. A rejected release also reports the missing materials.
-    Refused(Vec<Rejection>, Option<EventBody>),
+    Rejected(Vec<Rejection>, Option<EventBody>),
     /// Applied, with these events.
-    Done(Vec<EventBody>),
+    Applied(Vec<EventBody>),
 }
 
 impl Model {
@@ -165,7 +165,7 @@ impl Model {
                 Due::Order(id) => self.cancel(id, CancelReason::Expired, &mut events),
                 Due::Pending(id) => events.push(EventBody::PendingExpired(self.end_pending(id))),
                 Due::OrdersOf(account) => {
-                    self.uncalled.remove(&account);
+                    self.cancel_timers.remove(&account);
                     let all = MassCancel { account, market: None, side: None };
                     events = self.mass_cancel(&all, CancelReason::NotCalledAgain);
                 }
@@ -190,12 +190,12 @@ impl Model {
             TransferMode::Pending { expires_at } => Some((expires_at?, Due::Pending(pending.id))),
             TransferMode::Immediate => None,
         });
-        let uncalled = self.uncalled.iter().map(|(account, at)| (*at, Due::OrdersOf(*account)));
+        let cancel_timers = self.cancel_timers.iter().map(|(account, at)| (*at, Due::OrdersOf(*account)));
         let phases = self.schedule.keys().map(|(market, at)| (*at, Due::Phase(*market)));
         let auctions = self.reopenings.iter().map(|(market, at)| (*at, Due::Auction(*market)));
         let last_days = self.lot_terms.iter().filter(|(_, terms)| !terms.expired);
         let lots = last_days.filter_map(|(lot, terms)| Some((terms.expires?.end(), Due::Lot(lot.0, lot.1))));
-        orders.chain(pending).chain(uncalled).chain(phases).chain(auctions).chain(lots).min()
+        orders.chain(pending).chain(cancel_timers).chain(phases).chain(auctions).chain(lots).min()
     }
 
     /// Applies one unlinked command or one whole chain.
@@ -208,136 +208,140 @@ impl Model {
             return vec![self.apply_fresh(&commands[0])];
         }
         if earlier.iter().any(Option::is_some) || keys.len() < commands.len() {
-            return self.refuse_chain(commands, None);
+            return self.reject_chain(commands, None);
         }
         let before = self.clone();
-        let mut answers = Vec::new();
-        for (place, command) in commands.iter().enumerate() {
-            let answer = self.apply_fresh(command);
-            if let Expected::Refused(reasons, _) = answer {
+        let mut results = Vec::new();
+        for (index, command) in commands.iter().enumerate() {
+            let store_result = self.apply_fresh(command);
+            if let Expected::Rejected(reasons, _) = store_result {
                 *self = before;
-                return self.refuse_chain(commands, Some((place, reasons)));
+                return self.reject_chain(commands, Some((index, reasons)));
             }
-            answers.push(answer);
+            results.push(store_result);
         }
-        answers
+        results
     }
 
     fn earlier(&self, command: &Command) -> Option<Expected> {
-        let (first, sequence) = self.answered.get(&command.key())?;
-        Some(if first == command { Expected::Duplicate(*sequence) } else { Expected::Taken(*sequence) })
+        let (first, sequence) = self.results_by_key.get(&command.key())?;
+        Some(if first == command { Expected::Duplicate(*sequence) } else { Expected::IdReused(*sequence) })
     }
 
-    fn refuse_chain(&mut self, commands: &[Command], cause: Option<(usize, Vec<Rejection>)>) -> Vec<Expected> {
-        let mut answers = Vec::new();
-        for (place, command) in commands.iter().enumerate() {
-            answers.push(self.earlier(command).unwrap_or_else(|| {
-                let own = cause.as_ref().filter(|(at, _)| *at == place).map(|(_, reasons)| reasons.clone());
-                self.answer(command, 1);
-                Expected::Refused(own.unwrap_or(vec![Rejection::LinkedChainFailed]), None)
+    fn reject_chain(&mut self, commands: &[Command], cause: Option<(usize, Vec<Rejection>)>) -> Vec<Expected> {
+        let mut results = Vec::new();
+        for (index, command) in commands.iter().enumerate() {
+            results.push(self.earlier(command).unwrap_or_else(|| {
+                let own = cause.as_ref().filter(|(at, _)| *at == index).map(|(_, reasons)| reasons.clone());
+                self.store_result(command, 1);
+                Expected::Rejected(own.unwrap_or(vec![Rejection::LinkedChainFailed]), None)
             }));
         }
-        answers
+        results
     }
 
-    fn answer(&mut self, command: &Command, events: usize) {
-        self.answered.insert(command.key(), (command.clone(), self.sequence + 1));
+    fn store_result(&mut self, command: &Command, events: usize) {
+        self.results_by_key.insert(command.key(), (command.clone(), self.sequence + 1));
         self.sequence += events as u64;
     }
 
     fn apply_fresh(&mut self, command: &Command) -> Expected {
-        let reasons = self.reasons_to_refuse(command);
+        let reasons = self.rejection_reasons(command);
         if !reasons.is_empty() {
             let missing = self.missing(&command.body);
-            self.answer(command, 1 + missing.iter().len());
-            return Expected::Refused(reasons, missing);
+            self.store_result(command, 1 + missing.iter().len());
+            return Expected::Rejected(reasons, missing);
         }
-        let mut events = self.carry_out(command);
-        self.follow_up(&mut events);
+        let mut events = self.apply_command(command);
+        self.trigger_reached_stops(&mut events);
         self.deliver(&mut events);
-        self.answer(command, events.len());
-        Expected::Done(events)
+        self.store_result(command, events.len());
+        Expected::Applied(events)
     }
 
-    fn reasons_to_refuse(&self, command: &Command) -> Vec<Rejection> {
-        let mut no = Vec::new();
+    fn rejection_reasons(&self, command: &Command) -> Vec<Rejection> {
+        let mut rejections = Vec::new();
         match &command.body {
-            Body::CreateAsset(new) => self.check_asset(new, &mut no),
-            Body::CreateAccount(new) => no.extend(self.accounts.get(&new.account).map(|_| Rejection::AccountExists)),
-            Body::SetAccountState(set) => self.check_account_state(set, &mut no),
-            Body::SetAccountAsset(set) => self.check_account_asset(set, &mut no),
-            Body::CreateMarket(new) => self.check_market(new, &mut no),
+            Body::CreateAsset(new) => self.check_asset(new, &mut rejections),
+            Body::CreateAccount(new) => {
+                rejections.extend(self.accounts.get(&new.account).map(|_| Rejection::AccountExists))
+            }
+            Body::SetAccountState(set) => self.check_account_state(set, &mut rejections),
+            Body::SetAccountAsset(set) => self.check_account_asset(set, &mut rejections),
+            Body::CreateMarket(new) => self.check_market(new, &mut rejections),
             Body::SetMarketPhase(set) => {
-                no.extend(self.market(set.market).is_none().then_some(Rejection::UnknownMarket))
+                rejections.extend(self.market(set.market).is_none().then_some(Rejection::UnknownMarket))
             }
             Body::SetMarketSchedule(set) => {
-                no.extend(self.market(set.market).is_none().then_some(Rejection::UnknownMarket));
+                rejections.extend(self.market(set.market).is_none().then_some(Rejection::UnknownMarket));
                 let first = set.changes.first().filter(|change| change.at <= self.time);
-                no.extend(first.map(|_| Rejection::AlreadyExpired));
+                rejections.extend(first.map(|_| Rejection::AlreadyExpired));
             }
             Body::SetPriceBands(set) => {
-                no.extend(self.market(set.market).is_none().then_some(Rejection::UnknownMarket))
+                rejections.extend(self.market(set.market).is_none().then_some(Rejection::UnknownMarket))
             }
             Body::SetTradingLimits(set) => {
-                self.check_known(set.account, &mut no);
-                no.extend(self.assets.iter().all(|asset| asset.asset != set.asset).then_some(Rejection::UnknownAsset));
+                self.check_known(set.account, &mut rejections);
+                rejections.extend(
+                    self.assets.iter().all(|asset| asset.asset != set.asset).then_some(Rejection::UnknownAsset),
+                );
             }
-            Body::Transfer(transfer) => self.check_transfer(transfer, &mut no),
-            Body::ReverseTransfer(reverse) => self.check_reverse(reverse, &mut no),
-            Body::PostPending(post) => self.check_post(post, &mut no),
-            Body::VoidPending(void) => self.check_pending(void.transfer, &mut no),
-            Body::NewOrder(new) => self.check_new_order(new, &mut no),
-            Body::EnterOrder(enter) => self.check_enter_order(enter, &mut no),
+            Body::Transfer(transfer) => self.check_transfer(transfer, &mut rejections),
+            Body::ReverseTransfer(reverse) => self.check_reverse(reverse, &mut rejections),
+            Body::PostPending(post) => self.check_post(post, &mut rejections),
+            Body::VoidPending(void) => self.check_pending(void.transfer, &mut rejections),
+            Body::NewOrder(new) => self.check_new_order(new, &mut rejections),
+            Body::EnterOrder(enter) => self.check_enter_order(enter, &mut rejections),
             Body::BuyPurchase(buy) => {
-                self.check_buy(buy, &mut no);
-                self.check_new_order(&buy.order, &mut no);
+                self.check_buy(buy, &mut rejections);
+                self.check_new_order(&buy.order, &mut rejections);
             }
-            Body::ReplaceOrder(replace) => self.check_replace(replace, &mut no),
+            Body::ReplaceOrder(replace) => self.check_replace(replace, &mut rejections),
             Body::CancelOrder(cancel) => {
-                self.check_known(cancel.account, &mut no);
-                no.extend(self.not_open(cancel.account, cancel.order));
+                self.check_known(cancel.account, &mut rejections);
+                rejections.extend(self.not_open(cancel.account, cancel.order));
             }
             Body::MassCancel(mass) => {
-                self.check_known(mass.account, &mut no);
+                self.check_known(mass.account, &mut rejections);
                 let unknown = mass.market.is_some_and(|market| self.market(market).is_none());
-                no.extend(unknown.then_some(Rejection::UnknownMarket));
+                rejections.extend(unknown.then_some(Rejection::UnknownMarket));
             }
-            Body::CancelAllAfter(set) => self.check_known(set.account, &mut no),
+            Body::CancelAllAfter(set) => self.check_known(set.account, &mut rejections),
             Body::DefinePlant(_) | Body::SetCalendar(_) | Body::DefineItem(_) | Body::DefineBom(_) => {
-                self.check_definition(&command.body, &mut no);
+                self.check_definition(&command.body, &mut rejections);
             }
             Body::ReceiveStock(_)
             | Body::IssueStock(_)
             | Body::AdjustStock(_)
             | Body::CountStock(_)
             | Body::ScrapStock(_)
-            | Body::MoveStock(_) => self.check_stock(&command.body, &mut no),
-            Body::SetLot(set) => self.check_set_lot(set, &mut no),
+            | Body::MoveStock(_) => self.check_stock(&command.body, &mut rejections),
+            Body::SetLot(set) => self.check_set_lot(set, &mut rejections),
             Body::DescribeItem(_) | Body::SetStockPolicy(_) | Body::SetWorkCentre(_) => {
-                self.check_master_data(&command.body, &mut no)
+                self.check_master_data(&command.body, &mut rejections)
             }
-            Body::ChangeMaterials(change) => self.check_change(change, &mut no),
-            Body::Disassemble(disassemble) => self.check_disassemble(disassemble, &mut no),
+            Body::ChangeMaterials(change) => self.check_change(change, &mut rejections),
+            Body::Disassemble(disassemble) => self.check_disassemble(disassemble, &mut rejections),
             Body::CreateWorkOrder(_)
             | Body::ReleaseWorkOrder(_)
             | Body::SetWorkOrder(_)
             | Body::IssueMaterials(_)
             | Body::ReturnMaterials(_)
             | Body::ReportOperation(_)
-            | Body::CompleteWorkOrder(_) => self.check_work(&command.body, &mut no),
+            | Body::CompleteWorkOrder(_) => self.check_work(&command.body, &mut rejections),
             Body::CreatePlan(_)
             | Body::SetPlanLines(_)
             | Body::FirmPlan(_)
             | Body::ClosePlan(_)
             | Body::ReceivePurchase(_)
             | Body::ClosePurchase(_)
-            | Body::LinkPurchase(_) => self.check_planning(&command.body, &mut no),
+            | Body::LinkPurchase(_) => self.check_planning(&command.body, &mut rejections),
             Body::PlacePurchaseOrder(_) | Body::ConfirmPurchase(_) | Body::ReturnPurchase(_) => {
-                self.check_supply(&command.body, &mut no);
+                self.check_supply(&command.body, &mut rejections);
             }
-            Body::PlaceCustomerOrder(order) => self.check_customer_order(order, &mut no),
-            Body::ReplanWorkOrder(replan) => self.check_replan(replan, &mut no),
-            Body::UndoCompletion(undo) => self.check_undo(undo, &mut no),
+            Body::PlaceCustomerOrder(order) => self.check_customer_order(order, &mut rejections),
+            Body::ReplanWorkOrder(replan) => self.check_replan(replan, &mut rejections),
+            Body::UndoCompletion(undo) => self.check_undo(undo, &mut rejections),
             Body::SetRole(_)
             | Body::SuspendPrincipal(_)
             | Body::AddToken(_)
@@ -345,19 +349,19 @@ impl Model {
             | Body::SetAccess(_)
             | Body::AddAuditEntry(_) => unreachable!("access commands are not generated: see crates/core/src/access"),
         }
-        no
+        rejections
     }
 
-    fn carry_out(&mut self, command: &Command) -> Vec<EventBody> {
+    fn apply_command(&mut self, command: &Command) -> Vec<EventBody> {
         match &command.body {
             Body::Transfer(transfer) => {
                 let event = self.transfer(command.id, transfer);
-                self.told(event)
+                self.emitted(event)
             }
             Body::ReverseTransfer(reverse) => self.reverse(command.id, reverse),
             Body::PostPending(post) => {
                 let event = self.post(post);
-                self.told(event)
+                self.emitted(event)
             }
             Body::VoidPending(void) => vec![EventBody::PendingVoided(self.end_pending(void.transfer))],
             Body::NewOrder(new) => self.enter(command.id, new, None),
@@ -382,9 +386,9 @@ impl Model {
             | Body::ScrapStock(_)
             | Body::MoveStock(_) => {
                 let mut events = Vec::new();
-                self.give_up(&command.body, &mut events);
+                self.release_for_write_off(&command.body, &mut events);
                 let event = self.move_stock(&command.body);
-                self.tell(&mut events, event);
+                self.emit(&mut events, event);
                 events
             }
             Body::SetLot(set) => self.set_lot(set),
@@ -401,7 +405,7 @@ impl Model {
             | Body::ReportOperation(_)
             | Body::CompleteWorkOrder(_) => {
                 let event = self.work(command.id, &command.body);
-                self.told(event)
+                self.emitted(event)
             }
             Body::CreatePlan(_)
             | Body::SetPlanLines(_)
@@ -417,16 +421,16 @@ impl Model {
             Body::ReplanWorkOrder(replan) => self.replan(replan),
             Body::UndoCompletion(undo) => {
                 let event = self.undo(undo);
-                self.told(event)
+                self.emitted(event)
             }
-            _ => self.carry_out_admin(command),
+            _ => self.apply_admin(command),
         }
     }
 
     /// Returns a command's single event, followed by the lots that it moved.
-    fn told(&mut self, event: EventBody) -> Vec<EventBody> {
+    fn emitted(&mut self, event: EventBody) -> Vec<EventBody> {
         let mut events = Vec::new();
-        self.tell(&mut events, event);
+        self.emit(&mut events, event);
         events
     }
 
@@ -452,12 +456,12 @@ impl Model {
         balance.reserved += reserved;
     }
 
-    fn check_known(&self, account: AccountId, no: &mut Vec<Rejection>) {
-        no.extend((!self.accounts.contains_key(&account)).then_some(Rejection::UnknownAccount));
+    fn check_known(&self, account: AccountId, rejections: &mut Vec<Rejection>) {
+        rejections.extend((!self.accounts.contains_key(&account)).then_some(Rejection::UnknownAccount));
     }
 
-    fn check_active(&self, account: AccountId, no: &mut Vec<Rejection>) {
-        no.extend(match self.accounts.get(&account).map(|account| account.state) {
+    fn check_active(&self, account: AccountId, rejections: &mut Vec<Rejection>) {
+        rejections.extend(match self.accounts.get(&account).map(|account| account.state) {
             None => Some(Rejection::UnknownAccount),
             Some(AccountState::Frozen) => Some(Rejection::AccountFrozen),
             Some(AccountState::Closed) => Some(Rejection::AccountClosed),
@@ -465,24 +469,24 @@ impl Model {
         });
     }
 
-    fn check_allowed(&self, account: AccountId, asset: AssetId, no: &mut Vec<Rejection>) {
+    fn check_allowed(&self, account: AccountId, asset: AssetId, rejections: &mut Vec<Rejection>) {
         let restricted = self.accounts.get(&account).is_some_and(|account| account.restricted);
         if restricted && !self.balance(account, asset).allowed {
-            no.push(Rejection::AssetNotAllowed);
+            rejections.push(Rejection::AssetNotAllowed);
         }
     }
 
     /// Rejects spending more than the available balance plus credit. An issuer has no limit.
-    fn check_spend(&self, account: AccountId, asset: AssetId, amount: i128, no: &mut Vec<Rejection>) {
+    fn check_spend(&self, account: AccountId, asset: AssetId, amount: i128, rejections: &mut Vec<Rejection>) {
         let issuer = self.accounts.get(&account).is_some_and(|account| account.issuer);
         let balance = self.balance(account, asset);
         if !issuer && balance.posted - balance.reserved + balance.credit < amount {
-            no.push(Rejection::InsufficientAvailable);
+            rejections.push(Rejection::InsufficientAvailable);
         }
         // Credit cannot be used while the account holds blocked stock.
         let blocked = self.blocked(account, asset);
         if blocked > 0 && amount > 0 && self.unheld(account, asset) < amount {
-            no.push(Rejection::InsufficientAvailable);
+            rejections.push(Rejection::InsufficientAvailable);
         }
     }
 }

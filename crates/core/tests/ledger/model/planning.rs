@@ -72,16 +72,16 @@ impl Model {
 
     /// Applies the stock removed from plants to demand: first the receivers' own orders, then the other plans.
     pub(super) fn deliver(&mut self, events: &mut Vec<EventBody>) {
-        let mut told = Vec::new();
+        let mut emitted = Vec::new();
         for (of, receivers) in std::mem::take(&mut self.taken) {
             let mut left = 0;
             for (customer, quantity) in receivers {
-                left += self.deliver_to(of, Some(customer), quantity, &mut told);
+                left += self.deliver_to(of, Some(customer), quantity, &mut emitted);
             }
-            self.deliver_to(of, None, left, &mut told);
+            self.deliver_to(of, None, left, &mut emitted);
         }
-        if !told.is_empty() {
-            events.push(EventBody::DemandDelivered(Box::new(DemandDelivered { lines: told })));
+        if !emitted.is_empty() {
+            events.push(EventBody::DemandDelivered(Box::new(DemandDelivered { lines: emitted })));
         }
     }
 
@@ -91,7 +91,7 @@ impl Model {
         (asset, plant): (AssetId, PlantId),
         customer: Option<AccountId>,
         quantity: i128,
-        told: &mut Vec<DeliveredLine>,
+        emitted: &mut Vec<DeliveredLine>,
     ) -> i128 {
         let mut left = quantity;
         let firmed = |open: &&mut OpenPlan| {
@@ -114,7 +114,7 @@ impl Model {
             left -= part;
             *delivered += part as u64;
             let (product, quantity, delivered) = (asset, Quantity(part as u64), Quantity(*delivered));
-            told.extend((part > 0).then_some(DeliveredLine { plan, line, product, quantity, delivered }));
+            emitted.extend((part > 0).then_some(DeliveredLine { plan, line, product, quantity, delivered }));
         }
         left
     }
@@ -132,34 +132,36 @@ impl Model {
         calendar.weekdays & 1 << weekday != 0 && !calendar.holidays.contains(&day)
     }
 
-    pub(super) fn check_planning(&self, body: &Body, no: &mut Vec<Rejection>) {
+    pub(super) fn check_planning(&self, body: &Body, rejections: &mut Vec<Rejection>) {
         match body {
-            Body::CreatePlan(new) => no.extend(self.plant(new.plant).is_none().then_some(Rejection::UnknownPlant)),
-            Body::SetPlanLines(set) => self.check_lines(set, no),
-            Body::FirmPlan(firm) => self.check_firm(firm, no),
-            Body::ClosePlan(close) => {
-                no.extend(self.open_plan(close.plan).is_none().then_some(Rejection::UnknownPlan));
+            Body::CreatePlan(new) => {
+                rejections.extend(self.plant(new.plant).is_none().then_some(Rejection::UnknownPlant))
             }
-            Body::ReceivePurchase(receive) => self.check_receive(receive, no),
+            Body::SetPlanLines(set) => self.check_lines(set, rejections),
+            Body::FirmPlan(firm) => self.check_firm(firm, rejections),
+            Body::ClosePlan(close) => {
+                rejections.extend(self.open_plan(close.plan).is_none().then_some(Rejection::UnknownPlan));
+            }
+            Body::ReceivePurchase(receive) => self.check_receive(receive, rejections),
             Body::ClosePurchase(close) => {
-                no.extend(self.purchase(close.purchase).is_none().then_some(Rejection::UnknownPurchase));
+                rejections.extend(self.purchase(close.purchase).is_none().then_some(Rejection::UnknownPurchase));
             }
             Body::LinkPurchase(link) => match self.purchase(link.purchase) {
-                None => no.push(Rejection::UnknownPurchase),
+                None => rejections.push(Rejection::UnknownPurchase),
                 Some(purchase) => {
                     let is_ordered = self.purchase_terms.contains_key(&purchase.id);
-                    no.extend(is_ordered.then_some(Rejection::PurchaseOrdered));
+                    rejections.extend(is_ordered.then_some(Rejection::PurchaseOrdered));
                     if let Some(id) = link.order {
                         let order = self.find_order(purchase.location, OrderRef::ClientOrderId(id));
                         match order.map(|order| (order.new.account, order.new.market, order.new.side)) {
-                            None => no.extend([Rejection::UnknownOrder, Rejection::OrderNotOpen]),
-                            Some(terms) => self.check_buys(purchase, terms, no),
+                            None => rejections.extend([Rejection::UnknownOrder, Rejection::OrderNotOpen]),
+                            Some(terms) => self.check_buys(purchase, terms, rejections),
                         }
                     }
                     let others = self.purchases.iter().filter(|other| other.id != purchase.id);
                     let taken = others.filter(|other| other.location == purchase.location && other.order.is_some());
                     let taken = taken.map(|other| other.order).any(|order| order == link.order);
-                    no.extend(taken.then_some(Rejection::OrderLinked));
+                    rejections.extend(taken.then_some(Rejection::OrderLinked));
                 }
             },
             other => unreachable!("{other:?} is not a planning command"),
@@ -205,16 +207,16 @@ impl Model {
     }
 
     /// Checks that the order buys the purchase's item for its location, and that no other open order is linked to it.
-    pub(super) fn check_buy(&self, buy: &BuyPurchase, no: &mut Vec<Rejection>) {
+    pub(super) fn check_buy(&self, buy: &BuyPurchase, rejections: &mut Vec<Rejection>) {
         match self.purchase(buy.purchase) {
-            None => no.push(Rejection::UnknownPurchase),
+            None => rejections.push(Rejection::UnknownPurchase),
             Some(purchase) => {
                 let is_ordered = self.purchase_terms.contains_key(&purchase.id);
-                no.extend(is_ordered.then_some(Rejection::PurchaseOrdered));
-                self.check_buys(purchase, (buy.order.account, buy.order.market, buy.order.side), no);
+                rejections.extend(is_ordered.then_some(Rejection::PurchaseOrdered));
+                self.check_buys(purchase, (buy.order.account, buy.order.market, buy.order.side), rejections);
                 let bought = purchase.order.map(OrderRef::ClientOrderId);
                 let bought = bought.and_then(|order| self.find_order(purchase.location, order)).is_some();
-                no.extend(bought.then_some(Rejection::PurchaseLinked));
+                rejections.extend(bought.then_some(Rejection::PurchaseLinked));
             }
         }
     }
@@ -223,20 +225,20 @@ impl Model {
         &self,
         purchase: &Purchase,
         (account, market, side): (AccountId, MarketId, Side),
-        no: &mut Vec<Rejection>,
+        rejections: &mut Vec<Rejection>,
     ) {
-        let Some((market, _)) = self.market(market) else { return no.push(Rejection::UnknownMarket) };
+        let Some((market, _)) = self.market(market) else { return rejections.push(Rejection::UnknownMarket) };
         let buys = side == Side::Buy && account == purchase.location && market.base == purchase.item;
-        no.extend((!buys).then_some(Rejection::NotThePurchase));
+        rejections.extend((!buys).then_some(Rejection::NotThePurchase));
     }
 
-    pub(super) fn check_customer_order(&self, order: &PlaceCustomerOrder, no: &mut Vec<Rejection>) {
-        no.extend(self.plant(order.plant).is_none().then_some(Rejection::UnknownPlant));
-        self.check_active(order.customer, no);
+    pub(super) fn check_customer_order(&self, order: &PlaceCustomerOrder, rejections: &mut Vec<Rejection>) {
+        rejections.extend(self.plant(order.plant).is_none().then_some(Rejection::UnknownPlant));
+        self.check_active(order.customer, rejections);
         let named: Vec<PlanLineId> = order.lines.iter().map(|line| line.line).collect();
         let twice = named.iter().any(|line| named.iter().filter(|other| *other == line).count() > 1);
-        no.extend(twice.then_some(Rejection::PlanLineTwice));
-        order.lines.iter().for_each(|line| self.check_line(order.plant, line, no));
+        rejections.extend(twice.then_some(Rejection::PlanLineTwice));
+        order.lines.iter().for_each(|line| self.check_line(order.plant, line, rejections));
     }
 
     pub(super) fn place_customer_order(&mut self, order: &PlaceCustomerOrder) -> EventBody {
@@ -250,28 +252,28 @@ impl Model {
         EventBody::CustomerOrderPlaced(Box::new(CustomerOrderPlaced { plan, customer, lines }))
     }
 
-    fn check_line(&self, plant: PlantId, line: &DemandLine, no: &mut Vec<Rejection>) {
+    fn check_line(&self, plant: PlantId, line: &DemandLine, rejections: &mut Vec<Rejection>) {
         let source = self.item(line.product).map(|item| item.source);
-        no.extend(source.is_none().then_some(Rejection::UnknownItem));
+        rejections.extend(source.is_none().then_some(Rejection::UnknownItem));
         let unmade = source == Some(Source::Make) && self.boms_of(line.product).next().is_none();
-        no.extend(unmade.then_some(Rejection::UnknownBom));
-        no.extend((!can_be_ordered(line.quantity)).then_some(Rejection::Overflow));
+        rejections.extend(unmade.then_some(Rejection::UnknownBom));
+        rejections.extend((!can_be_ordered(line.quantity)).then_some(Rejection::Overflow));
         let day_off = self.level < 2 && !self.works_on(plant, line.due);
-        no.extend(day_off.then_some(Rejection::NotAWorkingDay));
+        rejections.extend(day_off.then_some(Rejection::NotAWorkingDay));
     }
 
-    fn check_lines(&self, set: &SetPlanLines, no: &mut Vec<Rejection>) {
+    fn check_lines(&self, set: &SetPlanLines, rejections: &mut Vec<Rejection>) {
         let Some(open) = self.open_plan(set.plan) else {
-            return no.push(Rejection::UnknownPlan);
+            return rejections.push(Rejection::UnknownPlan);
         };
         let named: Vec<_> = set.set.iter().map(|line| line.line).chain(set.remove.iter().copied()).collect();
         let twice = named.iter().any(|line| named.iter().filter(|other| *other == line).count() > 1);
-        no.extend(twice.then_some(Rejection::PlanLineTwice));
+        rejections.extend(twice.then_some(Rejection::PlanLineTwice));
         for line in &set.remove {
             let known = open.lines.iter().any(|other| other.line == *line);
-            no.extend((!known).then_some(Rejection::UnknownPlanLine));
+            rejections.extend((!known).then_some(Rejection::UnknownPlanLine));
         }
-        set.set.iter().for_each(|line| self.check_line(open.plan.plant, line, no));
+        set.set.iter().for_each(|line| self.check_line(open.plan.plant, line, rejections));
     }
 
     fn set_lines(&mut self, set: &SetPlanLines) -> EventBody {
@@ -295,47 +297,47 @@ impl Model {
         EventBody::PlanLinesSet(Box::new(set.clone()))
     }
 
-    fn check_firm(&self, firm: &FirmPlan, no: &mut Vec<Rejection>) {
+    fn check_firm(&self, firm: &FirmPlan, rejections: &mut Vec<Rejection>) {
         let Some(OpenPlan { plan, .. }) = self.open_plan(firm.plan) else {
-            return no.push(Rejection::UnknownPlan);
+            return rejections.push(Rejection::UnknownPlan);
         };
         // The only change allowed since the calculation is an earlier part of the same firming.
         let changed = self.planning_changed.max(plan.changed.0);
         let fresh = (changed..=self.sequence).contains(&firm.computed_at.0);
         let next = plan.firming == Some(Firming { computed_at: firm.computed_at, last: Sequence(changed) });
-        no.extend((!fresh && !next).then_some(Rejection::PlanOutdated));
+        rejections.extend((!fresh && !next).then_some(Rejection::PlanOutdated));
         for location in [firm.location, firm.output] {
-            self.check_known(location, no);
+            self.check_known(location, rejections);
             let own = self.plant_of(location).is_some_and(|of| of.plant == plan.plant);
-            no.extend((!own).then_some(Rejection::NotALocation));
+            rejections.extend((!own).then_some(Rejection::NotALocation));
         }
         for order in &firm.orders {
-            self.check_pegs(plan, order, no);
+            self.check_pegs(plan, order, rejections);
             match work_order(plan, firm, order) {
-                Some(new) => self.check_new(&new, no),
+                Some(new) => self.check_new(&new, rejections),
                 None => {
-                    no.extend(self.item(order.item).is_none().then_some(Rejection::UnknownItem));
-                    no.extend((!can_be_ordered(order.quantity)).then_some(Rejection::Overflow));
-                    no.extend((order.due < order.release).then_some(Rejection::DatesReversed));
+                    rejections.extend(self.item(order.item).is_none().then_some(Rejection::UnknownItem));
+                    rejections.extend((!can_be_ordered(order.quantity)).then_some(Rejection::Overflow));
+                    rejections.extend((order.due < order.release).then_some(Rejection::DatesReversed));
                 }
             }
         }
     }
 
-    fn check_pegs(&self, plan: &ProductionPlan, order: &OrderToFirm, no: &mut Vec<Rejection>) {
+    fn check_pegs(&self, plan: &ProductionPlan, order: &OrderToFirm, rejections: &mut Vec<Rejection>) {
         for peg in &order.pegs {
             match self.open_plan(peg.plan) {
-                None => no.push(Rejection::UnknownPlan),
+                None => rejections.push(Rejection::UnknownPlan),
                 Some(open) => {
                     let known = open.lines.iter().any(|line| line.line == peg.line);
                     let elsewhere = open.plan.plant != plan.plant;
-                    no.extend((!known || elsewhere).then_some(Rejection::UnknownPlanLine));
+                    rejections.extend((!known || elsewhere).then_some(Rejection::UnknownPlanLine));
                 }
             }
-            no.extend((peg.quantity.0 == 0).then_some(Rejection::Overflow));
+            rejections.extend((peg.quantity.0 == 0).then_some(Rejection::Overflow));
         }
         let pegged: u64 = order.pegs.iter().map(|peg| peg.quantity.0).sum();
-        no.extend((pegged > order.quantity.0).then_some(Rejection::Overflow));
+        rejections.extend((pegged > order.quantity.0).then_some(Rejection::Overflow));
     }
 
     fn firm(&mut self, command: CommandId, firm: &FirmPlan) -> Vec<EventBody> {
@@ -388,13 +390,13 @@ impl Model {
         Some(Body::ReceiveStock(ReceiveStock { location, asset, quantity, from: receipt.from, lot: receipt.lot }))
     }
 
-    fn check_receive(&self, receive: &ReceivePurchase, no: &mut Vec<Rejection>) {
+    fn check_receive(&self, receive: &ReceivePurchase, rejections: &mut Vec<Rejection>) {
         let Some(purchase) = self.purchase(receive.purchase) else {
-            return no.push(Rejection::UnknownPurchase);
+            return rejections.push(Rejection::UnknownPurchase);
         };
-        no.extend((receive.quantity.0 == 0).then_some(Rejection::Overflow));
+        rejections.extend((receive.quantity.0 == 0).then_some(Rejection::Overflow));
         if let Some(body) = Self::receipt(purchase, receive) {
-            self.check_stock(&body, no);
+            self.check_stock(&body, rejections);
         }
     }
 
@@ -403,7 +405,7 @@ impl Model {
         let mut events = Vec::new();
         if let Some(body) = Self::receipt(&purchase, receive) {
             let moved = self.move_stock(&body);
-            self.tell(&mut events, moved);
+            self.emit(&mut events, moved);
         }
         events.push(self.came(&mut purchase, receive.quantity));
         events

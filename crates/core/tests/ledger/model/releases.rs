@@ -13,20 +13,20 @@ use super::work_orders::AT_WORK;
 const TO_RELEASE: [WorkOrderState; 3] = [WorkOrderState::Planned, AT_WORK[0], AT_WORK[1]];
 
 impl Model {
-    pub(super) fn check_release(&self, release: &ReleaseWorkOrder, no: &mut Vec<Rejection>) {
+    pub(super) fn check_release(&self, release: &ReleaseWorkOrder, rejections: &mut Vec<Rejection>) {
         let states = TO_RELEASE;
-        let Some(open) = self.workable(release.work_order, &states, no) else {
+        let Some(open) = self.workable(release.work_order, &states, rejections) else {
             return;
         };
         let location = open.order.location;
-        self.check_active(location, no);
+        self.check_active(location, rejections);
         let Some(lines) = self.lines_of(open) else {
-            return no.push(Rejection::UnknownBom);
+            return rejections.push(Rejection::UnknownBom);
         };
         for line in lines.iter().filter(|_| !release.partial) {
             let brought = self.to_bring(&open.order, line.component, line.short().into());
             let brought = brought.iter().map(|(_, part)| part).sum::<i128>();
-            self.check_spend(location, line.component, i128::from(line.short()) - brought, no);
+            self.check_spend(location, line.component, i128::from(line.short()) - brought, rejections);
         }
     }
 
@@ -55,7 +55,7 @@ impl Model {
                     lot: None,
                     reason: None,
                 };
-                self.tell(&mut events, EventBody::StockMoved(Box::new(moved)));
+                self.emit(&mut events, EventBody::StockMoved(Box::new(moved)));
             }
         }
         for line in &mut lines {
@@ -74,7 +74,7 @@ impl Model {
         open.order = order;
         open.lines.clone_from(&lines);
         open.yields.clone_from(&yields);
-        self.tell(&mut events, EventBody::WorkOrderReleased(Box::new(WorkOrderReleased { order, lines, yields })));
+        self.emit(&mut events, EventBody::WorkOrderReleased(Box::new(WorkOrderReleased { order, lines, yields })));
         events
     }
 
@@ -100,12 +100,12 @@ impl Model {
     }
 
     /// Returns the materials that a rejected release cannot find anywhere in the plant.
-    pub(super) fn missing(&self, refused: &Body) -> Option<EventBody> {
-        let Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: false }) = *refused else { return None };
-        let mut no = Vec::new();
-        let open = self.workable(work_order, &TO_RELEASE, &mut no).filter(|_| self.level >= 2)?;
-        self.check_active(open.order.location, &mut no);
-        let lines = self.lines_of(open).filter(|_| no.is_empty())?;
+    pub(super) fn missing(&self, rejected: &Body) -> Option<EventBody> {
+        let Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: false }) = *rejected else { return None };
+        let mut rejections = Vec::new();
+        let open = self.workable(work_order, &TO_RELEASE, &mut rejections).filter(|_| self.level >= 2)?;
+        self.check_active(open.order.location, &mut rejections);
+        let lines = self.lines_of(open).filter(|_| rejections.is_empty())?;
         let missing = lines.iter().map(|line| {
             let location = open.order.location;
             let credit = self.balance(location, line.component).credit;

@@ -14,7 +14,7 @@ const OPEN: [WorkOrderState; 4] = [WorkOrderState::Planned, AT_WORK[0], AT_WORK[
 
 impl Model {
     /// Returns the requirements for the new quantity, keeping the order's reserved and issued quantities.
-    fn required_anew(&self, open: &OpenOrder, order: &WorkOrder) -> Option<Vec<Requirement>> {
+    fn replanned_requirements(&self, open: &OpenOrder, order: &WorkOrder) -> Option<Vec<Requirement>> {
         let (mut lines, _) = self.required(order)?;
         for (component, more) in &open.deviations {
             let line = super::master_data::line_of(&mut lines, *component);
@@ -34,27 +34,27 @@ impl Model {
         Some(lines)
     }
 
-    pub(super) fn check_replan(&self, replan: &ReplanWorkOrder, no: &mut Vec<Rejection>) {
-        let Some(open) = self.workable(replan.work_order, &OPEN, no) else {
+    pub(super) fn check_replan(&self, replan: &ReplanWorkOrder, rejections: &mut Vec<Rejection>) {
+        let Some(open) = self.workable(replan.work_order, &OPEN, rejections) else {
             return;
         };
-        no.extend((!can_be_ordered(replan.quantity)).then_some(Rejection::Overflow));
-        no.extend((replan.due < replan.start).then_some(Rejection::DatesReversed));
+        rejections.extend((!can_be_ordered(replan.quantity)).then_some(Rejection::Overflow));
+        rejections.extend((replan.due < replan.start).then_some(Rejection::DatesReversed));
         let order = WorkOrder { quantity: replan.quantity, due: replan.due, ..open.order };
-        let Some(lines) = self.required_anew(open, &order).filter(|_| replan.quantity.0 > 0) else {
-            return no.push(Rejection::UnknownBom);
+        let Some(lines) = self.replanned_requirements(open, &order).filter(|_| replan.quantity.0 > 0) else {
+            return rejections.push(Rejection::UnknownBom);
         };
         let (by_bill, _) = self.required(&order).expect("the bill of materials exists");
         for (component, more) in &open.deviations {
             let planned: u64 = by_bill.iter().filter(|it| it.component == *component).map(|it| it.required.0).sum();
-            no.extend((planned as i64 + more < 0).then_some(Rejection::QuantityBelowDone));
+            rejections.extend((planned as i64 + more < 0).then_some(Rejection::QuantityBelowDone));
         }
         if order.state != WorkOrderState::Planned {
             let begun = open.operations.first().map_or(0, |(good, spoilt)| good + spoilt);
             let below = replan.quantity.0 < order.done().max(begun);
-            no.extend(below.then_some(Rejection::QuantityBelowDone));
+            rejections.extend(below.then_some(Rejection::QuantityBelowDone));
             let is_over = lines.iter().any(|line| line.issued > line.required) && order.over_issue == OverIssue::Refuse;
-            no.extend(is_over.then_some(Rejection::OverIssue));
+            rejections.extend(is_over.then_some(Rejection::OverIssue));
         }
     }
 
@@ -66,7 +66,7 @@ impl Model {
         if order.state != WorkOrderState::Planned {
             let before = open.lines.clone();
             let operations = open.operations.len();
-            lines = self.required_anew(open, &order).expect("checked");
+            lines = self.replanned_requirements(open, &order).expect("checked");
             yields = self.required(&order).expect("checked").1;
             order.parts = (lines.len() + yields.len() + operations) as u32;
             order.state = match order.state {
@@ -88,33 +88,33 @@ impl Model {
         vec![EventBody::WorkOrderReplanned(Box::new(WorkOrderReplanned { order, lines, yields }))]
     }
 
-    pub(super) fn check_undo(&self, undo: &UndoCompletion, no: &mut Vec<Rejection>) {
-        let Some(open) = self.workable(undo.work_order, &[AT_WORK[1], WorkOrderState::Completed], no) else {
+    pub(super) fn check_undo(&self, undo: &UndoCompletion, rejections: &mut Vec<Rejection>) {
+        let Some(open) = self.workable(undo.work_order, &[AT_WORK[1], WorkOrderState::Completed], rejections) else {
             return;
         };
         let (order, units) = (&open.order, undo.good.0 + undo.scrap.0 + undo.loss.0);
         let spoilt: u64 = open.operations.iter().map(|(_, spoilt)| spoilt).sum();
         let above = undo.good > order.completed || undo.scrap > order.scrapped || undo.loss.0 > order.lost.0 - spoilt;
         if above || units == 0 {
-            return no.extend(
+            return rejections.extend(
                 [above.then_some(Rejection::UndoneAboveDone), Some(Rejection::Overflow)].into_iter().flatten(),
             );
         }
         let (works, dump) =
             (self.works_of(order.plant), self.plant(order.plant).expect("plants are never removed").scrap);
-        self.check_active(works, no);
-        self.check_active(order.output, no);
-        self.check_allowed(works, order.product, no);
-        self.check_lot(order.output, order.product, undo.lot, undo.good.0.into(), no);
-        let is_bad = undo.lot.is_some_and(|number| self.is_bad(order.product, number));
-        self.check_given(order.output, order.product, undo.good.0.into(), is_bad, no);
+        self.check_active(works, rejections);
+        self.check_active(order.output, rejections);
+        self.check_allowed(works, order.product, rejections);
+        self.check_lot(order.output, order.product, undo.lot, undo.good.0.into(), rejections);
+        let is_blocked_lot = undo.lot.is_some_and(|number| self.is_blocked_lot(order.product, number));
+        self.check_given(order.output, order.product, undo.good.0.into(), is_blocked_lot, rejections);
         if undo.scrap.0 > 0 {
-            self.check_active(dump, no);
+            self.check_active(dump, rejections);
         }
-        for by_product in self.yielded_behind(open, order.done() - units, units) {
-            self.check_allowed(works, by_product.asset, no);
+        for by_product in self.yielded_after(open, order.done() - units, units) {
+            self.check_allowed(works, by_product.asset, rejections);
             let same = if by_product.asset == order.product { undo.good.0 } else { 0 };
-            self.check_spend(order.output, by_product.asset, (by_product.quantity.0 + same).into(), no);
+            self.check_spend(order.output, by_product.asset, (by_product.quantity.0 + same).into(), rejections);
         }
     }
 
@@ -122,7 +122,7 @@ impl Model {
         let UndoCompletion { work_order, good, scrap, loss, lot } = *undo;
         let open = self.open(work_order).expect("checked");
         let units = good.0 + scrap.0 + loss.0;
-        let by_products = self.yielded_behind(open, open.order.done() - units, units);
+        let by_products = self.yielded_after(open, open.order.done() - units, units);
         let WorkOrder { plant, product, output, .. } = open.order;
         let (works, dump) = (self.works_of(plant), self.plant(plant).expect("plants are never removed").scrap);
         self.name_lot(product, lot);

@@ -5,7 +5,7 @@ use counterfoil_core::command::{EnterOrder, NewOrder, OrderTerms};
 use counterfoil_core::event::{EventBody, OrderAccepted, OrderTermsSet, OrderTriggered};
 use counterfoil_core::types::{Price, Side, TimeInForce};
 
-use super::trading::display_refusal;
+use super::trading::display_rejection;
 use super::{CancelReason, CommandId, Model, Order, Quantity, Sequence};
 
 impl Order {
@@ -32,13 +32,13 @@ impl Order {
 }
 
 impl Model {
-    pub(super) fn check_enter_order(&self, enter: &EnterOrder, no: &mut Vec<Rejection>) {
+    pub(super) fn check_enter_order(&self, enter: &EnterOrder, rejections: &mut Vec<Rejection>) {
         let terms = OrderTerms::of(&enter.terms);
         let (stop, display) = (terms.stop.or(terms.trail), terms.display);
-        self.check_order(&enter.order, terms, no);
+        self.check_order(&enter.order, terms, rejections);
         let Some((market, _)) = self.market(enter.order.market) else { return };
-        no.extend(stop.filter(|stop| !stop.0.is_multiple_of(market.tick.0)).map(|_| Rejection::PriceNotOnTick));
-        no.extend(display.and_then(|display| display_refusal(display, enter.order.quantity, market.lot)));
+        rejections.extend(stop.filter(|stop| !stop.0.is_multiple_of(market.tick.0)).map(|_| Rejection::PriceNotOnTick));
+        rejections.extend(display.and_then(|display| display_rejection(display, enter.order.quantity, market.lot)));
     }
 
     pub(super) fn enter_with_terms(&mut self, id: CommandId, enter: &EnterOrder) -> Vec<EventBody> {
@@ -82,7 +82,7 @@ impl Model {
     }
 
     /// Enters the triggered orders one at a time, because each can trigger more.
-    pub(super) fn follow_up(&mut self, events: &mut Vec<EventBody>) {
+    pub(super) fn trigger_reached_stops(&mut self, events: &mut Vec<EventBody>) {
         while let Some(order) = self.next_reached() {
             self.trigger(order, events);
         }

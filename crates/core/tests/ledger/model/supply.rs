@@ -10,50 +10,50 @@ use super::Model;
 use super::planning::can_be_ordered;
 
 impl Model {
-    pub(super) fn check_supply(&self, body: &Body, no: &mut Vec<Rejection>) {
+    pub(super) fn check_supply(&self, body: &Body, rejections: &mut Vec<Rejection>) {
         match body {
-            Body::PlacePurchaseOrder(order) => self.check_purchase_order(order, no),
+            Body::PlacePurchaseOrder(order) => self.check_purchase_order(order, rejections),
             Body::ConfirmPurchase(confirm) => {
-                self.check_ordered(confirm.purchase, no);
-                no.extend((!can_be_ordered(confirm.quantity)).then_some(Rejection::Overflow));
+                self.check_ordered(confirm.purchase, rejections);
+                rejections.extend((!can_be_ordered(confirm.quantity)).then_some(Rejection::Overflow));
             }
             Body::ReturnPurchase(give) => {
-                if let Some((purchase, terms)) = self.check_ordered(give.purchase, no) {
-                    no.extend((give.quantity > purchase.received).then_some(Rejection::ReturnAboveReceived));
-                    self.check_goods(&given_back(give, &purchase, &terms), no);
+                if let Some((purchase, terms)) = self.check_ordered(give.purchase, rejections) {
+                    rejections.extend((give.quantity > purchase.received).then_some(Rejection::ReturnAboveReceived));
+                    self.check_goods(&given_back(give, &purchase, &terms), rejections);
                 }
             }
             other => unreachable!("{other:?} is not a purchase order command"),
         }
     }
 
-    fn check_purchase_order(&self, order: &PlacePurchaseOrder, no: &mut Vec<Rejection>) {
-        no.extend(self.plant(order.plant).is_none().then_some(Rejection::UnknownPlant));
-        self.check_known(order.location, no);
+    fn check_purchase_order(&self, order: &PlacePurchaseOrder, rejections: &mut Vec<Rejection>) {
+        rejections.extend(self.plant(order.plant).is_none().then_some(Rejection::UnknownPlant));
+        self.check_known(order.location, rejections);
         let own = self.plant_of(order.location).is_some_and(|plant| plant.plant == order.plant);
-        no.extend((!own).then_some(Rejection::NotALocation));
-        self.check_active(order.supplier, no);
-        no.extend(order.lines.is_empty().then_some(Rejection::PlanTooLarge));
-        for (place, line) in order.lines.iter().enumerate() {
-            no.extend(self.item(line.item).is_none().then_some(Rejection::UnknownItem));
-            no.extend((!can_be_ordered(line.quantity)).then_some(Rejection::Overflow));
+        rejections.extend((!own).then_some(Rejection::NotALocation));
+        self.check_active(order.supplier, rejections);
+        rejections.extend(order.lines.is_empty().then_some(Rejection::PlanTooLarge));
+        for (index, line) in order.lines.iter().enumerate() {
+            rejections.extend(self.item(line.item).is_none().then_some(Rejection::UnknownItem));
+            rejections.extend((!can_be_ordered(line.quantity)).then_some(Rejection::Overflow));
             let Some(id) = line.planned else { continue };
             let Some(purchase) = self.purchase(id) else {
-                no.push(Rejection::UnknownPurchase);
+                rejections.push(Rejection::UnknownPurchase);
                 continue;
             };
             let is_other = (purchase.plant, purchase.item) != (order.plant, line.item);
-            no.extend(is_other.then_some(Rejection::NotThePurchase));
-            no.extend(purchase.order.map(|_| Rejection::PurchaseLinked));
-            let twice = order.lines[..place].iter().any(|other| other.planned == Some(id));
+            rejections.extend(is_other.then_some(Rejection::NotThePurchase));
+            rejections.extend(purchase.order.map(|_| Rejection::PurchaseLinked));
+            let twice = order.lines[..index].iter().any(|other| other.planned == Some(id));
             let is_ordered = twice || self.purchase_terms.contains_key(&id);
-            no.extend(is_ordered.then_some(Rejection::PurchaseOrdered));
+            rejections.extend(is_ordered.then_some(Rejection::PurchaseOrdered));
         }
     }
 
-    fn check_ordered(&self, id: PurchaseId, no: &mut Vec<Rejection>) -> Option<(Purchase, PurchaseTerms)> {
+    fn check_ordered(&self, id: PurchaseId, rejections: &mut Vec<Rejection>) -> Option<(Purchase, PurchaseTerms)> {
         let (purchase, terms) = (self.purchase(id).copied(), self.purchase_terms.get(&id).copied());
-        no.extend(match (purchase, terms) {
+        rejections.extend(match (purchase, terms) {
             (None, _) => Some(Rejection::UnknownPurchase),
             (_, None) => Some(Rejection::PurchaseNotOrdered),
             _ => None,
@@ -64,7 +64,7 @@ impl Model {
     pub(super) fn supply(&mut self, body: &Body) -> Vec<EventBody> {
         match body {
             Body::PlacePurchaseOrder(order) => {
-                let ordered = order.lines.iter().zip(1..).map(|(line, place)| self.order_line(order, line, place));
+                let ordered = order.lines.iter().zip(1..).map(|(line, index)| self.order_line(order, line, index));
                 ordered.collect()
             }
             Body::ConfirmPurchase(ConfirmPurchase { purchase: id, quantity, due }) => {
@@ -83,7 +83,7 @@ impl Model {
                 self.change(moved.from, moved.asset, -i128::from(moved.quantity.0), 0);
                 self.change(moved.to, moved.asset, moved.quantity.0.into(), 0);
                 let mut events = Vec::new();
-                self.tell(&mut events, EventBody::StockMoved(Box::new(moved)));
+                self.emit(&mut events, EventBody::StockMoved(Box::new(moved)));
                 // A return to a supplier is not a delivery to a customer.
                 self.taken.clear();
                 let to_come = purchase.quantity.0.saturating_sub(purchase.received.0);
@@ -100,13 +100,13 @@ impl Model {
         }
     }
 
-    /// Creates the purchase for a line. `place` is the index of its event within the command.
-    fn order_line(&mut self, order: &PlacePurchaseOrder, line: &PurchaseOrderLine, place: u64) -> EventBody {
+    /// Creates the purchase for a line. `index` is the index of its event within the command.
+    fn order_line(&mut self, order: &PlacePurchaseOrder, line: &PurchaseOrderLine, index: u64) -> EventBody {
         let PurchaseOrderLine { item, quantity, due, price, .. } = *line;
         let price = if price.0 == 0 { self.list_price(item, order.supplier, quantity) } else { price };
         let today = Day((self.time.0 / 86_400_000_000_000) as i32);
         let by_hand = Purchase {
-            id: PurchaseId(self.sequence + place),
+            id: PurchaseId(self.sequence + index),
             plan: PlanId(0),
             plant: order.plant,
             location: order.location,

@@ -116,22 +116,22 @@ impl Model {
         order.held = needed;
     }
 
-    pub(super) fn check_terms(&self, market: &CreateMarket, order: &Order, no: &mut Vec<Rejection>) {
+    pub(super) fn check_terms(&self, market: &CreateMarket, order: &Order, rejections: &mut Vec<Rejection>) {
         if let Some(pricing) = order.terms.stop_leg {
-            self.check_terms(market, &self.draft(order.client_id, &NewOrder { pricing, ..order.new }), no);
+            self.check_terms(market, &self.draft(order.client_id, &NewOrder { pricing, ..order.new }), rejections);
         }
         let NewOrder { quantity, pricing, side, .. } = order.new;
         if !quantity.0.is_multiple_of(market.lot.0) {
-            no.push(Rejection::QuantityNotInLots);
+            rejections.push(Rejection::QuantityNotInLots);
         }
         if quantity > market.quantity_max {
-            no.push(Rejection::QuantityAboveMax);
+            rejections.push(Rejection::QuantityAboveMax);
         }
         let size = match pricing {
             Pricing::MarketForBudget(budget) => budget.0.into(),
             Pricing::Limit(price) | Pricing::MarketToPrice(price) => {
                 if !price.0.is_multiple_of(market.tick.0) {
-                    no.push(Rejection::PriceNotOnTick);
+                    rejections.push(Rejection::PriceNotOnTick);
                 }
                 let unit = self.unit(market);
                 let worth = |price: Price| i128::from(price.0) * i128::from(quantity.0);
@@ -141,13 +141,13 @@ impl Model {
                 let bid = bids.filter_map(Order::limit).max().filter(|_| side == Side::Sell);
                 let bid = bid.filter(|_| matches!(pricing, Pricing::MarketToPrice(_)));
                 if worth(bid.map_or(price, |bid| bid.max(price))) < unit {
-                    no.push(Rejection::NotionalBelowUnit);
+                    rejections.push(Rejection::NotionalBelowUnit);
                 }
                 (worth(price) + unit - 1) / unit
             }
         };
         if size > i128::from(market.notional_max.0) {
-            no.push(Rejection::NotionalAboveMax);
+            rejections.push(Rejection::NotionalAboveMax);
         }
     }
 
@@ -172,37 +172,37 @@ impl Model {
         }
     }
 
-    pub(super) fn check_new_order(&self, new: &NewOrder, no: &mut Vec<Rejection>) {
-        self.check_order(new, OrderTerms::default(), no);
+    pub(super) fn check_new_order(&self, new: &NewOrder, rejections: &mut Vec<Rejection>) {
+        self.check_order(new, OrderTerms::default(), rejections);
     }
 
-    pub(super) fn check_order(&self, new: &NewOrder, terms: OrderTerms, no: &mut Vec<Rejection>) {
-        self.check_active(new.account, no);
+    pub(super) fn check_order(&self, new: &NewOrder, terms: OrderTerms, rejections: &mut Vec<Rejection>) {
+        self.check_active(new.account, rejections);
         let Some((market, phase)) = self.market(new.market) else {
-            return no.push(Rejection::UnknownMarket);
+            return rejections.push(Rejection::UnknownMarket);
         };
-        no.extend(phase_refusal(new, *phase, terms.has_stop()));
+        rejections.extend(phase_rejection(new, *phase, terms.has_stop()));
         let order = Order { terms, ..self.draft(CommandId(0), new) };
         let never_closes = new.time_in_force == TimeInForce::Day && self.closing_time(new.market).is_none();
-        no.extend(never_closes.then_some(Rejection::NoClosingTime));
-        self.check_terms(market, &order, no);
-        no.extend(new.expires_at.filter(|at| *at <= self.time).map(|_| Rejection::AlreadyExpired));
-        self.check_allowed(new.account, if new.side == Side::Buy { market.base } else { market.quote }, no);
+        rejections.extend(never_closes.then_some(Rejection::NoClosingTime));
+        self.check_terms(market, &order, rejections);
+        rejections.extend(new.expires_at.filter(|at| *at <= self.time).map(|_| Rejection::AlreadyExpired));
+        self.check_allowed(new.account, if new.side == Side::Buy { market.base } else { market.quote }, rejections);
         // The core validates the stop leg last.
-        if no.is_empty() || terms.stop_leg.is_some() {
-            self.check_entry(&order, no);
+        if rejections.is_empty() || terms.stop_leg.is_some() {
+            self.check_entry(&order, rejections);
         }
     }
 
     /// Validates an order that enters or re-enters the book. `held` is its existing reservation.
-    pub(super) fn check_entry(&self, order: &Order, no: &mut Vec<Rejection>) {
+    pub(super) fn check_entry(&self, order: &Order, rejections: &mut Vec<Rejection>) {
         let (asset, more) = (self.asset_held(order), self.worst_case(order) - order.held);
         if more > 0 {
-            self.check_spend(order.new.account, asset, more, no);
+            self.check_spend(order.new.account, asset, more, rejections);
         }
-        self.check_limits(order, no);
+        self.check_limits(order, rejections);
         if order.new.post_only && self.best_maker(order).is_some() {
-            no.push(Rejection::PostOnlyWouldTrade);
+            rejections.push(Rejection::PostOnlyWouldTrade);
         }
         // Whether a waiting stop order can be filled is not known yet.
         if order.new.time_in_force == TimeInForce::FillOrKill && !order.terms.waits() {
@@ -211,7 +211,7 @@ impl Model {
             copy.hold(&mut order);
             copy.execute(&mut order, &mut Vec::new());
             if order.filled != i128::from(quantity.0) {
-                no.push(Rejection::NotFillable);
+                rejections.push(Rejection::NotFillable);
             }
         }
     }
@@ -236,7 +236,7 @@ impl Model {
         while order.open > 0 {
             let Some(maker) = self.best_maker(order) else { break };
             if !within_bands.contains(&maker.limit().expect("a resting order has a limit")) {
-                return self.meet_band(order, events);
+                return self.handle_band_breach(order, events);
             }
             let quantity = self.affordable(order, &maker);
             if quantity == 0 {
@@ -310,8 +310,8 @@ impl Model {
     }
 
     pub(super) fn take(&mut self, id: OrderId) -> Order {
-        let place = self.orders.iter().position(|order| order.id == id).expect("the order is open");
-        self.orders.remove(place)
+        let index = self.orders.iter().position(|order| order.id == id).expect("the order is open");
+        self.orders.remove(index)
     }
 
     /// Cancels a resting order.
@@ -330,7 +330,7 @@ impl Model {
     }
 
     /// Reduces a resting order by `less` to prevent a self-trade.
-    pub(super) fn part_with(&mut self, id: OrderId, less: i128, events: &mut Vec<EventBody>) {
+    pub(super) fn reduce_for_self_trade(&mut self, id: OrderId, less: i128, events: &mut Vec<EventBody>) {
         let mut order = self.take(id);
         if order.open == less {
             return self.end(&mut order, CancelReason::SelfTrade, events);
@@ -365,7 +365,7 @@ impl Model {
             SelfTradePrevention::Decrement => {
                 let resting = self.orders.iter().find(|order| order.id == maker).expect("the order is open").open;
                 let common = resting.min(taker.open);
-                self.part_with(maker, common, events);
+                self.reduce_for_self_trade(maker, common, events);
                 if taker.open == common {
                     self.end(taker, reason, events);
                 } else {
@@ -394,12 +394,12 @@ impl Model {
         seller.fee_exact += (paid - earned) * MILLION;
         // The fee account can refund a unit that rounding withheld earlier.
         let rounds = i128::from(market.tick.0) * i128::from(market.lot.0) % unit != 0;
-        let mut no = Vec::new();
-        self.check_spend(market.fee_account, market.quote, 1, &mut no);
-        let kept_back = i128::from(rounds && no.is_empty() && !self.is_tracked(market.quote));
+        let mut rejections = Vec::new();
+        self.check_spend(market.fee_account, market.quote, 1, &mut rejections);
+        let rounding_refund = i128::from(rounds && rejections.is_empty() && !self.is_tracked(market.quote));
         let fee = |order: &Order, rate: i32, least: i128| match order.new.side {
             Side::Buy => order.fee_due(paid, rate).max(least),
-            Side::Sell => order.fee_due(paid, rate).max(least - kept_back).min(paid),
+            Side::Sell => order.fee_due(paid, rate).max(least - rounding_refund).min(paid),
         };
         let taker_fee = fee(&*taker, market.taker_fee.0, 0);
         // A rebate is funded by the taker's fee for the same trade.
@@ -439,7 +439,7 @@ impl Model {
             taker_open: Quantity(taker.open as u64),
         });
         let bought_by = (buyer.0.new.account, buyer.0.client_id);
-        self.tell(events, trade);
+        self.emit(events, trade);
         self.last_prices.insert(market.market, price);
         let others = self.orders.iter_mut().filter(|it| it.new.market == market.market);
         others
@@ -487,13 +487,13 @@ pub(super) fn lose_hidden(order: &mut Order, less: i128) -> Option<EventBody> {
     hid_some.then(|| displayed(order, false))
 }
 
-pub(super) fn display_refusal(display: Quantity, quantity: Quantity, lot: Quantity) -> Option<Rejection> {
+pub(super) fn display_rejection(display: Quantity, quantity: Quantity, lot: Quantity) -> Option<Rejection> {
     let is_small = u128::from(display.0) * 100 < u128::from(quantity.0);
     let not_in_lots = !display.0.is_multiple_of(lot.0);
     if not_in_lots { Some(Rejection::QuantityNotInLots) } else { is_small.then_some(Rejection::DisplayTooSmall) }
 }
 
-pub(super) fn phase_refusal(order: &NewOrder, phase: Phase, waits: bool) -> Option<Rejection> {
+pub(super) fn phase_rejection(order: &NewOrder, phase: Phase, waits: bool) -> Option<Rejection> {
     let is_now = matches!(order.time_in_force, TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill);
     let is_for_auction = order.time_in_force == TimeInForce::GoodForAuction;
     let fits = match phase {

@@ -7,19 +7,19 @@ use counterfoil_core::event::{EventBody, PendingEnded, PendingPosted, Reversible
 use super::{CommandId, Model, Pending};
 
 impl Model {
-    pub(super) fn check_transfer(&self, transfer: &Transfer, no: &mut Vec<Rejection>) {
+    pub(super) fn check_transfer(&self, transfer: &Transfer, rejections: &mut Vec<Rejection>) {
         if transfer.debit == transfer.credit {
-            no.push(Rejection::SameAccount);
+            rejections.push(Rejection::SameAccount);
         }
         if !self.assets.iter().any(|asset| asset.asset == transfer.asset) {
-            no.push(Rejection::UnknownAsset);
+            rejections.push(Rejection::UnknownAsset);
         }
-        self.check_active(transfer.debit, no);
-        self.check_active(transfer.credit, no);
-        self.check_allowed(transfer.credit, transfer.asset, no);
-        self.check_spend(transfer.debit, transfer.asset, transfer.amount.0.into(), no);
+        self.check_active(transfer.debit, rejections);
+        self.check_active(transfer.credit, rejections);
+        self.check_allowed(transfer.credit, transfer.asset, rejections);
+        self.check_spend(transfer.debit, transfer.asset, transfer.amount.0.into(), rejections);
         if let TransferMode::Pending { expires_at: Some(at) } = transfer.mode {
-            no.extend((at <= self.time).then_some(Rejection::AlreadyExpired));
+            rejections.extend((at <= self.time).then_some(Rejection::AlreadyExpired));
         }
     }
 
@@ -40,32 +40,32 @@ impl Model {
         EventBody::Transferred(Transferred { id, transfer: transfer.clone() })
     }
 
-    pub(super) fn check_pending(&self, id: CommandId, no: &mut Vec<Rejection>) {
+    pub(super) fn check_pending(&self, id: CommandId, rejections: &mut Vec<Rejection>) {
         if self.pending.iter().any(|pending| pending.id == id) {
             return;
         }
-        no.push(Rejection::TransferNotPending);
+        rejections.push(Rejection::TransferNotPending);
         if !self.ever_pending.contains(&id) {
-            no.push(Rejection::UnknownTransfer);
+            rejections.push(Rejection::UnknownTransfer);
         }
     }
 
-    pub(super) fn check_post(&self, post: &PostPending, no: &mut Vec<Rejection>) {
-        self.check_pending(post.transfer, no);
+    pub(super) fn check_post(&self, post: &PostPending, rejections: &mut Vec<Rejection>) {
+        self.check_pending(post.transfer, rejections);
         let Some(Pending { transfer, .. }) = self.pending.iter().find(|pending| pending.id == post.transfer) else {
             return;
         };
         if post.amount.is_some_and(|amount| amount > transfer.amount) {
-            no.push(Rejection::AmountExceedsPending);
+            rejections.push(Rejection::AmountExceedsPending);
         }
-        self.check_active(transfer.debit, no);
-        self.check_active(transfer.credit, no);
-        self.check_allowed(transfer.credit, transfer.asset, no);
+        self.check_active(transfer.debit, rejections);
+        self.check_active(transfer.credit, rejections);
+        self.check_allowed(transfer.credit, transfer.asset, rejections);
     }
 
     pub(super) fn post(&mut self, post: &PostPending) -> EventBody {
-        let place = self.pending.iter().position(|pending| pending.id == post.transfer).expect("checked");
-        let Pending { transfer, .. } = self.pending.remove(place);
+        let index = self.pending.iter().position(|pending| pending.id == post.transfer).expect("checked");
+        let Pending { transfer, .. } = self.pending.remove(index);
         let amount = post.amount.unwrap_or(transfer.amount);
         self.change(transfer.debit, transfer.asset, -i128::from(amount.0), -i128::from(transfer.amount.0));
         self.change(transfer.credit, transfer.asset, amount.0.into(), 0);
@@ -74,26 +74,26 @@ impl Model {
     }
 
     pub(super) fn end_pending(&mut self, id: CommandId) -> PendingEnded {
-        let place = self.pending.iter().position(|pending| pending.id == id).expect("pending");
-        let Pending { transfer, .. } = self.pending.remove(place);
+        let index = self.pending.iter().position(|pending| pending.id == id).expect("pending");
+        let Pending { transfer, .. } = self.pending.remove(index);
         self.change(transfer.debit, transfer.asset, 0, -i128::from(transfer.amount.0));
         PendingEnded { transfer: id, amount: transfer.amount }
     }
 
-    pub(super) fn check_reverse(&self, reverse: &ReverseTransfer, no: &mut Vec<Rejection>) {
+    pub(super) fn check_reverse(&self, reverse: &ReverseTransfer, rejections: &mut Vec<Rejection>) {
         let back = &reverse.transfer;
         match self.settled.get(&reverse.original) {
             Some(it) if it.debit == back.credit && it.credit == back.debit && it.asset == back.asset => {
-                no.extend((back.amount > it.amount).then_some(Rejection::ReversalAboveTransfer));
-                self.check_transfer(back, no);
+                rejections.extend((back.amount > it.amount).then_some(Rejection::ReversalAboveTransfer));
+                self.check_transfer(back, rejections);
             }
-            _ => no.push(Rejection::UnknownTransfer),
+            _ => rejections.push(Rejection::UnknownTransfer),
         }
     }
 
     pub(super) fn reverse(&mut self, id: CommandId, reverse: &ReverseTransfer) -> Vec<EventBody> {
         let event = self.transfer(id, &reverse.transfer);
-        let mut events = self.told(event);
+        let mut events = self.emitted(event);
         let settled = self.settled.get_mut(&reverse.original).expect("checked");
         settled.amount.0 -= reverse.transfer.amount.0;
         let Transfer { debit, credit, asset, amount, .. } = *settled;

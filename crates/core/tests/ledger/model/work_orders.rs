@@ -73,33 +73,33 @@ impl Model {
         &self,
         id: WorkOrderId,
         states: &[WorkOrderState],
-        no: &mut Vec<Rejection>,
+        rejections: &mut Vec<Rejection>,
     ) -> Option<&OpenOrder> {
         let open = self.open(id);
         match open {
             // The core cannot always tell whether an order with this id once existed.
-            None => no.extend([Rejection::UnknownWorkOrder, Rejection::WorkOrderNotOpen]),
+            None => rejections.extend([Rejection::UnknownWorkOrder, Rejection::WorkOrderNotOpen]),
             Some(open) => {
-                no.extend(open.order.held.then_some(Rejection::WorkOrderOnHold));
-                no.extend((!states.contains(&open.order.state)).then_some(Rejection::WorkOrderInOtherState));
+                rejections.extend(open.order.held.then_some(Rejection::WorkOrderOnHold));
+                rejections.extend((!states.contains(&open.order.state)).then_some(Rejection::WorkOrderInOtherState));
             }
         }
-        open.filter(|_| no.is_empty())
+        open.filter(|_| rejections.is_empty())
     }
 
-    pub(super) fn check_work(&self, body: &Body, no: &mut Vec<Rejection>) {
+    pub(super) fn check_work(&self, body: &Body, rejections: &mut Vec<Rejection>) {
         match body {
-            Body::CreateWorkOrder(new) => self.check_new(new, no),
-            Body::ReleaseWorkOrder(release) => self.check_release(release, no),
-            Body::SetWorkOrder(set) => self.check_set(set, no),
+            Body::CreateWorkOrder(new) => self.check_new(new, rejections),
+            Body::ReleaseWorkOrder(release) => self.check_release(release, rejections),
+            Body::SetWorkOrder(set) => self.check_set(set, rejections),
             Body::IssueMaterials(issue) => {
-                if let Some(open) = self.workable(issue.work_order, &AT_WORK, no) {
-                    self.check_issues(open, &asked(open, issue), no);
+                if let Some(open) = self.workable(issue.work_order, &AT_WORK, rejections) {
+                    self.check_issues(open, &requested(open, issue), rejections);
                 }
             }
-            Body::ReturnMaterials(give) => self.check_return(give, no),
-            Body::ReportOperation(report) => self.check_report(report, no),
-            Body::CompleteWorkOrder(complete) => self.check_complete(complete, no),
+            Body::ReturnMaterials(give) => self.check_return(give, rejections),
+            Body::ReportOperation(report) => self.check_report(report, rejections),
+            Body::CompleteWorkOrder(complete) => self.check_complete(complete, rejections),
             other => unreachable!("{other:?} is not a work order command"),
         }
     }
@@ -112,8 +112,8 @@ impl Model {
             }
             Body::SetWorkOrder(set) => self.set(set),
             Body::IssueMaterials(issue) => {
-                let asked = asked(self.open(issue.work_order).expect("checked"), issue);
-                let materials = self.issue(issue.work_order, &asked);
+                let requested = requested(self.open(issue.work_order).expect("checked"), issue);
+                let materials = self.issue(issue.work_order, &requested);
                 self.receive_materials(issue.work_order, &materials);
                 let order = self.open_mut(issue.work_order).order;
                 EventBody::MaterialsIssued(Box::new(MaterialsIssued { order, materials }))
@@ -125,18 +125,18 @@ impl Model {
         }
     }
 
-    pub(super) fn check_new(&self, new: &CreateWorkOrder, no: &mut Vec<Rejection>) {
-        no.extend(self.plant(new.plant).is_none().then_some(Rejection::UnknownPlant));
+    pub(super) fn check_new(&self, new: &CreateWorkOrder, rejections: &mut Vec<Rejection>) {
+        rejections.extend(self.plant(new.plant).is_none().then_some(Rejection::UnknownPlant));
         for location in [new.location, new.output] {
-            self.check_known(location, no);
+            self.check_known(location, rejections);
             let own = self.plant_of(location).is_some_and(|plant| plant.plant == new.plant);
-            no.extend((!own).then_some(Rejection::NotALocation));
+            rejections.extend((!own).then_some(Rejection::NotALocation));
         }
-        no.extend(self.item(new.product).is_none().then_some(Rejection::UnknownItem));
-        no.extend(self.bom_for(new).is_none().then_some(Rejection::UnknownBom));
+        rejections.extend(self.item(new.product).is_none().then_some(Rejection::UnknownItem));
+        rejections.extend(self.bom_for(new).is_none().then_some(Rejection::UnknownBom));
         let can_be = 0 < new.quantity.0 && new.quantity <= CreateWorkOrder::QUANTITY_MAX;
-        no.extend((!can_be).then_some(Rejection::Overflow));
-        no.extend((new.due < new.start).then_some(Rejection::DatesReversed));
+        rejections.extend((!can_be).then_some(Rejection::Overflow));
+        rejections.extend((new.due < new.start).then_some(Rejection::DatesReversed));
     }
 
     fn bom_for(&self, new: &CreateWorkOrder) -> Option<&DefineBom> {
@@ -226,8 +226,8 @@ impl Model {
                 }
             }
             // Take the phantom with the most levels below it. Break ties by definition order.
-            let place = |item: AssetId| self.items.iter().position(|known| known.asset == item);
-            let rank = |item: AssetId| (std::cmp::Reverse(self.height(item)), place(item));
+            let index = |item: AssetId| self.items.iter().position(|known| known.asset == item);
+            let rank = |item: AssetId| (std::cmp::Reverse(self.height(item)), index(item));
             let first = (0..phantoms.len()).min_by_key(|at| rank(phantoms[*at].0));
             next = match first {
                 None => None,
@@ -257,24 +257,24 @@ impl Model {
         }
     }
 
-    fn check_set(&self, set: &SetWorkOrder, no: &mut Vec<Rejection>) {
+    fn check_set(&self, set: &SetWorkOrder, rejections: &mut Vec<Rejection>) {
         let Some(OpenOrder { order, .. }) = self.open(set.work_order) else {
-            return no.extend([Rejection::UnknownWorkOrder, Rejection::WorkOrderNotOpen]);
+            return rejections.extend([Rejection::UnknownWorkOrder, Rejection::WorkOrderNotOpen]);
         };
         let other = match set.change {
             WorkOrderChange::Start => {
-                no.extend(order.held.then_some(Rejection::WorkOrderOnHold));
+                rejections.extend(order.held.then_some(Rejection::WorkOrderOnHold));
                 order.state != WorkOrderState::Released
             }
             WorkOrderChange::Hold => {
-                no.extend(order.held.then_some(Rejection::WorkOrderOnHold));
+                rejections.extend(order.held.then_some(Rejection::WorkOrderOnHold));
                 false
             }
             WorkOrderChange::Resume => !order.held,
             WorkOrderChange::Close => !matches!(order.state, WorkOrderState::InProgress | WorkOrderState::Completed),
             WorkOrderChange::Cancel => order.state == WorkOrderState::Completed,
         };
-        no.extend(other.then_some(Rejection::WorkOrderInOtherState));
+        rejections.extend(other.then_some(Rejection::WorkOrderInOtherState));
     }
 
     fn set(&mut self, set: &SetWorkOrder) -> EventBody {
@@ -288,14 +288,14 @@ impl Model {
         }
         let (order, change) = (*order, set.change);
         if matches!(change, WorkOrderChange::Close | WorkOrderChange::Cancel) {
-            self.give_back(order.id);
+            self.release_reservations(order.id);
             self.work_orders.retain(|open| open.order.id != order.id);
         }
         EventBody::WorkOrderChanged(Box::new(WorkOrderChanged { order, change }))
     }
 
     /// Releases all of an order's reservations.
-    fn give_back(&mut self, id: WorkOrderId) {
+    fn release_reservations(&mut self, id: WorkOrderId) {
         let open = self.open_mut(id);
         let location = open.order.location;
         let take = |line: &mut Requirement| (line.component, std::mem::take(&mut line.reserved.0));
@@ -309,27 +309,27 @@ impl Model {
         self.plant(plant).expect("plants are never removed").production
     }
 
-    fn check_issues(&self, open: &OpenOrder, asked: &[Material], no: &mut Vec<Rejection>) {
+    fn check_issues(&self, open: &OpenOrder, requested: &[Material], rejections: &mut Vec<Rejection>) {
         let OpenOrder { order, lines, .. } = open;
         let works = self.works_of(order.plant);
-        for (place, Material { component, quantity, lot }) in asked.iter().enumerate() {
-            let twice = asked[..place].iter().any(|other| other.component == *component);
-            no.extend(twice.then_some(Rejection::ComponentTwice));
+        for (index, Material { component, quantity, lot }) in requested.iter().enumerate() {
+            let twice = requested[..index].iter().any(|other| other.component == *component);
+            rejections.extend(twice.then_some(Rejection::ComponentTwice));
             let Some(line) = lines.iter().find(|line| line.component == *component) else {
-                no.push(Rejection::UnknownComponent);
+                rejections.push(Rejection::UnknownComponent);
                 continue;
             };
-            no.extend((quantity.0 == 0).then_some(Rejection::Overflow));
+            rejections.extend((quantity.0 == 0).then_some(Rejection::Overflow));
             let over = quantity.0 > line.outstanding() && order.over_issue == OverIssue::Refuse;
-            no.extend(over.then_some(Rejection::OverIssue));
-            self.check_active(order.location, no);
-            self.check_active(works, no);
-            self.check_allowed(works, *component, no);
+            rejections.extend(over.then_some(Rejection::OverIssue));
+            self.check_active(order.location, rejections);
+            self.check_active(works, rejections);
+            self.check_allowed(works, *component, rejections);
             let unheld = quantity.0.saturating_sub(line.reserved.0);
-            self.check_spend(order.location, *component, unheld.into(), no);
-            self.check_lot(order.location, *component, *lot, quantity.0.into(), no);
-            let is_bad = lot.is_some_and(|number| self.is_bad(*component, number));
-            no.extend(is_bad.then_some(Rejection::LotBlocked));
+            self.check_spend(order.location, *component, unheld.into(), rejections);
+            self.check_lot(order.location, *component, *lot, quantity.0.into(), rejections);
+            let is_blocked_lot = lot.is_some_and(|number| self.is_blocked_lot(*component, number));
+            rejections.extend(is_blocked_lot.then_some(Rejection::LotBlocked));
         }
     }
 
@@ -340,9 +340,9 @@ impl Model {
     }
 
     /// Takes materials from stock, using the order's reservation first, and marks the order as in progress.
-    fn issue(&mut self, id: WorkOrderId, asked: &[Material]) -> Vec<MaterialMoved> {
+    fn issue(&mut self, id: WorkOrderId, requested: &[Material]) -> Vec<MaterialMoved> {
         let mut materials = Vec::new();
-        for Material { component, quantity, lot } in asked {
+        for Material { component, quantity, lot } in requested {
             let cost = self.cost_of(*component, quantity.0);
             let open = self.open_mut(id);
             let line = open.lines.iter_mut().find(|line| line.component == *component).expect("checked");
@@ -369,22 +369,22 @@ impl Model {
         }
     }
 
-    fn check_return(&self, give: &ReturnMaterials, no: &mut Vec<Rejection>) {
+    fn check_return(&self, give: &ReturnMaterials, rejections: &mut Vec<Rejection>) {
         let Material { component, quantity, lot } = give.material;
         let states = [WorkOrderState::InProgress, WorkOrderState::Completed];
-        let Some(open) = self.workable(give.work_order, &states, no) else {
+        let Some(open) = self.workable(give.work_order, &states, rejections) else {
             return;
         };
         let Some(line) = open.lines.iter().find(|line| line.component == component) else {
-            return no.push(Rejection::UnknownComponent);
+            return rejections.push(Rejection::UnknownComponent);
         };
-        no.extend((quantity.0 == 0).then_some(Rejection::Overflow));
-        no.extend((quantity > line.issued).then_some(Rejection::ReturnAboveIssued));
-        self.check_active(self.works_of(open.order.plant), no);
-        self.check_active(open.order.location, no);
-        self.check_allowed(open.order.location, component, no);
-        self.check_tracked(component, lot, no);
-        open.check_lot_back(component, lot, quantity.0.into(), no);
+        rejections.extend((quantity.0 == 0).then_some(Rejection::Overflow));
+        rejections.extend((quantity > line.issued).then_some(Rejection::ReturnAboveIssued));
+        self.check_active(self.works_of(open.order.plant), rejections);
+        self.check_active(open.order.location, rejections);
+        self.check_allowed(open.order.location, component, rejections);
+        self.check_tracked(component, lot, rejections);
+        open.check_lot_back(component, lot, quantity.0.into(), rejections);
     }
 
     fn take_back(&mut self, give: &ReturnMaterials) -> EventBody {
@@ -411,33 +411,33 @@ impl Model {
     }
 
     fn at_work(&self, id: WorkOrderId) -> &'static [WorkOrderState] {
-        let goes_on = self.open(id).is_some_and(|open| self.makes_more(&open.order));
-        if goes_on { &[AT_WORK[0], AT_WORK[1], WorkOrderState::Completed] } else { &AT_WORK }
+        let continued = self.open(id).is_some_and(|open| self.makes_more(&open.order));
+        if continued { &[AT_WORK[0], AT_WORK[1], WorkOrderState::Completed] } else { &AT_WORK }
     }
 
     fn units_max(&self, order: &WorkOrder) -> u64 {
         if self.makes_more(order) { CreateWorkOrder::QUANTITY_MAX.0 } else { order.quantity.0 }
     }
 
-    fn check_report(&self, report: &ReportOperation, no: &mut Vec<Rejection>) {
-        let Some(open) = self.workable(report.work_order, self.at_work(report.work_order), no) else {
+    fn check_report(&self, report: &ReportOperation, rejections: &mut Vec<Rejection>) {
+        let Some(open) = self.workable(report.work_order, self.at_work(report.work_order), rejections) else {
             return;
         };
-        let place = report.operation as usize;
-        let Some((good, spoilt)) = open.operations.get(place) else {
-            return no.push(Rejection::UnknownOperation);
+        let index = report.operation as usize;
+        let Some((good, spoilt)) = open.operations.get(index) else {
+            return rejections.push(Rejection::UnknownOperation);
         };
         let units = report.good.0 + report.scrap.0;
-        no.extend((units == 0).then_some(Rejection::Overflow));
-        let reached = if place == 0 { self.units_max(&open.order) } else { open.operations[place - 1].0 };
+        rejections.extend((units == 0).then_some(Rejection::Overflow));
+        let reached = if index == 0 { self.units_max(&open.order) } else { open.operations[index - 1].0 };
         if good + spoilt + units > reached {
-            return no.push(Rejection::OperationOutOfOrder);
+            return rejections.push(Rejection::OperationOutOfOrder);
         }
-        self.check_issues(open, &open.backflush(open.order.done() + report.scrap.0), no);
+        self.check_issues(open, &open.backflush(open.order.done() + report.scrap.0), rejections);
         for by_product in self.yielded(open, report.scrap.0) {
-            self.check_active(self.works_of(open.order.plant), no);
-            self.check_active(open.order.output, no);
-            self.check_allowed(open.order.output, by_product.asset, no);
+            self.check_active(self.works_of(open.order.plant), rejections);
+            self.check_active(open.order.output, rejections);
+            self.check_allowed(open.order.output, by_product.asset, rejections);
         }
     }
 
@@ -445,12 +445,12 @@ impl Model {
         let ReportOperation { work_order, operation, good, scrap } = *report;
         let by_products = self.yielded(self.open(work_order).expect("checked"), scrap.0);
         let open = self.open_mut(work_order);
-        let asked = open.backflush(open.order.done() + scrap.0);
+        let requested = open.backflush(open.order.done() + scrap.0);
         let WorkOrder { plant, output, product, .. } = open.order;
         let progress = &mut open.operations[operation as usize];
         (progress.0, progress.1) = (progress.0 + good.0, progress.1 + scrap.0);
         open.order.lost.0 += scrap.0;
-        let materials = self.issue(work_order, &asked);
+        let materials = self.issue(work_order, &requested);
         let works = self.works_of(plant);
         self.make(works, output, works, (product, 0, 0, None), &by_products, &materials);
         let order = self.finish(work_order);
@@ -463,47 +463,47 @@ impl Model {
         let order = &mut self.open_mut(id).order;
         if order.done() >= order.quantity.0 {
             order.state = WorkOrderState::Completed;
-            self.give_back(id);
+            self.release_reservations(id);
         }
         self.open(id).expect("the order is open").order
     }
 
-    fn check_complete(&self, complete: &CompleteWorkOrder, no: &mut Vec<Rejection>) {
-        let Some(open) = self.workable(complete.work_order, self.at_work(complete.work_order), no) else {
+    fn check_complete(&self, complete: &CompleteWorkOrder, rejections: &mut Vec<Rejection>) {
+        let Some(open) = self.workable(complete.work_order, self.at_work(complete.work_order), rejections) else {
             return;
         };
         let order = &open.order;
         let units = complete.good.0 + complete.scrap.0 + complete.loss.0;
-        no.extend((units == 0).then_some(Rejection::Overflow));
+        rejections.extend((units == 0).then_some(Rejection::Overflow));
         if order.done() + units > self.units_max(order) {
-            return no.push(Rejection::QuantityAboveOrder);
+            return rejections.push(Rejection::QuantityAboveOrder);
         }
         if open.operations.last().is_some_and(|(good, _)| open.came_through() + units > *good) {
-            return no.push(Rejection::OperationOutOfOrder);
+            return rejections.push(Rejection::OperationOutOfOrder);
         }
-        self.check_issues(open, &open.backflush(order.done() + units), no);
+        self.check_issues(open, &open.backflush(order.done() + units), rejections);
         let scrap = self.plant(order.plant).expect("plants are never removed").scrap;
-        self.check_active(self.works_of(order.plant), no);
-        self.check_active(order.output, no);
-        self.check_active(scrap, no);
-        self.check_allowed(order.output, order.product, no);
+        self.check_active(self.works_of(order.plant), rejections);
+        self.check_active(order.output, rejections);
+        self.check_active(scrap, rejections);
+        self.check_allowed(order.output, order.product, rejections);
         if complete.scrap.0 > 0 {
-            self.check_allowed(scrap, order.product, no);
+            self.check_allowed(scrap, order.product, rejections);
         }
-        self.check_tracked(order.product, complete.lot, no);
+        self.check_tracked(order.product, complete.lot, rejections);
         for by_product in self.yielded(open, units) {
-            self.check_allowed(order.output, by_product.asset, no);
+            self.check_allowed(order.output, by_product.asset, rejections);
         }
     }
 
     /// Returns the by-products of `units` more units. Scrapped units count too, and the cumulative yield is rounded
     /// down.
     fn yielded(&self, open: &OpenOrder, units: u64) -> Vec<ByProduct> {
-        self.yielded_behind(open, open.order.done(), units)
+        self.yielded_after(open, open.order.done(), units)
     }
 
     /// Returns the by-products of `units` units that follow the first `before` units.
-    pub(super) fn yielded_behind(&self, open: &OpenOrder, before: u64, units: u64) -> Vec<ByProduct> {
+    pub(super) fn yielded_after(&self, open: &OpenOrder, before: u64, units: u64) -> Vec<ByProduct> {
         let mut all: Vec<ByProduct> = Vec::new();
         for OrderYield { asset, quantity, per } in open.yields.iter().copied() {
             let of = |units: u64| quantity.0 * units / per.0;
@@ -521,11 +521,11 @@ impl Model {
         let CompleteWorkOrder { work_order, good, scrap, loss, lot } = *complete;
         let units = good.0 + scrap.0 + loss.0;
         let open = self.open(work_order).expect("checked");
-        let (asked, by_products) = (open.backflush(open.order.done() + units), self.yielded(open, units));
+        let (requested, by_products) = (open.backflush(open.order.done() + units), self.yielded(open, units));
         let WorkOrder { plant, product, output, .. } = open.order;
         let (works, dump) = (self.works_of(plant), self.plant(plant).expect("plants are never removed").scrap);
         // All debits come before any credit.
-        let materials = self.issue(work_order, &asked);
+        let materials = self.issue(work_order, &requested);
         self.make(works, output, dump, (product, good.0, scrap.0, lot), &by_products, &materials);
         let order = &mut self.open_mut(work_order).order;
         (order.completed.0, order.scrapped.0) = (order.completed.0 + good.0, order.scrapped.0 + scrap.0);
@@ -572,7 +572,7 @@ impl Model {
 }
 
 /// Returns the materials that an issue requests: everything outstanding if it lists none.
-fn asked(open: &OpenOrder, issue: &IssueMaterials) -> Vec<Material> {
+fn requested(open: &OpenOrder, issue: &IssueMaterials) -> Vec<Material> {
     if !issue.materials.is_empty() {
         return issue.materials.clone();
     }

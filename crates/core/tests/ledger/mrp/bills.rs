@@ -30,7 +30,7 @@ fn lamps() -> Vec<Item> {
 }
 
 #[test]
-fn an_explosion_sums_what_is_shared() {
+fn explosion_sums_shared_components() {
     let network = network(&lamps());
     let of = |lamps| -> Vec<(u32, u64, bool)> {
         let needs = network.explode(AssetId(LAMP), Quantity(lamps), Day(0)).expect("a lamp");
@@ -46,16 +46,16 @@ fn an_explosion_sums_what_is_shared() {
 #[test]
 fn an_indented_bill_shows_every_level_and_use() {
     let network = network(&lamps());
-    let told = |depth_max| -> Vec<String> {
+    let formatted = |depth_max| -> Vec<String> {
         let lines = network.indented(AssetId(LAMP), Quantity(10), Day(0), depth_max).expect("a lamp");
         let lines: Result<Vec<IndentedLine>, PlanError> = lines.collect();
-        let tell =
+        let format_line =
             |line: &IndentedLine| format!("{}{} of {}", "  ".repeat(line.depth as usize), line.quantity, line.item);
-        lines.expect("small quantities").iter().map(tell).collect()
+        lines.expect("small quantities").iter().map(format_line).collect()
     };
-    assert_eq!(told(1), ["10 of 1", "  10 of 2", "  10 of 3", "  20 of 4"]);
+    assert_eq!(formatted(1), ["10 of 1", "  10 of 2", "  10 of 3", "  20 of 4"]);
     assert_eq!(
-        told(u32::MAX),
+        formatted(u32::MAX),
         ["10 of 1", "  10 of 2", "    30 of 5", "  10 of 3", "    10 of 4", "    40 of 5", "  20 of 4"]
     );
     let mut too_many = network.indented(AssetId(LAMP), Quantity(i64::MAX as u64), Day(0), 9).expect("a lamp");
@@ -78,7 +78,7 @@ fn where_used_goes_up_one_level_or_all() {
 }
 
 #[test]
-fn an_order_says_what_it_takes_and_gives() {
+fn order_content_lists_materials_and_by_products() {
     let mut items = lamps();
     items[1].phantom = true;
     bill(&mut items[0]).by_products = vec![ByProduct { item: AssetId(WIRE), quantity: Quantity(1) }];
@@ -143,7 +143,7 @@ fn standard_cost_is_rolled_up_level_by_level() {
 }
 
 #[test]
-fn what_is_no_network_is_refused() {
+fn invalid_networks_are_errors() {
     let error = |items: Vec<Item>| Network::new(items).err();
     let id = AssetId;
     assert_eq!(error(vec![bought(1, 0), bought(1, 0)]), Some(NetworkError::DuplicateItem(id(1))));
@@ -183,7 +183,7 @@ fn what_is_no_network_is_refused() {
 
 /// The chain of items is long enough to overflow the stack of a recursive algorithm.
 #[test]
-fn no_network_is_too_deep() {
+fn deep_network_does_not_overflow_the_stack() {
     const DEEP: u32 = 300_000;
     let mut items: Vec<Item> = (1..DEEP).map(|id| made(id, 0, &[(id + 1, 1)])).collect();
     items.push(bought(DEEP, 0));

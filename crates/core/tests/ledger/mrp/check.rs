@@ -36,16 +36,16 @@ impl<'a> Checker<'a> {
     /// Checks all invariants.
     pub fn check(&self) {
         self.levels_are_longest_paths();
-        self.supplies_are_what_was_given_and_ordered();
+        self.supplies_match_inputs_and_orders();
         self.requirements_are_demand_materials_and_safety_stock();
-        self.orders_keep_their_rules();
+        self.orders_follow_lot_and_lead_time_rules();
         self.pegs_add_up();
         for item in self.items {
             self.every_need_is_covered_by_its_day(item);
-            self.what_is_needed_first_is_served_first(item);
+            self.earliest_requirement_is_served_first(item);
             self.the_record_adds_up(item);
         }
-        self.orders_are_ready_when_they_can_be();
+        self.ready_days_are_earliest_possible();
         self.promises_follow_from_the_pegs();
         self.traces_agree_both_ways();
         self.pegging_agrees_within_bounds();
@@ -92,7 +92,7 @@ impl<'a> Checker<'a> {
         assert_eq!(uncounted, expected);
     }
 
-    fn supplies_are_what_was_given_and_ordered(&self) {
+    fn supplies_match_inputs_and_orders(&self) {
         let mut expected: Amounts<(AssetId, Origin)> = Amounts::new();
         for stock in &self.situation.available {
             *expected.entry((stock.item, Origin::Stock)).or_default() += u128::from(stock.quantity.0);
@@ -216,7 +216,7 @@ impl<'a> Checker<'a> {
 
     /// Checks that order sizes are valid and no larger than the lot rule requires, that dates follow from the lead
     /// time, and that each order is necessary to cover a requirement by its due day.
-    fn orders_keep_their_rules(&self) {
+    fn orders_follow_lot_and_lead_time_rules(&self) {
         let calendar = &self.situation.calendar;
         let mut last: Option<(u32, AssetId, Day)> = None;
         for (_, order) in self.plan.orders() {
@@ -300,7 +300,7 @@ impl<'a> Checker<'a> {
 
     /// Checks the order of allocation. If nothing is late, supplies serve requirements by day, including the safety
     /// stock. Otherwise no requirement waits for a supply that a less urgent one received.
-    fn what_is_needed_first_is_served_first(&self, item: &Item) {
+    fn earliest_requirement_is_served_first(&self, item: &Item) {
         let rows: Vec<_> = self.plan.requirements_of(item.id).collect();
         let mut pegs = Vec::new();
         for (index, row) in &rows {
@@ -343,7 +343,7 @@ impl<'a> Checker<'a> {
         )));
     }
 
-    fn orders_are_ready_when_they_can_be(&self) {
+    fn ready_days_are_earliest_possible(&self) {
         let downward = self.plan.downward();
         let mut materials = 0;
         for (index, order) in self.plan.orders() {
@@ -375,11 +375,14 @@ impl<'a> Checker<'a> {
         let promises: Vec<_> = self.plan.promises().collect();
         assert_eq!(promises.len(), self.situation.demands.len());
         let mut short = Vec::new();
-        for (place, promise) in promises.iter().enumerate() {
-            assert_eq!(promise.demand, self.situation.demands[place]);
+        for (position_in_input, promise) in promises.iter().enumerate() {
+            assert_eq!(promise.demand, self.situation.demands[position_in_input]);
             let (mut on_time, mut feasible) = (0, promise.demand.due);
-            if let Some(row) = self.plan.requirement_of_demand(place) {
-                assert_eq!(self.plan.requirement(row).map(|row| row.need), Some(Need::Demand(place as u32)));
+            if let Some(row) = self.plan.requirement_of_demand(position_in_input) {
+                assert_eq!(
+                    self.plan.requirement(row).map(|row| row.need),
+                    Some(Need::Demand(position_in_input as u32))
+                );
                 for peg in self.plan.pegs_of_requirement(row) {
                     let ready = self.plan.supply(peg.supply).expect("a peg names a supply").ready;
                     feasible = feasible.max(ready);
@@ -454,14 +457,14 @@ impl<'a> Checker<'a> {
     /// Checks that pegging the whole plan agrees with tracing each row alone. With a limit on causes it distinguishes
     /// fewer of them, never overstates one, and still sums to the total together with the "others" share.
     fn pegging_agrees_within_bounds(&self) {
-        let agrees = |told: Vec<Share>, all: Vec<Share>, causes_max: usize| {
+        let agrees = |reported: Vec<Share>, all: Vec<Share>, causes_max: usize| {
             let sum = |shares: &[Share]| shares.iter().map(|share| u128::from(share.quantity.0)).sum::<u128>();
-            assert_eq!(sum(&told), sum(&all), "{told:?} of {all:?}");
-            let apart: Vec<&Share> = told.iter().filter(|share| share.cause != Cause::Others).collect();
-            assert!(apart.len() <= causes_max, "{told:?}");
+            assert_eq!(sum(&reported), sum(&all), "{reported:?} of {all:?}");
+            let apart: Vec<&Share> = reported.iter().filter(|share| share.cause != Cause::Others).collect();
+            assert!(apart.len() <= causes_max, "{reported:?}");
             for share in apart {
                 let whole = all.iter().find(|whole| whole.cause == share.cause).expect("the full trace has the cause");
-                assert!(share.quantity <= whole.quantity, "{told:?} of {all:?}");
+                assert!(share.quantity <= whole.quantity, "{reported:?} of {all:?}");
             }
         };
         let (whole, bounded) = (self.plan.pegging(usize::MAX), self.plan.pegging(2));

@@ -29,7 +29,7 @@ fn demand_becomes_orders_level_by_level() {
 }
 
 #[test]
-fn what_is_there_need_not_be_made_of_anything() {
+fn stock_and_receipts_reduce_component_requirements() {
     let situation = Situation {
         available: vec![stock(BIKE, 4), stock(WHEEL, 5), stock(SPOKE, 1)],
         receipts: vec![receipt(WHEEL, 2, 19), receipt(WHEEL, 100, 21)],
@@ -96,7 +96,7 @@ fn lot_rules_round_the_net_requirement() {
 }
 
 #[test]
-fn what_a_lot_rule_adds_is_nobodys_demand() {
+fn lot_rule_excess_is_not_pegged_to_demand() {
     let mut wheel = made(WHEEL, 0, &[(SPOKE, 30)]);
     wheel.lot = LotRule::Fixed(Quantity(8));
     let items = [made(BIKE, 0, &[(WHEEL, 2)]), wheel, bought(SPOKE, 0)];
@@ -131,7 +131,7 @@ fn lead_times_skip_weekends_and_holidays() {
 }
 
 #[test]
-fn operations_take_their_time() {
+fn operations_determine_lead_time() {
     let mut item = made(1, 0, &[]);
     bill(&mut item).output = Quantity(10);
     // One hour of setup and six minutes per ten pieces, then one day of painting.
@@ -186,7 +186,7 @@ fn a_phantom_is_made_within_its_parents_order() {
 }
 
 #[test]
-fn losses_set_up_and_rounding_come_on_top() {
+fn losses_setup_and_rounding_increase_requirements() {
     let mut resistor = line(2, 4);
     resistor.attrition = 25_000;
     resistor.setup = Quantity(50);
@@ -206,7 +206,7 @@ fn losses_set_up_and_rounding_come_on_top() {
 }
 
 #[test]
-fn by_products_serve_who_needs_them() {
+fn by_products_cover_requirements() {
     let (board, log, dust, briquette) = (1, 2, 3, 4);
     let mut sawing = made(board, 2, &[(log, 1)]);
     bill(&mut sawing).output = Quantity(8);
@@ -221,7 +221,7 @@ fn by_products_serve_who_needs_them() {
 
 /// A phantom's by-product (swarf) is ready only when the parent order is, and that order waits for steel.
 #[test]
-fn what_a_phantom_leaves_is_as_late_as_its_parents_order() {
+fn phantom_by_product_is_ready_with_parent_order() {
     let (gear, shaft, steel, swarf, brick) = (1, 2, 3, 4, 5);
     let mut turned = made(shaft, 0, &[]);
     turned.phantom = true;
@@ -242,7 +242,7 @@ fn what_a_phantom_leaves_is_as_late_as_its_parents_order() {
 
 /// Two processes each yield the other's product as a by-product, so no netting order works for both.
 #[test]
-fn by_products_of_each_other_are_not_counted_in_advance() {
+fn mutual_by_products_are_not_counted_as_supply() {
     let (petrol, diesel, crude) = (1, 2, 3);
     let refine = |product, other| {
         let mut item = made(product, 1, &[(crude, 2)]);
@@ -257,7 +257,7 @@ fn by_products_of_each_other_are_not_counted_in_advance() {
 }
 
 #[test]
-fn safety_stock_is_kept_from_the_day_it_can_be_there() {
+fn safety_stock_applies_from_earliest_receipt_day() {
     let item = Item { safety_stock: Quantity(20), ..bought(1, 5) };
     let with = |available, demands| {
         let situation = Situation { available: vec![stock(1, available)], demands, ..idle() };
@@ -283,7 +283,7 @@ fn safety_stock_is_kept_from_the_day_it_can_be_there() {
 }
 
 #[test]
-fn a_shortage_says_how_much_is_there_and_when_the_rest_can_be() {
+fn shortage_reports_available_quantity_and_completion_day() {
     let situation = Situation {
         planning_date: Day(15),
         available: vec![stock(BIKE, 3)],
@@ -315,7 +315,7 @@ fn a_shortage_says_how_much_is_there_and_when_the_rest_can_be() {
 
 /// An order for demand 1 would arrive on day 20. A receipt intended for demand 2 arrives earlier.
 #[test]
-fn what_is_there_first_goes_to_what_is_needed_first() {
+fn earliest_supply_serves_earliest_demand() {
     let situation = Situation {
         receipts: vec![receipt(1, 10, 9)],
         demands: vec![demand(1, 1, 10, 4), demand(2, 1, 10, 30)],
@@ -342,7 +342,7 @@ fn safety_stock_serves_demand_that_would_be_late() {
 }
 
 #[test]
-fn what_is_overdue_is_due_now() {
+fn overdue_demand_is_due_on_the_planning_date() {
     let situation = Situation {
         planning_date: Day(10),
         available: vec![stock(1, 5)],
@@ -356,7 +356,7 @@ fn what_is_overdue_is_due_now() {
 }
 
 #[test]
-fn the_bill_in_effect_when_the_order_is_due_counts() {
+fn order_uses_bill_in_effect_on_its_due_day() {
     let (product, old, new) = (1, 2, 3);
     let versions = vec![
         crate::mrp::shop::bom(1, vec![line(old, 1)]),
@@ -403,7 +403,7 @@ fn every_requirement_leads_to_the_demand_that_caused_it() {
 }
 
 #[test]
-fn the_record_of_an_item_reads_like_a_table() {
+fn item_record_lists_quantities_by_bucket() {
     let item = Item { lot: LotRule::Fixed(Quantity(50)), safety_stock: Quantity(10), ..bought(1, 7) };
     let situation = Situation {
         available: vec![stock(1, 45)],
@@ -448,7 +448,7 @@ fn a_what_if_changes_nothing() {
 }
 
 #[test]
-fn an_order_takes_the_days_of_its_item_at_least() {
+fn item_lead_time_is_the_minimum() {
     let days = |operations, at_least| {
         let item = Item { lead_days_min: at_least, ..made(1, operations, &[(2, 1)]) };
         orders(&plan(&[item, bought(2, 0)], &Situation { demands: vec![demand(1, 1, 5, 20)], ..idle() })).remove(0)
@@ -459,7 +459,7 @@ fn an_order_takes_the_days_of_its_item_at_least() {
 }
 
 #[test]
-fn what_others_keep_is_kept_here_only_when_it_is_needed() {
+fn item_stocked_elsewhere_gets_safety_stock_only_when_required() {
     let kept = |id| Item { safety_stock: Quantity(50), ..bought(id, 0) };
     let items = [made(1, 0, &[(2, 1)]), kept(2), kept(3)];
     let kept_elsewhere = [AssetId(2), AssetId(3)].into();

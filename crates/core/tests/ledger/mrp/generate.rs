@@ -30,8 +30,8 @@ pub struct Case {
 impl Case {
     pub fn new(shape: Shape) -> Self {
         let mut rng = Rng::new(shape.seed);
-        let mut maker = Maker::new(&mut rng, shape);
-        let items: Vec<Item> = (0..shape.items).map(|place| maker.item(place)).collect();
+        let mut maker = CaseBuilder::new(&mut rng, shape);
+        let items: Vec<Item> = (0..shape.items).map(|index| maker.item(index)).collect();
         let situation = maker.situation();
         Self { items, situation }
     }
@@ -53,7 +53,7 @@ fn shuffle<T>(items: &mut [T], rng: &mut Rng) {
     }
 }
 
-struct Maker<'a> {
+struct CaseBuilder<'a> {
     rng: &'a mut Rng,
     shape: Shape,
     /// The id of each item. `depths` has the number of levels above it.
@@ -62,7 +62,7 @@ struct Maker<'a> {
     planning_date: Day,
 }
 
-impl<'a> Maker<'a> {
+impl<'a> CaseBuilder<'a> {
     fn new(rng: &'a mut Rng, shape: Shape) -> Self {
         let mut ids: Vec<AssetId> = (1..=shape.items as u32).map(|number| AssetId(number * 3)).collect();
         shuffle(&mut ids, rng);
@@ -74,17 +74,17 @@ impl<'a> Maker<'a> {
         Quantity(self.rng.between(1, max))
     }
 
-    fn item(&mut self, place: u64) -> Item {
-        let id = self.ids[place as usize];
-        let below = self.shape.items - 1 - place;
+    fn item(&mut self, index: u64) -> Item {
+        let id = self.ids[index as usize];
+        let below = self.shape.items - 1 - index;
         // Most upper items are manufactured, so that networks are deep.
-        let makes = below > 0 && self.depths[place as usize] < DEPTH_MAX && self.rng.chance(80);
+        let makes = below > 0 && self.depths[index as usize] < DEPTH_MAX && self.rng.chance(80);
         let source = if makes {
             let versions = if self.rng.chance(15) { 2 } else { 1 };
             let first = self.planning_date.0;
             let boms = (0..versions).map(|version| {
                 let from = if version == 0 { Day(i32::MIN) } else { Day(first + self.rng.between(0, 30) as i32) };
-                self.bom(place, version, from)
+                self.bom(index, version, from)
             });
             Source::Make(boms.collect())
         } else {
@@ -104,12 +104,12 @@ impl<'a> Maker<'a> {
         Item { id, source, lead_days_min, lot, safety_stock, maximum, phantom }
     }
 
-    fn bom(&mut self, place: u64, version: u32, effective_from: Day) -> Bom {
+    fn bom(&mut self, index: u64, version: u32, effective_from: Day) -> Bom {
         let rules = self.shape.rules;
         let count = self.rng.between(1, 3);
-        let lines = (0..count).map(|_| self.line(place)).collect();
+        let lines = (0..count).map(|_| self.line(index)).collect();
         let by_products = if self.rng.chance(40) {
-            let item = self.below(place);
+            let item = self.below(index);
             vec![ByProduct { item, quantity: self.quantity(3) }]
         } else {
             Vec::new()
@@ -126,10 +126,10 @@ impl<'a> Maker<'a> {
         Bom { version, effective_from, output, lines, by_products, operations }
     }
 
-    fn line(&mut self, place: u64) -> Line {
+    fn line(&mut self, index: u64) -> Line {
         let rules = self.shape.rules;
         Line {
-            component: self.below(place),
+            component: self.below(index),
             quantity: self.quantity(4),
             attrition: if rules && self.rng.chance(30) { self.rng.below(200_000) as u32 } else { 0 },
             setup: Quantity(if rules && self.rng.chance(20) { self.rng.below(5) } else { 0 }),
@@ -139,11 +139,11 @@ impl<'a> Maker<'a> {
     }
 
     /// Picks an item with a higher number, usually a close one.
-    fn below(&mut self, place: u64) -> AssetId {
+    fn below(&mut self, index: u64) -> AssetId {
         let last = self.shape.items - 1;
-        let far = if self.rng.chance(75) { (place + 3).min(last) } else { last };
-        let chosen = self.rng.between(place + 1, far) as usize;
-        self.depths[chosen] = self.depths[chosen].max(self.depths[place as usize] + 1);
+        let far = if self.rng.chance(75) { (index + 3).min(last) } else { last };
+        let chosen = self.rng.between(index + 1, far) as usize;
+        self.depths[chosen] = self.depths[chosen].max(self.depths[index as usize] + 1);
         self.ids[chosen]
     }
 

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use counterfoil_core::command::{self, Body, Command, PolicyKey, Proposal, StockPolicy, Substitute};
 use counterfoil_core::event::{Effects, EventBody};
 use counterfoil_core::production::mrp::{self, Day, LotRule, Need, Network, Plan, Stock, calculate};
-use counterfoil_core::production::{Inquiry, Question, Requirements};
+use counterfoil_core::production::{Requirements, RequirementsInput, RequirementsQuery};
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{
     AccountId, AssetId, AssetKind, Attrition, BomVersion, Code, CommandId, LogIndex, OverIssue, PlanLineId, PlantId,
@@ -33,9 +33,9 @@ const MONEY: AssetId = AssetId(1);
 const JIG: AssetId = AssetId(2);
 const BLANK: AssetId = AssetId(4);
 /// A decoy value that no plan may use.
-const WRONG: u32 = 77;
+const DECOY: u32 = 77;
 
-struct Story {
+struct Scenario {
     ledger: Ledger,
     history: MemoryHistory,
     rng: Rng,
@@ -99,15 +99,15 @@ fn bom(product: AssetId, bom: &mrp::Bom) -> Body {
 }
 
 fn of_a_blank(product: AssetId) -> Body {
-    let mrp::Source::Make(boms) = crate::mrp::shop::made(product.0, WRONG, &[(BLANK.0, 1)]).source else {
+    let mrp::Source::Make(boms) = crate::mrp::shop::made(product.0, DECOY, &[(BLANK.0, 1)]).source else {
         unreachable!("the item is manufactured")
     };
     bom(product, &boms[0])
 }
 
-impl Story {
+impl Scenario {
     /// Applies a command and returns the sequence of its first event.
-    fn tell(&mut self, body: Body) -> u64 {
+    fn apply_command(&mut self, body: Body) -> u64 {
         self.commands += 1;
         let (time, id) = (Timestamp(self.commands), CommandId(self.commands.into()));
         let proposal =
@@ -128,55 +128,60 @@ impl Story {
     fn of(case: &Case, seed: u64) -> Self {
         let (ledger, history, rng) = (Ledger::default(), MemoryHistory::default(), Rng::new(seed));
         let (what_if, transferred, substitutes) = Default::default();
-        let mut story = Self { ledger, history, rng, commands: 0, what_if, transferred, substitutes };
-        story.places(&case.situation);
+        let mut scenario = Self { ledger, history, rng, commands: 0, what_if, transferred, substitutes };
+        scenario.define_plants(&case.situation);
         for asset in [MONEY, JIG, BLANK].into_iter().chain(case.items.iter().map(|item| item.id)) {
             let code = code(&format!("A{asset}"));
-            story.tell(Body::CreateAsset(command::CreateAsset { asset, code, scale: 0, kind: AssetKind::Material }));
+            scenario.apply_command(Body::CreateAsset(command::CreateAsset {
+                asset,
+                code,
+                scale: 0,
+                kind: AssetKind::Material,
+            }));
         }
-        story.tell(Body::DefineItem(plain(BLANK, Source::Buy)));
-        story.tell(Body::DefineItem(plain(JIG, Source::Make)));
-        story.tell(of_a_blank(JIG));
-        case.items.iter().for_each(|item| story.item(item));
+        scenario.apply_command(Body::DefineItem(plain(BLANK, Source::Buy)));
+        scenario.apply_command(Body::DefineItem(plain(JIG, Source::Make)));
+        scenario.apply_command(of_a_blank(JIG));
+        case.items.iter().for_each(|item| scenario.item(item));
         for item in &case.items {
             if let mrp::Source::Make(boms) = &item.source {
                 for it in boms {
-                    story.tell(bom(item.id, it));
+                    scenario.apply_command(bom(item.id, it));
                 }
             }
-            let other = story.rng.pick(&case.items).id;
+            let other = scenario.rng.pick(&case.items).id;
             let substitute = Substitute {
                 item: other,
-                quantity: Quantity(story.rng.between(1, 3)),
-                per: Quantity(story.rng.between(1, 3)),
+                quantity: Quantity(scenario.rng.between(1, 3)),
+                per: Quantity(scenario.rng.between(1, 3)),
             };
             if other != item.id {
-                story.substitutes.insert(item.id, substitute);
-                story.describe(command::DescribeItem {
+                scenario.substitutes.insert(item.id, substitute);
+                scenario.describe(command::DescribeItem {
                     asset: item.id,
                     substitutes: Some(vec![substitute]),
                     ..Default::default()
                 });
             }
         }
-        case.situation.available.iter().for_each(|stock| story.stock(stock));
-        case.situation.receipts.iter().filter(|it| it.quantity.0 > 0).for_each(|receipt| story.receipt(receipt));
-        case.situation.demands.iter().filter(|it| it.quantity.0 > 0).for_each(|demand| story.demand(demand));
-        story
+        case.situation.available.iter().for_each(|stock| scenario.stock(stock));
+        case.situation.receipts.iter().filter(|it| it.quantity.0 > 0).for_each(|receipt| scenario.receipt(receipt));
+        case.situation.demands.iter().filter(|it| it.quantity.0 > 0).for_each(|demand| scenario.demand(demand));
+        scenario
     }
 
     fn describe(&mut self, describe: command::DescribeItem) {
-        self.tell(Body::DescribeItem(Box::new(describe)));
+        self.apply_command(Body::DescribeItem(Box::new(describe)));
     }
 
-    fn keep(&mut self, plant: PlantId, item: AssetId, location: Option<AccountId>, policy: StockPolicy) {
+    fn set_policy(&mut self, plant: PlantId, item: AssetId, location: Option<AccountId>, policy: StockPolicy) {
         let key = PolicyKey { plant, item, location };
-        self.tell(Body::SetStockPolicy(Box::new(command::SetStockPolicy { key, policy: Some(policy) })));
+        self.apply_command(Body::SetStockPolicy(Box::new(command::SetStockPolicy { key, policy: Some(policy) })));
     }
 
-    fn places(&mut self, situation: &mrp::Situation) {
+    fn define_plants(&mut self, situation: &mrp::Situation) {
         for account in [ISSUER, LOCATIONS[0], LOCATIONS[1], OTHERS] {
-            self.tell(Body::CreateAccount(command::CreateAccount {
+            self.apply_command(Body::CreateAccount(command::CreateAccount {
                 account,
                 issuer: account == ISSUER,
                 restricted: false,
@@ -185,7 +190,7 @@ impl Story {
         }
         for (plant, locations) in [(HERE, LOCATIONS.to_vec()), (THERE, vec![OTHERS])] {
             let (name, production, scrap, adjustment) = (code(&format!("P{plant}")), ISSUER, ISSUER, ISSUER);
-            self.tell(Body::DefinePlant(command::DefinePlant {
+            self.apply_command(Body::DefinePlant(command::DefinePlant {
                 plant,
                 name,
                 production,
@@ -199,7 +204,12 @@ impl Story {
         let weekdays = (1_000..1_007).map(Day).filter(works).map(|day| 1 << day.weekday()).sum();
         let holidays = (-20..70).map(Day).filter(|day| !works(day)).collect();
         let seconds_per_day = situation.calendar.seconds_per_day();
-        self.tell(Body::SetCalendar(command::SetCalendar { plant: HERE, weekdays, holidays, seconds_per_day }));
+        self.apply_command(Body::SetCalendar(command::SetCalendar {
+            plant: HERE,
+            weekdays,
+            holidays,
+            seconds_per_day,
+        }));
     }
 
     fn item(&mut self, item: &mrp::Item) {
@@ -222,7 +232,7 @@ impl Story {
                 if let LotRule::Multiple { minimum: least, multiple: step } = item.lot {
                     (minimum, multiple, defined.lot_rule) = (least, step, LotRule::LotForLot);
                 }
-                (defined.source, defined.lead_days) = (Source::Buy, WRONG);
+                (defined.source, defined.lead_days) = (Source::Buy, DECOY);
                 let (account, code, lead_days, prices) = (ISSUER, Text::default(), Some(*lead_days), Vec::new());
                 supplier = Some(command::Supplier { account, code, lead_days, minimum, multiple, prices });
             }
@@ -230,19 +240,19 @@ impl Story {
         let has_policy = policy.maximum.0 > 0 || policy.from.is_some() || self.rng.chance(50);
         let in_locations = self.rng.chance(50);
         let own = Quantity(if in_locations { self.rng.below(item.safety_stock.0 + 1) } else { item.safety_stock.0 });
-        (policy.safety_stock, defined.safety_stock) = (own, if has_policy { Quantity(WRONG.into()) } else { own });
-        self.tell(Body::DefineItem(defined));
+        (policy.safety_stock, defined.safety_stock) = (own, if has_policy { Quantity(DECOY.into()) } else { own });
+        self.apply_command(Body::DefineItem(defined));
         if has_policy {
-            self.keep(HERE, asset, None, policy);
+            self.set_policy(HERE, asset, None, policy);
         }
         if policy.from.is_some() {
             self.transferred.push(asset);
-            self.tell(of_a_blank(asset));
+            self.apply_command(of_a_blank(asset));
         }
         let first = self.rng.below(item.safety_stock.0 + 1);
         for (location, part) in LOCATIONS.into_iter().zip([first, item.safety_stock.0 - first]).filter(|_| in_locations)
         {
-            self.keep(
+            self.set_policy(
                 HERE,
                 asset,
                 Some(location),
@@ -277,7 +287,13 @@ impl Story {
             LOCATIONS.into_iter().zip([first, stock.quantity.0 - first]).filter(|(_, part)| *part > 0)
         {
             let (asset, quantity) = (stock.item, self.typed(stock.item, part));
-            self.tell(Body::ReceiveStock(command::ReceiveStock { location, asset, quantity, from: ISSUER, lot: None }));
+            self.apply_command(Body::ReceiveStock(command::ReceiveStock {
+                location,
+                asset,
+                quantity,
+                from: ISSUER,
+                lot: None,
+            }));
         }
     }
 
@@ -292,14 +308,14 @@ impl Story {
         let line = command::PurchaseOrderLine {
             planned: None,
             item,
-            quantity: Quantity(WRONG.into()),
+            quantity: Quantity(DECOY.into()),
             due: Day(500),
             price: Price(0),
         };
         let order = command::PlacePurchaseOrder { plant, location, supplier, number: code("PO"), lines: vec![line] };
-        let purchase = PurchaseId(self.tell(Body::PlacePurchaseOrder(order)));
+        let purchase = PurchaseId(self.apply_command(Body::PlacePurchaseOrder(order)));
         let quantity = self.typed(item, quantity.0);
-        self.tell(Body::ConfirmPurchase(command::ConfirmPurchase { purchase, quantity, due }));
+        self.apply_command(Body::ConfirmPurchase(command::ConfirmPurchase { purchase, quantity, due }));
     }
 
     fn receipt(&mut self, receipt: &mrp::Receipt) {
@@ -311,7 +327,7 @@ impl Story {
         match self.rng.below(2) {
             // A manually entered transfer ships immediately, which is on the ledger's first day.
             _ if due.0 <= 0 && !self.transferred.contains(&item) => {
-                self.keep(THERE, item, None, StockPolicy { from: Some(LOCATIONS[0]), ..StockPolicy::default() });
+                self.set_policy(THERE, item, None, StockPolicy { from: Some(LOCATIONS[0]), ..StockPolicy::default() });
                 self.purchase((THERE, OTHERS, LOCATIONS[0]), item, quantity, Day(300));
             }
             0 => self.what_if.push(command::DemandLine {
@@ -343,13 +359,13 @@ impl Story {
             optional,
             over_issue,
         };
-        let work_order = WorkOrderId(self.tell(Body::CreateWorkOrder(new)));
-        self.tell(Body::ReleaseWorkOrder(command::ReleaseWorkOrder { work_order, partial: true }));
+        let work_order = WorkOrderId(self.apply_command(Body::CreateWorkOrder(new)));
+        self.apply_command(Body::ReleaseWorkOrder(command::ReleaseWorkOrder { work_order, partial: true }));
         let substitutes = Some(vec![Substitute { item: by, quantity, per: Quantity(4) }]);
         self.describe(command::DescribeItem { asset: BLANK, substitutes, ..Default::default() });
         let change = command::MaterialChange::Substitute(command::Substitution { quantity: Quantity(4), by });
-        self.tell(Body::ChangeMaterials(command::ChangeMaterials { work_order, component: BLANK, change }));
-        self.tell(Body::ReplanWorkOrder(command::ReplanWorkOrder {
+        self.apply_command(Body::ChangeMaterials(command::ChangeMaterials { work_order, component: BLANK, change }));
+        self.apply_command(Body::ReplanWorkOrder(command::ReplanWorkOrder {
             work_order,
             quantity: Quantity(4),
             start,
@@ -358,8 +374,12 @@ impl Story {
     }
 
     fn plan(&self, today: Day, substituted: bool) -> Requirements {
-        let question = Question { what_if: self.what_if.clone(), substituted, ..Question::new(HERE, today) };
-        self.ledger.inquire(&question).and_then(Inquiry::calculate).expect("generated numbers are small")
+        let question =
+            RequirementsQuery { what_if: self.what_if.clone(), substituted, ..RequirementsQuery::new(HERE, today) };
+        self.ledger
+            .requirements_input(&question)
+            .and_then(RequirementsInput::calculate)
+            .expect("generated numbers are small")
     }
 }
 
@@ -381,8 +401,8 @@ fn agrees(rules: bool) {
             // With rules, compare with the direct calculation, which is checked against those rules separately.
             true => orders(&calculate(network, &case.situation).expect("generated numbers are small")),
         };
-        let (story, today) = (Story::of(&case, plan.requirement_count() as u64), case.situation.planning_date);
-        let found = story.plan(today, false);
+        let (scenario, today) = (Scenario::of(&case, plan.requirement_count() as u64), case.situation.planning_date);
+        let found = scenario.plan(today, false);
         let before = expected(&case);
         assert_eq!(orders(&found.plan), before);
 
@@ -390,7 +410,7 @@ fn agrees(rules: bool) {
             orders.iter().filter(|(key, _)| key.0 == item).map(|(_, it)| it).sum::<i128>()
         };
         for it in &found.substitutes {
-            let ratio = story.substitutes[&it.item];
+            let ratio = scenario.substitutes[&it.item];
             assert_eq!(
                 (it.by, it.by_quantity.0),
                 (ratio.item, (it.quantity.0 * ratio.quantity.0).div_ceil(ratio.per.0))
@@ -411,7 +431,7 @@ fn agrees(rules: bool) {
             return;
         }
         let after = expected(&case);
-        assert_eq!(orders(&story.plan(today, true).plan), after);
+        assert_eq!(orders(&scenario.plan(today, true).plan), after);
         for it in &found.substitutes {
             assert_eq!(sum(&after, it.by), 0, "{it:?} must use only surplus stock");
             assert!(
@@ -426,11 +446,11 @@ fn agrees(rules: bool) {
 }
 
 #[test]
-fn a_ledger_plans_what_the_slow_planner_does() {
+fn ledger_plan_matches_reference_planner() {
     agrees(false);
 }
 
 #[test]
-fn a_ledger_plans_by_the_lots_of_suppliers_and_the_maximum_of_a_plant() {
+fn ledger_plan_uses_supplier_lots_and_plant_maximum() {
     agrees(true);
 }

@@ -43,7 +43,7 @@ fn for_all_networks(rules: bool, property: impl Fn(&Case, &Network, &Plan)) {
 
 /// Uses networks without lot rules, losses, setup quantities or rounding.
 #[test]
-fn a_slow_and_obvious_planner_agrees() {
+fn plan_matches_reference_planner() {
     let depths = RefCell::new(BTreeMap::<u32, u32>::new());
     for_all_networks(false, |case, network, plan| {
         let mut orders = reference::Orders::new();
@@ -61,7 +61,7 @@ fn a_slow_and_obvious_planner_agrees() {
 
 /// Coverage counters, which show that no property holds vacuously.
 #[derive(Debug, Default)]
-struct Seen {
+struct CoverageCounts {
     orders: usize,
     past_due: usize,
     short: usize,
@@ -72,8 +72,8 @@ struct Seen {
 
 /// Uses networks with all rules.
 #[test]
-fn every_plan_keeps_its_rules() {
-    let seen = RefCell::new(Seen::default());
+fn every_plan_satisfies_the_invariants() {
+    let seen = RefCell::new(CoverageCounts::default());
     for_all_networks(true, |case, network, plan| {
         Checker::new(case, network, plan).check();
         let mut seen = seen.borrow_mut();
@@ -113,7 +113,7 @@ fn a_plan_does_not_depend_on_the_order_of_its_input() {
 
 /// Makes a component contain one of its own parents, at every distance.
 #[test]
-fn a_cycle_is_found_and_told() {
+fn cycle_is_detected_and_reported() {
     let found = RefCell::new(0);
     for_all_networks(true, |case, network, _| {
         let Some(lowest) = network.items().max_by_key(|item| network.level(*item)) else {

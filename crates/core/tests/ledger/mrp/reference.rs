@@ -90,8 +90,8 @@ impl Reference<'_> {
             days.sort();
             days.dedup();
             for day in days {
-                let asked = self.needs.get(&(id, day)).copied().unwrap_or_default();
-                let mut missing = asked + if day == safety_day { safety_stock } else { 0 };
+                let gross = self.needs.get(&(id, day)).copied().unwrap_or_default();
+                let mut missing = gross + if day == safety_day { safety_stock } else { 0 };
                 assert!(missing >= 0, "the requirement of {id} is negative");
                 for (_, there) in free.iter_mut().filter(|(from, _)| *from <= day) {
                     let taken = missing.min(*there);
@@ -99,7 +99,7 @@ impl Reference<'_> {
                     missing -= taken;
                 }
                 // The components were counted for exactly the gross requirement. Correct them to the net requirement.
-                self.explode_below(id, missing - asked, day);
+                self.explode_below(id, missing - gross, day);
                 if missing > 0 {
                     let calendar = &self.situation.calendar;
                     let due = walk_back(calendar, day, 0);

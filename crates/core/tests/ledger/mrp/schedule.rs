@@ -21,7 +21,7 @@ const SECONDS_MAX: u64 = 200 * 3_600;
 /// Every plan within these limits finishes within this many days.
 const DAYS: i32 = 400;
 
-struct Slow<'a> {
+struct ReferenceScheduler<'a> {
     case: &'a Case,
     plan: &'a Plan,
     workshop: &'a Workshop,
@@ -30,7 +30,7 @@ struct Slow<'a> {
     ready: BTreeMap<OrderIndex, Day>,
 }
 
-impl Slow<'_> {
+impl ReferenceScheduler<'_> {
     fn capacity(&self, name: Code, day: Day) -> u64 {
         let (calendar, own) = (&self.case.situation.calendar, self.workshop.capacities.get(&name));
         let usual =
@@ -113,11 +113,11 @@ fn workshop(rng: &mut Rng, today: Day) -> Workshop {
         let days = days.collect();
         (centre(number), Capacity { seconds_per_day: rng.between(4, 16) as u32 * 3_600, days })
     };
-    Workshop { capacities: (0..2).map(capacity).collect(), under_way: Vec::new() }
+    Workshop { capacities: (0..2).map(capacity).collect(), open_orders: Vec::new() }
 }
 
 #[test]
-fn a_slow_schedule_agrees_and_no_work_centre_works_longer_than_it_can() {
+fn schedule_matches_reference_and_respects_capacity() {
     let (compared, late, overloaded) = (Cell::new(0), Cell::new(0), Cell::new(0));
     for_all_networks(true, |case, network, plan| {
         if plan.order_count() > ORDERS_MAX {
@@ -131,8 +131,14 @@ fn a_slow_schedule_agrees_and_no_work_centre_works_longer_than_it_can() {
         if seconds > SECONDS_MAX || schedule.orders.iter().any(|it| it.ready.is_none()) {
             return;
         }
-        let mut slow =
-            Slow { case, plan, workshop: &workshop, ahead_days, taken: BTreeMap::new(), ready: BTreeMap::new() };
+        let mut slow = ReferenceScheduler {
+            case,
+            plan,
+            workshop: &workshop,
+            ahead_days,
+            taken: BTreeMap::new(),
+            ready: BTreeMap::new(),
+        };
         for it in &schedule.orders {
             let Job::Planned(index) = it.job else { panic!("the case has no open work orders") };
             let (steps, ready) = slow.lay(index);

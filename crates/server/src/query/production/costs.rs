@@ -2,10 +2,10 @@
 //! thread.
 
 use super::name_of;
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::query::Queries;
 use counterfoil_core::Ledger;
-use counterfoil_core::production::{CostInquiry, CostRefusal, RolledUpCost};
+use counterfoil_core::production::{CostInput, RollUpError, RolledUpCost};
 use counterfoil_core::rejection::Rejection;
 use counterfoil_core::types::{AssetId, Day};
 use counterfoil_machine as machine;
@@ -15,29 +15,29 @@ use counterfoil_proto::v1 as pb;
 impl Queries {
     pub(in crate::query) async fn roll_up_cost(
         &self,
-        asked: pb::RollUpCostRequest,
-    ) -> Result<pb::RollUpCostResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let product = request::asset_id(asked.product_id, "product_id")?;
-        let day = Day(asked.on_day);
-        let place = self.calculations.clone().acquire_owned().await.map_err(|_| Refusal::ShuttingDown)?;
-        let gather = move |ledger: &Ledger| -> Result<(AssetId, CostInquiry), Refusal> {
+        req: pb::RollUpCostRequest,
+    ) -> Result<pb::RollUpCostResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let product = request::asset_id(req.product_id, "product_id")?;
+        let day = Day(req.on_day);
+        let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
+        let gather = move |ledger: &Ledger| -> Result<(AssetId, CostInput), ApiError> {
             let currency = ledger.item(product).map_or(AssetId(0), |item| item.currency);
-            let inquiry = ledger.inquire_cost(product, day);
+            let inquiry = ledger.cost_input(product, day);
             Ok((currency, inquiry.map_err(|refusal| self::refusal(ledger, product, &refusal))?))
         };
-        let seen = self.reads.look(consistency, gather).await?;
+        let seen = self.reads.inspect(consistency, gather).await?;
         let (currency, inquiry) = seen.value?;
         let calculated = machine::blocking(move || {
-            let _place = place;
+            let _permit = permit;
             inquiry.calculate()
         });
-        let costs = match calculated.await.map_err(|_| Refusal::ShuttingDown)? {
+        let costs = match calculated.await.map_err(|_| ApiError::ShuttingDown)? {
             Ok(costs) => costs,
             // The error message needs item names from the ledger.
             Err(error) => {
-                let told = move |ledger: &Ledger| refusal(ledger, product, &error);
-                return Err(self.reads.look(Consistency::Stale, told).await?.value);
+                let describe = move |ledger: &Ledger| refusal(ledger, product, &error);
+                return Err(self.reads.inspect(Consistency::Stale, describe).await?.value);
             }
         };
         let costs = costs.iter().map(cost).collect();
@@ -56,10 +56,10 @@ fn cost(cost: &RolledUpCost) -> pb::RolledUpCost {
     }
 }
 
-fn refusal(ledger: &Ledger, product: AssetId, refusal: &CostRefusal) -> Refusal {
+fn refusal(ledger: &Ledger, product: AssetId, refusal: &RollUpError) -> ApiError {
     let name = |item| name_of(ledger, item);
     match refusal {
-        CostRefusal::Rejected(Rejection::UnknownItem) => Refusal::NotFound { what: "item", key: name(product) },
-        refusal => Refusal::Incalculable(refusal.told(&name)),
+        RollUpError::Rejected(Rejection::UnknownItem) => ApiError::NotFound { what: "item", key: name(product) },
+        refusal => ApiError::Incalculable(refusal.describe(&name)),
     }
 }

@@ -1,8 +1,8 @@
 //! `ProductionService`: queries for master data, stock and its value, work orders, lot traces and recalls, plans,
 //! requirements, costs, and the overall state of a plant.
 
-mod asked;
 mod costs;
+mod mrp_request;
 mod plans;
 mod policies;
 mod recall;
@@ -15,15 +15,15 @@ mod trace;
 mod value;
 mod work_orders;
 
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use counterfoil_core::Ledger;
 use counterfoil_core::production::records::Plant;
 use counterfoil_core::types::{AssetId, PlantId};
 use counterfoil_proto::convert::production_state::TooLarge;
 
 /// Returns the plant, or a `NOT_FOUND` error.
-fn known_plant(ledger: &Ledger, id: PlantId) -> Result<&Plant, Refusal> {
-    ledger.plant(id).ok_or_else(|| Refusal::NotFound { what: "plant", key: id.to_string() })
+fn known_plant(ledger: &Ledger, id: PlantId) -> Result<&Plant, ApiError> {
+    ledger.plant(id).ok_or_else(|| ApiError::NotFound { what: "plant", key: id.to_string() })
 }
 
 /// Returns an asset's display name: its code, or its id if the asset does not exist.
@@ -32,12 +32,12 @@ fn name_of(ledger: &Ledger, asset: AssetId) -> String {
 }
 
 /// Returns the error for an item's quantity or cost that overflows a response field.
-fn too_large(ledger: &Ledger, TooLarge(item): TooLarge) -> Refusal {
-    Refusal::Incalculable(format!("a quantity or cost of item {} does not fit in 63 bits", name_of(ledger, item)))
+fn too_large(ledger: &Ledger, TooLarge(item): TooLarge) -> ApiError {
+    ApiError::Incalculable(format!("a quantity or cost of item {} does not fit in 63 bits", name_of(ledger, item)))
 }
 
 /// Checks that an asset is defined as an item.
-fn known_item(ledger: &Ledger, asset: AssetId) -> Result<(), Refusal> {
-    let missing = || Refusal::NotFound { what: "item", key: name_of(ledger, asset) };
+fn known_item(ledger: &Ledger, asset: AssetId) -> Result<(), ApiError> {
+    let missing = || ApiError::NotFound { what: "item", key: name_of(ledger, asset) };
     ledger.item(asset).map(drop).ok_or_else(missing)
 }

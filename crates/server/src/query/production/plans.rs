@@ -3,7 +3,7 @@
 use std::ops::Bound;
 
 use super::known_plant;
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::query::Queries;
 use crate::query::paging::PageQuery;
 use counterfoil_core::Ledger;
@@ -13,29 +13,29 @@ use counterfoil_proto::convert::{planning, request};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
-    pub(in crate::query) async fn get_plan(&self, asked: pb::GetPlanRequest) -> Result<pb::GetPlanResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let id = planning::plan(asked.plan_id)?;
-        let find = move |ledger: &Ledger| -> Result<_, Refusal> {
+    pub(in crate::query) async fn get_plan(&self, req: pb::GetPlanRequest) -> Result<pb::GetPlanResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let id = planning::plan(req.plan_id)?;
+        let find = move |ledger: &Ledger| -> Result<_, ApiError> {
             let plan = known_plan(ledger, id)?;
             Ok((
                 planning::production_plan(plan, ledger.customer_of(id)),
                 ledger.plan_lines(id).map(planning::plan_line).collect(),
             ))
         };
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         let (plan, lines) = seen.value?;
         Ok(pb::GetPlanResponse { plan: Some(plan), lines, position: Some(seen.position) })
     }
 
     pub(in crate::query) async fn list_plans(
         &self,
-        asked: pb::ListPlansRequest,
-    ) -> Result<pb::ListPlansResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let plant = if asked.plant_id == 0 { None } else { Some(request::plant_id(asked.plant_id)?) };
-        let page = PageQuery::of(asked.page.as_ref(), "plans", &[u64::from(asked.plant_id)])?;
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+        req: pb::ListPlansRequest,
+    ) -> Result<pb::ListPlansResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let plant = if req.plant_id == 0 { None } else { Some(request::plant_id(req.plant_id)?) };
+        let page = PageQuery::of(req.page.as_ref(), "plans", &[u64::from(req.plant_id)])?;
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             plant.map_or(Ok(()), |plant| known_plant(ledger, plant).map(drop))?;
             let from = |after: Bound<u64>| -> Box<dyn Iterator<Item = &ProductionPlan>> {
                 let after = after.map(PlanId);
@@ -46,45 +46,45 @@ impl Queries {
                 }
             };
             let shows = |plan: &&ProductionPlan| plant.is_none_or(|plant| plant == plan.plant);
-            let (plans, token) = page.look_through(ledger.sequence(), from, |plan| plan.id.0, shows)?;
+            let (plans, token) = page.scan_by_id(ledger.sequence(), from, |plan| plan.id.0, shows)?;
             Ok((
                 plans.into_iter().map(|plan| planning::production_plan(plan, ledger.customer_of(plan.id))).collect(),
                 token,
             ))
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (plans, next_page_token) = seen.value?;
         Ok(pb::ListPlansResponse { plans, next_page_token, position: Some(seen.position) })
     }
 
     pub(in crate::query) async fn get_purchase(
         &self,
-        asked: pb::GetPurchaseRequest,
-    ) -> Result<pb::GetPurchaseResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let id = planning::purchase(asked.purchase_id)?;
+        req: pb::GetPurchaseRequest,
+    ) -> Result<pb::GetPurchaseResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let id = planning::purchase(req.purchase_id)?;
         let find = move |ledger: &Ledger| ledger.purchase(id).map(|purchase| to_wire(ledger, purchase));
-        let seen = self.reads.look(consistency, find).await?;
-        let missing = || Refusal::NotFound { what: "purchase", key: id.to_string() };
+        let seen = self.reads.inspect(consistency, find).await?;
+        let missing = || ApiError::NotFound { what: "purchase", key: id.to_string() };
         let purchase = Some(seen.value.ok_or_else(missing)?);
         Ok(pb::GetPurchaseResponse { purchase, position: Some(seen.position) })
     }
 
     pub(in crate::query) async fn list_purchases(
         &self,
-        asked: pb::ListPurchasesRequest,
-    ) -> Result<pb::ListPurchasesResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let plant = request::plant_id(asked.plant_id)?;
-        let (plan, item) = (PlanId(asked.plan_id), AssetId(asked.item_id));
-        let filters = [u64::from(asked.plant_id), asked.plan_id, u64::from(asked.item_id)];
-        let page = PageQuery::of(asked.page.as_ref(), "purchases", &filters)?;
+        req: pb::ListPurchasesRequest,
+    ) -> Result<pb::ListPurchasesResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let plant = request::plant_id(req.plant_id)?;
+        let (plan, item) = (PlanId(req.plan_id), AssetId(req.item_id));
+        let filters = [u64::from(req.plant_id), req.plan_id, u64::from(req.item_id)];
+        let page = PageQuery::of(req.page.as_ref(), "purchases", &filters)?;
         let shows = move |purchase: &&Purchase| {
             purchase.plant == plant
                 && (plan == PlanId(0) || purchase.plan == plan)
                 && (item == AssetId(0) || purchase.item == item)
         };
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             let from = |after: Bound<u64>| -> Box<dyn Iterator<Item = &Purchase>> {
                 let after = after.map(PurchaseId);
@@ -94,10 +94,10 @@ impl Queries {
                     Box::new(ledger.purchases_in((after, Bound::Unbounded)))
                 }
             };
-            let (purchases, token) = page.look_through(ledger.sequence(), from, |purchase| purchase.id.0, shows)?;
+            let (purchases, token) = page.scan_by_id(ledger.sequence(), from, |purchase| purchase.id.0, shows)?;
             Ok((purchases.into_iter().map(|purchase| to_wire(ledger, purchase)).collect(), token))
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (purchases, next_page_token) = seen.value?;
         Ok(pb::ListPurchasesResponse { purchases, next_page_token, position: Some(seen.position) })
     }
@@ -110,6 +110,6 @@ pub(super) fn to_wire(ledger: &Ledger, purchase: &Purchase) -> pb::Purchase {
 }
 
 /// Returns the plan, or a `NOT_FOUND` error.
-pub(super) fn known_plan(ledger: &Ledger, id: PlanId) -> Result<&ProductionPlan, Refusal> {
-    ledger.plan(id).ok_or_else(|| Refusal::NotFound { what: "plan", key: id.to_string() })
+pub(super) fn known_plan(ledger: &Ledger, id: PlanId) -> Result<&ProductionPlan, ApiError> {
+    ledger.plan(id).ok_or_else(|| ApiError::NotFound { what: "plan", key: id.to_string() })
 }

@@ -3,8 +3,8 @@
 use std::ops::Bound;
 
 use super::{known_plant, too_large};
-use crate::errors::Refusal;
-use crate::limits::LOOK_ITEMS_MAX;
+use crate::errors::ApiError;
+use crate::limits::SCAN_ITEMS_MAX;
 use crate::query::Queries;
 use crate::query::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
@@ -17,16 +17,16 @@ use counterfoil_proto::v1 as pb;
 impl Queries {
     pub(in crate::query) async fn list_stock_policies(
         &self,
-        asked: pb::ListStockPoliciesRequest,
-    ) -> Result<pb::ListStockPoliciesResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let (plant, only_wanted) = (request::plant_id(asked.plant_id)?, asked.to_replenish);
-        let page = PageQuery::of(asked.page.as_ref(), "stock policies", &[plant.0.into(), only_wanted.into()])?;
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+        req: pb::ListStockPoliciesRequest,
+    ) -> Result<pb::ListStockPoliciesResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let (plant, only_wanted) = (request::plant_id(req.plant_id)?, req.to_replenish);
+        let page = PageQuery::of(req.page.as_ref(), "stock policies", &[plant.0.into(), only_wanted.into()])?;
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             let (mut shown, mut last) = (Vec::new(), Cursor::at(0));
             for (looked_at, (key, policy)) in from_page_on(ledger, plant, &page).enumerate() {
-                if shown.len() == page.size || looked_at == LOOK_ITEMS_MAX {
+                if shown.len() == page.size || looked_at == SCAN_ITEMS_MAX {
                     return Ok((shown, page.token(last)));
                 }
                 // A 32-bit item id fits in the cursor's `place`.
@@ -36,7 +36,7 @@ impl Queries {
             }
             Ok((shown, String::new()))
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (policies, next_page_token) = seen.value?;
         Ok(pb::ListStockPoliciesResponse { policies, next_page_token, position: Some(seen.position) })
     }

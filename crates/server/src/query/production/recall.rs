@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::known_plant;
 use super::trace::Trace;
-use crate::errors::Refusal;
-use crate::history::Reading;
+use crate::errors::ApiError;
+use crate::history::HistoryReader;
 use crate::query::Queries;
 use crate::query::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
@@ -14,60 +14,60 @@ use counterfoil_proto::convert::{lots, request};
 use counterfoil_proto::v1 as pb;
 
 /// The role and the plant of each plant account, by account id.
-type Places = BTreeMap<u64, (pb::LotPlace, u32)>;
+type AccountRoles = BTreeMap<u64, (pb::LotPlace, u32)>;
 
 impl Queries {
     /// Traces the lot forward, and nets the units of each lot that each account received and passed on.
     pub(in crate::query) async fn get_recall(
         &self,
-        asked: pb::GetRecallRequest,
-    ) -> Result<pb::GetRecallResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let asset = request::asset_id(asked.asset_id, "asset_id")?;
-        let number = request::lot_number(&asked.lot, "lot")?;
-        let find = move |ledger: &Ledger| super::known_item(ledger, asset).map(|()| places(ledger));
-        let seen = self.reads.look(consistency, find).await?;
-        let (places, last) = (seen.value?, seen.sequence);
-        let read = move |reading: &Reading| {
+        req: pb::GetRecallRequest,
+    ) -> Result<pb::GetRecallResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let asset = request::asset_id(req.asset_id, "asset_id")?;
+        let number = request::lot_number(&req.lot, "lot")?;
+        let find = move |ledger: &Ledger| super::known_item(ledger, asset).map(|()| account_roles(ledger));
+        let seen = self.reads.inspect(consistency, find).await?;
+        let (account_roles, last) = (seen.value?, seen.sequence);
+        let read = move |reading: &HistoryReader| {
             let mut trace = Trace::new(reading, last, pb::TraceDirection::Forward);
             trace.follow(asset, number)?;
             Ok((trace.lots, trace.truncated))
         };
         let (traced, truncated) = self.history.read(read).await?;
         if traced.first().is_none_or(|lot| lot.moves.is_empty()) {
-            return Err(Refusal::NotFound { what: "lot", key: format!("{number} of asset {asset}") });
+            return Err(ApiError::NotFound { what: "lot", key: format!("{number} of asset {asset}") });
         }
-        let lots = traced.into_iter().map(|lot| recalled(&lot, &places)).collect();
+        let lots = traced.into_iter().map(|lot| recalled(&lot, &account_roles)).collect();
         let answer = pb::GetRecallResponse { lots, truncated, position: Some(seen.position) };
         // Add the current terms of each lot. A lot found in the history may have none.
         let known = move |ledger: &Ledger| with_terms(ledger, answer);
-        Ok(self.reads.look(consistency, known).await?.value)
+        Ok(self.reads.inspect(consistency, known).await?.value)
     }
 
     pub(in crate::query) async fn list_expiring_lots(
         &self,
-        asked: pb::ListExpiringLotsRequest,
-    ) -> Result<pb::ListExpiringLotsResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let plant = request::plant_id(asked.plant_id)?;
-        let by = Day(asked.by_day);
-        let filters = [u64::from(asked.plant_id), u64::from(asked.by_day.cast_unsigned())];
-        let page = PageQuery::of(asked.page.as_ref(), "expiring_lots", &filters)?;
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+        req: pb::ListExpiringLotsRequest,
+    ) -> Result<pb::ListExpiringLotsResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let plant = request::plant_id(req.plant_id)?;
+        let by = Day(req.by_day);
+        let filters = [u64::from(req.plant_id), u64::from(req.by_day.cast_unsigned())];
+        let page = PageQuery::of(req.page.as_ref(), "expiring_lots", &filters)?;
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             let found = ledger.expiring_lots(plant, by).zip(0..);
             let (found, token) = page.pick(found.map(|(found, place)| (Cursor { key: 0, place }, found)));
             Ok((found.into_iter().map(|(lot, terms)| lots::stocked(lot, &terms)).collect(), token))
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (lots, next_page_token) = seen.value?;
         Ok(pb::ListExpiringLotsResponse { lots, next_page_token, position: Some(seen.position) })
     }
 }
 
 /// Returns the role of each plant account. An account that several plants use is assigned to the first.
-fn places(ledger: &Ledger) -> Places {
-    let mut places = Places::new();
+fn account_roles(ledger: &Ledger) -> AccountRoles {
+    let mut account_roles = AccountRoles::new();
     for plant in ledger.plants() {
         let locations = plant.locations.iter().map(|location| (*location, pb::LotPlace::Stock));
         // One account may have all three roles. Production wins, because most units pass through for that purpose.
@@ -77,14 +77,14 @@ fn places(ledger: &Ledger) -> Places {
             (plant.adjustment, pb::LotPlace::Adjustment),
         ];
         for (AccountId(account), place) in locations.chain(issuers) {
-            places.entry(account).or_insert((place, plant.id.0));
+            account_roles.entry(account).or_insert((place, plant.id.0));
         }
     }
-    places
+    account_roles
 }
 
 /// Returns the accounts that hold units of a lot, meaning that they received more than they passed on.
-fn recalled(lot: &pb::TracedLot, places: &Places) -> pb::RecalledLot {
+fn recalled(lot: &pb::TracedLot, account_roles: &AccountRoles) -> pb::RecalledLot {
     let mut held: BTreeMap<u64, (i128, u64)> = BTreeMap::new();
     for moved in &lot.moves {
         held.entry(moved.from_account_id).or_default().0 -= i128::from(moved.quantity);
@@ -93,7 +93,7 @@ fn recalled(lot: &pb::TracedLot, places: &Places) -> pb::RecalledLot {
     }
     let whereabouts = held.into_iter().filter_map(|(account_id, (quantity, last_time))| {
         let quantity = u64::try_from(quantity).ok().filter(|quantity| *quantity > 0)?;
-        let (place, plant_id) = places.get(&account_id).copied().unwrap_or((pb::LotPlace::Receiver, 0));
+        let (place, plant_id) = account_roles.get(&account_id).copied().unwrap_or((pb::LotPlace::Receiver, 0));
         Some(pb::LotWhereabouts { account_id, place: place.into(), plant_id, quantity, last_time })
     });
     pb::RecalledLot {

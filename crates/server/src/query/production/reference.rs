@@ -1,7 +1,7 @@
 //! Plants, items and bills of materials.
 
 use super::{known_item, known_plant, name_of, too_large};
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::limits::ITEM_PAGE_BYTES;
 use crate::query::Queries;
 use crate::query::paging::PageQuery;
@@ -13,55 +13,52 @@ use counterfoil_proto::convert::{Invalid, Reason, master_data, production_state,
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
-    pub(in crate::query) async fn get_plant(
-        &self,
-        asked: pb::GetPlantRequest,
-    ) -> Result<pb::GetPlantResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let id = request::plant_id(asked.plant_id)?;
+    pub(in crate::query) async fn get_plant(&self, req: pb::GetPlantRequest) -> Result<pb::GetPlantResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let id = request::plant_id(req.plant_id)?;
         let find = move |ledger: &Ledger| {
             let centres = ledger.work_centres(id);
             let centres = centres
                 .map(|(name, it)| pb::WorkCentre { name: name.to_string(), capacity: Some(master_data::capacity(it)) });
             Ok(pb::Plant { work_centres: centres.collect(), ..plant(ledger, known_plant(ledger, id)?) })
         };
-        let seen = self.reads.look(consistency, find).await?;
-        let plant: Result<pb::Plant, Refusal> = seen.value;
+        let seen = self.reads.inspect(consistency, find).await?;
+        let plant: Result<pb::Plant, ApiError> = seen.value;
         Ok(pb::GetPlantResponse { plant: Some(plant?), position: Some(seen.position) })
     }
 
     pub(in crate::query) async fn list_plants(
         &self,
-        asked: pb::ListPlantsRequest,
-    ) -> Result<pb::ListPlantsResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let page = PageQuery::of(asked.page.as_ref(), "plants", &[])?;
+        req: pb::ListPlantsRequest,
+    ) -> Result<pb::ListPlantsResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let page = PageQuery::of(req.page.as_ref(), "plants", &[])?;
         let list = move |ledger: &Ledger| {
             let (plants, token) = page.slice(ledger.plants());
             (plants.into_iter().map(|found| plant(ledger, found)).collect(), token)
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (plants, next_page_token) = seen.value;
         Ok(pb::ListPlantsResponse { plants, next_page_token, position: Some(seen.position) })
     }
 
-    pub(in crate::query) async fn get_item(&self, asked: pb::GetItemRequest) -> Result<pb::GetItemResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let asset = request::asset_id(asked.asset_id, "asset_id")?;
-        let find = move |ledger: &Ledger| -> Result<_, Refusal> {
+    pub(in crate::query) async fn get_item(&self, req: pb::GetItemRequest) -> Result<pb::GetItemResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let asset = request::asset_id(req.asset_id, "asset_id")?;
+        let find = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_item(ledger, asset)?;
             Ok(ledger.item(asset).map(|item| production_state::item(item, ledger.item_details(asset))))
         };
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         Ok(pb::GetItemResponse { item: seen.value?, position: Some(seen.position) })
     }
 
     pub(in crate::query) async fn list_items(
         &self,
-        asked: pb::ListItemsRequest,
-    ) -> Result<pb::ListItemsResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let page = PageQuery::of(asked.page.as_ref(), "items", &[])?;
+        req: pb::ListItemsRequest,
+    ) -> Result<pb::ListItemsResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let page = PageQuery::of(req.page.as_ref(), "items", &[])?;
         let list = move |ledger: &Ledger| {
             let (items, token) = page.slice(ledger.items().enumerate());
             let (mut shown, mut bytes) = (Vec::new(), 0);
@@ -75,16 +72,16 @@ impl Queries {
             }
             (shown, token)
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (items, next_page_token) = seen.value;
         Ok(pb::ListItemsResponse { items, next_page_token, position: Some(seen.position) })
     }
 
-    pub(in crate::query) async fn get_bom(&self, asked: pb::GetBomRequest) -> Result<pb::GetBomResponse, Refusal> {
+    pub(in crate::query) async fn get_bom(&self, req: pb::GetBomRequest) -> Result<pb::GetBomResponse, ApiError> {
         use pb::get_bom_request::Key;
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let product = request::asset_id(asked.product_id, "product_id")?;
-        let key = asked.key.ok_or_else(|| Invalid::missing("key"))?;
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let product = request::asset_id(req.product_id, "product_id")?;
+        let key = req.key.ok_or_else(|| Invalid::missing("key"))?;
         let find = move |ledger: &Ledger| {
             let found = match key {
                 Key::Version(version) => ledger.bom(product, BomVersion(version)),
@@ -92,38 +89,35 @@ impl Queries {
             };
             found.map(production_state::bom)
         };
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         let bom = seen.value.ok_or_else(|| no_bom(product, &key))?;
         Ok(pb::GetBomResponse { bom: Some(bom), position: Some(seen.position) })
     }
 
-    pub(in crate::query) async fn list_boms(
-        &self,
-        asked: pb::ListBomsRequest,
-    ) -> Result<pb::ListBomsResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let product = request::asset_id(asked.product_id, "product_id")?;
-        let page = PageQuery::of(asked.page.as_ref(), "boms", &[u64::from(product.0)])?;
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+    pub(in crate::query) async fn list_boms(&self, req: pb::ListBomsRequest) -> Result<pb::ListBomsResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let product = request::asset_id(req.product_id, "product_id")?;
+        let page = PageQuery::of(req.page.as_ref(), "boms", &[u64::from(product.0)])?;
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_item(ledger, product)?;
             let versions: Vec<_> = ledger.boms(product).collect();
             let (boms, token) = page.slice(versions.into_iter());
             Ok((boms.into_iter().map(production_state::bom).collect(), token))
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (boms, next_page_token) = seen.value?;
         Ok(pb::ListBomsResponse { boms, next_page_token, position: Some(seen.position) })
     }
 
     pub(in crate::query) async fn explode_bom(
         &self,
-        asked: pb::ExplodeBomRequest,
-    ) -> Result<pb::ExplodeBomResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let product = request::asset_id(asked.product_id, "product_id")?;
-        let quantity = request::quantity(asked.quantity, "quantity")?;
-        let day = Day(asked.on_day);
-        let find = move |ledger: &Ledger| -> Result<_, Refusal> {
+        req: pb::ExplodeBomRequest,
+    ) -> Result<pb::ExplodeBomResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let product = request::asset_id(req.product_id, "product_id")?;
+        let quantity = request::quantity(req.quantity, "quantity")?;
+        let day = Day(req.on_day);
+        let find = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_item(ledger, product)?;
             let too_much = |item| {
                 let message =
@@ -140,24 +134,24 @@ impl Queries {
             let exploded = production_state::explosion(product, priced, currency);
             exploded.map_err(|error| too_large(ledger, error))
         };
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         Ok(pb::ExplodeBomResponse { position: Some(seen.position), ..seen.value? })
     }
 
     pub(in crate::query) async fn list_where_used(
         &self,
-        asked: pb::ListWhereUsedRequest,
-    ) -> Result<pb::ListWhereUsedResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let component = request::asset_id(asked.component_id, "component_id")?;
-        let page = PageQuery::of(asked.page.as_ref(), "where used", &[u64::from(component.0)])?;
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+        req: pb::ListWhereUsedRequest,
+    ) -> Result<pb::ListWhereUsedResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let component = request::asset_id(req.component_id, "component_id")?;
+        let page = PageQuery::of(req.page.as_ref(), "where used", &[u64::from(component.0)])?;
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_item(ledger, component)?;
             let uses: Vec<_> = ledger.where_used(component).collect();
             let (uses, token) = page.slice(uses.into_iter());
             Ok((uses.into_iter().map(|(bom, line)| production_state::where_used(bom, line)).collect(), token))
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (uses, next_page_token) = seen.value?;
         Ok(pb::ListWhereUsedResponse { uses, next_page_token, position: Some(seen.position) })
     }
@@ -168,11 +162,11 @@ pub(super) fn plant(ledger: &Ledger, plant: &Plant) -> pb::Plant {
     ledger.calendar(plant.id).map(|calendar| production_state::plant(plant, calendar)).unwrap_or_default()
 }
 
-fn no_bom(product: AssetId, key: &pb::get_bom_request::Key) -> Refusal {
+fn no_bom(product: AssetId, key: &pb::get_bom_request::Key) -> ApiError {
     use pb::get_bom_request::Key;
     let key = match key {
         Key::Version(version) => format!("product {product}, version {version}"),
         Key::OnDay(day) => format!("product {product}, day {day}"),
     };
-    Refusal::NotFound { what: "bill of materials", key }
+    ApiError::NotFound { what: "bill of materials", key }
 }

@@ -1,8 +1,8 @@
 //! Converts work centre load and the schedule to protobuf messages, within the size limits of a response.
 
 use crate::limits::REQUIREMENT_ROWS_MAX;
-use counterfoil_core::production::mrp::{Job, Load, Schedule, Scheduled, ScheduledStep};
-use counterfoil_core::production::{Coming, Requirements};
+use counterfoil_core::production::mrp::{Job, Load, Schedule, ScheduledJob, ScheduledStep};
+use counterfoil_core::production::{ReceiptSource, Requirements};
 use counterfoil_core::types::AssetId;
 use counterfoil_proto::v1 as pb;
 
@@ -35,12 +35,12 @@ pub fn add_orders(
     }
 }
 
-fn scheduled(found: &Requirements, it: &Scheduled) -> Option<pb::ScheduledOrder> {
+fn scheduled(found: &Requirements, it: &ScheduledJob) -> Option<pb::ScheduledOrder> {
     let (work_order_id, item, quantity) = match it.job {
         Job::Planned(index) => found.plan.order(index).map(|order| (0, order.item, order.quantity))?,
-        Job::UnderWay(place) => {
-            let (Coming::WorkOrder(id), receipt) =
-                (found.coming.get(place as usize)?, found.receipts.get(place as usize)?)
+        Job::OpenOrder(place) => {
+            let (ReceiptSource::WorkOrder(id), receipt) =
+                (found.receipt_sources.get(place as usize)?, found.receipts.get(place as usize)?)
             else {
                 return None;
             };

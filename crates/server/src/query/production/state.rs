@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::stock::{Levels, is_any};
 use super::work_orders::detail;
 use super::{known_plant, reference, too_large};
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::limits::STATE_ITEMS_MAX;
 use crate::query::Queries;
 use counterfoil_core::Ledger;
@@ -18,21 +18,21 @@ use counterfoil_proto::v1 as pb;
 impl Queries {
     pub(in crate::query) async fn get_production_state(
         &self,
-        asked: pb::GetProductionStateRequest,
-    ) -> Result<pb::GetProductionStateResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let plant = request::plant_id(asked.plant_id)?;
-        let seen = self.reads.look(consistency, move |ledger| state(ledger, plant)).await?;
+        req: pb::GetProductionStateRequest,
+    ) -> Result<pb::GetProductionStateResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let plant = request::plant_id(req.plant_id)?;
+        let seen = self.reads.inspect(consistency, move |ledger| state(ledger, plant)).await?;
         Ok(pb::GetProductionStateResponse { position: Some(seen.position), ..seen.value? })
     }
 }
 
-fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse, Refusal> {
+fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse, ApiError> {
     let plant = known_plant(ledger, id)?;
     let mut answer =
         pb::GetProductionStateResponse { plant: Some(reference::plant(ledger, plant)), ..Default::default() };
-    let mut making: BTreeMap<AssetId, Making> = BTreeMap::new();
-    let mut under_way: BTreeMap<PlanId, UnderWay> = BTreeMap::new();
+    let mut making: BTreeMap<AssetId, WorkInProgress> = BTreeMap::new();
+    let mut open_orders: BTreeMap<PlanId, OpenOrderCounts> = BTreeMap::new();
     for order in ledger.work_order_heads(id) {
         match order.state {
             WorkOrderState::Planned => answer.planned_count += 1,
@@ -48,28 +48,28 @@ fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse,
         }
         answer.held_count += u64::from(order.held);
         if let Some(plan) = order.plan {
-            under_way.entry(plan).or_default().work_order_count += 1;
+            open_orders.entry(plan).or_default().work_order_count += 1;
         }
         let view = || ledger.work_order(order.id).map(|view| detail(ledger, &view)).unwrap_or_default();
         push(&mut answer.work_orders, &mut answer.work_orders_truncated, view);
     }
     for purchase in ledger.purchases(id) {
-        under_way.entry(purchase.plan).or_default().purchase_count += 1;
+        open_orders.entry(purchase.plan).or_default().purchase_count += 1;
         push(&mut answer.purchases, &mut answer.purchases_truncated, || super::plans::to_wire(ledger, purchase));
     }
-    add_plans(ledger, id, &under_way, &mut answer);
+    add_plans(ledger, id, &open_orders, &mut answer);
     for shortage in ledger.shortages(id).take(STATE_ITEMS_MAX + 1) {
         push(&mut answer.shortages, &mut answer.shortages_truncated, || production_state::shortage(shortage));
     }
     for (product, made) in making {
         let currency = ledger.item(product).map_or(AssetId(0), |item| item.currency);
-        let Making { quantity, cost, count } = made;
+        let WorkInProgress { quantity, cost, count } = made;
         let made = production_state::work_in_progress(product, currency, quantity, cost, count);
         let made = made.map_err(|error| too_large(ledger, error))?;
         push(&mut answer.work_in_progress, &mut answer.work_in_progress_truncated, || made);
     }
     let levels = Levels { ledger, plant: plant.id, locations: &plant.locations };
-    for item in ledger.items_kept(id) {
+    for item in ledger.stocked_items(id) {
         let level = levels.of(item)?;
         if is_any(&level) {
             push(&mut answer.stock, &mut answer.stock_truncated, || level);
@@ -85,7 +85,7 @@ fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse,
 fn add_plans(
     ledger: &Ledger,
     id: PlantId,
-    under_way: &BTreeMap<PlanId, UnderWay>,
+    open_orders: &BTreeMap<PlanId, OpenOrderCounts>,
     answer: &mut pb::GetProductionStateResponse,
 ) {
     let mut room = STATE_ITEMS_MAX;
@@ -93,7 +93,8 @@ fn add_plans(
         push(&mut answer.plans, &mut answer.plans_truncated, || {
             let lines: Vec<_> = ledger.plan_lines(plan.id).take(room).map(planning::plan_line).collect();
             room -= lines.len();
-            let UnderWay { work_order_count, purchase_count } = under_way.get(&plan.id).copied().unwrap_or_default();
+            let OpenOrderCounts { work_order_count, purchase_count } =
+                open_orders.get(&plan.id).copied().unwrap_or_default();
             pb::OpenPlan {
                 plan: Some(planning::production_plan(plan, ledger.customer_of(plan.id))),
                 lines_truncated: lines.len() < plan.lines as usize,
@@ -107,20 +108,20 @@ fn add_plans(
 
 /// The numbers of a plan's open work orders and purchases.
 #[derive(Default, Clone, Copy)]
-struct UnderWay {
+struct OpenOrderCounts {
     work_order_count: u64,
     purchase_count: u64,
 }
 
 /// The work in progress for one product.
 #[derive(Default)]
-struct Making {
+struct WorkInProgress {
     quantity: u128,
     cost: i128,
     count: u64,
 }
 
-impl Making {
+impl WorkInProgress {
     fn add(&mut self, order: &WorkOrder) -> Result<(), TooLarge> {
         self.quantity += u128::from(order.left());
         self.cost = self.cost.checked_add(order.cost).ok_or(TooLarge(order.product))?;

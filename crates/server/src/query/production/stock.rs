@@ -1,7 +1,7 @@
 //! Stock by item, location and lot.
 
 use super::{known_item, known_plant, too_large};
-use crate::errors::Refusal;
+use crate::errors::ApiError;
 use crate::query::Queries;
 use crate::query::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
@@ -13,21 +13,21 @@ use counterfoil_proto::v1 as pb;
 impl Queries {
     pub(in crate::query) async fn list_stock(
         &self,
-        asked: pb::ListStockRequest,
-    ) -> Result<pb::ListStockResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let plant = request::plant_id(asked.plant_id)?;
-        let asset = request::asset_id_or_all(asked.asset_id);
-        let location = request::account_id_or_all(asked.location_id);
-        let filters = [u64::from(asked.plant_id), u64::from(asked.asset_id), asked.location_id];
-        let page = PageQuery::of(asked.page.as_ref(), "stock", &filters)?;
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+        req: pb::ListStockRequest,
+    ) -> Result<pb::ListStockResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let plant = request::plant_id(req.plant_id)?;
+        let asset = request::asset_id_or_all(req.asset_id);
+        let location = request::account_id_or_all(req.location_id);
+        let filters = [u64::from(req.plant_id), u64::from(req.asset_id), req.location_id];
+        let page = PageQuery::of(req.page.as_ref(), "stock", &filters)?;
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             let locations = &known_plant(ledger, plant)?.locations;
             let locations = match location {
                 None => locations.clone(),
                 Some(location) if locations.contains(&location) => vec![location],
                 Some(location) => {
-                    return Err(Refusal::NotFound { what: "location of the plant", key: location.to_string() });
+                    return Err(ApiError::NotFound { what: "location of the plant", key: location.to_string() });
                 }
             };
             let levels = Levels { ledger, plant, locations: &locations };
@@ -40,46 +40,43 @@ impl Queries {
             let levels = items.into_iter().map(|item| levels.of(item)).collect::<Result<Vec<_>, _>>()?;
             Ok((levels.into_iter().filter(is_any).collect(), token))
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (stock, next_page_token) = seen.value?;
         Ok(pb::ListStockResponse { stock, next_page_token, position: Some(seen.position) })
     }
 
     pub(in crate::query) async fn list_reorder(
         &self,
-        asked: pb::ListReorderRequest,
-    ) -> Result<pb::ListReorderResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let plant = request::plant_id(asked.plant_id)?;
-        let page = PageQuery::of(asked.page.as_ref(), "reorder", &[u64::from(plant.0)])?;
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+        req: pb::ListReorderRequest,
+    ) -> Result<pb::ListReorderResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let plant = request::plant_id(req.plant_id)?;
+        let page = PageQuery::of(req.page.as_ref(), "reorder", &[u64::from(plant.0)])?;
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             let locations = &known_plant(ledger, plant)?.locations;
             let levels = Levels { ledger, plant, locations };
             // Page by position among all items. Positions are stable, while the set to reorder changes between pages.
             let (items, token) = page.sift(ledger.items(), |item| ledger.is_to_reorder(plant, item));
             Ok((items.into_iter().map(|item| levels.of(item)).collect::<Result<Vec<_>, _>>()?, token))
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (stock, next_page_token) = seen.value?;
         Ok(pb::ListReorderResponse { stock, next_page_token, position: Some(seen.position) })
     }
 
-    pub(in crate::query) async fn list_lots(
-        &self,
-        asked: pb::ListLotsRequest,
-    ) -> Result<pb::ListLotsResponse, Refusal> {
+    pub(in crate::query) async fn list_lots(&self, req: pb::ListLotsRequest) -> Result<pb::ListLotsResponse, ApiError> {
         use pb::list_lots_request::Of;
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let asset = request::asset_id(asked.asset_id, "asset_id")?;
-        let of = asked.of.ok_or_else(|| Invalid::missing("of"))?;
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let asset = request::asset_id(req.asset_id, "asset_id")?;
+        let of = req.of.ok_or_else(|| Invalid::missing("of"))?;
         let (account, lot) = match &of {
             Of::AccountId(account) => (Some(request::account_id(*account, "account_id")?), None),
             Of::Lot(lot) => (None, Some(request::lot_number(lot, "lot")?)),
         };
         let lot_digest = lot.map_or(0, |lot| counterfoil_core::digest::hash64(lot.as_str().as_bytes()));
         let filters = [u64::from(asset.0), account.map_or(0, |account| account.0), lot_digest];
-        let page = PageQuery::of(asked.page.as_ref(), "lots", &filters)?;
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+        let page = PageQuery::of(req.page.as_ref(), "lots", &filters)?;
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_item(ledger, asset)?;
             if let Some(account) = account.filter(|account| ledger.account(*account).is_none()) {
                 return Err(crate::query::reference::no_account(account));
@@ -94,7 +91,7 @@ impl Queries {
             let lot = |lot: &Lot| production_state::lot(lot, &ledger.lot_terms(lot.asset, lot.number));
             Ok((lots.into_iter().map(lot).collect(), token))
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let (lots, next_page_token) = seen.value?;
         Ok(pb::ListLotsResponse { lots, next_page_token, position: Some(seen.position) })
     }
@@ -119,7 +116,7 @@ pub(super) struct Levels<'a> {
 
 impl Levels<'_> {
     /// Returns the stock level of one item.
-    pub(super) fn of(&self, item: &Item) -> Result<pb::StockLevel, Refusal> {
+    pub(super) fn of(&self, item: &Item) -> Result<pb::StockLevel, ApiError> {
         let stock = self.ledger.stock_in(self.locations, item.asset);
         let balances = self.locations.iter().filter_map(|location| self.ledger.balance(*location, item.asset));
         let balances = balances.map(|balance| (balance, self.ledger.blocked_stock(balance.account, item.asset)));

@@ -7,8 +7,8 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use super::known_item;
-use crate::errors::Refusal;
-use crate::history::{EventReader, ReadFault, Reading};
+use crate::errors::ApiError;
+use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::{LIST_EVENTS_MAX, TRACE_LOTS_MAX, TRACE_MOVES_MAX};
 use crate::query::Queries;
 use counterfoil_core::Ledger;
@@ -22,29 +22,26 @@ use counterfoil_store::index::{Direction, HistoryKey};
 const EVENTS_STEP: usize = 1_000;
 
 impl Queries {
-    pub(in crate::query) async fn trace_lot(
-        &self,
-        asked: pb::TraceLotRequest,
-    ) -> Result<pb::TraceLotResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let asset = request::asset_id(asked.asset_id, "asset_id")?;
-        let number = request::lot_number(&asked.lot, "lot")?;
-        let direction = match asked.direction() {
+    pub(in crate::query) async fn trace_lot(&self, req: pb::TraceLotRequest) -> Result<pb::TraceLotResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let asset = request::asset_id(req.asset_id, "asset_id")?;
+        let number = request::lot_number(&req.lot, "lot")?;
+        let direction = match req.direction() {
             pb::TraceDirection::Unspecified => return Err(Invalid::missing("direction").into()),
             direction => direction,
         };
         let find = move |ledger: &Ledger| known_item(ledger, asset).map(drop);
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         seen.value?;
         let last = seen.sequence;
-        let read = move |reading: &Reading| {
+        let read = move |reading: &HistoryReader| {
             let mut trace = Trace::new(reading, last, direction);
             trace.follow(asset, number)?;
             Ok((trace.lots, trace.truncated))
         };
         let (lots, truncated) = self.history.read(read).await?;
         if lots.first().is_none_or(|lot| lot.moves.is_empty()) {
-            return Err(Refusal::NotFound { what: "lot", key: format!("{number} of asset {asset}") });
+            return Err(ApiError::NotFound { what: "lot", key: format!("{number} of asset {asset}") });
         }
         Ok(pb::TraceLotResponse { lots, truncated, position: Some(seen.position) })
     }
@@ -52,7 +49,7 @@ impl Queries {
 
 /// A trace in progress.
 pub(super) struct Trace<'a> {
-    reading: &'a Reading,
+    reading: &'a HistoryReader,
     events: EventReader<'a>,
     last: Sequence,
     direction: pb::TraceDirection,
@@ -63,7 +60,7 @@ pub(super) struct Trace<'a> {
 
 /// A lot that is queued to be traced.
 #[derive(Debug, Clone, Copy)]
-struct Found {
+struct QueuedLot {
     asset: AssetId,
     number: Code,
     depth: u32,
@@ -72,7 +69,7 @@ struct Found {
 
 /// The links along which the trace of a lot continues.
 #[derive(Debug, Default)]
-struct Onward {
+struct LotLinks {
     /// The work orders that consumed or yielded the lot.
     orders: BTreeSet<(WorkOrderId, PlantId)>,
     /// The lots to which receiving accounts assigned its units.
@@ -83,7 +80,7 @@ struct Onward {
 
 /// The role of a lot movement in a work order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Passage {
+enum MoveRole {
     /// The work order consumed the units.
     Consumed(WorkOrderId, PlantId),
     /// The work order produced the units.
@@ -93,7 +90,7 @@ enum Passage {
 }
 
 impl<'a> Trace<'a> {
-    pub(super) fn new(reading: &'a Reading, last: Sequence, direction: pb::TraceDirection) -> Self {
+    pub(super) fn new(reading: &'a HistoryReader, last: Sequence, direction: pb::TraceDirection) -> Self {
         let events = EventReader::new(reading);
         Self { reading, events, last, direction, lots: Vec::new(), moves: 0, truncated: false }
     }
@@ -101,7 +98,7 @@ impl<'a> Trace<'a> {
     /// Traces a lot and all lots linked to it, breadth first.
     pub(super) fn follow(&mut self, asset: AssetId, number: Code) -> Result<(), ReadFault> {
         let mut known = BTreeSet::from([(asset, number)]);
-        let mut waiting = VecDeque::from([Found { asset, number, depth: 0, by: None }]);
+        let mut waiting = VecDeque::from([QueuedLot { asset, number, depth: 0, by: None }]);
         let mut orders = BTreeSet::new();
         while let Some(found) = waiting.pop_front() {
             if self.lots.len() >= TRACE_LOTS_MAX || self.is_long() {
@@ -111,16 +108,16 @@ impl<'a> Trace<'a> {
             let onward = self.lot(&found)?;
             for number in onward.counted_to.into_iter().filter(|_| self.direction == pb::TraceDirection::Forward) {
                 if known.insert((found.asset, number)) {
-                    waiting.push_back(Found { number, ..found });
+                    waiting.push_back(QueuedLot { number, ..found });
                 }
             }
             for (asset, number) in onward.disassembled.into_iter().filter(|lot| known.insert(*lot)) {
-                waiting.push_back(Found { asset, number, depth: found.depth + 1, by: None });
+                waiting.push_back(QueuedLot { asset, number, depth: found.depth + 1, by: None });
             }
             for (order, plant) in onward.orders.into_iter().filter(|(order, _)| orders.insert(*order)) {
                 for (asset, number) in self.other_side(order, plant)? {
                     if known.insert((asset, number)) {
-                        waiting.push_back(Found { asset, number, depth: found.depth + 1, by: Some(order) });
+                        waiting.push_back(QueuedLot { asset, number, depth: found.depth + 1, by: Some(order) });
                     }
                 }
             }
@@ -133,7 +130,7 @@ impl<'a> Trace<'a> {
     }
 
     /// Records a lot's movements and returns the links to follow.
-    fn lot(&mut self, found: &Found) -> Result<Onward, ReadFault> {
+    fn lot(&mut self, found: &QueuedLot) -> Result<LotLinks, ReadFault> {
         let mut traced = pb::TracedLot {
             asset_id: found.asset.0,
             lot: found.number.to_string(),
@@ -141,7 +138,7 @@ impl<'a> Trace<'a> {
             by_work_order_id: found.by.map_or(0, |order| order.0),
             moves: Vec::new(),
         };
-        let mut onward = Onward::default();
+        let mut onward = LotLinks::default();
         let key = HistoryKey::Lot(found.asset, found.number.into());
         for sequence in self.sequences(key)? {
             if self.is_long() {
@@ -165,8 +162,8 @@ impl<'a> Trace<'a> {
             for moved in mine {
                 let passage = passage(cause, &moved);
                 match (passage, self.direction) {
-                    (Passage::Consumed(order, plant), pb::TraceDirection::Forward)
-                    | (Passage::Yielded(order, plant), pb::TraceDirection::Backward) => {
+                    (MoveRole::Consumed(order, plant), pb::TraceDirection::Forward)
+                    | (MoveRole::Yielded(order, plant), pb::TraceDirection::Backward) => {
                         onward.orders.insert((order, plant));
                     }
                     _ => {}
@@ -190,9 +187,9 @@ impl<'a> Trace<'a> {
             let Some((EventBody::LotsMoved(lots), _)) = record.view().event(sequence.plus(1)) else { continue };
             for moved in &lots.moves {
                 let wanted = match passage(cause, moved) {
-                    Passage::Consumed(by, at) => !forward && (by, at) == (order, plant),
-                    Passage::Yielded(by, at) => forward && (by, at) == (order, plant),
-                    Passage::Moved => false,
+                    MoveRole::Consumed(by, at) => !forward && (by, at) == (order, plant),
+                    MoveRole::Yielded(by, at) => forward && (by, at) == (order, plant),
+                    MoveRole::Moved => false,
                 };
                 if wanted && !found.contains(&(moved.asset, moved.lot)) {
                     found.push((moved.asset, moved.lot));
@@ -231,11 +228,11 @@ fn given_by(record: &Record, giver: AccountId) -> impl Iterator<Item = (AssetId,
 
 /// Classifies a movement by the work order that caused it, if any. Uses the work order's own location, because the
 /// plant may have had different accounts at the time.
-fn passage(cause: &EventBody, moved: &LotMove) -> Passage {
+fn passage(cause: &EventBody, moved: &LotMove) -> MoveRole {
     match cause.work_order() {
-        None => Passage::Moved,
-        Some(_) if matches!(cause, EventBody::MaterialsReturned(_) | EventBody::CompletionUndone(_)) => Passage::Moved,
-        Some(order) if moved.from == order.location => Passage::Consumed(order.id, order.plant),
-        Some(order) => Passage::Yielded(order.id, order.plant),
+        None => MoveRole::Moved,
+        Some(_) if matches!(cause, EventBody::MaterialsReturned(_) | EventBody::CompletionUndone(_)) => MoveRole::Moved,
+        Some(order) if moved.from == order.location => MoveRole::Consumed(order.id, order.plant),
+        Some(order) => MoveRole::Yielded(order.id, order.plant),
     }
 }

@@ -4,17 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::known_plant;
-use crate::errors::Refusal;
-use crate::history::{EventReader, ReadFault, Reading};
+use crate::errors::ApiError;
+use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::{LIST_EVENTS_MAX, VALUE_DAYS_MAX};
 use crate::query::Queries;
 use crate::query::paging::PageQuery;
-use crate::query::trail::Trail;
+use crate::query::trail::PostingChain;
 use counterfoil_core::Ledger;
 use counterfoil_core::event::EventBody;
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::production::records::Item;
-use counterfoil_core::production::{MovingAverage, StockCause, StockValue, UnitCost, Worth};
+use counterfoil_core::production::{MovingAverage, StockCause, StockValue, UnitCost, Valuation};
 use counterfoil_core::types::{AccountId, Amount, AssetId, Day, MarketId, Price, Sequence, Timestamp};
 use counterfoil_proto::convert::production_state::{self, TooLarge};
 use counterfoil_proto::convert::request;
@@ -22,9 +22,9 @@ use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::{Direction, HistoryKey};
 
 /// An item that a plant stocks or has stocked.
-struct Kept {
+struct StockedItem {
     /// The item's index among all items.
-    place: usize,
+    item_index: usize,
     item: Item,
     standard: UnitCost,
     balances: Vec<Balance>,
@@ -37,13 +37,13 @@ struct Kept {
 impl Queries {
     pub(in crate::query) async fn list_stock_value(
         &self,
-        asked: pb::ListStockValueRequest,
-    ) -> Result<pb::ListStockValueResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let plant = request::plant_id(asked.plant_id)?;
-        let pb::ListStockValueRequest { from_time, until_time, moving_average, by_day, .. } = asked;
-        let page = PageQuery::of(asked.page.as_ref(), "stock value", &[u64::from(plant.0), from_time, until_time])?;
-        let find = move |ledger: &Ledger| -> Result<_, Refusal> {
+        req: pb::ListStockValueRequest,
+    ) -> Result<pb::ListStockValueResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let plant = request::plant_id(req.plant_id)?;
+        let pb::ListStockValueRequest { from_time, until_time, moving_average, by_day, .. } = req;
+        let page = PageQuery::of(req.page.as_ref(), "stock value", &[u64::from(plant.0), from_time, until_time])?;
+        let find = move |ledger: &Ledger| -> Result<_, ApiError> {
             let locations = &known_plant(ledger, plant)?.locations;
             let balances = |item: AssetId| locations.iter().filter_map(move |&at| ledger.balance(at, item));
             let (items, token) =
@@ -53,10 +53,10 @@ impl Queries {
                 markets.entry((market.base, market.quote)).or_default().push(market.id);
             }
             let everywhere = Arc::new(ledger.plants().flat_map(|plant| &plant.locations).copied().collect());
-            let kept = |(place, item): (usize, &Item)| {
+            let stocked = |(item_index, item): (usize, &Item)| {
                 let scale = ledger.asset(item.asset).map_or(0, |asset| asset.scale);
-                Kept {
-                    place,
+                StockedItem {
+                    item_index,
                     item: *item,
                     standard: UnitCost::standard(item, scale),
                     balances: balances(item.asset).copied().collect(),
@@ -64,28 +64,28 @@ impl Queries {
                     everywhere: Arc::clone(&everywhere),
                 }
             };
-            Ok((items.into_iter().map(kept).collect::<Vec<_>>(), token))
+            Ok((items.into_iter().map(stocked).collect::<Vec<_>>(), token))
         };
-        let seen = self.reads.look(consistency, find).await?;
-        let (kept, mut next_page_token) = seen.value?;
+        let seen = self.reads.inspect(consistency, find).await?;
+        let (stocked, mut next_page_token) = seen.value?;
         let last = seen.sequence;
-        let read = move |reading: &Reading| {
+        let read = move |reading: &HistoryReader| {
             let before = |time| reading.last_before(Timestamp(time), last);
             let first = if from_time == 0 { Sequence(1) } else { before(from_time)?.plus(1) };
             let end = if until_time == 0 { last } else { before(until_time)? };
             let mut events = EventReader::new(reading);
             let (mut values, mut day_count) = (Vec::new(), 0);
-            for kept in &kept {
+            for stocked in &stocked {
                 if events.events_read() >= LIST_EVENTS_MAX || day_count >= VALUE_DAYS_MAX {
-                    next_page_token = page.token_before(kept.place);
+                    next_page_token = page.token_before(stocked.item_index);
                     break;
                 }
-                let method = if moving_average { Kept::at_average } else { Kept::at_standard };
-                let (value, days) = method(kept, (first, end), &mut events)?;
+                let method = if moving_average { StockedItem::at_average } else { StockedItem::at_standard };
+                let (value, days) = method(stocked, (first, end), &mut events)?;
                 let days = if by_day { &days[..] } else { &[] };
                 day_count += days.len();
                 if !value.changes.is_empty() || value.closing.quantity != 0 || !days.is_empty() {
-                    let value = production_state::stock_value(&kept.item, &value, days);
+                    let value = production_state::stock_value(&stocked.item, &value, days);
                     values.push(value.map_err(|TooLarge(item)| too_large(item))?);
                 }
             }
@@ -96,14 +96,14 @@ impl Queries {
     }
 }
 
-fn too_large(item: AssetId) -> Refusal {
-    Refusal::Incalculable(format!("the stock value of item {item} does not fit in 63 bits"))
+fn too_large(item: AssetId) -> ApiError {
+    ApiError::Incalculable(format!("the stock value of item {item} does not fit in 63 bits"))
 }
 
 /// The closing quantity and value for each day on which the stock changed.
-type Days = Vec<(Day, Worth)>;
+type Days = Vec<(Day, Valuation)>;
 
-impl Kept {
+impl StockedItem {
     /// Values the stock at standard cost over events `first..=end`. Reads only those events, and the preceding posting
     /// for the opening balance.
     fn at_standard(
@@ -117,7 +117,7 @@ impl Kept {
                 opening += i128::from(balance.posted.0);
                 continue;
             }
-            let mut trail = Trail::begin(balance, end, true, events)?;
+            let mut trail = PostingChain::begin(balance, end, true, events)?;
             while let Some(sequence) = trail.next(events)? {
                 let (record, event, postings) = events.event(sequence)?;
                 let mut mine = postings.iter().filter(|posting| trail.is_of(posting));
@@ -148,7 +148,7 @@ impl Kept {
     ) -> Result<(StockValue, Days), ReadFault> {
         let mut trails = Vec::new();
         for balance in &self.balances {
-            let mut trail = Trail::begin(balance, Sequence(1), false, events)?;
+            let mut trail = PostingChain::begin(balance, Sequence(1), false, events)?;
             trails.push((trail.next(events)?, trail));
         }
         let (mut stock, mut days) = (MovingAverage::new(self.standard), BTreeMap::new());

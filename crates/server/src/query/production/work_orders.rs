@@ -3,8 +3,8 @@
 use std::ops::Bound;
 
 use super::{known_plant, too_large};
-use crate::errors::Refusal;
-use crate::history::{EventReader, ReadFault, Reading};
+use crate::errors::ApiError;
+use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::LIST_EVENTS_MAX;
 use crate::query::Queries;
 use crate::query::paging::{Cursor, PageQuery};
@@ -24,23 +24,23 @@ const EVENTS_STEP: usize = 1_000;
 impl Queries {
     pub(in crate::query) async fn get_work_order(
         &self,
-        asked: pb::GetWorkOrderRequest,
-    ) -> Result<pb::GetWorkOrderResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let id = request::work_order_id(asked.work_order_id)?;
+        req: pb::GetWorkOrderRequest,
+    ) -> Result<pb::GetWorkOrderResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let id = request::work_order_id(req.work_order_id)?;
         let standard = move |ledger: &Ledger, order: &WorkOrder| {
-            if asked.with_standard { standard(ledger, order) } else { Ok(Vec::new()) }
+            if req.with_standard { standard(ledger, order) } else { Ok(Vec::new()) }
         };
         let find = move |ledger: &Ledger| {
             ledger.work_order(id).map(|view| (detail(ledger, &view), standard(ledger, view.order)))
         };
-        let seen = self.reads.look(consistency, find).await?;
+        let seen = self.reads.inspect(consistency, find).await?;
         let (last, position) = (seen.sequence, seen.position);
         if let Some((open, standard)) = seen.value {
             let work_order = Some(pb::WorkOrderDetail { standard: standard?, ..open });
             return Ok(pb::GetWorkOrderResponse { work_order, position: Some(position) });
         }
-        let missing = || Refusal::NotFound { what: "work order", key: id.to_string() };
+        let missing = || ApiError::NotFound { what: "work order", key: id.to_string() };
         let past = self.history.read(move |reading| rebuild(reading, id, last)).await?.ok_or_else(missing)?;
         // A version of a bill of materials is immutable, so any later state can supply it.
         let show = move |ledger: &Ledger| {
@@ -54,32 +54,32 @@ impl Queries {
                 production_state::work_order_detail(&past.order, &past.lines, &past.yields, operations, &centres);
             (detail, standard(ledger, &past.order))
         };
-        let (ended, standard) = self.reads.look(request::Consistency::AtLeast(last), show).await?.value;
+        let (ended, standard) = self.reads.inspect(request::Consistency::AtLeast(last), show).await?.value;
         let work_order = Some(pb::WorkOrderDetail { standard: standard?, ..ended });
         Ok(pb::GetWorkOrderResponse { work_order, position: Some(position) })
     }
 
     pub(in crate::query) async fn list_work_orders(
         &self,
-        asked: pb::ListWorkOrdersRequest,
-    ) -> Result<pb::ListWorkOrdersResponse, Refusal> {
-        let consistency = request::consistency(asked.consistency.as_ref())?;
-        let plant = request::plant_id(asked.plant_id)?;
-        let state = request::work_order_state_or_all(asked.state, "state")?;
-        let product = request::asset_id_or_all(asked.product_id);
-        let ended = asked.include_ended || state.is_some_and(is_end);
-        let filters = [u64::from(asked.plant_id), asked.state as u64, u64::from(asked.product_id), u64::from(ended)];
-        let page = PageQuery::of(asked.page.as_ref(), "work orders", &filters)?;
+        req: pb::ListWorkOrdersRequest,
+    ) -> Result<pb::ListWorkOrdersResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let plant = request::plant_id(req.plant_id)?;
+        let state = request::work_order_state_or_all(req.state, "state")?;
+        let product = request::asset_id_or_all(req.product_id);
+        let ended = req.include_ended || state.is_some_and(is_end);
+        let filters = [u64::from(req.plant_id), req.state as u64, u64::from(req.product_id), u64::from(ended)];
+        let page = PageQuery::of(req.page.as_ref(), "work orders", &filters)?;
         let shows = move |order: &WorkOrder| {
             order.plant == plant
                 && state.is_none_or(|state| state == order.state)
                 && product.is_none_or(|product| product == order.product)
         };
-        let list = move |ledger: &Ledger| -> Result<_, Refusal> {
+        let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             if ended { Ok(None) } else { page_of(ledger, &page, shows).map(Some) }
         };
-        let seen = self.reads.look(consistency, list).await?;
+        let seen = self.reads.inspect(consistency, list).await?;
         let last = seen.sequence;
         let (work_orders, next_page_token) = match seen.value? {
             Some(open) => open,
@@ -90,9 +90,9 @@ impl Queries {
 }
 
 /// Returns the standard material usage of a work order.
-fn standard(ledger: &Ledger, order: &WorkOrder) -> Result<Vec<pb::StandardMaterial>, Refusal> {
+fn standard(ledger: &Ledger, order: &WorkOrder) -> Result<Vec<pb::StandardMaterial>, ApiError> {
     let unknown = |reason| {
-        Refusal::Incalculable(format!("cannot calculate the standard materials of work order {}: {reason}", order.id))
+        ApiError::Incalculable(format!("cannot calculate the standard materials of work order {}: {reason}", order.id))
     };
     let materials = ledger.standard_materials(order, is_end(order.state)).map_err(unknown)?;
     materials
@@ -109,7 +109,7 @@ const fn is_end(state: WorkOrderState) -> bool {
 /// Returns a page of all of a plant's work orders as of event `last`. Each one's state, open or ended, comes from its
 /// last event. A short page may still have a next page.
 fn past_page(
-    reading: &Reading,
+    reading: &HistoryReader,
     plant: PlantId,
     shows: impl Fn(&WorkOrder) -> bool,
     page: &PageQuery,
@@ -142,7 +142,7 @@ fn page_of(
     ledger: &Ledger,
     page: &PageQuery,
     shows: impl Fn(&WorkOrder) -> bool,
-) -> Result<(Vec<pb::WorkOrder>, String), Refusal> {
+) -> Result<(Vec<pb::WorkOrder>, String), ApiError> {
     let from = |after: Bound<u64>| -> Box<dyn Iterator<Item = WorkOrder>> {
         let after = after.map(WorkOrderId);
         if page.descending {
@@ -151,7 +151,7 @@ fn page_of(
             Box::new(ledger.work_orders_in((after, Bound::Unbounded)).map(|view| *view.order))
         }
     };
-    let (orders, token) = page.look_through(ledger.sequence(), from, |order| order.id.0, shows)?;
+    let (orders, token) = page.scan_by_id(ledger.sequence(), from, |order| order.id.0, shows)?;
     Ok((orders.iter().map(production_event::work_order).collect(), token))
 }
 
@@ -239,7 +239,7 @@ impl PastWorkOrder {
 
 /// Rebuilds an ended work order from its events up to `last`, or returns `None` if there is no such work order. An
 /// ended work order has no reservations.
-fn rebuild(reading: &Reading, id: WorkOrderId, last: Sequence) -> Result<Option<PastWorkOrder>, ReadFault> {
+fn rebuild(reading: &HistoryReader, id: WorkOrderId, last: Sequence) -> Result<Option<PastWorkOrder>, ReadFault> {
     let mut events = EventReader::new(reading);
     let mut past: Option<PastWorkOrder> = None;
     let mut from = Sequence(0);

@@ -78,12 +78,12 @@ impl Model {
             let mut picture = self.acknowledged.clone();
             let mut waiting = Vec::new();
             for _ in 0..=random.below(4) {
-                let (done, told) = ticket();
-                self.ask(&running.log, &mut picture, random, done);
-                waiting.push(told);
+                let (done, completion) = ticket();
+                self.submit_op(&running.log, &mut picture, random, done);
+                waiting.push(completion);
             }
-            for told in waiting {
-                if told.recv().expect("every callback runs").is_err() {
+            for completion in waiting {
+                if completion.recv().expect("every callback runs").is_err() {
                     return false;
                 }
                 self.acknowledge();
@@ -101,7 +101,7 @@ impl Model {
         }
     }
 
-    fn ask(&mut self, log: &Log, picture: &mut Picture, random: &mut Rng, done: Done) {
+    fn submit_op(&mut self, log: &Log, picture: &mut Picture, random: &mut Rng, done: Done) {
         let next = picture.next();
         match random.below(10) {
             0 => {
@@ -139,7 +139,7 @@ impl Model {
 }
 
 #[test]
-fn nothing_acknowledged_is_lost_when_the_power_goes() {
+fn nothing_acknowledged_is_lost_in_a_power_failure() {
     let mut completed = 0;
     for seed in 0..600 {
         let mut random = Rng::new(seed ^ 0xfeed);

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::*;
 use crate::backup::check::{Scratch, survey, trial};
-use crate::backup::encryption::{SealKey, Sealed};
+use crate::backup::encryption::{EncryptedVault, EncryptionKey};
 
 /// A way to corrupt an object.
 #[derive(Debug, Clone, Copy)]
-enum Harm<'a> {
+enum Corruption<'a> {
     Bit(usize, u8),
     Cut(usize),
     Missing,
@@ -17,22 +17,22 @@ enum Harm<'a> {
 }
 
 /// Returns bit flips and truncations at many positions of an object of this length, plus deletion and swaps.
-fn harms(len: usize, others: &[String]) -> Vec<Harm<'_>> {
+fn corruptions(len: usize, others: &[String]) -> Vec<Corruption<'_>> {
     const POSITIONS: usize = 50;
     let place = |round: usize| round * (len - 1) / (POSITIONS - 1);
-    let bits = (0..POSITIONS).map(|round| Harm::Bit(place(round), (round % 8) as u8));
-    let cuts = (0..POSITIONS).step_by(5).map(|round| Harm::Cut(place(round)));
-    let swapped = others.iter().map(|other| Harm::Swapped(other));
-    bits.chain(cuts).chain([Harm::Missing]).chain(swapped).collect()
+    let bits = (0..POSITIONS).map(|round| Corruption::Bit(place(round), (round % 8) as u8));
+    let cuts = (0..POSITIONS).step_by(5).map(|round| Corruption::Cut(place(round)));
+    let swapped = others.iter().map(|other| Corruption::Swapped(other));
+    bits.chain(cuts).chain([Corruption::Missing]).chain(swapped).collect()
 }
 
-fn spoil(vault: &MemoryVault, name: &str, harm: Harm<'_>) {
+fn spoil(vault: &MemoryVault, name: &str, corruption: Corruption<'_>) {
     let object = |name: &str| vault.get(name).expect("read").expect("exists");
-    let bad = match harm {
-        Harm::Missing => return vault.remove(name).expect("removed"),
-        Harm::Cut(at) => object(name).slice(..at),
-        Harm::Swapped(other) => object(other),
-        Harm::Bit(at, bit) => {
+    let bad = match corruption {
+        Corruption::Missing => return vault.remove(name).expect("removed"),
+        Corruption::Cut(at) => object(name).slice(..at),
+        Corruption::Swapped(other) => object(other),
+        Corruption::Bit(at, bit) => {
             let mut bad = object(name).to_vec();
             bad[at] ^= 1 << bit;
             bad.into()
@@ -56,7 +56,7 @@ fn short_chain(vault: &dyn Vault) -> Catalogue {
     catalogue(vault)
 }
 
-fn damage_is_named(raw: &MemoryVault, vault: &dyn Vault) {
+fn expect_corruption_is_reported(raw: &MemoryVault, vault: &dyn Vault) {
     let whole = short_chain(vault);
     for manifest in &whole.backups[..2] {
         for part in &manifest.parts {
@@ -65,13 +65,13 @@ fn damage_is_named(raw: &MemoryVault, vault: &dyn Vault) {
             let stranger = whole.backups.iter().filter(|other| other.id != manifest.id);
             let others: Vec<String> =
                 stranger.flat_map(|other| other.parts.iter().map(|part| other.part_object(part))).collect();
-            for (round, harm) in harms(good.len(), &others).into_iter().enumerate() {
-                spoil(raw, &name, harm);
+            for (round, corruption) in corruptions(good.len(), &others).into_iter().enumerate() {
+                spoil(raw, &name, corruption);
                 let error = check_parts(vault, manifest, &Control::default()).expect_err(&name);
-                assert!(error.is_damage() && error.to_string().contains(&name), "{name} {harm:?}: {error}");
-                refuse_to_restore(vault, &whole.backups[1], &name, &format!("{harm:?}"));
+                assert!(error.is_corruption() && error.to_string().contains(&name), "{name} {corruption:?}: {error}");
+                expect_restore_fails(vault, &whole.backups[1], &name, &format!("{corruption:?}"));
                 if round % 10 == 0 {
-                    refuse_on_trial(vault, &whole.backups[1], &name);
+                    expect_test_restore_fails(vault, &whole.backups[1], &name);
                 }
                 raw.put(&name, good.clone()).expect("written");
             }
@@ -80,47 +80,47 @@ fn damage_is_named(raw: &MemoryVault, vault: &dyn Vault) {
         let object = Manifest::object(&manifest.id);
         let good = raw.get(&object).expect("read").expect("exists");
         let other = [Manifest::object(&whole.backups[2].id)];
-        for harm in harms(good.len(), &other) {
-            spoil(raw, &object, harm);
+        for corruption in corruptions(good.len(), &other) {
+            spoil(raw, &object, corruption);
             let (found, problems) = read_catalogue(vault, None, &Catalogue::default()).expect("listed");
-            assert!(found.find(&manifest.id).is_none(), "{object} {harm:?}");
+            assert!(found.find(&manifest.id).is_none(), "{object} {corruption:?}");
             // A deleted manifest at the end of a chain leaves no trace, because no other backup references it.
-            let trace = !matches!(harm, Harm::Missing) || manifest.kind == Kind::Full;
+            let trace = !matches!(corruption, Corruption::Missing) || manifest.kind == Kind::Full;
             let named = problems.iter().any(|problem| problem.to_string().contains(&object));
-            assert_eq!(named, trace, "{object} {harm:?}: {problems:?}");
+            assert_eq!(named, trace, "{object} {corruption:?}: {problems:?}");
             let plan = found.without("003-full").plan(&Goal::Backup("002-incremental".to_owned())).map(drop);
             let error = plan.expect_err(&object).to_string();
-            assert!(error.contains(&manifest.id), "{object} {harm:?}: {error}");
+            assert!(error.contains(&manifest.id), "{object} {corruption:?}: {error}");
             raw.put(&object, good.clone()).expect("written");
         }
     }
 }
 
 #[test]
-fn damage_of_any_part_is_named_and_never_restored() {
+fn any_corrupt_part_is_reported_and_never_restored() {
     let vault = MemoryVault::default();
-    damage_is_named(&vault, &vault);
+    expect_corruption_is_reported(&vault, &vault);
 }
 
 #[test]
-fn damage_of_any_sealed_part_is_named_and_never_restored() {
+fn any_corrupt_encrypted_part_is_reported_and_never_restored() {
     let raw = Arc::new(MemoryVault::default());
-    let sealed = Sealed::new(raw.clone(), SealKey::generate());
-    damage_is_named(&raw, &sealed);
+    let sealed = EncryptedVault::new(raw.clone(), EncryptionKey::generate());
+    expect_corruption_is_reported(&raw, &sealed);
 }
 
 /// Checks that a restore that needs the corrupt part reports it, and leaves no directory that a node could start on.
-fn refuse_to_restore(vault: &dyn Vault, manifest: &Manifest, name: &str, what: &str) {
+fn expect_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str, what: &str) {
     let dir = tempfile::tempdir().expect("temp dir");
     let catalogue = catalogue(vault).without("003-full");
     let plan = catalogue.plan(&Goal::Backup(manifest.id.clone())).expect("exists");
     let error = restore(vault, &plan, dir.path(), &restore_options(), &Control::default()).expect_err(what);
-    assert!(error.is_damage() && error.to_string().contains(name), "{name} {what}: {error}");
-    assert!(restore::refuse_unfinished(&Disk::real(), dir.path()).is_err(), "{name} {what}");
+    assert!(error.is_corruption() && error.to_string().contains(name), "{name} {what}: {error}");
+    assert!(restore::ensure_no_unfinished_restore(&Disk::real(), dir.path()).is_err(), "{name} {what}");
 }
 
 /// Checks that a test restore also reports the part, and that a survey reports what is still restorable.
-fn refuse_on_trial(vault: &dyn Vault, manifest: &Manifest, name: &str) {
+fn expect_test_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str) {
     let dir = tempfile::tempdir().expect("temp dir");
     let catalogue = catalogue(vault).without("003-full");
     let folder = dir.path().join("scratch");

@@ -3,7 +3,7 @@
 
 use super::*;
 use crate::backup::check::{Scratch, check_parts, trial};
-use crate::backup::encryption::{SealKey, Sealed};
+use crate::backup::encryption::{EncryptedVault, EncryptionKey};
 use crate::backup::objects::{Objects, Options};
 use crate::checkpoint::Checkpoint;
 use crate::snapshot;
@@ -29,7 +29,7 @@ fn peak_of<T>(work: impl FnOnce() -> T) -> (T, u64) {
 
 #[test]
 #[ignore = "a measurement"]
-fn a_backup_of_ten_million_records_takes_little_memory() {
+fn a_backup_of_ten_million_records_uses_little_memory() {
     let mut node = Node::new();
     node.apply_to(200);
     node.snapshot();
@@ -38,12 +38,12 @@ fn a_backup_of_ten_million_records_takes_little_memory() {
     let snapshots = node.running.engine.snapshots();
     let meta = snapshots.latest().expect("written");
     let checkpoint = Checkpoint { membership: None, ..meta.checkpoint };
-    let (checkpoint, bytes) = snapshot::file::write_made_up(&meta.path, options().cluster, checkpoint, RECORDS);
+    let (checkpoint, bytes) = snapshot::file::write_synthetic(&meta.path, options().cluster, checkpoint, RECORDS);
     snapshots.replaced(checkpoint, bytes);
     println!("{RECORDS} records, {} MiB as a snapshot; {} MiB of memory before", bytes >> 20, memory("VmRSS") >> 20);
     let target = tempfile::tempdir().expect("temp dir");
     let objects = Objects::open(&target.path().display().to_string(), &Options::new(), []).expect("opens");
-    let vault = Sealed::new(std::sync::Arc::new(objects), SealKey::generate());
+    let vault = EncryptedVault::new(std::sync::Arc::new(objects), EncryptionKey::generate());
     let image = snapshots.send_latest().expect("opened");
     let origin =
         Origin { cluster: options().cluster, node: NodeId(2), image: image.as_ref(), journal: &journal, log: &log };

@@ -14,7 +14,7 @@ const EIO: i32 = 5;
 
 /// The fault to inject, and when.
 #[derive(Debug, Clone)]
-pub(super) enum Trouble {
+pub(super) enum InjectedFault {
     /// This byte of this file cannot be read.
     Unreadable(PathBuf, u64),
     /// From the n-th change on, writes and syncs of the selected files fail.
@@ -28,7 +28,7 @@ pub(super) enum Trouble {
 #[derive(Debug)]
 struct Rules {
     concerns: fn(&Path) -> bool,
-    trouble: Option<Trouble>,
+    trouble: Option<InjectedFault>,
     changes: AtomicU64,
     armed: AtomicBool,
     failed: Mutex<Vec<PathBuf>>,
@@ -63,11 +63,11 @@ impl Rules {
         }
         let number = self.changes.fetch_add(1, Ordering::SeqCst);
         let error = match &self.trouble {
-            Some(Trouble::WriteError(from)) if number >= *from => io::Error::from_raw_os_error(EIO),
-            Some(Trouble::NoSpace(from)) if number >= *from && change == Change::Write => {
+            Some(InjectedFault::WriteError(from)) if number >= *from => io::Error::from_raw_os_error(EIO),
+            Some(InjectedFault::NoSpace(from)) if number >= *from && change == Change::Write => {
                 io::Error::from(io::ErrorKind::StorageFull)
             }
-            Some(Trouble::PowerCut(from, sim)) if number == *from => {
+            Some(InjectedFault::PowerCut(from, sim)) if number == *from => {
                 sim.fail_after(0, io::ErrorKind::Other);
                 return Ok(());
             }
@@ -80,7 +80,7 @@ impl Rules {
 
 impl Faulty {
     /// Wraps `below`. `concerns` selects the files that the fault applies to.
-    pub fn new(below: Disk, concerns: fn(&Path) -> bool, trouble: Option<Trouble>) -> Self {
+    pub fn new(below: Disk, concerns: fn(&Path) -> bool, trouble: Option<InjectedFault>) -> Self {
         let rules = Rules {
             concerns,
             trouble,
@@ -118,7 +118,7 @@ impl Faulty {
 
 impl RawFile for FaultyFile {
     fn read_at(&self, buf: &mut [u8], offset: u64) -> io::Result<usize> {
-        if let Some(Trouble::Unreadable(path, at)) = &self.rules.trouble
+        if let Some(InjectedFault::Unreadable(path, at)) = &self.rules.trouble
             && *path == self.path
             && (offset..offset + buf.len() as u64).contains(at)
         {
@@ -151,14 +151,14 @@ impl FileSystem for Faulty {
         let below = self.system().open(path, access)?;
         Ok(Box::new(FaultyFile { below, path: path.to_owned(), rules: Arc::clone(&self.rules) }))
     }
-    fn list(&self, folder: &Path) -> io::Result<Vec<String>> {
-        self.system().list(folder)
+    fn list(&self, directory: &Path) -> io::Result<Vec<String>> {
+        self.system().list(directory)
     }
     fn exists(&self, path: &Path) -> io::Result<bool> {
         self.system().exists(path)
     }
-    fn create_folder(&self, path: &Path) -> io::Result<()> {
-        self.system().create_folder(path)
+    fn create_dir(&self, path: &Path) -> io::Result<()> {
+        self.system().create_dir(path)
     }
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
         // Rename errors report the old name.
@@ -171,16 +171,16 @@ impl FileSystem for Faulty {
         self.rules.change(path, Change::Sync)?;
         self.system().remove_file(path)
     }
-    fn remove_folder(&self, path: &Path) -> io::Result<()> {
-        self.system().remove_folder(path)
+    fn remove_dir_all(&self, path: &Path) -> io::Result<()> {
+        self.system().remove_dir_all(path)
     }
-    fn sync_folder(&self, path: &Path) -> io::Result<()> {
-        self.system().sync_folder(path)
+    fn sync_dir(&self, path: &Path) -> io::Result<()> {
+        self.system().sync_dir(path)
     }
     fn lock(&self, path: &Path) -> io::Result<Option<Box<dyn Send + Sync>>> {
         self.system().lock(path)
     }
-    fn free_bytes(&self, folder: &Path) -> io::Result<u64> {
-        self.system().free_bytes(folder)
+    fn free_bytes(&self, directory: &Path) -> io::Result<u64> {
+        self.system().free_bytes(directory)
     }
 }

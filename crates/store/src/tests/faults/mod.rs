@@ -17,8 +17,8 @@ use crate::Disk;
 use crate::segment::{self, Kind as RecordKind, SEGMENT_HEADER_BYTES};
 use crate::{identity, journal};
 use counterfoil_rng::Rng;
-use disk::{Faulty, Trouble};
-use node::{Folder, Life, Promised, Writes, digests, live, revive};
+use disk::{Faulty, InjectedFault};
+use node::{DurableProgress, RunConfig, TestDir, Writes, digests, live, restart_node};
 
 const POSITIONS: &str = "COUNTERFOIL_FAULT_POSITIONS";
 const POSITIONS_DEFAULT: u64 = 8;
@@ -51,7 +51,7 @@ enum Fault {
 
 /// The allowed outcome of a fault.
 #[derive(Debug, Clone, Copy, PartialEq)]
-enum May {
+enum AllowedOutcome {
     /// The node recovers the same state.
     Recover,
     /// The node stops with an error that names the file.
@@ -67,9 +67,9 @@ struct Kind {
     concerns: fn(&Path) -> bool,
 }
 
-fn is(path: &Path, folder: &str, test: fn(&str) -> bool) -> bool {
+fn is(path: &Path, directory: &str, test: fn(&str) -> bool) -> bool {
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
-    path.parent().is_some_and(|parent| parent.ends_with(folder)) && test(&name)
+    path.parent().is_some_and(|parent| parent.ends_with(directory)) && test(&name)
 }
 
 const LOG: Kind = Kind { name: "log segment", concerns: |path| is(path, "log", |name| name != "LOCK") };
@@ -111,137 +111,137 @@ const SLED: Kind =
     Kind { name: "state (sled)", concerns: |path| path.parent().is_some_and(|parent| parent.ends_with(DATABASE)) };
 
 /// The allowed outcome for each kind of file and each applicable fault.
-const TABLE: &[(Kind, &[(Fault, May)])] = &[
+const TABLE: &[(Kind, &[(Fault, AllowedOutcome)])] = &[
     (
         LOG,
         &[
-            (Fault::Flip, May::Both),
-            (Fault::Cut, May::Stop),
-            (Fault::Zeroes, May::Both),
-            (Fault::ReadError, May::Stop),
-            (Fault::WriteError, May::Both),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Both),
+            (Fault::Cut, AllowedOutcome::Stop),
+            (Fault::Zeroes, AllowedOutcome::Both),
+            (Fault::ReadError, AllowedOutcome::Stop),
+            (Fault::WriteError, AllowedOutcome::Both),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         VOTE,
         &[
-            (Fault::Flip, May::Stop),
-            (Fault::Cut, May::Stop),
-            (Fault::Zeroes, May::Stop),
-            (Fault::ReadError, May::Stop),
-            (Fault::WriteError, May::Stop),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Stop),
+            (Fault::Cut, AllowedOutcome::Stop),
+            (Fault::Zeroes, AllowedOutcome::Stop),
+            (Fault::ReadError, AllowedOutcome::Stop),
+            (Fault::WriteError, AllowedOutcome::Stop),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         VOTE_COPY,
         &[
-            (Fault::Flip, May::Recover),
-            (Fault::Cut, May::Recover),
-            (Fault::Zeroes, May::Recover),
-            (Fault::ReadError, May::Recover),
-            (Fault::WriteError, May::Stop),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Recover),
+            (Fault::Cut, AllowedOutcome::Recover),
+            (Fault::Zeroes, AllowedOutcome::Recover),
+            (Fault::ReadError, AllowedOutcome::Recover),
+            (Fault::WriteError, AllowedOutcome::Stop),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         JOURNAL,
         &[
-            (Fault::Flip, May::Both),
-            (Fault::Cut, May::Both),
-            (Fault::Zeroes, May::Both),
-            (Fault::ReadError, May::Both),
-            (Fault::WriteError, May::Both),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Both),
+            (Fault::Cut, AllowedOutcome::Both),
+            (Fault::Zeroes, AllowedOutcome::Both),
+            (Fault::ReadError, AllowedOutcome::Both),
+            (Fault::WriteError, AllowedOutcome::Both),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         TAIL,
         &[
-            (Fault::Flip, May::Both),
-            (Fault::Cut, May::Both),
-            (Fault::Zeroes, May::Both),
-            (Fault::ReadError, May::Both),
-            (Fault::WriteError, May::Both),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Both),
+            (Fault::Cut, AllowedOutcome::Both),
+            (Fault::Zeroes, AllowedOutcome::Both),
+            (Fault::ReadError, AllowedOutcome::Both),
+            (Fault::WriteError, AllowedOutcome::Both),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         SNAPSHOT,
         &[
-            (Fault::Flip, May::Recover),
-            (Fault::Cut, May::Recover),
-            (Fault::Zeroes, May::Recover),
-            (Fault::ReadError, May::Recover),
-            (Fault::WriteError, May::Both),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Recover),
+            (Fault::Cut, AllowedOutcome::Recover),
+            (Fault::Zeroes, AllowedOutcome::Recover),
+            (Fault::ReadError, AllowedOutcome::Recover),
+            (Fault::WriteError, AllowedOutcome::Both),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         RECEIVED,
         &[
-            (Fault::Flip, May::Stop),
-            (Fault::Cut, May::Stop),
-            (Fault::Zeroes, May::Both),
-            (Fault::ReadError, May::Stop),
-            (Fault::WriteError, May::Stop),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Stop),
+            (Fault::Cut, AllowedOutcome::Stop),
+            (Fault::Zeroes, AllowedOutcome::Both),
+            (Fault::ReadError, AllowedOutcome::Stop),
+            (Fault::WriteError, AllowedOutcome::Stop),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         RUN,
         &[
-            (Fault::Flip, May::Both),
-            (Fault::Cut, May::Both),
-            (Fault::Zeroes, May::Both),
-            (Fault::ReadError, May::Both),
-            (Fault::WriteError, May::Both),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Both),
+            (Fault::Cut, AllowedOutcome::Both),
+            (Fault::Zeroes, AllowedOutcome::Both),
+            (Fault::ReadError, AllowedOutcome::Both),
+            (Fault::WriteError, AllowedOutcome::Both),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         CURRENT,
         &[
-            (Fault::Flip, May::Recover),
-            (Fault::Cut, May::Recover),
-            (Fault::Zeroes, May::Recover),
-            (Fault::ReadError, May::Recover),
-            (Fault::WriteError, May::Both),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Recover),
+            (Fault::Cut, AllowedOutcome::Recover),
+            (Fault::Zeroes, AllowedOutcome::Recover),
+            (Fault::ReadError, AllowedOutcome::Recover),
+            (Fault::WriteError, AllowedOutcome::Both),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         IDENTITY,
         &[
-            (Fault::Flip, May::Stop),
-            (Fault::Cut, May::Stop),
-            (Fault::Zeroes, May::Stop),
-            (Fault::ReadError, May::Stop),
-            (Fault::WriteError, May::Stop),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Stop),
+            (Fault::Cut, AllowedOutcome::Stop),
+            (Fault::Zeroes, AllowedOutcome::Stop),
+            (Fault::ReadError, AllowedOutcome::Stop),
+            (Fault::WriteError, AllowedOutcome::Stop),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
     (
         SLED,
         &[
-            (Fault::Flip, May::Recover),
-            (Fault::Cut, May::Recover),
-            (Fault::Zeroes, May::Recover),
-            (Fault::ReadError, May::Both),
-            (Fault::WriteError, May::Both),
-            (Fault::NoSpace, May::Both),
-            (Fault::PowerCut, May::Recover),
+            (Fault::Flip, AllowedOutcome::Recover),
+            (Fault::Cut, AllowedOutcome::Recover),
+            (Fault::Zeroes, AllowedOutcome::Recover),
+            (Fault::ReadError, AllowedOutcome::Both),
+            (Fault::WriteError, AllowedOutcome::Both),
+            (Fault::NoSpace, AllowedOutcome::Both),
+            (Fault::PowerCut, AllowedOutcome::Recover),
         ],
     ),
 ];
@@ -252,21 +252,21 @@ fn positions() -> u64 {
 
 /// The outcome counts for one row.
 #[derive(Default)]
-struct Tally {
+struct OutcomeCounts {
     recovered: u64,
     stopped: u64,
 }
 
-impl Tally {
+impl OutcomeCounts {
     /// Counts an outcome, and fails the test if the table does not allow it.
-    fn note(&mut self, may: May, stopped: Option<&StoreError>, context: &str) {
+    fn note(&mut self, may: AllowedOutcome, stopped: Option<&StoreError>, context: &str) {
         match stopped {
             None => {
-                assert_ne!(may, May::Stop, "{context}: the node continued although it must stop");
+                assert_ne!(may, AllowedOutcome::Stop, "{context}: the node continued although it must stop");
                 self.recovered += 1;
             }
             Some(error) => {
-                assert_ne!(may, May::Recover, "{context}: {error}");
+                assert_ne!(may, AllowedOutcome::Recover, "{context}: {error}");
                 self.stopped += 1;
             }
         }
@@ -285,7 +285,7 @@ impl Tally {
 /// Returns whether the error message names this file or, if data is missing, its directory.
 fn names(error: &StoreError, file: &Path) -> bool {
     let text = error.to_string();
-    let folder = file.parent().map(|folder| folder.display().to_string()).unwrap_or_default();
+    let directory = file.parent().map(|directory| directory.display().to_string()).unwrap_or_default();
     match error {
         StoreError::Corrupt { .. } => text.contains(&file.display().to_string()) && text.contains("at byte"),
         StoreError::Io { at, .. } | StoreError::Full { at, .. } if at.is_some() => {
@@ -293,7 +293,7 @@ fn names(error: &StoreError, file: &Path) -> bool {
         }
         // These errors name the missing path or the first missing event.
         StoreError::Missing { .. } | StoreError::JournalShort { .. } | StoreError::Unrecoverable { .. } => {
-            text.contains(&folder)
+            text.contains(&directory)
         }
         _ => text.contains(&file.display().to_string()),
     }
@@ -302,7 +302,7 @@ fn names(error: &StoreError, file: &Path) -> bool {
 /// Runs all rows for one kind of file.
 fn run(kind: Kind) {
     let (_, rows) = TABLE.iter().find(|(found, _)| found.name == kind.name).expect("a row");
-    let lived_in = Folder::lived_in();
+    let populated = TestDir::populated();
     let count = positions();
     for (fault, may) in *rows {
         let of_sled = kind.name == SLED.name;
@@ -317,7 +317,7 @@ fn run(kind: Kind) {
                 sled_files::failing_calls(*fault, *may, count)
             }
             Fault::Flip | Fault::Cut | Fault::Zeroes | Fault::ReadError => {
-                damaged(kind, *fault, *may, &lived_in, count);
+                damaged(kind, *fault, *may, &populated, count);
             }
             Fault::WriteError | Fault::NoSpace | Fault::PowerCut => failing(kind, *fault, *may, count),
         }
@@ -325,9 +325,9 @@ fn run(kind: Kind) {
 }
 
 /// Returns the byte ranges to corrupt: the vote records for the vote, and whole files for all other kinds.
-fn extents(kind: Kind, folder: &Folder) -> Vec<(std::path::PathBuf, std::ops::Range<usize>)> {
+fn extents(kind: Kind, directory: &TestDir) -> Vec<(std::path::PathBuf, std::ops::Range<usize>)> {
     let mut extents = Vec::new();
-    for (path, bytes) in folder.files(kind.concerns) {
+    for (path, bytes) in directory.files(kind.concerns) {
         let generation = path.file_stem().and_then(|stem| stem.to_string_lossy().parse().ok());
         if kind.name != VOTE.name {
             // An unused segment has no data to lose.
@@ -358,7 +358,11 @@ fn extents(kind: Kind, folder: &Folder) -> Vec<(std::path::PathBuf, std::ops::Ra
 }
 
 /// Returns the file and offset for a position. Files are chosen round-robin, with offsets spread over each whole file.
-fn place(extents: &[(std::path::PathBuf, std::ops::Range<usize>)], position: usize, count: usize) -> (&Path, usize) {
+fn pick_offset(
+    extents: &[(std::path::PathBuf, std::ops::Range<usize>)],
+    position: usize,
+    count: usize,
+) -> (&Path, usize) {
     let (path, range) = &extents[position % extents.len()];
     let (turn, turns) = (position / extents.len(), count.div_ceil(extents.len()));
     let stride = (range.len() / turns).max(1);
@@ -367,29 +371,29 @@ fn place(extents: &[(std::path::PathBuf, std::ops::Range<usize>)], position: usi
 }
 
 /// Corrupts copies of a directory at offsets spread over all files of the kind, and starts a node on each copy.
-fn damaged(kind: Kind, fault: Fault, may: May, lived_in: &Folder, count: u64) {
-    let original = lived_in.copy();
-    let expected = revive(original.path(), &original.disk()).expect("healthy directory");
-    let extents = extents(kind, lived_in);
+fn damaged(kind: Kind, fault: Fault, may: AllowedOutcome, populated: &TestDir, count: u64) {
+    let original = populated.copy();
+    let expected = restart_node(original.path(), &original.disk()).expect("healthy directory");
+    let extents = extents(kind, populated);
     let all: usize = extents.iter().map(|(_, range)| range.len()).sum();
     // Small files have fewer distinct positions than `count`.
     let places = all as u64 * if fault == Fault::Flip { u64::from(u8::BITS) } else { 1 };
     let count = count.min(places);
-    let mut tally = Tally::default();
+    let mut outcome_counts = OutcomeCounts::default();
     for position in 0..count {
-        let (path, at) = place(&extents, position as usize, count as usize);
-        let folder = lived_in.copy();
-        let path = folder.path().join(path.strip_prefix(lived_in.path()).expect("under the root"));
+        let (path, at) = pick_offset(&extents, position as usize, count as usize);
+        let directory = populated.copy();
+        let path = directory.path().join(path.strip_prefix(populated.path()).expect("under the root"));
         let faulty = match fault {
-            Fault::ReadError => Some(Trouble::Unreadable(path.clone(), at as u64)),
+            Fault::ReadError => Some(InjectedFault::Unreadable(path.clone(), at as u64)),
             _ => {
-                harm(&folder, &path, at, fault, position);
+                corrupt_file(&directory, &path, at, fault, position);
                 None
             }
         };
-        let faulty = Faulty::new(folder.disk(), kind.concerns, faulty);
+        let faulty = Faulty::new(directory.disk(), kind.concerns, faulty);
         let context = format!("{}: {fault:?} at byte {at} of {}", kind.name, path.display());
-        let stopped = match revive(folder.path(), &faulty.disk()) {
+        let stopped = match restart_node(directory.path(), &faulty.disk()) {
             Ok(picture) => {
                 let same =
                     picture == expected || (kind.name == SNAPSHOT.name && same_but_snapshot(&picture, &expected));
@@ -402,41 +406,41 @@ fn damaged(kind: Kind, fault: Fault, may: May, lived_in: &Folder, count: u64) {
             }
         };
         if kind.name == RUN.name && stopped.is_some() {
-            let again =
-                revive(folder.path(), &folder.disk()).unwrap_or_else(|error| panic!("{context}: on restart: {error}"));
+            let again = restart_node(directory.path(), &directory.disk())
+                .unwrap_or_else(|error| panic!("{context}: on restart: {error}"));
             assert_eq!(again, expected, "{context}: on restart");
         }
-        tally.note(may, stopped.as_ref(), &context);
+        outcome_counts.note(may, stopped.as_ref(), &context);
     }
-    tally.print(kind, fault);
+    outcome_counts.print(kind, fault);
 }
 
 /// An unreadable block must be reported as corrupt, so that it can be repaired from a peer's records.
 #[test]
-fn a_block_of_the_journal_on_a_bad_sector_is_found_as_a_damaged_one() {
-    let folder = Folder::lived_in();
-    let (path, _) = folder.files(JOURNAL.concerns).remove(0);
+fn an_unreadable_journal_block_is_reported_as_corrupt() {
+    let directory = TestDir::populated();
+    let (path, _) = directory.files(JOURNAL.concerns).remove(0);
     // The offset is after the segment header and the first block header.
-    let faulty = Faulty::new(folder.disk(), JOURNAL.concerns, Some(Trouble::Unreadable(path.clone(), 200)));
+    let faulty = Faulty::new(directory.disk(), JOURNAL.concerns, Some(InjectedFault::Unreadable(path.clone(), 200)));
     let found =
-        journal::damaged_blocks(&faulty.disk(), path.parent().expect("temp dir")).expect("nothing else is wrong");
+        journal::corrupt_blocks(&faulty.disk(), path.parent().expect("temp dir")).expect("nothing else is wrong");
     let found: Vec<String> = found.expect("all headers are intact").iter().map(ToString::to_string).collect();
     assert!(found.len() == 1 && found[0].contains("Input/output error"), "{found:?}");
 }
 
-fn same_but_snapshot(picture: &node::Picture, expected: &node::Picture) -> bool {
+fn same_but_snapshot(picture: &node::NodeState, expected: &node::NodeState) -> bool {
     (picture.entries(), picture.vote, picture.digest()) == (expected.entries(), expected.vote, expected.digest())
 }
 
-fn harm(folder: &Folder, path: &Path, at: usize, fault: Fault, position: u64) {
-    let files = folder.files(|_| true);
+fn corrupt_file(directory: &TestDir, path: &Path, at: usize, fault: Fault, position: u64) {
+    let files = directory.files(|_| true);
     let mut bytes = files.into_iter().find(|(found, _)| found == path).expect("the file").1;
-    spoil(&mut bytes, at, fault, position);
-    folder.put(path, &bytes);
+    corrupt_bytes(&mut bytes, at, fault, position);
+    directory.put(path, &bytes);
 }
 
 /// Applies an at-rest corruption to a file's bytes.
-fn spoil(bytes: &mut Vec<u8>, at: usize, fault: Fault, position: u64) {
+fn corrupt_bytes(bytes: &mut Vec<u8>, at: usize, fault: Fault, position: u64) {
     match fault {
         Fault::Flip => bytes[at] ^= 1 << (position % 8),
         Fault::Cut => bytes.truncate(at),
@@ -449,27 +453,27 @@ fn spoil(bytes: &mut Vec<u8>, at: usize, fault: Fault, position: u64) {
 }
 
 /// Runs a node on a disk that fails at the n-th change to files of the kind, then restarts it on a healthy disk.
-fn failing(kind: Kind, fault: Fault, may: May, count: u64) {
+fn failing(kind: Kind, fault: Fault, may: AllowedOutcome, count: u64) {
     let votes_alone = kind.name == VOTE.name;
     let digests = digests();
-    let healthy = Folder::new();
+    let healthy = TestDir::new();
     let counting = Faulty::new(healthy.disk(), kind.concerns, None);
-    live(healthy.path(), &Life { votes_alone, ..Life::on(&counting) }).1.expect("no error");
+    live(healthy.path(), &RunConfig { votes_alone, ..RunConfig::on(&counting) }).1.expect("no error");
     let changes = counting.changes();
     assert!(changes > 0, "{}: never written", kind.name);
     // Test each position twice, with and without losing unsynced data. A power failure has many possible outcomes.
     let count = count.min(changes * if fault == Fault::PowerCut { OUTCOMES } else { 2 });
-    let mut tally = Tally::default();
+    let mut outcome_counts = OutcomeCounts::default();
     for position in 0..count {
         let at = changes * position / count;
-        let folder = Folder::new();
+        let directory = TestDir::new();
         let trouble = match fault {
-            Fault::WriteError => Trouble::WriteError(at),
-            Fault::NoSpace => Trouble::NoSpace(at),
-            _ => Trouble::PowerCut(at, folder.sim.clone()),
+            Fault::WriteError => InjectedFault::WriteError(at),
+            Fault::NoSpace => InjectedFault::NoSpace(at),
+            _ => InjectedFault::PowerCut(at, directory.sim.clone()),
         };
-        let faulty = Faulty::new(folder.disk(), kind.concerns, Some(trouble));
-        let (promised, end) = live(folder.path(), &Life { votes_alone, ..Life::on(&faulty) });
+        let faulty = Faulty::new(directory.disk(), kind.concerns, Some(trouble));
+        let (promised, end) = live(directory.path(), &RunConfig { votes_alone, ..RunConfig::on(&faulty) });
         let context = format!("{}: {fault:?} at change {at} of {changes}", kind.name);
         if let (Err(error), Fault::WriteError | Fault::NoSpace) = (&end, fault) {
             let failed = faulty.failed();
@@ -477,21 +481,21 @@ fn failing(kind: Kind, fault: Fault, may: May, count: u64) {
         }
         // A failed write may or may not have reached the disk, and data cached after a failed fsync may be lost.
         if fault == Fault::PowerCut || position % 2 == 1 {
-            folder.sim.power_cut(&mut Rng::new(position));
+            directory.sim.power_cut(&mut Rng::new(position));
         }
-        let identity = identity::read(&folder.disk(), folder.path()).expect("readable");
+        let identity = identity::read(&directory.disk(), directory.path()).expect("readable");
         assert!(identity.is_some() || !promised.identity, "{context}: the identity is lost");
-        expect_kept(folder.path(), &folder.disk(), &promised, &digests, &context);
+        expect_durable(directory.path(), &directory.disk(), &promised, &digests, &context);
         assert!(faulty.changes() > at, "{context}: the run must be deterministic");
         let stopped = end.err().filter(|_| fault != Fault::PowerCut);
-        tally.note(may, stopped.as_ref(), &context);
+        outcome_counts.note(may, stopped.as_ref(), &context);
     }
-    tally.print(kind, fault);
+    outcome_counts.print(kind, fault);
 }
 
 /// Checks that a restart on a healthy disk has everything that was acknowledged, and the matching state.
-fn expect_kept(dir: &Path, disk: &Disk, promised: &Promised, digests: &[StateDigest], context: &str) {
-    let picture = match revive(dir, disk) {
+fn expect_durable(dir: &Path, disk: &Disk, promised: &DurableProgress, digests: &[StateDigest], context: &str) {
+    let picture = match restart_node(dir, disk) {
         Ok(picture) => picture,
         Err(error) => panic!("{context}: acknowledged {promised:?}, but the restart failed: {error}"),
     };
@@ -503,9 +507,9 @@ fn expect_kept(dir: &Path, disk: &Disk, promised: &Promised, digests: &[StateDig
 }
 
 #[test]
-fn a_state_that_cannot_be_written_is_told_though_nothing_is_applied() {
+fn a_state_write_failure_is_reported_while_idle() {
     let dir = tempfile::tempdir().expect("temp dir");
-    let faulty = Faulty::new(Disk::real(), CURRENT.concerns, Some(Trouble::WriteError(0)));
+    let faulty = Faulty::new(Disk::real(), CURRENT.concerns, Some(InjectedFault::WriteError(0)));
     let options = EngineOptions { disk: faulty.disk(), ..options() };
     let running = Running::open_with(dir.path(), options).expect("a new state is written asynchronously");
     let ended = running.persister.join().expect("no panic");

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use super::super::*;
 use super::disk::Faulty;
 use crate::engine::Payload;
-use crate::identity::{DataFolder, DiskId, NodeId};
+use crate::identity::{DataDir, DiskId, NodeId};
 use crate::image::PAGE_BYTES_MAX;
 use crate::log::{Done, Log, LogBounds, LogEntry, LogOptions, LogWriter, SEGMENT_BYTES_MIN};
 use crate::testing::{SimDisk, Split};
@@ -35,7 +35,7 @@ const SNAPSHOT_EVERY: u64 = 80;
 const KEPT_ENTRIES: u64 = 12;
 
 /// The time without progress after which sled is considered hung. It allows for a busy machine.
-const SILENCE_MAX: Duration = Duration::from_secs(15);
+const STALL_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The interval, in entries, between state writes.
 const STATE_EVERY: u64 = 10;
@@ -61,7 +61,7 @@ fn engine_options(disk: &Disk, log_purged: Option<Position>, writes: Writes) -> 
         // Without threads, state writes are triggered by entry count and not by time.
         sync_interval: if writes == Writes::Threads { Duration::ZERO } else { Duration::from_secs(3_600) },
         dirty_bytes_max: if writes == Writes::Alone { DIRTY_PAGES_MAX * PAGE_BYTES_MAX } else { usize::MAX },
-        persister_silence_max: SILENCE_MAX,
+        persister_stall_timeout: STALL_TIMEOUT,
         ..options()
     }
 }
@@ -118,7 +118,7 @@ pub(super) fn digests() -> Vec<StateDigest> {
 
 /// The data that a node has acknowledged as durable: entries, its vote, and a verified snapshot.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
-pub(super) struct Promised {
+pub(super) struct DurableProgress {
     pub identity: bool,
     pub entries: u64,
     pub vote: u64,
@@ -127,7 +127,7 @@ pub(super) struct Promised {
 
 /// The observable state of a node after startup and log replay.
 #[derive(Debug, PartialEq)]
-pub(super) struct Picture {
+pub(super) struct NodeState {
     pub bounds: LogBounds,
     pub vote: u64,
     pub snapshot: u64,
@@ -179,10 +179,10 @@ impl Store {
 
 impl Parts {
     pub fn open(dir: &Path, disk: &Disk, writes: Writes, mut claimed: impl FnMut()) -> Result<Self, StoreError> {
-        let mut folder = DataFolder::open(disk, dir)?;
-        folder.check(CLUSTER, NODE)?;
-        let (log, writer) = Log::open(&dir.join("log"), log_options(dir, disk, folder.identity.is_none()))?;
-        let identity = folder.claim(CLUSTER, NODE, DISK)?;
+        let mut directory = DataDir::open(disk, dir)?;
+        directory.check(CLUSTER, NODE)?;
+        let (log, writer) = Log::open(&dir.join("log"), log_options(dir, disk, directory.identity.is_none()))?;
+        let identity = directory.claim(CLUSTER, NODE, DISK)?;
         claimed();
         let options = engine_options(disk, log.bounds().purged, writes);
         let mut store = match writes {
@@ -200,11 +200,11 @@ impl Parts {
     }
 
     /// Submits a log operation and runs the writer. A failure after the callback is reported by the next operation.
-    fn wait(&mut self, ask: impl FnOnce(&Log, Done)) -> Result<(), StoreError> {
-        let (tell, told) = mpsc::sync_channel(1);
-        ask(&self.log, Box::new(move |result| drop(tell.send(result))));
+    fn wait(&mut self, submit_op: impl FnOnce(&Log, Done)) -> Result<(), StoreError> {
+        let (notify, reported) = mpsc::sync_channel(1);
+        submit_op(&self.log, Box::new(move |result| drop(notify.send(result))));
         let _ = self.writer.step();
-        told.recv().expect("every callback runs")
+        reported.recv().expect("every callback runs")
     }
 
     fn apply(&mut self, entry: &LogEntry) -> Result<(), StoreError> {
@@ -236,7 +236,7 @@ impl Parts {
         Ok(())
     }
 
-    fn live(&mut self, promised: &mut Promised, life: &Life<'_>) -> Result<(), StoreError> {
+    fn live(&mut self, promised: &mut DurableProgress, life: &RunConfig<'_>) -> Result<(), StoreError> {
         let mut next = self.log.bounds().last.map_or(0, |last| last.index.0 + 1);
         while next <= life.last {
             let end = (next + GROUP).min(life.last + 1);
@@ -263,7 +263,7 @@ impl Parts {
                 }
             }
             next = end;
-            (life.told)(promised);
+            (life.reported)(promised);
         }
         // One more operation reports any failure that occurred after the last callback.
         let vote = self.log.vote().unwrap_or_default();
@@ -289,7 +289,7 @@ impl Parts {
         self.wait(|log, done| log.save_vote(vote, done))
     }
 
-    pub fn picture(&mut self) -> Result<Picture, StoreError> {
+    pub fn picture(&mut self) -> Result<NodeState, StoreError> {
         let vote = self.log.vote().and_then(|vote| vote[..].try_into().ok()).map_or(0, u64::from_le_bytes);
         let snapshot = self.store.engine().snapshots().latest().map_or(0, |meta| meta.position.index.0);
         // Check every entry in the log, including those that recovery did not replay.
@@ -301,11 +301,11 @@ impl Parts {
             }
         }
         let facts = facts_of(self.store.engine())?;
-        Ok(Picture { bounds: self.log.bounds(), vote, snapshot, facts, disk: self.disk })
+        Ok(NodeState { bounds: self.log.bounds(), vote, snapshot, facts, disk: self.disk })
     }
 }
 
-impl Picture {
+impl NodeState {
     /// Returns the number of entries ever appended, including purged ones.
     pub fn entries(&self) -> u64 {
         self.bounds.last.map_or(0, |last| last.index.0 + 1)
@@ -317,15 +317,15 @@ impl Picture {
 }
 
 /// Starts a node, replays its log, and returns its verified state.
-pub(super) fn revive(dir: &Path, disk: &Disk) -> Result<Picture, StoreError> {
+pub(super) fn restart_node(dir: &Path, disk: &Disk) -> Result<NodeState, StoreError> {
     let mut parts = Parts::open(dir, disk, Writes::Alone, || ())?;
     parts.catch_up()?;
     parts.picture()
 }
 
 /// Runs a node until the first fault or the end of the workload. Also returns what it had acknowledged by then.
-pub(super) fn live(dir: &Path, life: &Life<'_>) -> (Promised, Result<(), StoreError>) {
-    let mut promised = Promised::default();
+pub(super) fn live(dir: &Path, life: &RunConfig<'_>) -> (DurableProgress, Result<(), StoreError>) {
+    let mut promised = DurableProgress::default();
     life.faulty.arm(!life.votes_alone);
     let opened = Parts::open(dir, &life.faulty.disk(), life.writes, || promised.identity = true);
     let result = opened.and_then(|mut parts| {
@@ -337,7 +337,7 @@ pub(super) fn live(dir: &Path, life: &Life<'_>) -> (Promised, Result<(), StoreEr
 }
 
 /// The parameters of one run of a node.
-pub(super) struct Life<'a> {
+pub(super) struct RunConfig<'a> {
     pub faulty: &'a Faulty,
     /// The disk fails only while a vote is saved.
     pub votes_alone: bool,
@@ -347,22 +347,22 @@ pub(super) struct Life<'a> {
     /// The last entry.
     pub last: u64,
     /// Called after each group with the data acknowledged so far.
-    pub told: fn(&Promised),
+    pub reported: fn(&DurableProgress),
 }
 
-impl<'a> Life<'a> {
+impl<'a> RunConfig<'a> {
     pub fn on(faulty: &'a Faulty) -> Self {
-        Self { faulty, votes_alone: false, writes: Writes::Alone, closes: false, last: ENTRIES, told: |_| () }
+        Self { faulty, votes_alone: false, writes: Writes::Alone, closes: false, last: ENTRIES, reported: |_| () }
     }
 }
 
 /// A data directory with sled's files on the real disk and all other files on a simulated disk.
-pub(super) struct Folder {
+pub(super) struct TestDir {
     pub dir: tempfile::TempDir,
     pub sim: SimDisk,
 }
 
-impl Folder {
+impl TestDir {
     pub fn new() -> Self {
         Self { dir: tempfile::tempdir().expect("temp dir"), sim: SimDisk::default() }
     }
@@ -377,22 +377,22 @@ impl Folder {
     }
 
     /// Creates a directory by running the whole workload and closing the node.
-    pub fn lived_in() -> Self {
-        let folder = Self::new();
-        folder.live_to(ENTRIES);
-        folder
+    pub fn populated() -> Self {
+        let directory = Self::new();
+        directory.run_to(ENTRIES);
+        directory
     }
 
     /// Runs the node without faults up to this entry, and closes it.
-    pub fn live_to(&self, last: u64) {
+    pub fn run_to(&self, last: u64) {
         let faulty = Faulty::new(self.disk(), |_| false, None);
-        let life = Life { last, closes: true, writes: Writes::AloneIntoOne, ..Life::on(&faulty) };
+        let life = RunConfig { last, closes: true, writes: Writes::AloneIntoOne, ..RunConfig::on(&faulty) };
         live(self.path(), &life).1.expect("no error");
     }
 
     pub fn copy(&self) -> Self {
         let dir = tempfile::tempdir().expect("temp dir");
-        transfer::copy_folder(&self.path().join("state"), &dir.path().join("state"));
+        transfer::copy_dir(&self.path().join("state"), &dir.path().join("state"));
         let sim = self.sim.copy_of(self.path(), dir.path());
         Self { dir, sim }
     }

@@ -5,9 +5,9 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use super::super::*;
-use super::disk::{Faulty, Trouble};
-use super::node::{Folder, Parts, WORKLOAD, Writes, digests};
-use super::{Fault, May, OUTCOMES, RECEIVED, Tally, names, place, spoil};
+use super::disk::{Faulty, InjectedFault};
+use super::node::{Parts, TestDir, WORKLOAD, Writes, digests};
+use super::{AllowedOutcome, Fault, OUTCOMES, OutcomeCounts, RECEIVED, corrupt_bytes, names, pick_offset};
 use crate::file::Access;
 use counterfoil_rng::Rng;
 
@@ -20,7 +20,7 @@ const SENT: u64 = 159;
 /// A sending node and a lagging receiver.
 struct Scene {
     sender: Running,
-    behind: Folder,
+    behind: TestDir,
     digests: Vec<StateDigest>,
     _dir: tempfile::TempDir,
 }
@@ -31,34 +31,34 @@ impl Scene {
         let mut sender = Running::open(dir.path()).expect("opens");
         sender.apply_to(WORKLOAD, SENT).expect("applied");
         sender.engine.write_snapshot().expect("written");
-        let behind = Folder::new();
-        behind.live_to(HAS);
+        let behind = TestDir::new();
+        behind.run_to(HAS);
         Self { sender, behind, digests: digests(), _dir: dir }
     }
 
-    /// Transfers and installs the snapshot. `spoil` runs on the received files before they are verified.
-    fn receive(&self, folder: &Folder, faulty: &Faulty, spoil: impl FnOnce()) -> Result<(), StoreError> {
+    /// Transfers and installs the snapshot. `corrupt_bytes` runs on the received files before they are verified.
+    fn receive(&self, directory: &TestDir, faulty: &Faulty, corrupt_bytes: impl FnOnce()) -> Result<(), StoreError> {
         faulty.arm(false);
-        let mut parts = Parts::open(folder.path(), &faulty.disk(), Writes::Alone, || ())?;
+        let mut parts = Parts::open(directory.path(), &faulty.disk(), Writes::Alone, || ())?;
         parts.catch_up()?;
         faulty.arm(true);
-        parts.receive(&self.sender.engine, spoil)
+        parts.receive(&self.sender.engine, corrupt_bytes)
     }
 
     /// Returns the names and byte ranges of the incoming files.
     fn files(&self) -> Vec<(PathBuf, Range<usize>)> {
-        let folder = self.behind.copy();
-        let faulty = Faulty::new(folder.disk(), RECEIVED.concerns, None);
+        let directory = self.behind.copy();
+        let faulty = Faulty::new(directory.disk(), RECEIVED.concerns, None);
         let mut found = Vec::new();
-        self.receive(&folder, &faulty, || found = folder.files(RECEIVED.concerns)).expect("no error");
+        self.receive(&directory, &faulty, || found = directory.files(RECEIVED.concerns)).expect("no error");
         let name = |path: PathBuf| path.file_name().expect("a name").into();
         found.into_iter().map(|(path, bytes)| (name(path), 0..bytes.len())).collect()
     }
 
     /// Checks that a restart finds either the old or the new state, and the new one if the install succeeded. Also
     /// checks that a failed transfer can be retried.
-    fn expect_whole(&self, folder: &Folder, installed: bool, context: &str) {
-        let open = || Parts::open(folder.path(), &folder.disk(), Writes::Alone, || ());
+    fn expect_consistent(&self, directory: &TestDir, installed: bool, context: &str) {
+        let open = || Parts::open(directory.path(), &directory.disk(), Writes::Alone, || ());
         let mut parts = open().unwrap_or_else(|error| panic!("{context}: the restart failed: {error}"));
         parts.catch_up().unwrap_or_else(|error| panic!("{context}: the log: {error}"));
         let mut digest = || parts.picture().unwrap_or_else(|error| panic!("{context}: {error}")).digest();
@@ -78,70 +78,70 @@ impl Scene {
 }
 
 /// Corrupts the received files before verification, at offsets spread over all of them.
-pub(super) fn damaged(fault: Fault, may: May, count: u64) {
+pub(super) fn damaged(fault: Fault, may: AllowedOutcome, count: u64) {
     let scene = Scene::new();
     let files = scene.files();
-    let mut tally = Tally::default();
+    let mut outcome_counts = OutcomeCounts::default();
     for position in 0..count {
-        let folder = scene.behind.copy();
-        let (name, at) = place(&files, position as usize, count as usize);
-        let path = folder.path().join("snapshots").join(name);
-        let trouble = (fault == Fault::ReadError).then(|| Trouble::Unreadable(path.clone(), at as u64));
-        let faulty = Faulty::new(folder.disk(), RECEIVED.concerns, trouble);
-        let end = scene.receive(&folder, &faulty, || {
+        let directory = scene.behind.copy();
+        let (name, at) = pick_offset(&files, position as usize, count as usize);
+        let path = directory.path().join("snapshots").join(name);
+        let trouble = (fault == Fault::ReadError).then(|| InjectedFault::Unreadable(path.clone(), at as u64));
+        let faulty = Faulty::new(directory.disk(), RECEIVED.concerns, trouble);
+        let end = scene.receive(&directory, &faulty, || {
             if fault != Fault::ReadError {
-                overwrite(&folder, &path, |bytes| spoil(bytes, at, fault, position));
+                overwrite(&directory, &path, |bytes| corrupt_bytes(bytes, at, fault, position));
             }
         });
         let context = format!("{}: {fault:?} at byte {at} of {}", RECEIVED.name, path.display());
         if let Err(error) = &end {
             assert!(names(error, &path), "{context}: the error does not name the file: {error}");
         }
-        scene.expect_whole(&folder, end.is_ok(), &context);
-        tally.note(may, end.as_ref().err(), &context);
+        scene.expect_consistent(&directory, end.is_ok(), &context);
+        outcome_counts.note(may, end.as_ref().err(), &context);
     }
-    tally.print(RECEIVED, fault);
+    outcome_counts.print(RECEIVED, fault);
 }
 
 /// Modifies a file in place, so that open handles see the change.
-fn overwrite(folder: &Folder, path: &Path, change: impl FnOnce(&mut Vec<u8>)) {
-    let mut bytes = folder.sim.content(path).expect("the file");
+fn overwrite(directory: &TestDir, path: &Path, change: impl FnOnce(&mut Vec<u8>)) {
+    let mut bytes = directory.sim.content(path).expect("the file");
     change(&mut bytes);
-    let file = folder.disk().open(path, Access::Write).expect("opens");
+    let file = directory.disk().open(path, Access::Write).expect("opens");
     file.set_len(bytes.len() as u64).expect("truncated");
     file.write_at(&bytes, 0).expect("written");
 }
 
 /// Receives on a disk that fails at the n-th change to the incoming files, then restarts on a healthy disk.
-pub(super) fn failing(fault: Fault, may: May, count: u64) {
+pub(super) fn failing(fault: Fault, may: AllowedOutcome, count: u64) {
     let scene = Scene::new();
     let sound = scene.behind.copy();
     let counting = Faulty::new(sound.disk(), RECEIVED.concerns, None);
     scene.receive(&sound, &counting, || ()).expect("no error");
     let changes = counting.changes();
     let count = count.min(changes * if fault == Fault::PowerCut { OUTCOMES } else { 2 });
-    let mut tally = Tally::default();
+    let mut outcome_counts = OutcomeCounts::default();
     for position in 0..count {
         let at = changes * position / count;
-        let folder = scene.behind.copy();
+        let directory = scene.behind.copy();
         let trouble = match fault {
-            Fault::WriteError => Trouble::WriteError(at),
-            Fault::NoSpace => Trouble::NoSpace(at),
-            _ => Trouble::PowerCut(at, folder.sim.clone()),
+            Fault::WriteError => InjectedFault::WriteError(at),
+            Fault::NoSpace => InjectedFault::NoSpace(at),
+            _ => InjectedFault::PowerCut(at, directory.sim.clone()),
         };
-        let faulty = Faulty::new(folder.disk(), RECEIVED.concerns, Some(trouble));
-        let end = scene.receive(&folder, &faulty, || ());
+        let faulty = Faulty::new(directory.disk(), RECEIVED.concerns, Some(trouble));
+        let end = scene.receive(&directory, &faulty, || ());
         let context = format!("{}: {fault:?} at change {at} of {changes}", RECEIVED.name);
         if let (Err(error), Fault::WriteError | Fault::NoSpace) = (&end, fault) {
             let failed = faulty.failed();
             assert!(failed.iter().any(|file| names(error, file)), "{context}: {error} names none of {failed:?}");
         }
         if fault == Fault::PowerCut || position % 2 == 1 {
-            folder.sim.power_cut(&mut Rng::new(position));
+            directory.sim.power_cut(&mut Rng::new(position));
         }
-        scene.expect_whole(&folder, end.is_ok(), &context);
+        scene.expect_consistent(&directory, end.is_ok(), &context);
         let stopped = end.err().filter(|_| fault != Fault::PowerCut);
-        tally.note(may, stopped.as_ref(), &context);
+        outcome_counts.note(may, stopped.as_ref(), &context);
     }
-    tally.print(RECEIVED, fault);
+    outcome_counts.print(RECEIVED, fault);
 }

@@ -56,7 +56,7 @@ fn failure(call: Call, file: RawFd) -> Option<Errno> {
     (counted && CALLS.fetch_add(1, Ordering::SeqCst) >= plan.from).then_some(error)
 }
 
-fn refuse(error: Errno) -> ssize_t {
+fn fail_call(error: Errno) -> ssize_t {
     error.set();
     -1
 }
@@ -65,14 +65,14 @@ fn refuse(error: Errno) -> ssize_t {
 #[unsafe(no_mangle)]
 extern "C" fn pread64(file: c_int, buffer: *mut c_void, bytes: size_t, offset: off64_t) -> ssize_t {
     // SAFETY: the caller upholds the contract of the system call.
-    failure(Call::Read, file).map_or_else(|| unsafe { libc::pread(file, buffer, bytes, offset) }, refuse)
+    failure(Call::Read, file).map_or_else(|| unsafe { libc::pread(file, buffer, bytes, offset) }, fail_call)
 }
 
 // SAFETY: as above.
 #[unsafe(no_mangle)]
 extern "C" fn pwrite64(file: c_int, buffer: *const c_void, bytes: size_t, offset: off64_t) -> ssize_t {
     // SAFETY: as above.
-    failure(Call::Write, file).map_or_else(|| unsafe { libc::pwrite(file, buffer, bytes, offset) }, refuse)
+    failure(Call::Write, file).map_or_else(|| unsafe { libc::pwrite(file, buffer, bytes, offset) }, fail_call)
 }
 
 // SAFETY: as above.
@@ -80,7 +80,7 @@ extern "C" fn pwrite64(file: c_int, buffer: *const c_void, bytes: size_t, offset
 extern "C" fn ftruncate64(file: c_int, bytes: off64_t) -> c_int {
     // SAFETY: as above.
     let cut = || unsafe { libc::ftruncate(file, bytes) } as ssize_t;
-    failure(Call::Write, file).map_or_else(cut, refuse) as c_int
+    failure(Call::Write, file).map_or_else(cut, fail_call) as c_int
 }
 
 // SAFETY: as above.
@@ -97,5 +97,5 @@ extern "C" fn fsync(file: c_int) -> c_int {
 
 fn sync(number: c_long, file: c_int) -> c_int {
     // SAFETY: both system calls take only a file descriptor.
-    failure(Call::Sync, file).map_or_else(|| unsafe { libc::syscall(number, file) } as ssize_t, refuse) as c_int
+    failure(Call::Sync, file).map_or_else(|| unsafe { libc::syscall(number, file) } as ssize_t, fail_call) as c_int
 }

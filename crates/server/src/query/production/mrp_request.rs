@@ -11,7 +11,9 @@ use crate::limits::{
 use counterfoil_core::production::mrp::{
     Advice, Bucket, Buckets, Cause, Downward, Need, OrderIndex, Origin, Pegging, Scheduling, Share, SupplyIndex,
 };
-use counterfoil_core::production::{Asker, Coming, OrderAdvice, Procurement, Question, Requirements};
+use counterfoil_core::production::{
+    DemandSource, OrderAdvice, Procurement, ReceiptSource, Requirements, RequirementsQuery,
+};
 use counterfoil_core::types::{AssetId, BomVersion, Day, PlanId, PlantId};
 use counterfoil_proto::convert::planning::{demand_line, plan};
 use counterfoil_proto::convert::production::list;
@@ -23,11 +25,11 @@ type Checked<T> = Result<T, Invalid>;
 
 /// A validated requirements request.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Asked {
+pub struct MrpRequest {
     /// The plant, or `None` to use the draft plan's plant.
     pub plant: Option<PlantId>,
     /// The calculation's parameters, apart from the plant.
-    question: Question,
+    question: RequirementsQuery,
     /// The content of the response.
     pub view: View,
 }
@@ -42,7 +44,7 @@ pub struct View {
     parts: Vec<pb::RequirementsPart>,
 }
 
-impl Asked {
+impl MrpRequest {
     /// Returns the draft plan whose demand is included.
     #[must_use]
     pub const fn draft(&self) -> Option<PlanId> {
@@ -51,8 +53,8 @@ impl Asked {
 
     /// Returns the calculation's parameters for a plant.
     #[must_use]
-    pub fn question(&self, plant: PlantId) -> Question {
-        Question { plant, ..self.question.clone() }
+    pub fn question(&self, plant: PlantId) -> RequirementsQuery {
+        RequirementsQuery { plant, ..self.question.clone() }
     }
 }
 
@@ -60,7 +62,7 @@ impl Asked {
 ///
 /// # Errors
 /// Returns [`Invalid`] for the first invalid field.
-pub fn asked(wire: &pb::GetRequirementsRequest) -> Checked<Asked> {
+pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
     let draft = if wire.plan_id == 0 { None } else { Some(plan(wire.plan_id)?) };
     let of_plant = if wire.plant_id == 0 && draft.is_some() { None } else { Some(plant(wire.plant_id)?) };
     let days = request::size(wire.bucket_days, "bucket_days", BUCKET_DAYS_DEFAULT, BUCKET_DAYS_MAX)?;
@@ -80,14 +82,14 @@ pub fn asked(wire: &pb::GetRequirementsRequest) -> Checked<Asked> {
     // The load needs one more bound, because its last bucket is closed while the other last buckets are open-ended.
     let bounds =
         Buckets::regular(planning_date, days as u32, count as u32 + u32::from(is_scheduled)).ok_or_else(no_days)?;
-    let question = Question {
+    let question = RequirementsQuery {
         draft,
         what_if: list(&wire.what_if, WHAT_IF_MAX, "what_if", demand_line)?,
         versions: list(&wire.versions, WHAT_IF_MAX, "versions", version)?,
         expedited: wire.expedited,
         substituted: wire.substituted,
         scheduling: is_scheduled.then(|| Scheduling { bounds: bounds.starts().to_vec(), ahead_days: wire.ahead_days }),
-        ..Question::new(of_plant.unwrap_or(PlantId(0)), planning_date)
+        ..RequirementsQuery::new(of_plant.unwrap_or(PlantId(0)), planning_date)
     };
     let view = View {
         buckets: Buckets::regular(planning_date, days as u32, count as u32).ok_or_else(no_days)?,
@@ -95,7 +97,7 @@ pub fn asked(wire: &pb::GetRequirementsRequest) -> Checked<Asked> {
         pegs_max: request::size(wire.pegs_max, "pegs_max", PEGS_DEFAULT, PEGS_MAX)?,
         parts,
     };
-    Ok(Asked { plant: of_plant, question, view })
+    Ok(MrpRequest { plant: of_plant, question, view })
 }
 
 /// Converts calculated requirements to a response. This can be slow.
@@ -107,7 +109,7 @@ pub fn answer(found: &Requirements, plant: PlantId, view: &View) -> pb::GetRequi
         computed_at: found.computed_at.0,
         ..Default::default()
     };
-    let mut shown = Shown { found, view, pegging: OnceCell::new(), pegs_left: REQUIREMENT_PEGS_MAX };
+    let mut shown = ResponseWriter { found, view, pegging: OnceCell::new(), pegs_left: REQUIREMENT_PEGS_MAX };
     if view.has(pb::RequirementsPart::Items) {
         shown.add_items(&mut answer);
     }
@@ -152,7 +154,7 @@ impl View {
 }
 
 /// Builds a response from calculated requirements.
-struct Shown<'a> {
+struct ResponseWriter<'a> {
     found: &'a Requirements,
     view: &'a View,
     /// Computed lazily, because pegging takes longer than the calculation itself.
@@ -160,7 +162,7 @@ struct Shown<'a> {
     pegs_left: usize,
 }
 
-impl<'a> Shown<'a> {
+impl<'a> ResponseWriter<'a> {
     fn pegging(&self) -> &Pegging<'a> {
         self.pegging.get_or_init(|| self.found.plan.pegging(self.view.pegs_max))
     }
@@ -278,12 +280,14 @@ impl<'a> Shown<'a> {
     fn peg(&self, cause: Cause, quantity: u64) -> pb::RequirementPeg {
         use pb::requirement_peg::Cause as Wire;
         let cause = match cause {
-            Cause::Demand(demand) => self.found.askers.get(demand as usize).map(|asker| match *asker {
-                Asker::WorkOrder(order) => Wire::WorkOrderId(order.0),
-                Asker::Line(plan, line) => Wire::PlanLine(pb::PlanLine { plan_id: plan.0, line_id: line.0 }),
-                Asker::WhatIf(line) => Wire::WhatIfLineId(line.0),
-                Asker::Transfer(purchase) => Wire::TransferPurchaseId(purchase.0),
-            }),
+            Cause::Demand(demand) => {
+                self.found.demand_sources.get(demand as usize).map(|demand_source| match *demand_source {
+                    DemandSource::WorkOrder(order) => Wire::WorkOrderId(order.0),
+                    DemandSource::Line(plan, line) => Wire::PlanLine(pb::PlanLine { plan_id: plan.0, line_id: line.0 }),
+                    DemandSource::WhatIf(line) => Wire::WhatIfLineId(line.0),
+                    DemandSource::Transfer(purchase) => Wire::TransferPurchaseId(purchase.0),
+                })
+            }
             Cause::SafetyStock(item) => Some(Wire::SafetyStockItemId(item.0)),
             Cause::LotRule(item) => Some(Wire::LotRuleItemId(item.0)),
             Cause::Others => None,
@@ -299,11 +303,11 @@ impl<'a> Shown<'a> {
                 answer.shortages_truncated = true;
                 return;
             }
-            let asked = promise.demand;
+            let mrp_request = promise.demand;
             answer.shortages.push(pb::DemandShortage {
-                demand: Some(self.peg(Cause::Demand(demand as u32), asked.quantity.0)),
-                item_id: asked.item.0,
-                due_day: asked.due.0,
+                demand: Some(self.peg(Cause::Demand(demand as u32), mrp_request.quantity.0)),
+                item_id: mrp_request.item.0,
+                due_day: mrp_request.due.0,
                 short: promise.short().0,
                 feasible_day: promise.feasible.0,
                 waits_for_item_ids: self.waits_for(&downward, demand),
@@ -321,8 +325,8 @@ fn advised(it: &OrderAdvice) -> pb::OrderAdvice {
     use pb::order_advice::{Advice as Wire, Order};
     pb::OrderAdvice {
         order: Some(match it.order {
-            Coming::WorkOrder(id) => Order::WorkOrderId(id.0),
-            Coming::Purchase(id) => Order::PurchaseId(id.0),
+            ReceiptSource::WorkOrder(id) => Order::WorkOrderId(id.0),
+            ReceiptSource::Purchase(id) => Order::PurchaseId(id.0),
         }),
         item_id: it.item.0,
         quantity: it.quantity.0,
@@ -346,7 +350,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_question_names_the_field_that_is_wrong() {
+    fn invalid_request_names_the_field() {
         let good = pb::GetRequirementsRequest { plant_id: 1, ..Default::default() };
         let line = |quantity| pb::DemandLine { line_id: 1, product_id: 2, quantity, due_day: 3, delivered: 0 };
         let cases = [
@@ -365,17 +369,20 @@ mod tests {
             (pb::GetRequirementsRequest { parts: vec![0], ..good.clone() }, "parts", Reason::UnknownValue),
         ];
         for (wire, field, reason) in cases {
-            let invalid = asked(&wire).expect_err(field);
+            let invalid = mrp_request(&wire).expect_err(field);
             assert_eq!((invalid.field.as_str(), invalid.reason), (field, reason), "{invalid}");
         }
     }
 
     #[test]
-    fn a_plan_knows_its_plant() {
+    fn plant_is_optional_with_a_plan() {
         let wire = pb::GetRequirementsRequest { plan_id: 7, planning_day: 3, ..Default::default() };
-        let found = asked(&wire).expect("valid request");
+        let found = mrp_request(&wire).expect("valid request");
         assert_eq!((found.plant, found.draft()), (None, Some(PlanId(7))));
         let question = found.question(PlantId(4));
-        assert_eq!(question, Question { draft: Some(PlanId(7)), ..Question::new(PlantId(4), Day(3)) });
+        assert_eq!(
+            question,
+            RequirementsQuery { draft: Some(PlanId(7)), ..RequirementsQuery::new(PlantId(4), Day(3)) }
+        );
     }
 }

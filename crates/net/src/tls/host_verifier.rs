@@ -19,15 +19,15 @@ pub type Hosts = dyn Fn() -> Option<Vec<String>> + Send + Sync;
 
 /// The hosts allowed in the certificates of incoming connections. Any host is allowed until this is set.
 #[derive(Clone, Default)]
-pub(super) struct Admitted(Arc<OnceLock<Box<Hosts>>>);
+pub(super) struct AllowedHosts(Arc<OnceLock<Box<Hosts>>>);
 
-impl fmt::Debug for Admitted {
+impl fmt::Debug for AllowedHosts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Admitted").field("set", &self.0.get().is_some()).finish()
     }
 }
 
-impl Admitted {
+impl AllowedHosts {
     pub fn set(&self, hosts: Box<Hosts>) {
         // Only the first call has an effect: a port serves one kind of peer.
         let _ = self.0.set(hosts);
@@ -37,7 +37,7 @@ impl Admitted {
 /// The error for a certificate that has a trusted CA but no allowed host.
 #[derive(Debug, thiserror::Error)]
 #[error("the certificate is not valid for the host of any cluster member")]
-struct Stranger;
+struct UnknownHostError;
 
 /// Returns whether a certificate is valid for `host`.
 pub(super) fn is_for(certificate: &CertificateDer<'_>, host: &str) -> bool {
@@ -48,13 +48,13 @@ pub(super) fn is_for(certificate: &CertificateDer<'_>, host: &str) -> bool {
 
 /// Verifies the certificate chain, then the host name.
 #[derive(Debug)]
-pub(super) struct Named {
+pub(super) struct HostVerifier {
     pub chain: Arc<dyn ClientCertVerifier>,
-    pub admitted: Admitted,
+    pub allowed_hosts: AllowedHosts,
     pub is_mandatory: bool,
 }
 
-impl ClientCertVerifier for Named {
+impl ClientCertVerifier for HostVerifier {
     fn client_auth_mandatory(&self) -> bool {
         self.is_mandatory
     }
@@ -70,9 +70,9 @@ impl ClientCertVerifier for Named {
         now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
         let verified = self.chain.verify_client_cert(end_entity, intermediates, now)?;
-        let hosts = self.admitted.0.get().and_then(|hosts| hosts());
+        let hosts = self.allowed_hosts.0.get().and_then(|hosts| hosts());
         if hosts.is_some_and(|hosts| !hosts.iter().any(|host| is_for(end_entity, host))) {
-            return Err(CertificateError::Other(OtherError(Arc::new(Stranger))).into());
+            return Err(CertificateError::Other(OtherError(Arc::new(UnknownHostError))).into());
         }
         Ok(verified)
     }

@@ -15,30 +15,31 @@ use super::work_orders::OpenOrder;
 
 impl Model {
     /// Returns whether a movement is a write-off from a non-issuer account.
-    pub(super) fn finds_gone(&self, moved: &StockMoved) -> bool {
-        let says = [StockMoveKind::Adjustment, StockMoveKind::Count, StockMoveKind::Scrap].contains(&moved.kind);
-        self.level >= 2 && says && !self.accounts.get(&moved.from).is_some_and(|account| account.issuer)
+    pub(super) fn is_write_off(&self, moved: &StockMoved) -> bool {
+        let is_loss = [StockMoveKind::Adjustment, StockMoveKind::Count, StockMoveKind::Scrap].contains(&moved.kind);
+        self.level >= 2 && is_loss && !self.accounts.get(&moved.from).is_some_and(|account| account.issuer)
     }
 
     /// Rejects a write-off of more than the account has.
-    pub(super) fn check_there(&self, moved: &StockMoved, no: &mut Vec<Rejection>) {
+    pub(super) fn check_on_hand(&self, moved: &StockMoved, rejections: &mut Vec<Rejection>) {
         let balance = self.balance(moved.from, moved.asset);
         let gone = balance.posted + balance.credit >= moved.quantity.0.into();
-        no.extend((!gone).then_some(Rejection::InsufficientAvailable));
+        rejections.extend((!gone).then_some(Rejection::InsufficientAvailable));
     }
 
     /// Takes the written-off quantity from reservations: first work orders, latest start first; then orders and
     /// transfers, newest first.
-    pub(super) fn give_up(&mut self, body: &Body, events: &mut Vec<EventBody>) {
+    pub(super) fn release_for_write_off(&mut self, body: &Body, events: &mut Vec<EventBody>) {
         let moved = self.stock_move(body);
-        if moved.quantity.0 == 0 || !self.finds_gone(&moved) {
+        if moved.quantity.0 == 0 || !self.is_write_off(&moved) {
             return;
         }
         let StockMoved { from, asset, quantity, lot, .. } = moved;
         let balance = self.balance(from, asset);
         // Blocked stock is written off last and is never reserved.
-        let is_bad = lot.is_some_and(|number| self.is_bad(asset, number)) && self.plant_of(from).is_some();
-        let usable = balance.posted + balance.credit - if is_bad { 0 } else { self.blocked(from, asset) };
+        let is_blocked_lot =
+            lot.is_some_and(|number| self.is_blocked_lot(asset, number)) && self.plant_of(from).is_some();
+        let usable = balance.posted + balance.credit - if is_blocked_lot { 0 } else { self.blocked(from, asset) };
         let gone = i128::from(quantity.0).min(usable);
         self.lose_holds(from, asset, gone - (usable - balance.reserved).max(0), events);
     }

@@ -11,29 +11,29 @@ use counterfoil_client::{Client, ClientError, api, id_to_bytes};
 use counterfoil_core::types::CommandId;
 use counterfoil_rng::Rng;
 
-use crate::workload::{Notes, client};
+use crate::workload::{SharedState, client};
 
 /// The administrator's host name, which is also its principal name.
-pub const WARDEN: &str = "warden";
+pub const ADMINISTRATOR: &str = "warden";
 
 /// The maximum interval between two suspensions, in milliseconds.
 const PAUSE_MS_MAX: u64 = 4_000;
 /// The maximum duration of a suspension, in milliseconds.
 const SUSPENDED_MS_MAX: u64 = 1_500;
 /// The retry interval.
-const ASK_EVERY: Duration = Duration::from_millis(200);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The other principals that send requests to the cluster.
 const OTHERS: [&str; 2] = ["operator", "auditor"];
 
-struct Warden {
+struct Administrator {
     client: Client,
     last_id: u128,
 }
 
-impl Warden {
+impl Administrator {
     /// Retries a command until it is applied.
-    async fn insist(&mut self, body: Body) -> turmoil::Result {
+    async fn retry_until_ok(&mut self, body: Body) -> turmoil::Result {
         self.last_id += 1;
         // Count down from the maximum to avoid the clients' ids, which start with the client number.
         let id = id_to_bytes(CommandId(u128::MAX - self.last_id));
@@ -43,7 +43,7 @@ impl Warden {
                 Ok(result) if result.rejection == 0 => return Ok(()),
                 Ok(result) => return Err(format!("admin command rejected: {:?}", result.rejection()).into()),
                 // All requests are denied until the cluster has formed.
-                Err(ClientError::Refused(_) | ClientError::Deadline { .. }) => tokio::time::sleep(ASK_EVERY).await,
+                Err(ClientError::Refused(_) | ClientError::Deadline { .. }) => tokio::time::sleep(RETRY_INTERVAL).await,
                 Err(error) => return Err(error.into()),
             }
         }
@@ -54,14 +54,16 @@ impl Warden {
 ///
 /// # Errors
 /// Returns an error if a command is rejected, or on an unexpected client error.
-pub async fn guard(notes: Arc<Notes>, nodes: u64, clients: u64, seed: u64) -> turmoil::Result {
+pub async fn run_administrator(notes: Arc<SharedState>, nodes: u64, clients: u64, seed: u64) -> turmoil::Result {
     let client = client(&(1..=nodes).collect::<Vec<_>>())?;
-    let (mut warden, mut random) = (Warden { client, last_id: 0 }, Rng::new(seed));
+    let (mut warden, mut random) = (Administrator { client, last_id: 0 }, Rng::new(seed));
     let names = (1..=clients).map(|number| format!("client{number}")).chain(OTHERS.map(str::to_owned));
     for principal in names {
         for role in [api::Role::Trader, api::Role::Operator] {
             let right = Some(api::Right { role: role.into(), over: Some(api::right::Over::Everything(true)) });
-            warden.insist(Body::SetRole(api::SetRole { principal: principal.clone(), right, granted: true })).await?;
+            warden
+                .retry_until_ok(Body::SetRole(api::SetRole { principal: principal.clone(), right, granted: true }))
+                .await?;
         }
     }
     notes.admit();
@@ -73,7 +75,7 @@ pub async fn guard(notes: Arc<Notes>, nodes: u64, clients: u64, seed: u64) -> tu
         number = if number == clients { 2 } else { number + 1 };
         for suspended in [true, false] {
             let principal = format!("client{number}");
-            warden.insist(Body::SuspendPrincipal(api::SuspendPrincipal { principal, suspended })).await?;
+            warden.retry_until_ok(Body::SuspendPrincipal(api::SuspendPrincipal { principal, suspended })).await?;
             pause(if suspended { SUSPENDED_MS_MAX } else { 1 }).await;
         }
     }
@@ -83,25 +85,25 @@ pub async fn guard(notes: Arc<Notes>, nodes: u64, clients: u64, seed: u64) -> tu
 
 /// Checks that no command of a suspended client was applied. Returns the violations.
 pub fn check_suspended(records: &[api::Record]) -> Vec<String> {
-    let (mut suspended, mut names, mut wrong) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
+    let (mut suspended, mut names, mut problems) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
     for record in records {
         let sequence = record.position.unwrap_or_default().sequence;
-        let is_refused =
+        let is_rejected =
             matches!(record.events.first().and_then(|event| event.body.as_ref()), Some(Event::Rejected(_)));
-        if suspended.contains(&record.principal_id) && !is_refused {
+        if suspended.contains(&record.principal_id) && !is_rejected {
             let name = names.get(&record.principal_id).cloned().unwrap_or_default();
-            wrong.push(format!("a command of the suspended principal {name} was applied at sequence {sequence}"));
+            problems.push(format!("a command of the suspended principal {name} was applied at sequence {sequence}"));
         }
         for event in &record.events {
-            if let Some(Event::PrincipalSuspended(told)) = &event.body {
-                names.insert(told.principal_id, told.principal.clone());
-                if told.suspended {
-                    suspended.insert(told.principal_id);
+            if let Some(Event::PrincipalSuspended(suspension)) = &event.body {
+                names.insert(suspension.principal_id, suspension.principal.clone());
+                if suspension.suspended {
+                    suspended.insert(suspension.principal_id);
                 } else {
-                    suspended.remove(&told.principal_id);
+                    suspended.remove(&suspension.principal_id);
                 }
             }
         }
     }
-    wrong
+    problems
 }

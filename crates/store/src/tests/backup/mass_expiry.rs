@@ -5,7 +5,7 @@ use super::*;
 use counterfoil_core::types::Term;
 
 #[test]
-fn what_ended_at_once_is_restored_and_compared() {
+fn a_mass_expiry_is_restored_and_compared() {
     let entry = |index, time, commands| Entry {
         position: Position { term: Term(1), index: LogIndex(index) },
         proposal: Some(Proposal::new(time, commands).to_bytes().into()),

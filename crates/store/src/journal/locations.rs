@@ -9,7 +9,7 @@ use counterfoil_core::types::{Sequence, Timestamp};
 record! {
     /// The location of a written block within its segment. The block number determines the segment.
     #[derive(Copy, Default)]
-    pub(super) struct BlockPlace {
+    pub(super) struct BlockLocation {
         pub first: Sequence,
         pub first_time: Timestamp,
         pub offset: u64,
@@ -18,7 +18,7 @@ record! {
     }
 }
 
-impl BlockPlace {
+impl BlockLocation {
     /// Returns the location of the block whose header is at `offset`.
     pub(super) fn of(header: &BlockHeader, offset: u64) -> Self {
         Self { first: header.first, first_time: header.first_time, offset, len: header.disk_bytes() as u32 }
@@ -27,30 +27,30 @@ impl BlockPlace {
 
 /// The block locations held in memory.
 #[derive(Debug, Default)]
-pub(super) struct Places {
+pub(super) struct BlockLocations {
     /// The first block of each full segment.
-    full: Vec<BlockPlace>,
+    full: Vec<BlockLocation>,
     /// The blocks after the last full segment.
-    rest: Vec<BlockPlace>,
+    rest: Vec<BlockLocation>,
 }
 
 /// The result of an in-memory block lookup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Known {
+pub(super) enum BlockLookup {
     /// The block's number and location.
-    Block(u64, BlockPlace),
+    Block(u64, BlockLocation),
     /// The block is in the full segment with this number.
     Segment(u64),
 }
 
-impl Places {
+impl BlockLocations {
     /// Adds a full segment, given its first block.
-    pub(super) fn push_segment(&mut self, first: BlockPlace) {
+    pub(super) fn push_segment(&mut self, first: BlockLocation) {
         self.full.push(first);
     }
 
     /// Adds the next block.
-    pub(super) fn push(&mut self, block: BlockPlace) {
+    pub(super) fn push(&mut self, block: BlockLocation) {
         self.rest.push(block);
         if self.rest.len() as u64 == BLOCKS_PER_SEGMENT {
             self.full.push(self.rest[0]);
@@ -60,24 +60,27 @@ impl Places {
 
     /// If `next` fills its segment, returns all of that segment's blocks. Write them to the block index before
     /// [adding](Self::push) `next`, or a reader would fall back to scanning the headers.
-    pub(super) fn filled_by(&self, next: BlockPlace) -> Option<Vec<BlockPlace>> {
+    pub(super) fn filled_by(&self, next: BlockLocation) -> Option<Vec<BlockLocation>> {
         let fills = self.rest.len() as u64 + 1 == BLOCKS_PER_SEGMENT;
         fills.then(|| [&self.rest[..], &[next]].concat())
     }
 
-    /// Finds the last block that satisfies `begun`, which must hold for a prefix of the blocks.
-    pub(super) fn last_begun(&self, begun: impl Fn(&BlockPlace) -> bool) -> Option<Known> {
-        if let Some(index) = last_begun(&self.rest, &begun) {
+    /// Finds the last block that satisfies `is_at_or_before`, which must hold for a prefix of the blocks.
+    pub(super) fn last_matching(&self, is_at_or_before: impl Fn(&BlockLocation) -> bool) -> Option<BlockLookup> {
+        if let Some(index) = last_matching(&self.rest, &is_at_or_before) {
             let number = self.full.len() as u64 * BLOCKS_PER_SEGMENT + index as u64;
-            return Some(Known::Block(number, self.rest[index]));
+            return Some(BlockLookup::Block(number, self.rest[index]));
         }
-        last_begun(&self.full, &begun).map(|segment| Known::Segment(segment as u64))
+        last_matching(&self.full, &is_at_or_before).map(|segment| BlockLookup::Segment(segment as u64))
     }
 }
 
-/// Returns the index of the last block that satisfies `begun`, which must hold for a prefix of the blocks.
-pub(super) fn last_begun(blocks: &[BlockPlace], begun: impl Fn(&BlockPlace) -> bool) -> Option<usize> {
-    blocks.partition_point(begun).checked_sub(1)
+/// Returns the index of the last block that satisfies `is_at_or_before`, which must hold for a prefix of the blocks.
+pub(super) fn last_matching(
+    blocks: &[BlockLocation],
+    is_at_or_before: impl Fn(&BlockLocation) -> bool,
+) -> Option<usize> {
+    blocks.partition_point(is_at_or_before).checked_sub(1)
 }
 
 #[cfg(test)]
@@ -85,10 +88,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_block_is_found_here_or_in_its_segment() {
-        let mut places = Places::default();
-        let block =
-            |number: u64| BlockPlace { first: Sequence(number * 10 + 1), offset: number, ..BlockPlace::default() };
+    fn a_block_is_located_in_memory_or_by_segment() {
+        let mut places = BlockLocations::default();
+        let block = |number: u64| BlockLocation {
+            first: Sequence(number * 10 + 1),
+            offset: number,
+            ..BlockLocation::default()
+        };
         for number in 0..2 * BLOCKS_PER_SEGMENT + 3 {
             let filled = places.filled_by(block(number));
             assert_eq!(filled.is_some(), (number + 1).is_multiple_of(BLOCKS_PER_SEGMENT), "block {number}");
@@ -100,11 +106,12 @@ mod tests {
             for asked in [0, BLOCKS_PER_SEGMENT - 1, BLOCKS_PER_SEGMENT, number] {
                 let segment = asked / BLOCKS_PER_SEGMENT;
                 let is_full = segment < (number + 1) / BLOCKS_PER_SEGMENT;
-                let expected = if is_full { Known::Segment(segment) } else { Known::Block(asked, block(asked)) };
-                let found = places.last_begun(|place| place.first <= Sequence(asked * 10 + 5));
+                let expected =
+                    if is_full { BlockLookup::Segment(segment) } else { BlockLookup::Block(asked, block(asked)) };
+                let found = places.last_matching(|place| place.first <= Sequence(asked * 10 + 5));
                 assert!(asked > number || found == Some(expected), "block {asked} of {number}: {found:?}");
             }
         }
-        assert_eq!(places.last_begun(|place| place.first <= Sequence(0)), None);
+        assert_eq!(places.last_matching(|place| place.first <= Sequence(0)), None);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::backup::check::{Depth, Finding};
-use crate::backup::fallback::{restore_by_any_way, without_known_damage};
+use crate::backup::fallback::{restore_with_fallback, without_known_corrupt};
 use crate::backup::point;
 use crate::backup::write::abandon;
 
@@ -11,7 +11,7 @@ fn any_way(vault: &dyn Vault, goal: &Goal, dir: &Path) -> Result<(Vec<String>, R
     let passed = std::cell::RefCell::new(Vec::new());
     let (options, control) = (restore_options(), Control::default());
     let note = |problem: &BackupError| passed.borrow_mut().push(problem.to_string());
-    let (_, restored) = restore_by_any_way(vault, &all, goal, (dir, &options, &control), &note)?;
+    let (_, restored) = restore_with_fallback(vault, &all, goal, (dir, &options, &control), &note)?;
     Ok((passed.into_inner(), restored))
 }
 
@@ -24,7 +24,7 @@ fn spoil(vault: &MemoryVault, name: &str) {
 
 /// A point inside a corrupt backup is restored correctly from an overlapping backup, whichever part is corrupt.
 #[test]
-fn a_point_inside_a_damaged_backup_is_reached_by_another_one() {
+fn a_point_in_a_corrupt_backup_is_restored_from_another() {
     let vault = MemoryVault::default();
     let (_node, last) = backed_up(&vault);
     let reference = reference(last);
@@ -65,7 +65,7 @@ fn a_point_inside_a_damaged_backup_is_reached_by_another_one() {
 }
 
 #[test]
-fn without_another_way_the_damage_is_named_and_the_point_is_no_other() {
+fn without_a_fallback_the_restore_reports_the_corruption() {
     let vault = MemoryVault::default();
     let (_node, _) = backed_up(&vault);
     let all = catalogue(&vault);
@@ -77,13 +77,13 @@ fn without_another_way_the_damage_is_named_and_the_point_is_no_other() {
     let refused = any_way(&vault, &Goal::Newest, dir.path()).expect_err("no fallback to an older point").to_string();
     assert!(refused.contains(&name), "{refused}");
     let before = Goal::Backup(all.backups[all.backups.len() - 2].id.clone());
-    assert!(without_known_damage(&vault, &all, &before).is_ok());
+    assert!(without_known_corrupt(&vault, &all, &before).is_ok());
     let dir = tempfile::tempdir().expect("temp dir");
     any_way(&vault, &before, dir.path()).expect("the newest backup is not needed");
 }
 
 #[test]
-fn a_plan_names_the_point_that_a_restore_reaches() {
+fn a_plan_predicts_the_restore_point() {
     let vault = MemoryVault::default();
     let (_node, _) = backed_up(&vault);
     let all = catalogue(&vault);
@@ -119,8 +119,8 @@ impl Vault for Full<'_> {
         self.0.get(name)
     }
 
-    fn list(&self, folder: &str) -> Result<Vec<Listed>, BackupError> {
-        self.0.list(folder)
+    fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
+        self.0.list(directory)
     }
 
     fn remove(&self, name: &str) -> Result<(), BackupError> {

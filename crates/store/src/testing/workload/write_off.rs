@@ -8,7 +8,7 @@ use counterfoil_core::types::{AccountId, Quantity, Sequence};
 
 /// Returns commands that firm plans, deliver goods, and count zero wheels although work orders have reserved some.
 /// Their events must directly follow the event `last`, with no expiry in between.
-pub fn gone(last: Sequence) -> Vec<Command> {
+pub fn write_off(last: Sequence) -> Vec<Command> {
     let mut bodies = planning::setup(last.0);
     bodies.extend(planning::firm(last.0, last.0 + bodies.len() as u64));
     let (quantity, lot) = (Quantity(9), None);

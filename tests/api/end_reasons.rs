@@ -11,19 +11,19 @@ use super::node::{
 };
 
 /// Returns an immediate-or-cancel order that is limited by a price or a budget.
-fn at_once(quantity: u64, pricing: Pricing) -> pb::Command {
+fn immediate_order(quantity: u64, pricing: Pricing) -> pb::Command {
     let order = pb::NewOrder { pricing: Some(pricing), ..order(BOB, pb::Side::Buy, quantity, 1) };
     let time_in_force = pb::TimeInForce::ImmediateOrCancel.into();
     command(Body::NewOrder(pb::NewOrder { time_in_force, ..order }))
 }
 
-async fn shown(node: &TestNode, order_id: u64) -> pb::Order {
-    let asked = pb::GetOrderRequest { order: by_order_id(order_id), ..Default::default() };
-    node.queries().get_order(asked).await.expect("the query succeeds").into_inner().order.expect("an order")
+async fn fetch_order(node: &TestNode, order_id: u64) -> pb::Order {
+    let query = pb::GetOrderRequest { order: by_order_id(order_id), ..Default::default() };
+    node.queries().get_order(query).await.expect("the query succeeds").into_inner().order.expect("an order")
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_order_says_why_it_ended_wherever_it_is_asked() {
+async fn end_reason_is_reported_in_results_and_queries() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let mut expected = Vec::new();
@@ -32,8 +32,8 @@ async fn an_order_says_why_it_ended_wherever_it_is_asked() {
     node.accept(sell(BOB, 5, 100)).await;
     node.accept(sell(ANN, 5, 200)).await;
     for (entered, status, reason) in [
-        (at_once(5, Pricing::LimitPrice(100)), OrderStatus::Cancelled, CancelReason::SelfTrade),
-        (at_once(5, Pricing::WorstPrice(50)), OrderStatus::Cancelled, CancelReason::NotFilled),
+        (immediate_order(5, Pricing::LimitPrice(100)), OrderStatus::Cancelled, CancelReason::SelfTrade),
+        (immediate_order(5, Pricing::WorstPrice(50)), OrderStatus::Cancelled, CancelReason::NotFilled),
     ] {
         let ended = node.accept(entered).await.order.expect("an order in the result");
         assert_eq!((ended.status(), ended.end_reason(), ended.cancelled), (status, reason, 5));
@@ -45,11 +45,12 @@ async fn an_order_says_why_it_ended_wherever_it_is_asked() {
         (199, OrderStatus::Cancelled, CancelReason::BudgetTooSmall),
         (450, OrderStatus::Filled, CancelReason::BudgetSpent),
     ] {
-        let ended = node.accept(at_once(5, Pricing::QuoteBudget(budget))).await.order.expect("an order in the result");
+        let ended =
+            node.accept(immediate_order(5, Pricing::QuoteBudget(budget))).await.order.expect("an order in the result");
         assert_eq!((ended.status(), ended.end_reason(), ended.open), (status, reason, 0));
         expected.push((ended.order_id, status, reason));
     }
-    let whole = node.accept(at_once(1, Pricing::LimitPrice(200))).await.order.expect("an order in the result");
+    let whole = node.accept(immediate_order(1, Pricing::LimitPrice(200))).await.order.expect("an order in the result");
     expected.push((whole.order_id, OrderStatus::Filled, CancelReason::Unspecified));
 
     // Orders that a later command ends.
@@ -75,7 +76,7 @@ async fn an_order_says_why_it_ended_wherever_it_is_asked() {
     );
 
     for &(id, status, reason) in &expected {
-        let order = shown(node, id).await;
+        let order = fetch_order(node, id).await;
         assert_eq!((order.status(), order.end_reason()), (status, reason), "{order:?}");
     }
     let mut queries = node.queries();
@@ -87,13 +88,14 @@ async fn an_order_says_why_it_ended_wherever_it_is_asked() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_comes_too_late_is_told_what_became_of_the_order() {
+async fn late_cancel_or_replace_returns_the_final_order_state() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let ask = sell(ANN, 5, 100);
     let filled = node.accept(ask.clone()).await.order.expect("an order in the result").order_id;
-    node.accept(at_once(5, Pricing::LimitPrice(100))).await;
-    let own = node.accept(at_once(5, Pricing::LimitPrice(100))).await.order.expect("an order in the result").order_id;
+    node.accept(immediate_order(5, Pricing::LimitPrice(100))).await;
+    let own =
+        node.accept(immediate_order(5, Pricing::LimitPrice(100))).await.order.expect("an order in the result").order_id;
     let cancelled = node.accept(sell(ANN, 5, 100)).await.order.expect("an order in the result").order_id;
     node.accept(cancel(ANN, cancelled)).await;
 
@@ -111,7 +113,7 @@ async fn who_comes_too_late_is_told_what_became_of_the_order() {
         // This sequence belongs to an event that did not accept an order.
         cancel(ANN, 1),
     ];
-    let told = |result: &pb::CommandResult| {
+    let outcome = |result: &pb::CommandResult| {
         let order = result.order.as_ref().filter(|_| result.rejection() == pb::Rejection::OrderNotOpen);
         order.map(|order| (order.order_id, order.status(), order.end_reason()))
     };
@@ -127,16 +129,16 @@ async fn who_comes_too_late_is_told_what_became_of_the_order() {
     // A retry returns the same results.
     for _ in 0..2 {
         let results = node.submit(late.clone()).await;
-        assert_eq!(results.iter().map(told).collect::<Vec<_>>(), expected);
+        assert_eq!(results.iter().map(outcome).collect::<Vec<_>>(), expected);
         assert!(results[3..].iter().all(|result| result.rejection() == pb::Rejection::OrderNotOpen));
     }
     let single = node.send(late[3].clone()).await;
-    assert_eq!(told(&single), expected[3]);
+    assert_eq!(outcome(&single), expected[3]);
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn bitcoins_are_traded_for_cents() {
+async fn notional_is_rounded_when_bitcoin_is_priced_in_cents() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let (btc, usd, market_id) = (8, 1, MARKET + 1);
@@ -161,10 +163,10 @@ async fn bitcoins_are_traded_for_cents() {
     let on = |account, side| pb::NewOrder { market_id, ..order(account, side, 7_000, 6_432_107) };
     node.accept(command(Body::NewOrder(on(ANN, pb::Side::Sell)))).await;
     let bought = node.accept(command(Body::NewOrder(on(BOB, pb::Side::Buy)))).await;
-    let told = bought.order.expect("an order in the result");
-    assert_eq!((told.status(), told.filled_notional, told.fees), (OrderStatus::Filled, 451, 0));
-    let asked = pb::ListTradesRequest { account_id: ANN, market_id, ..Default::default() };
-    let trades = node.queries().list_trades(asked).await.expect("the query succeeds").into_inner().trades;
+    let outcome = bought.order.expect("an order in the result");
+    assert_eq!((outcome.status(), outcome.filled_notional, outcome.fees), (OrderStatus::Filled, 451, 0));
+    let query = pb::ListTradesRequest { account_id: ANN, market_id, ..Default::default() };
+    let trades = node.queries().list_trades(query).await.expect("the query succeeds").into_inner().trades;
     assert_eq!(trades.iter().map(|trade| (trade.notional, trade.maker_fee)).collect::<Vec<_>>(), [(451, 1)]);
     cluster.stop().await;
 }

@@ -5,7 +5,7 @@
 
 use super::seeds;
 use crate::image::page_len;
-use crate::index::{Footer, seal_piece};
+use crate::index::{Footer, write_piece_checksum};
 use crate::segment::{RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, record_bytes, record_checksum};
 use counterfoil_core::Table;
 
@@ -23,7 +23,7 @@ fn put(bytes: &mut [u8], at: usize, word: u32) {
 }
 
 /// Writes the checksum of `bytes[from..to]` at offset `at`.
-fn seal(bytes: &mut [u8], at: usize, from: usize, to: usize) {
+fn fix_checksum(bytes: &mut [u8], at: usize, from: usize, to: usize) {
     if let Some(sealed) = bytes.get(from..to) {
         let checksum = crc32c::crc32c(sealed);
         put(bytes, at, checksum);
@@ -39,7 +39,7 @@ pub(super) fn log_segment(bytes: &mut [u8]) {
     }
     let size = bytes.len() as u64;
     bytes[SIZE_AT..SIZE_AT + 8].copy_from_slice(&size.to_le_bytes());
-    seal(bytes, CHECKSUM_AT, 0, CHECKSUM_AT);
+    fix_checksum(bytes, CHECKSUM_AT, 0, CHECKSUM_AT);
     let mut at = SEGMENT_HEADER_BYTES;
     while at + RECORD_HEADER_BYTES <= bytes.len() {
         let len = record_bytes(word(bytes, at + WORD).unwrap_or_default());
@@ -61,14 +61,14 @@ pub(super) fn journal_segment(bytes: &mut [u8]) {
     const STORED_CHECKSUM_AT: usize = 8;
     const STORED_LEN_AT: usize = 12;
     const DIGEST_AT: usize = 96;
-    seal(bytes, SEGMENT_HEADER - WORD, 0, SEGMENT_HEADER - WORD);
+    fix_checksum(bytes, SEGMENT_HEADER - WORD, 0, SEGMENT_HEADER - WORD);
     let mut at = SEGMENT_HEADER;
     while at + BLOCK_HEADER <= bytes.len() {
         let end = at + BLOCK_HEADER + word(bytes, at + STORED_LEN_AT).unwrap_or_default();
         let digest: Vec<u8> = bytes[at + DIGEST_AT..at + BLOCK_HEADER].to_vec();
         journal_sections(bytes, at + BLOCK_HEADER, end, &digest);
-        seal(bytes, at + STORED_CHECKSUM_AT, at + BLOCK_HEADER, end);
-        seal(bytes, at + HEAD_CHECKSUM_AT, at + STORED_CHECKSUM_AT, at + BLOCK_HEADER);
+        fix_checksum(bytes, at + STORED_CHECKSUM_AT, at + BLOCK_HEADER, end);
+        fix_checksum(bytes, at + HEAD_CHECKSUM_AT, at + STORED_CHECKSUM_AT, at + BLOCK_HEADER);
         at = end;
     }
 }
@@ -85,7 +85,7 @@ fn journal_sections(bytes: &mut [u8], begin: usize, end: usize, digest: &[u8]) {
     let mut at = behind;
     for entry in (begin + TABLE_HEADER..behind.min(end)).step_by(SECTION) {
         let next = at.saturating_add(word(bytes, entry + STORED_LEN_AT).unwrap_or_default());
-        seal(bytes, entry + CHECKSUM_AT, at, next.min(end));
+        fix_checksum(bytes, entry + CHECKSUM_AT, at, next.min(end));
         at = next;
     }
     if let Some(table) = bytes.get(begin + COUNT_AT..behind) {
@@ -98,7 +98,7 @@ fn journal_sections(bytes: &mut [u8], begin: usize, end: usize, digest: &[u8]) {
 pub(super) fn journal_tail(bytes: &mut [u8]) {
     let len = bytes.len();
     put(bytes, WORD, len as u32);
-    seal(bytes, 0, WORD, len);
+    fix_checksum(bytes, 0, WORD, len);
 }
 
 /// Fixes a snapshot or backup part: its header, its chunks and the final digest.
@@ -111,13 +111,13 @@ pub(super) fn chunked(bytes: &mut [u8]) {
     const END: u8 = 2;
     let Some(header_len) = word(bytes, HEADER_LEN_AT) else { return };
     let header_end = HEADER_LEN_AT + WORD + header_len;
-    seal(bytes, header_end, 0, header_end);
+    fix_checksum(bytes, header_end, 0, header_end);
     let mut at = header_end + WORD;
     while let Some(kind) = bytes.get(at) {
         match *kind {
             CHUNK => {
                 let end = at + CHUNK_HEAD + word(bytes, at + CHUNK_STORED_AT).unwrap_or_default();
-                seal(bytes, at + CHUNK_CHECKSUM_AT, at + CHUNK_HEAD, end);
+                fix_checksum(bytes, at + CHUNK_CHECKSUM_AT, at + CHUNK_HEAD, end);
                 at = end;
             }
             END => {
@@ -153,7 +153,7 @@ pub(super) fn state_pages(bytes: &mut [u8]) {
 pub(super) fn state_meta(bytes: &mut [u8]) {
     let Some(body_end) = bytes.len().checked_sub(WORD).filter(|end| *end >= WORD) else { return };
     put(bytes, 0, (body_end - WORD) as u32);
-    seal(bytes, body_end, 0, body_end);
+    fix_checksum(bytes, body_end, 0, body_end);
 }
 
 /// Fixes an index run: its footer and, if that decodes, its blocks and pages.
@@ -165,12 +165,12 @@ pub(super) fn index_run(bytes: &mut [u8]) {
     let footer_len = word(bytes, trailer + FOOTER_LEN_AT).unwrap_or_default();
     let Some(footer_at) = trailer.checked_sub(footer_len) else { return };
     bytes[trailer..trailer + 8].copy_from_slice(&(footer_at as u64).to_le_bytes());
-    seal(bytes, trailer + CHECKSUM_AT, footer_at, trailer);
+    fix_checksum(bytes, trailer + CHECKSUM_AT, footer_at, trailer);
     let Ok(footer) = Footer::decode(&bytes[footer_at..trailer]) else { return };
     for (offset, len) in footer.pieces(bytes) {
         let start = usize::try_from(offset).unwrap_or(usize::MAX);
         if let Some(piece) = bytes.get_mut(start..start.saturating_add(len as usize)) {
-            seal_piece(piece, seeds::RUN.mark(), offset);
+            write_piece_checksum(piece, seeds::RUN.mark(), offset);
         }
     }
 }
@@ -190,6 +190,6 @@ pub(super) fn vote_copy(bytes: &mut [u8]) {
 /// Fixes the trailing checksum of an identity or repair history file.
 pub(super) fn identity(bytes: &mut [u8]) {
     if let Some(body_end) = bytes.len().checked_sub(WORD) {
-        seal(bytes, body_end, 0, body_end);
+        fix_checksum(bytes, body_end, 0, body_end);
     }
 }

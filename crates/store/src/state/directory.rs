@@ -19,30 +19,30 @@ pub(super) const OPENING: &str = "OPENING";
 ///
 /// # Errors
 /// Returns an error if I/O fails.
-pub fn set_aside(disk: &Disk, folder: &Path) -> Result<Option<PathBuf>, StoreError> {
-    let numbers = match current(disk, folder) {
+pub fn quarantine(disk: &Disk, directory: &Path) -> Result<Option<PathBuf>, StoreError> {
+    let numbers = match current(disk, directory) {
         Ok(None) => return Ok(None),
         Ok(Some(number)) => vec![number],
-        Err(StoreError::Corrupt { .. }) => disk.list(folder)?.iter().filter_map(|name| name.parse().ok()).collect(),
+        Err(StoreError::Corrupt { .. }) => disk.list(directory)?.iter().filter_map(|name| name.parse().ok()).collect(),
         Err(error) => return Err(error),
     };
     let mut moved = None;
     for number in numbers {
-        let (from, to) = (database_path(folder, number), folder.join(format!("damaged-{number}")));
+        let (from, to) = (database_path(directory, number), directory.join(format!("damaged-{number}")));
         // It may have been moved already, before a crash.
         if disk.exists(&from)? {
             if disk.exists(&to)? {
-                disk.remove_folder(&to)?;
+                disk.remove_dir_all(&to)?;
             }
             disk.rename(&from, &to)?;
             moved = Some(to);
         }
     }
-    disk.remove_file(&folder.join(CURRENT))?;
-    if disk.exists(&folder.join(OPENING))? {
-        disk.remove_file(&folder.join(OPENING))?;
+    disk.remove_file(&directory.join(CURRENT))?;
+    if disk.exists(&directory.join(OPENING))? {
+        disk.remove_file(&directory.join(OPENING))?;
     }
-    disk.sync_folder(folder)?;
+    disk.sync_dir(directory)?;
     Ok(moved)
 }
 
@@ -51,10 +51,10 @@ pub fn set_aside(disk: &Disk, folder: &Path) -> Result<Option<PathBuf>, StoreErr
 ///
 /// # Errors
 /// Returns an error if I/O fails or the `CURRENT` file is corrupt.
-pub fn copy_current(disk: &Disk, folder: &Path, to: &Path) -> Result<bool, StoreError> {
-    let Some(number) = current(disk, folder)? else { return Ok(false) };
-    let (from, target) = (database_path(folder, number), database_path(to, number));
-    disk.create_folder(&target)?;
+pub fn copy_current(disk: &Disk, directory: &Path, to: &Path) -> Result<bool, StoreError> {
+    let Some(number) = current(disk, directory)? else { return Ok(false) };
+    let (from, target) = (database_path(directory, number), database_path(to, number));
+    disk.create_dir(&target)?;
     for name in disk.list(&from)?.iter().filter(|name| *name != "blobs") {
         let source = disk.open(&from.join(name), Access::Read)?;
         let copy = disk.open(&target.join(name), Access::Create)?;
@@ -73,32 +73,32 @@ pub fn copy_current(disk: &Disk, folder: &Path, to: &Path) -> Result<bool, Store
     Ok(true)
 }
 
-pub(super) fn database_path(folder: &Path, number: u64) -> PathBuf {
-    folder.join(format!("{number:06}"))
+pub(super) fn database_path(directory: &Path, number: u64) -> PathBuf {
+    directory.join(format!("{number:06}"))
 }
 
 /// Returns the database number in `CURRENT`, or `None` if the file does not exist.
-pub(super) fn current(disk: &Disk, folder: &Path) -> Result<Option<u64>, StoreError> {
-    let path = folder.join(CURRENT);
+pub(super) fn current(disk: &Disk, directory: &Path) -> Result<Option<u64>, StoreError> {
+    let path = directory.join(CURRENT);
     let Some(bytes) = disk.read_file(&path)? else { return Ok(None) };
     let number = std::str::from_utf8(&bytes).ok().and_then(|text| text.strip_suffix('\n')?.parse().ok());
     number.map(Some).ok_or_else(|| StoreError::corrupt(&path, 0, "invalid database number"))
 }
 
 /// Returns a number that no database uses, including quarantined ones.
-pub(super) fn next_number(disk: &Disk, folder: &Path) -> Result<u64, StoreError> {
-    let names = disk.list(folder)?;
+pub(super) fn next_number(disk: &Disk, directory: &Path) -> Result<u64, StoreError> {
+    let names = disk.list(directory)?;
     let numbers = names.iter().filter_map(|name| name.trim_start_matches("damaged-").parse::<u64>().ok());
     Ok(numbers.max().unwrap_or(0) + 1)
 }
 
 /// Removes the incomplete databases that earlier runs left behind.
-pub fn remove_unfinished(disk: &Disk, folder: &Path) -> Result<(), StoreError> {
-    if !disk.exists(folder)? {
+pub fn remove_unfinished(disk: &Disk, directory: &Path) -> Result<(), StoreError> {
+    if !disk.exists(directory)? {
         return Ok(());
     }
-    match current(disk, folder) {
-        Ok(number) => remove_others(disk, folder, number.unwrap_or(0)),
+    match current(disk, directory) {
+        Ok(number) => remove_others(disk, directory, number.unwrap_or(0)),
         // The current database is unknown, so delete nothing. Opening the state quarantines them.
         Err(StoreError::Corrupt { .. }) => Ok(()),
         Err(error) => Err(error),
@@ -106,28 +106,28 @@ pub fn remove_unfinished(disk: &Disk, folder: &Path) -> Result<(), StoreError> {
 }
 
 /// Removes all databases except `keep` and the newest quarantined one.
-pub(super) fn remove_others(disk: &Disk, folder: &Path, keep: u64) -> Result<(), StoreError> {
-    let names = disk.list(folder)?;
+pub(super) fn remove_others(disk: &Disk, directory: &Path, keep: u64) -> Result<(), StoreError> {
+    let names = disk.list(directory)?;
     let damaged = |name: &str| name.strip_prefix("damaged-").and_then(|number| number.parse::<u64>().ok());
     let newest = names.iter().filter_map(|name| damaged(name)).max();
     for name in &names {
         let stale = name.parse::<u64>().is_ok_and(|number| number != keep);
         if stale || (damaged(name).is_some() && damaged(name) != newest) {
-            disk.remove_folder(&folder.join(name))?;
+            disk.remove_dir_all(&directory.join(name))?;
         }
     }
-    disk.sync_folder(folder)
+    disk.sync_dir(directory)
 }
 
 /// Persists a count of unfinished attempts to open this database, and fails at the limit. sled can panic or hang on
 /// corrupt data, and in a release build a panic aborts the process.
-pub(super) fn note_attempt(disk: &Disk, folder: &Path, number: u64) -> Result<(), StoreError> {
-    let path = folder.join(OPENING);
+pub(super) fn note_attempt(disk: &Disk, directory: &Path, number: u64) -> Result<(), StoreError> {
+    let path = directory.join(OPENING);
     let before = disk.read_file(&path)?.filter(|bytes| bytes.len() == 9 && bytes[..8] == number.to_le_bytes());
     let attempts = before.map_or(0, |bytes| bytes[8]);
     if attempts >= OPEN_ATTEMPTS_MAX {
         let reason = format!("the process exited while opening the database in {attempts} startups");
-        return Err(StoreError::corrupt(&database_path(folder, number), 0, reason));
+        return Err(StoreError::corrupt(&database_path(directory, number), 0, reason));
     }
     let mut bytes = number.to_le_bytes().to_vec();
     bytes.push(attempts + 1);

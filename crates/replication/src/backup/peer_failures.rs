@@ -10,17 +10,17 @@ use counterfoil_proto::raft::v1 as pb;
 
 impl Replica {
     /// Returns the backup failures of the other nodes that respond. Nodes of the first release report none.
-    pub(super) async fn backup_failures_elsewhere(&self) -> Vec<(NodeId, Failure)> {
+    pub(super) async fn peer_backup_failures(&self) -> Vec<(NodeId, Failure)> {
         let status = self.status();
         let others = status.members.iter().filter(|(id, _)| **id != status.node);
-        let ask = others.map(|(&id, member)| async move {
+        let request_peer = others.map(|(&id, member)| async move {
             let peers = &self.shared.peers;
             let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-            let ask = |mut client: Client| async move { client.get_state(request).await };
-            let answer = peers.ask(id, &member.node, peers.config().call_timeout, ask).await;
+            let request_peer = |mut client: Client| async move { client.get_state(request).await };
+            let answer = peers.request_peer(id, &member.node, peers.config().call_timeout, request_peer).await;
             let failures = answer.map(|answer| answer.backup_failures).unwrap_or_default();
             failures.into_iter().map(move |failure| (id, from_wire(failure)))
         });
-        join_all(ask).await.into_iter().flatten().collect()
+        join_all(request_peer).await.into_iter().flatten().collect()
     }
 }

@@ -9,7 +9,7 @@ use crate::api::planning::line;
 use crate::api::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, WORKS, YARD, market};
 
 /// The ids of the objects that the samples refer to.
-pub struct Things {
+pub struct Objects {
     pub order: u64,
     pub transfer: bytes::Bytes,
     pub work_order: u64,
@@ -18,15 +18,15 @@ pub struct Things {
 }
 
 /// Builds the sample request of an RPC.
-pub trait Ask {
-    fn ask(things: &Things) -> Self;
+pub trait SampleRequest {
+    fn sample(objects: &Objects) -> Self;
 }
 
 macro_rules! requests {
-    ($(|$things:ident| $request:ident { $($field:ident: $value:expr),* })*) => {$(
-        impl Ask for pb::$request {
+    ($(|$objects:ident| $request:ident { $($field:ident: $value:expr),* })*) => {$(
+        impl SampleRequest for pb::$request {
             #[allow(clippy::needless_update, reason = "some requests set every field")]
-            fn ask($things: &Things) -> Self {
+            fn sample($objects: &Objects) -> Self {
                 Self { $($field: $value,)* ..Default::default() }
             }
         }
@@ -97,13 +97,13 @@ requests! {
 }
 
 /// Returns one command of each kind.
-pub fn every_command(things: &Things) -> Vec<Body> {
-    let (work_order_id, plan_id, purchase_id) = (things.work_order, things.plan, things.purchase);
+pub fn every_command(objects: &Objects) -> Vec<Body> {
+    let (work_order_id, plan_id, purchase_id) = (objects.work_order, objects.plan, objects.purchase);
     let stock = |quantity| (SHELF, WHEEL, quantity, String::new());
     let (location_id, asset_id, quantity, lot) = stock(1);
     let right = Some(pb::Right { role: pb::Role::Reader.into(), over: Some(Over::AccountId(ANN)) });
     let kind = pb::AssetKind::Material.into();
-    let somebody = || "somebody".to_owned();
+    let grantee = || "somebody".to_owned();
     let plant = pb::DefinePlant {
         plant_id: 3,
         name: "NORTH".to_owned(),
@@ -135,16 +135,16 @@ pub fn every_command(things: &Things) -> Vec<Body> {
         Body::SetPriceBands(pb::SetPriceBands { market_id: MARKET, bands: None }),
         Body::SetTradingLimits(pb::SetTradingLimits { account_id: ANN, asset_id: USD, limits: None }),
         Body::Transfer(transfer(ANN, BOB, USD, 1)),
-        Body::PostPending(pb::PostPending { transfer_id: things.transfer.clone(), amount: 1_000 }),
+        Body::PostPending(pb::PostPending { transfer_id: objects.transfer.clone(), amount: 1_000 }),
         Body::NewOrder(order(ANN, pb::Side::Buy, 1, 1)),
         Body::BuyPurchase(pb::BuyPurchase { purchase_id, order: Some(order(ANN, pb::Side::Buy, 1, 1)) }),
         Body::ReplaceOrder(pb::ReplaceOrder {
             account_id: ANN,
-            order: by_order_id(things.order),
+            order: by_order_id(objects.order),
             quantity: 2,
             limit_price: 1,
         }),
-        Body::CancelOrder(pb::CancelOrder { account_id: ANN, order: by_order_id(things.order) }),
+        Body::CancelOrder(pb::CancelOrder { account_id: ANN, order: by_order_id(objects.order) }),
         Body::CancelAllAfter(pb::CancelAllAfter { account_id: ANN, ..Default::default() }),
         Body::MassCancel(pb::MassCancel { account_id: ANN, ..Default::default() }),
         Body::DefinePlant(plant),
@@ -273,9 +273,9 @@ pub fn every_command(things: &Things) -> Vec<Body> {
         }),
         Body::ReceivePurchase(pb::ReceivePurchase { purchase_id, quantity: 1, receipt: None }),
         Body::LinkPurchase(pb::LinkPurchase { purchase_id, client_order_id: id(77) }),
-        Body::SetRole(pb::SetRole { principal: somebody(), right, granted: true }),
-        Body::SuspendPrincipal(pb::SuspendPrincipal { principal: somebody(), suspended: false }),
-        Body::AddToken(pb::AddToken { principal: somebody(), secret_hash: vec![1; 32].into(), expires_at: 0 }),
+        Body::SetRole(pb::SetRole { principal: grantee(), right, granted: true }),
+        Body::SuspendPrincipal(pb::SuspendPrincipal { principal: grantee(), suspended: false }),
+        Body::AddToken(pb::AddToken { principal: grantee(), secret_hash: vec![1; 32].into(), expires_at: 0 }),
         Body::RemoveToken(pb::RemoveToken { token_id: id(78) }),
         Body::ReverseTransfer(pb::ReverseTransfer {
             original_id: id(79),
@@ -288,7 +288,7 @@ pub fn every_command(things: &Things) -> Vec<Body> {
             }),
         }),
         // These come last, because they end the objects that the other commands use.
-        Body::VoidPending(pb::VoidPending { transfer_id: things.transfer.clone() }),
+        Body::VoidPending(pb::VoidPending { transfer_id: objects.transfer.clone() }),
         Body::ClosePurchase(pb::ClosePurchase { purchase_id }),
         Body::ClosePlan(pb::ClosePlan { plan_id }),
     ]

@@ -15,7 +15,7 @@ use maud::Markup;
 
 /// The content security policy. A page runs and loads only files that this node serves, so user-supplied text cannot
 /// execute even if it is not escaped. No other page can embed the console in a frame.
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
+const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
                       form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
 /// A static file that pages use.
@@ -38,7 +38,7 @@ pub const ICON: File = File { path: "/icon.svg", kind: "image/svg+xml", text: in
 static FILES: [File; 3] = [STYLE, SCRIPT, ICON];
 
 /// A hash of the static files, for cache busting: browsers cache the files until a node serves different ones.
-static EDITION: LazyLock<String> = LazyLock::new(|| {
+static CONTENT_HASH: LazyLock<String> = LazyLock::new(|| {
     let mut hasher = DefaultHasher::new();
     FILES.iter().for_each(|file| file.text.hash(&mut hasher));
     format!("{:016x}", hasher.finish())
@@ -47,7 +47,7 @@ static EDITION: LazyLock<String> = LazyLock::new(|| {
 impl File {
     /// Returns the file's URL, including the cache-busting hash.
     pub fn address(&self) -> String {
-        format!("{}?{}", self.path, *EDITION)
+        format!("{}?{}", self.path, *CONTENT_HASH)
     }
 }
 
@@ -71,7 +71,7 @@ pub fn with_headers(status: StatusCode, kind: &'static str, body: Body) -> Respo
     let headers: [(HeaderName, &'static str); 5] = [
         (CONTENT_TYPE, kind),
         (CACHE_CONTROL, "no-store"),
-        (CONTENT_SECURITY_POLICY, POLICY),
+        (CONTENT_SECURITY_POLICY, CSP),
         (X_CONTENT_TYPE_OPTIONS, "nosniff"),
         (REFERRER_POLICY, "same-origin"),
     ];
@@ -85,7 +85,7 @@ pub fn page(status: StatusCode, page: Markup) -> Response<Body> {
 }
 
 /// Redirects the browser with 303 See Other, which it follows with a GET.
-pub fn see(address: &str) -> Response<Body> {
+pub fn redirect(address: &str) -> Response<Body> {
     let mut response = response(StatusCode::SEE_OTHER, "text/plain", Bytes::new());
     if let Ok(address) = HeaderValue::from_str(address) {
         response.headers_mut().insert(LOCATION, address);
@@ -94,7 +94,7 @@ pub fn see(address: &str) -> Response<Body> {
 }
 
 /// Adds an `Allow` header that lists `methods`.
-pub fn allowing(mut response: Response<Body>, methods: &'static str) -> Response<Body> {
+pub fn with_allow(mut response: Response<Body>, methods: &'static str) -> Response<Body> {
     response.headers_mut().insert(ALLOW, HeaderValue::from_static(methods));
     response
 }

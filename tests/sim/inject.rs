@@ -2,10 +2,10 @@
 
 use counterfoil_rng::Rng;
 
-use crate::faults::{Kind, Planned};
-use crate::network_faults::Wrong;
+use crate::faults::{Kind, ScheduledFault};
+use crate::network_faults::LinkFault;
 use crate::operator::MemberChange;
-use crate::world::{Later, Loss, World};
+use crate::world::{Loss, ScheduledAction, World};
 
 /// The cluster is never shrunk below this size.
 const MEMBERS_MIN: usize = 3;
@@ -16,13 +16,13 @@ const OTHER_DISK: &str = "its data was lost";
 /// The maximum downtime of a node that lost its disk, in milliseconds.
 const LOST_MS_MAX: u64 = 3_000;
 /// The minimum time that a member is partitioned during a membership change, in milliseconds. It misses many entries.
-const BEHIND_MS_MIN: u64 = 10_000;
-/// The maximum random addition to `BEHIND_MS_MIN`.
-const BEHIND_MS_MORE: u64 = 15_000;
+const LAG_MS_MIN: u64 = 10_000;
+/// The maximum random addition to `LAG_MS_MIN`.
+const LAG_MS_EXTRA: u64 = 15_000;
 /// The duration of the leader's lease, in milliseconds.
 const LEASE_MS: u64 = 300;
 /// The maximum time by which a lapse outlasts the lease, in milliseconds.
-const LAPSE_MS_MORE: u64 = 220;
+const LAPSE_MS_EXTRA: u64 = 220;
 /// The choices for the mean fsync latency during a lapse, in microseconds.
 const LAPSE_SYNC_US: [u64; 3] = [30_000, 100_000, 250_000];
 /// The choices for the maximum pause between session commands during a lapse, in milliseconds. With the short pause,
@@ -35,17 +35,17 @@ const ENOSPC: i32 = 28;
 
 impl World<'_> {
     /// Injects a fault. Returns `false` if that is not possible now.
-    pub fn inflict(&mut self, fault: &Planned) -> bool {
-        let mut dice = Rng::new(fault.dice);
+    pub fn inflict(&mut self, fault: &ScheduledFault) -> bool {
+        let mut entropy = Rng::new(fault.entropy);
         let count = self.hosts.len();
         let up: Vec<usize> = (0..count).filter(|at| !self.states[*at].down).collect();
         let leader = self.leader.and_then(|(_, id)| up.iter().copied().find(|at| self.hosts[*at].id == id));
-        let any = if up.is_empty() { 0 } else { up[dice.below(up.len() as u64) as usize] };
+        let any = if up.is_empty() { 0 } else { up[entropy.below(up.len() as u64) as usize] };
         let victim = leader.filter(|_| fault.leader).unwrap_or(any);
-        let others: Vec<usize> = (0..count).filter(|at| *at != victim && !self.states[*at].is_gone()).collect();
-        let other = others[dice.below(others.len() as u64) as usize];
+        let others: Vec<usize> = (0..count).filter(|at| *at != victim && !self.states[*at].is_inactive()).collect();
+        let other = others[entropy.below(others.len() as u64) as usize];
         let until = self.now_ms() + fault.for_ms;
-        if !self.inflict_on(fault.kind, victim, other, until, &mut dice) {
+        if !self.inject_on(fault.kind, victim, other, until, &mut entropy) {
             return false;
         }
         tracing::info!(kind = fault.kind.name(), victim = self.hosts[victim].id, for_ms = fault.for_ms, "fault");
@@ -54,31 +54,32 @@ impl World<'_> {
     }
 
     /// Returns `false` if the fault cannot be injected now.
-    fn inflict_on(&mut self, kind: Kind, victim: usize, other: usize, until: u64, dice: &mut Rng) -> bool {
+    fn inject_on(&mut self, kind: Kind, victim: usize, other: usize, until: u64, entropy: &mut Rng) -> bool {
         let others: Vec<usize> = (0..self.links.count()).filter(|at| *at != victim).collect();
-        let each = |wrong: &dyn Fn(usize) -> Vec<Wrong>| others.iter().flat_map(|at| wrong(*at)).collect::<Vec<_>>();
-        let wrong = match kind {
+        let each =
+            |problems: &dyn Fn(usize) -> Vec<LinkFault>| others.iter().flat_map(|at| problems(*at)).collect::<Vec<_>>();
+        let problems = match kind {
             Kind::Isolate => self.cut_off(victim),
-            Kind::PartPartition => vec![Wrong::Cut(victim, other), Wrong::Cut(other, victim)],
-            Kind::OneWay if dice.below(2) == 0 => each(&|at| vec![Wrong::Cut(victim, at)]),
-            Kind::OneWay => each(&|at| vec![Wrong::Cut(at, victim)]),
+            Kind::PartPartition => vec![LinkFault::Cut(victim, other), LinkFault::Cut(other, victim)],
+            Kind::OneWay if entropy.below(2) == 0 => each(&|at| vec![LinkFault::Cut(victim, at)]),
+            Kind::OneWay => each(&|at| vec![LinkFault::Cut(at, victim)]),
             Kind::Loss => {
-                let rate = [1_000, 10_000][dice.below(2) as usize];
-                each(&|at| vec![Wrong::Lossy(victim, at, rate)])
+                let rate = [1_000, 10_000][entropy.below(2) as usize];
+                each(&|at| vec![LinkFault::Lossy(victim, at, rate)])
             }
             Kind::Delay => {
-                let ms = [20, 100, 400][dice.below(3) as usize];
-                each(&|at| vec![Wrong::Slow(victim, at, ms)])
+                let ms = [20, 100, 400][entropy.below(3) as usize];
+                each(&|at| vec![LinkFault::Slow(victim, at, ms)])
             }
-            Kind::Stall => each(&|at| vec![Wrong::Held(victim, at)]),
-            _ => return self.inflict_on_node(kind, victim, until, dice),
+            Kind::Stall => each(&|at| vec![LinkFault::Held(victim, at)]),
+            _ => return self.inject_on_node(kind, victim, until, entropy),
         };
-        let begun = self.links.begin(&mut self.sim, wrong);
-        self.later.push((until, Later::EndLinks(begun)));
+        let begun = self.links.begin(&mut self.sim, problems);
+        self.scheduled.push((until, ScheduledAction::EndLinks(begun)));
         true
     }
 
-    fn inflict_on_node(&mut self, kind: Kind, victim: usize, until: u64, dice: &mut Rng) -> bool {
+    fn inject_on_node(&mut self, kind: Kind, victim: usize, until: u64, entropy: &mut Rng) -> bool {
         if self.states[victim].down && !matches!(kind, Kind::PowerCut | Kind::PowerCutAll | Kind::ClockJump) {
             return false;
         }
@@ -86,35 +87,35 @@ impl World<'_> {
         match kind {
             Kind::Kill => {
                 self.crash(victim);
-                self.later.push((until, Later::Start(victim)));
+                self.scheduled.push((until, ScheduledAction::Start(victim)));
             }
             Kind::PowerCut => {
                 self.power_cut(victim);
-                self.later.push((until, Later::Start(victim)));
+                self.scheduled.push((until, ScheduledAction::Start(victim)));
             }
             Kind::PowerCutAll => {
-                for at in (0..self.hosts.len()).filter(|at| !self.states[*at].is_gone()).collect::<Vec<_>>() {
+                for at in (0..self.hosts.len()).filter(|at| !self.states[*at].is_inactive()).collect::<Vec<_>>() {
                     self.power_cut(at);
-                    self.later.push((until, Later::Start(at)));
+                    self.scheduled.push((until, ScheduledAction::Start(at)));
                 }
             }
             Kind::Restart => host.stop(),
             Kind::SlowDisk => {
-                host.disk.set_sync_us([10_000, 60_000, 250_000][dice.below(3) as usize]);
-                self.later.push((until, Later::FastDisk(victim)));
+                host.disk.set_sync_us([10_000, 60_000, 250_000][entropy.below(3) as usize]);
+                self.scheduled.push((until, ScheduledAction::FastDisk(victim)));
             }
             Kind::BrokenDisk | Kind::FullDisk => {
-                self.states[victim].blamed = true;
+                self.states[victim].disk_fault_injected = true;
                 host.disk.fail_next(if kind == Kind::FullDisk { ENOSPC } else { EIO });
             }
             Kind::ClockJump => {
-                let far = [1_000, 60_000, 7_200_000][dice.below(3) as usize];
-                host.set_clock(dice.below(2 * far) as i64 - far as i64);
+                let far = [1_000, 60_000, 7_200_000][entropy.below(3) as usize];
+                host.set_clock(entropy.below(2 * far) as i64 - far as i64);
             }
             Kind::Transfer => return self.transfer(),
-            Kind::Lapse => return self.lapse(dice),
-            Kind::Membership => return self.change_membership(victim, dice),
-            Kind::LostDisk => return self.lose_disk(victim, until, dice),
+            Kind::Lapse => return self.lapse(entropy),
+            Kind::Membership => return self.change_membership(victim, entropy),
+            Kind::LostDisk => return self.lose_disk(victim, until, entropy),
             _ => return false,
         }
         true
@@ -123,7 +124,7 @@ impl World<'_> {
     /// Requests a leadership transfer from the current leader.
     fn transfer(&mut self) -> bool {
         let Some(leader) = self.serving() else { return false };
-        self.hosts[leader].ask_to_transfer();
+        self.hosts[leader].request_transfer();
         true
     }
 
@@ -137,18 +138,18 @@ impl World<'_> {
     ///
     /// Clients hold back their commands until the lease has expired. Otherwise they would fill the leader's window
     /// earlier, and nothing would be proposed during the interval in which proposals fail.
-    fn lapse(&mut self, dice: &mut Rng) -> bool {
+    fn lapse(&mut self, entropy: &mut Rng) -> bool {
         let Some(leader) = self.serving() else { return false };
         let others = (0..self.hosts.len()).filter(|at| *at != leader);
-        let begun = self.links.begin(&mut self.sim, others.map(|at| Wrong::Held(leader, at)).collect());
+        let begun = self.links.begin(&mut self.sim, others.map(|at| LinkFault::Held(leader, at)).collect());
         let lease_end = self.now_ms() + LEASE_MS;
-        self.notes.lull.begin(lease_end, LAPSE_PAUSE_MS[dice.below(LAPSE_PAUSE_MS.len() as u64) as usize]);
-        let until = lease_end + dice.below(LAPSE_MS_MORE);
-        self.later.push((until, Later::EndLinks(begun)));
-        let sync_us = LAPSE_SYNC_US[dice.below(LAPSE_SYNC_US.len() as u64) as usize];
+        self.notes.lull.begin(lease_end, LAPSE_PAUSE_MS[entropy.below(LAPSE_PAUSE_MS.len() as u64) as usize]);
+        let until = lease_end + entropy.below(LAPSE_MS_EXTRA);
+        self.scheduled.push((until, ScheduledAction::EndLinks(begun)));
+        let sync_us = LAPSE_SYNC_US[entropy.below(LAPSE_SYNC_US.len() as u64) as usize];
         for at in 0..self.hosts.len() {
             self.hosts[at].disk.set_sync_us(sync_us);
-            self.later.push((until + LEASE_MS, Later::FastDisk(at)));
+            self.scheduled.push((until + LEASE_MS, ScheduledAction::FastDisk(at)));
         }
         true
     }
@@ -161,25 +162,25 @@ impl World<'_> {
     }
 
     /// Returns the victim if it is a member, or else a random member. Returns `None` during a membership change.
-    fn member(&self, victim: usize, dice: &mut Rng) -> Option<usize> {
-        if self.losing || !self.membership.is_free() {
+    fn member(&self, victim: usize, entropy: &mut Rng) -> Option<usize> {
+        if self.disk_loss_pending || !self.membership.is_idle() {
             return None;
         }
         let members = self.membership.members();
-        let any = members[dice.below(members.len() as u64) as usize];
+        let any = members[entropy.below(members.len() as u64) as usize];
         let id = self.hosts[victim].id;
         let chosen = if members.contains(&id) { id } else { any };
         self.hosts.iter().position(|host| host.id == chosen)
     }
 
     /// Adds, removes or replaces a node while the cluster keeps running.
-    fn change_membership(&mut self, victim: usize, dice: &mut Rng) -> bool {
+    fn change_membership(&mut self, victim: usize, entropy: &mut Rng) -> bool {
         let members = self.membership.members();
-        let Some(victim) = self.member(victim, dice) else { return false };
+        let Some(victim) = self.member(victim, entropy) else { return false };
         // Reserve one spare to replace a node that loses its disk.
         let spare = self.spare(1);
         let removable = members.len() > MEMBERS_MIN;
-        let (joins, leaves) = match (spare, dice.below(3)) {
+        let (joins, leaves) = match (spare, entropy.below(3)) {
             (Some(spare), 0) => (Some(spare), None),
             (Some(spare), 1) => (Some(spare), Some(victim)),
             (_, _) if removable => (None, Some(victim)),
@@ -187,17 +188,17 @@ impl World<'_> {
             (None, _) => return false,
         };
         if leaves.is_some() {
-            self.states[victim].excused = &[REMOVED];
+            self.states[victim].allowed_errors = &[REMOVED];
         }
-        if dice.below(2) == 0 {
-            self.leave_behind(victim, dice);
+        if entropy.below(2) == 0 {
+            self.make_member_lag(victim, entropy);
         }
-        self.give_order(joins, leaves);
+        self.request_change(joins, leaves);
         true
     }
 
     /// Partitions another member for so long that it may learn of the change only from a snapshot.
-    fn leave_behind(&mut self, victim: usize, dice: &mut Rng) {
+    fn make_member_lag(&mut self, victim: usize, entropy: &mut Rng) {
         let members = self.membership.members();
         let others: Vec<usize> = (0..self.hosts.len())
             .filter(|at| *at != victim && !self.states[*at].down && members.contains(&self.hosts[*at].id))
@@ -205,66 +206,66 @@ impl World<'_> {
         if others.is_empty() {
             return;
         }
-        let wrong = self.cut_off(others[dice.below(others.len() as u64) as usize]);
-        let begun = self.links.begin(&mut self.sim, wrong);
-        let until = self.now_ms() + BEHIND_MS_MIN + dice.below(BEHIND_MS_MORE);
-        self.later.push((until, Later::EndLinks(begun)));
+        let problems = self.cut_off(others[entropy.below(others.len() as u64) as usize]);
+        let begun = self.links.begin(&mut self.sim, problems);
+        let until = self.now_ms() + LAG_MS_MIN + entropy.below(LAG_MS_EXTRA);
+        self.scheduled.push((until, ScheduledAction::EndLinks(begun)));
     }
 
     /// Schedules the permanent loss of a node's disk. The node restarts with an empty disk, which the cluster must not
     /// mistake for the old one, and a new node replaces it. In the worst case one remaining member lags and the other
     /// is unreachable: the empty node and the lagging one could elect a leader if the empty node's vote counted.
-    fn lose_disk(&mut self, victim: usize, until: u64, dice: &mut Rng) -> bool {
+    fn lose_disk(&mut self, victim: usize, until: u64, entropy: &mut Rng) -> bool {
         // A pending membership change needs one spare and reserves another for a lost disk.
         let is_owed = self.plans_change && !self.seen.faults.contains_key(Kind::Membership.name());
         let spare = self.spare(if is_owed { 2 } else { 0 });
-        let Some(victim) = self.member(victim, dice).filter(|_| spare.is_some()) else { return false };
+        let Some(victim) = self.member(victim, entropy).filter(|_| spare.is_some()) else { return false };
         let mut others: Vec<usize> =
             (0..self.hosts.len()).filter(|at| *at != victim && !self.states[*at].down).collect();
-        let mut loss = Loss { victim, behind: None, absent: None, away_ms: dice.below(LOST_MS_MAX) };
-        if dice.below(2) == 0 && others.len() > 1 {
-            let behind = others.swap_remove(dice.below(others.len() as u64) as usize);
-            let absent = others[dice.below(others.len() as u64) as usize];
-            let wrong = self.cut_off(behind);
-            loss.behind = Some(self.links.begin(&mut self.sim, wrong));
-            loss.absent = Some((absent, LOST_MS_MAX + dice.below(LOST_MS_MAX)));
+        let mut loss = Loss { victim, lagging: None, absent: None, away_ms: entropy.below(LOST_MS_MAX) };
+        if entropy.below(2) == 0 && others.len() > 1 {
+            let lagging = others.swap_remove(entropy.below(others.len() as u64) as usize);
+            let absent = others[entropy.below(others.len() as u64) as usize];
+            let problems = self.cut_off(lagging);
+            loss.lagging = Some(self.links.begin(&mut self.sim, problems));
+            loss.absent = Some((absent, LOST_MS_MAX + entropy.below(LOST_MS_MAX)));
             loss.away_ms /= 4;
         }
-        self.losing = true;
-        self.later.push((until, Later::LoseDisk(loss)));
+        self.disk_loss_pending = true;
+        self.scheduled.push((until, ScheduledAction::LoseDisk(loss)));
         true
     }
 
     /// Executes a scheduled disk loss.
     pub fn lose_disk_now(&mut self, loss: Loss) {
-        let Loss { victim, behind, absent, away_ms } = loss;
-        self.losing = false;
-        if let Some(behind) = behind {
-            self.links.end(&mut self.sim, behind);
+        let Loss { victim, lagging, absent, away_ms } = loss;
+        self.disk_loss_pending = false;
+        if let Some(lagging) = lagging {
+            self.links.end(&mut self.sim, lagging);
         }
         if let Some((absent, for_ms)) = absent {
-            let wrong = self.cut_off(absent);
-            let begun = self.links.begin(&mut self.sim, wrong);
-            self.later.push((self.now_ms() + for_ms, Later::EndLinks(begun)));
+            let problems = self.cut_off(absent);
+            let begun = self.links.begin(&mut self.sim, problems);
+            self.scheduled.push((self.now_ms() + for_ms, ScheduledAction::EndLinks(begun)));
         }
         if !self.states[victim].down {
             self.crash(victim);
         }
         if let Err(error) = self.hosts[victim].disk.lose() {
-            self.wrong.push(format!("I/O error in the simulator itself: {error}"));
+            self.problems.push(format!("I/O error in the simulator itself: {error}"));
         }
-        self.states[victim].excused = &[OTHER_DISK, REMOVED];
-        self.later.push((self.now_ms() + away_ms, Later::Start(victim)));
-        self.give_order(self.spare(0), Some(victim));
+        self.states[victim].allowed_errors = &[OTHER_DISK, REMOVED];
+        self.scheduled.push((self.now_ms() + away_ms, ScheduledAction::Start(victim)));
+        self.request_change(self.spare(0), Some(victim));
     }
 
     /// Returns the link faults that isolate a node from all other hosts.
-    fn cut_off(&self, at: usize) -> Vec<Wrong> {
+    fn cut_off(&self, at: usize) -> Vec<LinkFault> {
         let others = (0..self.links.count()).filter(|other| *other != at);
-        others.flat_map(|other| [Wrong::Cut(at, other), Wrong::Cut(other, at)]).collect()
+        others.flat_map(|other| [LinkFault::Cut(at, other), LinkFault::Cut(other, at)]).collect()
     }
 
-    fn give_order(&mut self, joins: Option<usize>, leaves: Option<usize>) {
+    fn request_change(&mut self, joins: Option<usize>, leaves: Option<usize>) {
         if let Some(spare) = joins {
             self.states[spare].spare = false;
             self.start(spare);

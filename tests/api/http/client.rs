@@ -20,18 +20,18 @@ use tokio_rustls::TlsConnector;
 use tonic::Status;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 
-use crate::api::certificates::Known;
+use crate::api::certificates::TestPki;
 use crate::api::node::{TIMEOUT, TestCluster, free_address};
 
 /// The HTTP addresses of a cluster's nodes, and the credentials to present to them.
 #[derive(Clone, Default)]
-pub struct Web {
+pub struct HttpClient {
     pub addresses: Vec<SocketAddr>,
     tls: Option<Arc<ClientConfig>>,
     token: Option<String>,
 }
 
-impl Web {
+impl HttpClient {
     pub async fn start(count: u64) -> (TestCluster, Self) {
         Self::start_with(count, |_| {}).await
     }
@@ -49,24 +49,24 @@ impl Web {
     }
 
     /// Starts one node with access control enabled.
-    pub async fn guarded(known: &Known) -> (TestCluster, Self) {
+    pub async fn with_access_control(pki: &TestPki) -> (TestCluster, Self) {
         let addresses = Mutex::default();
-        let cluster = known.guarded_with(1, |config| listen(config, &addresses)).await;
+        let cluster = pki.with_access_control_and(1, |config| listen(config, &addresses)).await;
         (cluster, Self { addresses: addresses.into_inner().expect("the lock is not poisoned"), ..Self::default() })
     }
 
     /// Returns a client for the same nodes that presents the certificate for `name`, a token, or no credentials.
-    pub fn as_client(&self, known: &Known, name: Option<&str>, token: Option<&str>) -> Self {
+    pub fn as_client(&self, pki: &TestPki, name: Option<&str>, token: Option<&str>) -> Self {
         let certificates =
             |file| CertificateDer::pem_file_iter(file).expect("a file").map(|it| it.expect("a certificate"));
         let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(certificates(&known.nodes.file));
+        roots.add_parsable_certificates(certificates(&pki.nodes.file));
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let client = ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .expect("supported TLS versions");
         let client = client.with_root_certificates(roots);
-        let mut client = match name.map(|name| known.named(name)) {
+        let mut client = match name.map(|name| pki.client_named(name)) {
             Some(files) => {
                 let key = PrivateKeyDer::from_pem_file(&files.key).expect("a key");
                 client
@@ -81,8 +81,8 @@ impl Web {
 
     pub async fn get(&self, node: usize, path: &str) -> (StatusCode, Value) {
         let request = Request::builder().uri(path).body(Full::default()).expect("a request");
-        let (status, _, answer) = self.send(node, request).await;
-        (status, answer)
+        let (status, _, response) = self.send(node, request).await;
+        (status, response)
     }
 
     /// Returns whether a stream can be opened at `path`.
@@ -92,8 +92,8 @@ impl Web {
     }
 
     pub async fn post(&self, node: usize, path: &str, json: &str) -> (StatusCode, Value) {
-        let (status, _, answer) = self.send(node, post(path, json)).await;
-        (status, answer)
+        let (status, _, response) = self.send(node, post(path, json)).await;
+        (status, response)
     }
 
     pub async fn send(&self, node: usize, request: Request<Full<Bytes>>) -> (StatusCode, HeaderMap, Value) {
@@ -116,7 +116,7 @@ impl Web {
             headers.insert(AUTHORIZATION, format!("Bearer {token}").parse().expect("a token"));
         }
         let stream = TcpStream::connect(address).await.expect("the node is listening");
-        let answer = async {
+        let response = async {
             match &self.tls {
                 None => exchange(stream, request).await,
                 Some(tls) => {
@@ -126,7 +126,7 @@ impl Web {
                 }
             }
         };
-        tokio::time::timeout(TIMEOUT, answer).await.expect("a response in time")
+        tokio::time::timeout(TIMEOUT, response).await.expect("a response in time")
     }
 }
 
@@ -157,7 +157,7 @@ pub struct Events {
 }
 
 impl Events {
-    pub async fn get(web: &Web, node: usize, path: &str, last: Option<u64>) -> Self {
+    pub async fn get(web: &HttpClient, node: usize, path: &str, last: Option<u64>) -> Self {
         let mut request = Request::builder().uri(path);
         if let Some(last) = last {
             request = request.header("last-event-id", last);
@@ -166,21 +166,21 @@ impl Events {
     }
 
     /// Subscribes to the live updates of a console page.
-    pub async fn page(web: &Web, node: usize, path: &str) -> Self {
+    pub async fn page(web: &HttpClient, node: usize, path: &str) -> Self {
         let request = Request::builder().uri(path).header("accept", "text/event-stream");
         Self::of(web.open(node, request.body(Full::default()).expect("a request")).await)
     }
 
-    pub async fn post(web: &Web, node: usize, path: &str, json: &str) -> Self {
+    pub async fn post(web: &HttpClient, node: usize, path: &str, json: &str) -> Self {
         Self::of(web.open(node, post(path, json)).await)
     }
 
-    fn of(answer: Response<Incoming>) -> Self {
+    fn of(response: Response<Incoming>) -> Self {
         assert_eq!(
-            (answer.status(), &answer.headers()["content-type"]),
+            (response.status(), &response.headers()["content-type"]),
             (StatusCode::OK, &"text/event-stream".parse().expect("a value"))
         );
-        Self { body: answer.into_body(), text: String::new() }
+        Self { body: response.into_body(), text: String::new() }
     }
 
     /// Returns the id and data of the next event.
