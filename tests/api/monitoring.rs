@@ -15,7 +15,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 
-use super::http::http_request::HttpClient;
+use super::http::client::HttpClient;
 use super::node::{ANN, BOB, TIMEOUT, TestCluster, USD, buy, command, free_address, sell, set_up, transfer};
 
 /// Sends an HTTP request and returns the status code and body.

@@ -19,7 +19,7 @@ async fn killed_worker_leaves_no_partial_backup_and_loses_no_complete_one() {
     cluster.first_backup().await;
     for round in 0..6 {
         writers.more(50).await;
-        let begun = cluster.ctl(&["backup", "run", if round % 2 == 0 { "full" } else { "incremental" }]);
+        let begun = cluster.ctl_json(&["backup", "run", if round % 2 == 0 { "full" } else { "incremental" }]);
         let worker = number(&begun["node_id"]) as usize - 1;
         tokio::time::sleep(Duration::from_millis(20 + 60 * round)).await;
         cluster.kill(&[worker]);
@@ -50,7 +50,7 @@ async fn corruption_found_by_a_backup_is_repaired() {
     cluster.wait_until_caught_up().await;
     let worker = number(&cluster.back_up("incremental")["node_id"]) as usize - 1;
     corrupt_first_block(&cluster.members[worker].dir);
-    let begun = cluster.ctl(&["backup", "run", "full"]);
+    let begun = cluster.ctl_json(&["backup", "run", "full"]);
     assert_eq!(number(&begun["node_id"]) as usize - 1, worker, "the same node makes the next backup");
     let printed = cluster.wait_for_exit(worker).await;
     assert!(printed.contains("00000000.journal is corrupt at byte 32"), "{printed}");
@@ -145,7 +145,7 @@ async fn node_killed_during_retention_loses_no_valid_backup() {
         execute(&channels, transfer(1_000 + round)).await;
         cluster.back_up("incremental");
         execute(&channels, transfer(2_000 + round)).await;
-        let begun = cluster.ctl(&["backup", "run", "full"]);
+        let begun = cluster.ctl_json(&["backup", "run", "full"]);
         let manifest = dir.path().join("manifests").join(begun["backup_id"].as_str().unwrap());
         let deadline = std::time::Instant::now() + super::TIMEOUT;
         while !manifest.exists() {

@@ -49,14 +49,14 @@ impl Cluster {
         running.map(|member| member.client_endpoint.clone()).collect::<Vec<_>>().join(",")
     }
 
-    fn ctl(&self, arguments: &[&str]) -> Value {
+    fn ctl_json(&self, arguments: &[&str]) -> Value {
         let endpoints = self.running_endpoints();
         json(&[&["ctl", "--endpoint", &endpoints, "--timeout", "30"], arguments].concat())
     }
 
     /// Makes a backup and waits until it is complete and verified.
     fn back_up(&self, kind: &str) -> Value {
-        let made = self.ctl(&["backup", "run", kind, "--wait", "60"]);
+        let made = self.ctl_json(&["backup", "run", kind, "--wait", "60"]);
         assert_eq!(made["check"]["problem"], "", "{made}");
         made
     }
@@ -64,7 +64,7 @@ impl Cluster {
     /// Waits for the first scheduled backup.
     async fn first_backup(&self) {
         let deadline = Instant::now() + TIMEOUT;
-        while self.ctl(&["backup", "list"])["backups"].as_array().is_none_or(Vec::is_empty) {
+        while self.ctl_json(&["backup", "list"])["backups"].as_array().is_none_or(Vec::is_empty) {
             assert!(Instant::now() < deadline, "no backup was made\n{}", self.logs());
             tokio::time::sleep(Duration::from_millis(200)).await;
         }
@@ -107,7 +107,7 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
         assert_ne!(number(&made["node_id"]), leader, "a follower makes the backup: {made}");
     }
     let acked = writers.stop().await;
-    let backups = cluster.ctl(&["backup", "list"]);
+    let backups = cluster.ctl_json(&["backup", "list"]);
     let backups = backups["backups"].as_array().unwrap();
     let first = number(&backups[0]["last_sequence"]);
     let last = number(&backups.last().unwrap()["last_sequence"]);
@@ -170,7 +170,7 @@ async fn lost_site_is_restored_as_a_new_cluster_of_any_size() {
         let place = new.start_joining(id);
         let member = &new.members[place];
         let (client, raft) = (member.client_endpoint.clone(), member.raft_endpoint.clone());
-        new.ctl(&["cluster", "add", &id.to_string(), "--client", &client, "--raft", &raft, "--promote"]);
+        new.ctl_json(&["cluster", "add", &id.to_string(), "--client", &client, "--raft", &raft, "--promote"]);
     }
     let channels: Vec<_> = new.endpoints().iter().map(|endpoint| channel(endpoint)).collect();
     let result = execute(&channels, transfer(9_999)).await;

@@ -31,7 +31,6 @@ type Objects = Arc<Mutex<BTreeMap<String, (Bytes, DateTime<Utc>)>>>;
 
 /// The mock server, which runs until the test's runtime stops.
 pub struct S3 {
-    pub objects: Objects,
     /// Fails every nth request. Zero disables the failures.
     pub fail_every: Arc<AtomicU64>,
     address: SocketAddr,
@@ -41,8 +40,8 @@ impl S3 {
     pub async fn start() -> Self {
         let listener = TcpListener::bind(("127.0.0.1", 0)).await.expect("a port");
         let address = listener.local_addr().expect("an address");
-        let (objects, fail_every) = (Objects::default(), Arc::new(AtomicU64::new(0)));
-        let shared = (objects.clone(), fail_every.clone(), Arc::new(AtomicU64::new(0)));
+        let fail_every = Arc::new(AtomicU64::new(0));
+        let shared = (Objects::default(), fail_every.clone(), Arc::new(AtomicU64::new(0)));
         tokio::spawn(async move {
             loop {
                 let Ok((stream, _)) = listener.accept().await else { continue };
@@ -55,7 +54,7 @@ impl S3 {
                 });
             }
         });
-        Self { objects, fail_every, address }
+        Self { fail_every, address }
     }
 
     /// Returns the options of a backup target on this server.

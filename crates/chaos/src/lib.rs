@@ -5,11 +5,12 @@
 //! history, `drill` injects the faults, `closing` waits for the cluster to become idle and runs the history checker, and
 //! `outcome` holds the result. No other client may use the cluster during a test.
 
+mod callers;
 mod closing;
 mod drill;
 mod error;
 mod fixture;
-mod fixture;
+mod load;
 mod nodes;
 mod outcome;
 mod proxy;

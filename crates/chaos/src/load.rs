@@ -13,8 +13,8 @@ use tokio::time::{Interval, MissedTickBehavior, interval, sleep};
 
 use super::fixture::{self, BANK_ACCOUNTS, MARKET, MONEY, SHARE, TRADERS_MAX};
 use super::recorder::Recorder;
-use counterfoil_checker::{ReadKind, ReadLevel};
 use crate::ChaosError;
+use counterfoil_checker::{ReadKind, ReadLevel};
 use counterfoil_client::{Client, ClientOptions, Session, SessionOptions, api, id_to_bytes};
 use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_core::types::CommandId;

@@ -34,8 +34,11 @@ pub const FUNDS: i64 = 1_000_000;
 /// A ledger plus the state needed to send it commands.
 #[derive(Debug, Default)]
 pub struct Exchange {
+    /// The ledger under test.
     pub ledger: Ledger,
+    /// The command ids that have been used.
     pub used: MemoryHistory,
+    /// The timestamp of the last command.
     pub time: u64,
     /// The principal that submits the commands.
     pub by: PrincipalId,

@@ -71,7 +71,7 @@ pub async fn on_hand(client: &Client, plant_id: u32, location_id: u64) -> Result
 
 impl LedgerState {
     /// Loads everything except bills of materials.
-    pub async fn look(client: &Client) -> Result<Self, ImportError> {
+    pub async fn load(client: &Client) -> Result<Self, ImportError> {
         let (items, plants) = (every_item(client).await?, every_plant(client).await?);
         let level = client.get_status(api::GetStatusRequest::default()).await?.feature_level;
         let supports_details = level >= Body::DescribeItem(Box::default()).since();

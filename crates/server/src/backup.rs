@@ -35,7 +35,7 @@ impl Backups {
 
 impl From<RunError> for ApiError {
     fn from(error: RunError) -> Self {
-        let RunError::DeclineReason(declined) = error;
+        let RunError::Declined(declined) = error;
         match declined {
             DeclineReason::Busy => Self::Overloaded("backup jobs"),
             DeclineReason::NoTarget | DeclineReason::Duplicate { .. } => Self::BackupRefused(declined.to_string()),

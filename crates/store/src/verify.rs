@@ -311,7 +311,7 @@ fn check_state(report: &mut VerifyReport, disk: &Disk, directory: &Path) -> Opti
     let opened = state::copy_current(disk, directory, copy)
         .and_then(|there| if there { StateStore::open(disk, copy) } else { Ok(None) });
     let found = opened.map(|opened| {
-        opened.map(|state::Opened { store, image, checkpoint, runs }| {
+        opened.map(|state::OpenedState { store, image, checkpoint, runs }| {
             drop(store);
             (restore(&image, directory), checkpoint, runs)
         })

@@ -2,7 +2,7 @@
 
 use counterfoil_core::command::{DemandPeg, FirmPlan, OrderToFirm};
 use counterfoil_core::production::mrp::{Cause, PlannedOrder};
-use counterfoil_core::production::{Asker, Requirements};
+use counterfoil_core::production::{DemandSource, Requirements};
 use counterfoil_core::types::BomVersion;
 
 /// Returns the planned orders with their pegs to plan lines, for a [`FirmPlan`] command.
@@ -12,7 +12,7 @@ pub fn orders_to_firm(requirements: &Requirements) -> impl Iterator<Item = Order
         let mut pegs = Vec::new();
         for share in pegging.causes_of_order(index) {
             let Cause::Demand(demand) = share.cause else { continue };
-            if let Some(&Asker::Line(plan, line)) = requirements.askers.get(demand as usize) {
+            if let Some(&DemandSource::Line(plan, line)) = requirements.demand_sources.get(demand as usize) {
                 pegs.push(DemandPeg { plan, line, quantity: share.quantity });
             }
         }

@@ -1,8 +1,8 @@
 //! Test support for the core: a harness that drives a ledger as the store does, a fold that rebuilds the state from the
 //! events alone, and a generator of conflicting command sequences.
 //!
-//! Each test binary uses only part of this crate.
-#![allow(dead_code)]
+//! The core's tests and benchmarks and the store's benchmarks use it. It is not published.
+#![allow(missing_docs)]
 
 pub mod bench;
 pub mod cases;

@@ -277,7 +277,7 @@ impl Session {
 
     fn check_work_order_part(&self, row: &WorkOrderPart) {
         let open = &self.fold.production.orders[&row.work_order];
-        let place = row.place as usize;
+        let place = row.index as usize;
         match row.part {
             Progress::Line(line) => assert_eq!(open.lines[place], line),
             // The ledger chooses the order of the by-products.

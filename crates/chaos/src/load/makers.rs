@@ -8,8 +8,8 @@ use tokio::time::sleep;
 
 use super::super::fixture::{self, PLANT, PRODUCT_MARKET};
 use super::{TRADE_PERIOD, Trader};
-use counterfoil_devcluster::FixturePlant;
 use counterfoil_client::api;
+use counterfoil_devcluster::FixturePlant;
 
 /// The maximum number of open work orders per client. Beyond it, the oldest are cancelled or closed.
 const OPEN_ORDERS: usize = 64;

@@ -1,6 +1,5 @@
 //! The backup manager of one node: it polls the backup target, assigns jobs and runs them.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -11,6 +10,7 @@ use tokio::time::{sleep, timeout};
 use super::failures::Failure;
 use super::hold::Hold;
 use super::log::RaftLog;
+use super::manager_state::ManagerState;
 use super::schedule::{Schedule, ScheduleInput};
 use super::work::{DeclineReason, Job, Work};
 use crate::errors::ReadError;
@@ -70,7 +70,7 @@ pub struct BackupManagerOptions {
 pub enum RunError {
     /// This node declined the job.
     #[error(transparent)]
-    DeclineReason(#[from] DeclineReason),
+    Declined(#[from] DeclineReason),
 }
 
 /// The status of the backups, as seen by one node.
@@ -92,56 +92,6 @@ pub struct BackupStatus {
     pub last_problem: Option<String>,
     /// The index of the first log entry retained for a backup.
     pub held_from: Option<u64>,
-}
-
-/// The cached contents of the target, and the jobs in progress.
-#[derive(Debug, Default)]
-struct ManagerState {
-    catalogue: Catalogue,
-    /// Check results by backup id, each with the time it was written.
-    findings: BTreeMap<String, (u64, Finding)>,
-    /// Errors from reading manifests.
-    problems: Vec<String>,
-    work: Option<(Work, Arc<Control>)>,
-    /// Failed backups that may have left objects in the target.
-    abandoned: BTreeSet<String>,
-    /// The last assigned job, its node, and the time of assignment.
-    assigned: Option<(Work, NodeId, Instant)>,
-    /// Whether the target has been read at least once.
-    seen: bool,
-    /// Since when the target has been unreadable, and the error.
-    unreadable: Option<(Instant, String)>,
-    /// The backups that the target held before it was found empty. Cleared if any of them reappears.
-    vanished: Vec<String>,
-}
-
-impl ManagerState {
-    fn findings(&self) -> Vec<Finding> {
-        self.findings.values().map(|(_, finding)| finding.clone()).collect()
-    }
-
-    /// Detects lost backups. Retention always keeps a backup, so a target that became empty was replaced or wiped.
-    fn compare(&mut self, found: &Catalogue) {
-        let old = &self.catalogue.backups;
-        if found.backups.is_empty() && !old.is_empty() {
-            self.vanished = old.iter().map(|manifest| manifest.id.clone()).collect();
-        } else if self.vanished.iter().any(|id| found.find(id).is_some()) {
-            self.vanished.clear();
-        }
-    }
-
-    /// Returns a problem with the target itself that needs an operator's attention.
-    fn target_alarm(&self, grace: Duration) -> Option<String> {
-        if let Some(newest) = self.vanished.last() {
-            let count = self.vanished.len();
-            return Some(format!(
-                "{count} backup(s), up to {newest}, have disappeared from the target: check whether it was \
-                 replaced"
-            ));
-        }
-        let (since, reason) = self.unreadable.as_ref()?;
-        (since.elapsed() > grace).then(|| format!("the target cannot be read: {reason}"))
-    }
 }
 
 #[derive(Debug)]

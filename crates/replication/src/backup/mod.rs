@@ -12,6 +12,7 @@ pub mod failures;
 pub mod hold;
 mod log;
 pub mod manager;
+mod manager_state;
 mod peer_failures;
 pub mod restore;
 pub mod schedule;

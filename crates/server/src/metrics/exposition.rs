@@ -125,7 +125,7 @@ fn calls(page: &mut Page, load: &Load) {
     let code = |code| if code == Code::Ok { "OK".to_owned() } else { format!("{code:?}") };
     let ended = request_counters.codes().map(|(path, how, count)| (vec![method(path), ("code", code(how))], count));
     page.counts("calls", "Completed calls and stream requests, by gRPC status code", ended);
-    let times = request_counters.calls().map(|(path, times)| (vec![method(path)], Value::Times(times)));
+    let times = request_counters.calls().map(|(path, times)| (vec![method(path)], Value::Histogram(times)));
     page.times("call_seconds", "Latency of unary calls", times);
     let streams = request_counters.streams().map(|(path, open)| (vec![method(path)], Value::Whole(open)));
     page.gauges("streams", "Open streams, including sessions", streams);
@@ -169,7 +169,7 @@ fn commands(page: &mut Page, load: &Load, principals: &Principals) {
     page.counts("commands", "Commands that this node handled as leader, by kind and result", counts);
     let waits = load.request_counters.waits();
     let help = "Command latency from arrival at the leader until durable on a majority and applied";
-    page.times("command_seconds", help, [(vec![], Value::Times(waits))]);
+    page.times("command_seconds", help, [(vec![], Value::Histogram(waits))]);
     let name = |id| principals.get(id).map(|entry| entry.principal.name.to_string());
     let by = load.request_counters.principals().map(|(id, count)| {
         let name = id.map_or_else(|| Some("(others)".to_owned()), name).unwrap_or_default();

@@ -20,7 +20,7 @@ pub enum Value {
     /// A floating-point number.
     Real(f64),
     /// A latency histogram.
-    HistogramSnapshot(HistogramSnapshot),
+    Histogram(HistogramSnapshot),
 }
 
 /// All series of one metric.
@@ -37,7 +37,7 @@ impl Rows {
             (MetricType::Counter, Value::Real(value)) => encoder.encode_counter::<NoLabelSet, _, f64>(&value, None),
             (_, Value::Whole(value)) => encoder.encode_gauge(&value),
             (_, Value::Real(value)) => encoder.encode_gauge(&value),
-            (_, Value::HistogramSnapshot(times)) => {
+            (_, Value::Histogram(times)) => {
                 let bounds = BOUNDS_US.iter().map(|bound| Duration::from_micros(*bound).as_secs_f64());
                 let buckets: Vec<_> = bounds.chain([f64::INFINITY]).zip(times.buckets).collect();
                 encoder.encode_histogram::<NoLabelSet>(times.sum.as_secs_f64(), times.count(), &buckets, None)

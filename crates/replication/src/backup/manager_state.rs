@@ -1,0 +1,62 @@
+//! The backup manager's view of the target and of the job in progress.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::work::Work;
+use crate::types::NodeId;
+use counterfoil_machine::Instant;
+use counterfoil_store::backup::Control;
+use counterfoil_store::backup::check::Finding;
+use counterfoil_store::backup::plan::Catalogue;
+
+/// The cached contents of the target, and the jobs in progress.
+#[derive(Debug, Default)]
+pub struct ManagerState {
+    pub catalogue: Catalogue,
+    /// Check results by backup id, each with the time it was written.
+    pub findings: BTreeMap<String, (u64, Finding)>,
+    /// Errors from reading manifests.
+    pub problems: Vec<String>,
+    pub work: Option<(Work, Arc<Control>)>,
+    /// Failed backups that may have left objects in the target.
+    pub abandoned: BTreeSet<String>,
+    /// The last assigned job, its node, and the time of assignment.
+    pub assigned: Option<(Work, NodeId, Instant)>,
+    /// Whether the target has been read at least once.
+    pub seen: bool,
+    /// Since when the target has been unreadable, and the error.
+    pub unreadable: Option<(Instant, String)>,
+    /// The backups that the target held before it was found empty. Cleared if any of them reappears.
+    pub vanished: Vec<String>,
+}
+
+impl ManagerState {
+    pub fn findings(&self) -> Vec<Finding> {
+        self.findings.values().map(|(_, finding)| finding.clone()).collect()
+    }
+
+    /// Detects lost backups. Retention always keeps a backup, so a target that became empty was replaced or wiped.
+    pub fn compare(&mut self, found: &Catalogue) {
+        let old = &self.catalogue.backups;
+        if found.backups.is_empty() && !old.is_empty() {
+            self.vanished = old.iter().map(|manifest| manifest.id.clone()).collect();
+        } else if self.vanished.iter().any(|id| found.find(id).is_some()) {
+            self.vanished.clear();
+        }
+    }
+
+    /// Returns a problem with the target itself that needs an operator's attention.
+    pub fn target_alarm(&self, grace: Duration) -> Option<String> {
+        if let Some(newest) = self.vanished.last() {
+            let count = self.vanished.len();
+            return Some(format!(
+                "{count} backup(s), up to {newest}, have disappeared from the target: check whether it was \
+                 replaced"
+            ));
+        }
+        let (since, reason) = self.unreadable.as_ref()?;
+        (since.elapsed() > grace).then(|| format!("the target cannot be read: {reason}"))
+    }
+}
