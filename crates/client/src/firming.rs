@@ -13,7 +13,7 @@ use counterfoil_core::types::CommandId;
 
 use crate::api::command::Body;
 use crate::names::{LookupError, NameOrId, Names};
-use crate::{Client, ClientError, api, derived_id, id_to_bytes};
+use crate::{Client, ClientError, api, derived_id, id_to_bytes, rejections};
 
 /// The parameters for firming a plan. Days count from 1970-01-01.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -60,7 +60,7 @@ pub enum FirmingError {
     #[error(transparent)]
     Client(#[from] ClientError),
     /// The ledger rejected an intermediate command. The value is an [`api::Rejection`].
-    #[error("the ledger rejected a batch of planned orders (rejection {0})")]
+    #[error("the ledger rejected a batch of planned orders: {}", rejections::name(*.0))]
     Rejected(i32),
 }
 

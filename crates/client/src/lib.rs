@@ -13,7 +13,12 @@
 //! | [`amounts`], [`units`], [`dates`] | parse and format decimal amounts, quantities with units, dates and timestamps |
 //! | [`calendar`] | converts trading hours into a market schedule |
 //! | [`firming`], [`bom`] | firm a production plan; expand a bill of materials |
-//! | [`health`], [`mod@format`] | evaluate cluster health; format durations and sizes |
+//! | [`items`], [`stock`] | define and describe items; quarantine lots and value stock |
+//! | [`amendments`] | replaces orders and reverses transfers idempotently |
+//! | [`rejections`] | names a rejection and describes the limit or balance that caused it |
+//! | [`tokens`] | generates access tokens |
+//! | [`membership`], [`backups`] | wait for a new node to catch up; wait for a backup to be verified |
+//! | [`polling`], [`health`], [`mod@format`] | poll all members; evaluate cluster health; format durations and sizes |
 //!
 //! This example buys four shares on the cluster that `counterfoil dev` runs:
 //!
@@ -42,7 +47,9 @@
 //! }
 //! ```
 
+pub mod amendments;
 pub mod amounts;
+pub mod backups;
 pub mod bom;
 pub mod calendar;
 mod calls;
@@ -54,9 +61,15 @@ pub mod firming;
 pub mod format;
 pub mod health;
 mod id;
+pub mod items;
+pub mod membership;
 mod metadata;
 pub mod names;
+pub mod polling;
+pub mod rejections;
 mod session;
+pub mod stock;
+pub mod tokens;
 pub mod units;
 mod watch;
 

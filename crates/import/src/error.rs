@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use counterfoil_client::ClientError;
+use counterfoil_client::api::Rejection;
 
 use crate::limits::{CELLS_MAX, COLUMNS_MAX, FILE_BYTES_MAX, ROWS_MAX};
 
@@ -40,8 +41,13 @@ pub enum ImportError {
     #[error("{0}")]
     Invalid(String),
     /// The ledger rejected a command, or would reject it.
-    #[error("{0}")]
-    Rejected(String),
+    #[error("{message}")]
+    Rejected {
+        /// The rejection.
+        rejection: Rejection,
+        /// A description of the command, the rejection's name and the progress so far.
+        message: String,
+    },
     /// A request failed while commands were being sent. The message reports the progress so far.
     #[error("{0}")]
     Interrupted(String),

@@ -488,9 +488,10 @@ async fn send_once(
             rejected = rejected.or(Some((&step.about, result.rejection())));
         }
     }
-    if let Some((about, reason)) = rejected {
-        let reason = reason.as_str_name().trim_start_matches("REJECTION_");
-        return Err(ImportError::Rejected(format!("{about}: {reason}; {}", resume(counts))));
+    if let Some((about, rejection)) = rejected {
+        let message =
+            format!("{about}: {}; {}", counterfoil_client::rejections::name(rejection.into()), resume(counts));
+        return Err(ImportError::Rejected { rejection, message });
     }
     Ok(to_retry)
 }

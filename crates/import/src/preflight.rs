@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::api::command::Body;
-use counterfoil_client::{Client, api};
+use counterfoil_client::{Client, api, rejections};
 use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::error::ImportError;
@@ -18,8 +18,10 @@ pub async fn check(client: &Client, work: &Work) -> Result<(), ImportError> {
     frozen(client, work).await
 }
 
-fn rejected(about: &str, reason: &str) -> ImportError {
-    ImportError::Rejected(format!("{about}: {reason}; nothing was changed"))
+/// Returns the error for a command that the ledger would reject. `detail` follows the rejection's name.
+fn rejected(about: &str, rejection: api::Rejection, detail: &str) -> ImportError {
+    let message = format!("{about}: {}{detail}; nothing was changed", rejections::name(rejection.into()));
+    ImportError::Rejected { rejection, message }
 }
 
 async fn check_permissions(client: &Client, work: &Work) -> Result<(), ImportError> {
@@ -40,7 +42,8 @@ async fn check_permissions(client: &Client, work: &Work) -> Result<(), ImportErr
         (work.items.iter().chain(&work.boms).next(), api::Role::Planner, "planner"),
     ] {
         if let Some(step) = steps.filter(|_| is_missing(role)) {
-            return Err(rejected(&step.about, &format!("NOT_ALLOWED, the {name} role over everything is required")));
+            let detail = format!(", the {name} role over everything is required");
+            return Err(rejected(&step.about, api::Rejection::NotAllowed, &detail));
         }
     }
     Ok(())
@@ -73,8 +76,8 @@ async fn frozen(client: &Client, work: &Work) -> Result<(), ImportError> {
         let answer = client.get_account(api::GetAccountRequest { account_id, consistency: None }).await?;
         let state = answer.account.map_or(api::AccountState::Unspecified, |account| account.state());
         let reason = match state {
-            api::AccountState::Frozen => "ACCOUNT_FROZEN",
-            api::AccountState::Closed => "ACCOUNT_CLOSED",
+            api::AccountState::Frozen => api::Rejection::AccountFrozen,
+            api::AccountState::Closed => api::Rejection::AccountClosed,
             _ => continue,
         };
         let moves = |(step, there): &&(&Step, i64)| match &step.body {
@@ -82,7 +85,7 @@ async fn frozen(client: &Client, work: &Work) -> Result<(), ImportError> {
             _ => false,
         };
         if let Some((step, _)) = open_counts(client, work).await?.iter().find(moves) {
-            return Err(rejected(&step.about, &format!("{reason} ({account_id})")));
+            return Err(rejected(&step.about, reason, &format!(" ({account_id})")));
         }
     }
     Ok(())

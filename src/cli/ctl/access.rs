@@ -1,6 +1,6 @@
 //! `ctl access`: roles, tokens and the audit trail.
 
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use super::event::EventFormatter;
 use super::pages::PageArgs;
@@ -9,9 +9,8 @@ use super::{Context, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, list, time, word};
 use crate::client::api::command::Body;
-use crate::client::{api, id_from_hex, id_to_bytes, id_to_hex, random_id};
-use crate::machine;
-use crate::proto::convert::access::TOKEN_PREFIX;
+use crate::client::tokens::NewToken;
+use crate::client::{api, id_from_hex, id_to_bytes, id_to_hex};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -206,22 +205,12 @@ async fn report_suspension(context: &Context, name: &str, result: &api::CommandR
 }
 
 async fn token(context: &mut Context, principal: String, expires_in: Option<u64>) -> Result<(), CliError> {
-    let now = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
-    let end = expires_in.map(|days| now + Duration::from_secs(days * 24 * 60 * 60));
-    // The secret has 244 random bits: two ids of 122 each.
-    let secret = id_to_hex(&id_to_bytes(random_id())) + &id_to_hex(&id_to_bytes(random_id()));
-    let id = random_id();
-    let add = api::AddToken {
-        principal,
-        secret_hash: blake3::hash(secret.as_bytes()).as_bytes().to_vec().into(),
-        expires_at: end.map_or(0, |end| u64::try_from(end.as_nanos()).unwrap_or(u64::MAX)),
-    };
-    let command = api::Command { id: id_to_bytes(id), linked: false, body: Some(Body::AddToken(add)) };
-    let result = context.client.execute(command).await?;
+    let token = NewToken::generate(principal, expires_in.map(|days| Duration::from_secs(days * 24 * 60 * 60)));
+    let result = context.client.execute(token.command).await?;
     if result.rejection != 0 {
         return Err(super::rejection::error(&context.rejection_summary(&result).await, result.rejection, None));
     }
-    print(&format!("{TOKEN_PREFIX}{}_{secret}", id_to_hex(&id_to_bytes(id))))
+    print(&token.text)
 }
 
 async fn whoami(context: &mut Context) -> Result<(), CliError> {

@@ -6,9 +6,7 @@ use super::{Context, print};
 use crate::cli::CliError;
 use crate::cli::table::{Column, list, table, time};
 use crate::client::api;
-
-/// The interval between polls for the completion of a backup.
-const POLL: Duration = Duration::from_millis(500);
+use crate::client::backups::{PendingVerification, WaitError};
 
 const NANOS_PER_MS: u64 = 1_000_000;
 
@@ -82,16 +80,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                     print(&format!("node {} started backup {}", response.node_id, response.backup_id))
                 };
             };
-            let made = wait_for(context, seconds, (&response.backup_id, &[]), |backups| {
-                find(backups, &response.backup_id).filter(|backup| backup.check.is_some())
-            });
-            finish(context, made.await?)
+            let pending = PendingVerification::first(response.backup_id);
+            finish(context, pending.wait(&client, Duration::from_secs(seconds)).await?)
         }
         Verb::Verify { backup, trial, wait } => {
-            let old = find(&client.list_backups(api::ListBackupsRequest {}).await?.backups, &backup);
-            let checked_before = old.and_then(|old| old.check).map_or(0, |check| check.at_ms);
-            let failed_before = client.get_backup_status(api::GetBackupStatusRequest {}).await?.failures;
-            let request = api::CheckBackupRequest { backup_id: backup.clone(), trial };
+            let pending = PendingVerification::next(&client, backup.clone()).await?;
+            let request = api::CheckBackupRequest { backup_id: backup, trial };
             let response = client.check_backup(request).await?;
             let Some(seconds) = wait else {
                 let done = context.printed_json(&response)?;
@@ -101,43 +95,17 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                     print(&format!("node {} is verifying the backup", response.node_id))
                 };
             };
-            let checked = wait_for(context, seconds, (&backup, &failed_before), |backups| {
-                let found = find(backups, &backup)?;
-                found.check.as_ref().is_some_and(|check| check.at_ms > checked_before).then_some(found)
-            });
-            finish(context, checked.await?)
+            finish(context, pending.wait(&client, Duration::from_secs(seconds)).await?)
         }
     }
 }
 
-fn find(backups: &[api::Backup], id: &str) -> Option<api::Backup> {
-    backups.iter().find(|backup| backup.backup_id == id).cloned()
-}
-
-/// Polls the backup list until `wanted` returns a backup. Fails on timeout, or if a failure that is not in
-/// `failed_before` is reported for this backup.
-async fn wait_for(
-    context: &Context,
-    seconds: u64,
-    (backup, failed_before): (&str, &[api::BackupFailure]),
-    wanted: impl Fn(&[api::Backup]) -> Option<api::Backup>,
-) -> Result<api::Backup, CliError> {
-    let deadline = tokio::time::Instant::now() + Duration::from_secs(seconds);
-    loop {
-        let response = context.client.list_backups(api::ListBackupsRequest {}).await?;
-        if let Some(backup) = wanted(&response.backups) {
-            return Ok(backup);
+impl From<WaitError> for CliError {
+    fn from(error: WaitError) -> Self {
+        match error {
+            WaitError::Client(error) => Self::Client(error),
+            error => Self::Check(error.to_string()),
         }
-        let status = context.client.get_backup_status(api::GetBackupStatusRequest {}).await?;
-        let is_ours = |failure: &&api::BackupFailure| failure.backup_id == backup && !failed_before.contains(*failure);
-        if let Some(api::BackupFailure { node_id, work, reason, .. }) = status.failures.iter().find(is_ours) {
-            return Err(CliError::Check(format!("node {node_id}, {work}: {reason}")));
-        }
-        if tokio::time::Instant::now() > deadline {
-            let why = if status.last_problem.is_empty() { String::new() } else { format!(": {}", status.last_problem) };
-            return Err(CliError::Check(format!("timed out after {seconds} s waiting for the backup{why}")));
-        }
-        tokio::time::sleep(POLL).await;
     }
 }
 

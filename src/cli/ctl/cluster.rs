@@ -1,20 +1,15 @@
 //! `ctl cluster`: node status, membership changes and leadership transfer.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::{Context, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, list, table, time};
-use crate::client::{ClientError, api};
-
-/// The interval between checks of whether a new node has caught up.
-const SYNC_POLL: Duration = Duration::from_millis(500);
+use crate::client::membership::{MembershipError, replacement_of, when_in_sync};
+use crate::client::{Refusal, api};
 
 /// Nanoseconds per millisecond.
 const NANOS: u64 = 1_000_000;
-
-/// The error reason for a node that has not caught up yet.
-const NOT_IN_SYNC: &str = "NOT_IN_SYNC";
 
 /// A node's advertised addresses.
 #[derive(Debug, Clone, clap::Args)]
@@ -33,6 +28,12 @@ pub struct CatchUp {
     /// Seconds to wait for the new node to catch up
     #[arg(long = "catch-up", value_name = "SECONDS", default_value_t = 600)]
     seconds: u64,
+}
+
+impl CatchUp {
+    const fn timeout(self) -> Duration {
+        Duration::from_secs(self.seconds)
+    }
 }
 
 #[derive(Debug, clap::Subcommand)]
@@ -138,13 +139,13 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             if context.printed_json(&response)? { Ok(()) } else { print_members(&response.members) }
         }
         Verb::Replace { old, new, client: for_clients, raft, catch_up } => {
-            let at = match for_clients.zip(raft) {
-                Some((client_endpoint, raft_endpoint)) => Addresses { client_endpoint, raft_endpoint },
-                None => addresses_of(context, old, new).await?,
+            let addition = match for_clients.zip(raft) {
+                Some((client_endpoint, raft_endpoint)) => add(new, Addresses { client_endpoint, raft_endpoint }),
+                None => replacement_of(&client, old, new).await?,
             };
-            client.add_member(add(new, at)).await?;
+            client.add_member(addition).await?;
             let request = api::ReplaceMemberRequest { old_node_id: old, new_node_id: new };
-            let response = when_in_sync(catch_up, async || client.replace_member(request).await).await?;
+            let response = when_in_sync(catch_up.timeout(), print_progress, || client.replace_member(request)).await?;
             if context.printed_json(&response)? { Ok(()) } else { print_members(&response.members) }
         }
         Verb::SetAddress { node, at } => {
@@ -186,38 +187,24 @@ fn add(node_id: u64, at: Addresses) -> api::AddMemberRequest {
     api::AddMemberRequest { node_id, client_endpoint, raft_endpoint }
 }
 
-/// Returns the addresses of the new node if it is already a member, and otherwise those of the old node.
-async fn addresses_of(context: &Context, old: u64, new: u64) -> Result<Addresses, CliError> {
-    let status = context.client.get_status(api::GetStatusRequest {}).await?;
-    let find = |id| status.members.iter().find(|member| member.node_id == id);
-    let member = find(new).or_else(|| find(old)).ok_or_else(|| {
-        CliError::Check(format!(
-            "node {} does not list node {old} as a member: check `ctl cluster status`, or connect to another node",
-            status.node_id
-        ))
-    })?;
-    Ok(Addresses { client_endpoint: member.client_endpoint.clone(), raft_endpoint: member.raft_endpoint.clone() })
+impl From<MembershipError> for CliError {
+    fn from(error: MembershipError) -> Self {
+        match error {
+            MembershipError::Client(error) => Self::Client(error),
+            error => Self::Check(format!("{error}: check `ctl cluster status`, or connect to another node")),
+        }
+    }
 }
 
 async fn promoted(context: &Context, node: u64, catch_up: CatchUp) -> Result<(), CliError> {
     let client = context.client.clone();
     let request = api::PromoteMemberRequest { node_id: node };
-    let response = when_in_sync(catch_up, async || client.promote_member(request).await).await?;
+    let response = when_in_sync(catch_up.timeout(), print_progress, || client.promote_member(request)).await?;
     if context.printed_json(&response)? { Ok(()) } else { print_members(&response.members) }
 }
 
-/// Retries a request while it fails because the node has not caught up, and prints the node's progress.
-async fn when_in_sync<T>(catch_up: CatchUp, send: impl AsyncFn() -> Result<T, ClientError>) -> Result<T, CliError> {
-    let deadline = Instant::now() + Duration::from_secs(catch_up.seconds);
-    loop {
-        match send().await {
-            Err(ClientError::Refused(refusal)) if refusal.reason == NOT_IN_SYNC && Instant::now() < deadline => {
-                eprintln!("{}", refusal.message);
-                tokio::time::sleep(SYNC_POLL).await;
-            }
-            response => return Ok(response?),
-        }
-    }
+fn print_progress(refusal: &Refusal) {
+    eprintln!("{}", refusal.message);
 }
 
 fn print_status(status: &api::GetStatusResponse) -> Result<(), CliError> {

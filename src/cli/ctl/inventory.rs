@@ -5,7 +5,7 @@ use super::values::{above_zero, in_units};
 use super::{ConsistencyArgs, Context, Key, disassembly, lots, policies, print, stock_value, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table, time};
-use crate::client::{api, dates, id_to_hex};
+use crate::client::{api, dates, id_to_hex, stock};
 use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
@@ -214,7 +214,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Receive { goods, from, lot, expires, key } => {
             let (location_id, asset_id, quantity) = goods.read(context).await?;
             if let Some(day) = expires {
-                lots::set_lot_now(context, asset_id, lot.clone(), api::set_lot::Change::ExpiresDay(day)).await?;
+                stock::set_lot(&context.client, asset_id, lot.clone(), api::set_lot::Change::ExpiresDay(day)).await?;
             }
             let from_account_id = from;
             let body = Body::ReceiveStock(api::ReceiveStock { location_id, asset_id, quantity, from_account_id, lot });

@@ -4,7 +4,8 @@ use super::pages::PageArgs;
 use super::{ConsistencyArgs, Context, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table, time};
-use crate::client::{api, dates, id_to_bytes, random_id};
+use crate::client::stock::{self, LotError};
+use crate::client::{api, dates};
 use api::command::Body;
 use api::set_lot::Change;
 
@@ -116,14 +117,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// Applies a change to a lot as a separate command, for example before its goods are received. The command has a random
-/// id, so retrying the receipt applies the change again.
-pub async fn set_lot_now(context: &Context, asset_id: u32, lot: String, change: Change) -> Result<(), CliError> {
-    let body = Body::SetLot(api::SetLot { asset_id, lot, change: Some(change) });
-    let command = api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) };
-    match context.client.execute(command).await?.rejection {
-        0 => Ok(()),
-        reason => Err(super::rejection::error(&words::rejection(reason), reason, None)),
+impl From<LotError> for CliError {
+    fn from(error: LotError) -> Self {
+        match error {
+            LotError::Client(error) => Self::Client(error),
+            LotError::Rejected(reason) => super::rejection::error(&words::rejection(reason), reason, None),
+        }
     }
 }
 
@@ -164,13 +163,10 @@ async fn recall(
 ) -> Result<(), CliError> {
     let asset_id = context.names.asset(&lot.asset).await?.asset_id;
     let request = api::GetRecallRequest { asset_id, lot: lot.lot, consistency: fresh.consistency() };
-    let mut response = context.client.get_recall(request.clone()).await?;
-    if let Some(reason) = quarantine {
-        for terms in response.lots.iter().filter_map(|lot| lot.terms.as_ref()).filter(|terms| !terms.quarantined) {
-            set_lot_now(context, terms.asset_id, terms.lot.clone(), Change::Quarantine(reason.clone())).await?;
-        }
-        response = context.client.get_recall(request).await?;
-    }
+    let response = match quarantine {
+        Some(reason) => stock::quarantine_recalled(&context.client, request, &reason).await?,
+        None => context.client.get_recall(request).await?,
+    };
     if context.printed_json(&response)? {
         return Ok(());
     }

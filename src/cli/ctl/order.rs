@@ -8,7 +8,7 @@ use super::words::{self, SelfTradePrevention, Side, TimeInForce};
 use super::{ConsistencyArgs, Context, Key, print, trade};
 use crate::cli::CliError;
 use crate::cli::table::Column;
-use crate::client::{api, dates, id_from_hex, id_to_bytes, id_to_hex};
+use crate::client::{amendments, api, dates, id_from_hex, id_to_bytes, id_to_hex};
 use crate::core::decimal::DecimalError;
 use api::command::Body;
 
@@ -326,7 +326,7 @@ async fn replace(
     let market = context.names.market_by_id(now.market_id).await?;
     let quantity = match quantity {
         Some(quantity) => positive("--quantity", quantity, market.base.scale)?,
-        None => quantity_before(context, key, &now).await?.unwrap_or(now.quantity),
+        None => amendments::unchanged_quantity(&context.client, &now, key.id).await?,
     };
     let replace = api::ReplaceOrder {
         account_id: order.account,
@@ -335,22 +335,6 @@ async fn replace(
         limit_price: limit.map(|limit| positive("--limit", limit, market.quote.scale)).transpose()?.unwrap_or(0),
     };
     context.execute(key, Body::ReplaceOrder(replace)).await
-}
-
-/// Returns the quantity set by an earlier replace command with this key, if there was one. A retry must send the same
-/// quantity, even if the order has changed since.
-async fn quantity_before(context: &Context, key: Key, order: &api::Order) -> Result<Option<u64>, CliError> {
-    let earlier = context.earlier_result_in_scope(key, api::CommandScope::Trading, order.account_id).await?;
-    let Some(position) = earlier.filter(|result| result.rejection == 0).and_then(|result| result.position) else {
-        return Ok(None);
-    };
-    let events = context.client.record_events(position.sequence).await?;
-    Ok(events.into_iter().find_map(|event| match event.body {
-        Some(api::event::Body::OrderReplaced(replaced)) if replaced.order_id == order.order_id => {
-            Some(replaced.quantity)
-        }
-        _ => None,
-    }))
 }
 
 async fn get(

@@ -4,7 +4,7 @@ use super::{Context, Key, print, rejection, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list, table, time};
 use crate::client::names::Market;
-use crate::client::{ClientError, api, id_to_bytes, id_to_hex, random_id};
+use crate::client::{ClientError, api, id_to_bytes, id_to_hex, random_id, rejections};
 use crate::core::types::CommandId;
 
 /// The maximum number of missing materials named in an error. A work order can be short of hundreds.
@@ -95,7 +95,7 @@ impl Context {
                     summary = format!("{summary} ({item})");
                 }
                 let numbers = match body {
-                    Some(body) => self.rejection_numbers(body, result.rejection()).await,
+                    Some(body) => rejections::numbers(&self.client, &mut self.names, body, result.rejection()).await,
                     None => None,
                 };
                 Err(rejection::error(&summary, result.rejection, numbers))
@@ -124,18 +124,8 @@ impl Context {
     /// Returns the stored result of the production command with this key, or `None` if there is no key or no such
     /// command. The result may belong to a different command that used the same id, so check that before printing it.
     pub async fn earlier_production_result(&self, key: Key) -> Result<Option<api::CommandResult>, CliError> {
-        self.earlier_result_in_scope(key, api::CommandScope::Production, 0).await
-    }
-
-    /// Like [`Self::earlier_production_result`], for any scope. `account_id` applies to the trading scope.
-    pub async fn earlier_result_in_scope(
-        &self,
-        key: Key,
-        scope: api::CommandScope,
-        account_id: u64,
-    ) -> Result<Option<api::CommandResult>, CliError> {
         let Some(id) = key.id else { return Ok(None) };
-        Ok(self.client.find_command_result(scope, account_id, id).await?)
+        Ok(self.client.find_command_result(api::CommandScope::Production, 0, id).await?)
     }
 
     /// Prints a result in the selected output format.

@@ -1,11 +1,10 @@
 //! `ctl inventory value`: the value of a plant's stock and the causes of its changes.
 
-use std::collections::BTreeMap;
-
 use super::posting::Period;
 use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
+use crate::client::stock::{self, Line};
 use crate::client::{api, dates};
 use api::StockCause;
 
@@ -28,7 +27,7 @@ pub struct StockValueArgs {
 pub async fn show(context: &mut Context, args: StockValueArgs) -> Result<(), CliError> {
     let plant_id = context.names.plant(&args.plant).await?.plant_id;
     let (from_time, until_time) = args.period.bounds();
-    let mut request = api::ListStockValueRequest {
+    let request = api::ListStockValueRequest {
         plant_id,
         from_time,
         until_time,
@@ -37,36 +36,21 @@ pub async fn show(context: &mut Context, args: StockValueArgs) -> Result<(), Cli
         moving_average: args.moving_average,
         by_day: args.by_day,
     };
-    let mut response = context.client.list_stock_value(request.clone()).await?;
-    while !response.next_page_token.is_empty() {
-        request.page = Some(api::Page { token: response.next_page_token, ..Default::default() });
-        let next = context.client.list_stock_value(request.clone()).await?;
-        response.values.extend(next.values);
-        (response.next_page_token, response.position) = (next.next_page_token, next.position);
-    }
+    let response = stock::all_values(&context.client, request).await?;
     if context.printed_list_json(&response)? {
         return Ok(());
     }
 
-    let (mut rows, mut sums) = (Vec::new(), BTreeMap::<u32, BTreeMap<Line, i128>>::new());
+    let mut rows = Vec::new();
     for it in &response.values {
         let item = context.names.asset_by_id(it.item_id).await?;
-        let of_currency = sums.entry(it.currency_asset_id).or_default();
-        let (mut shown, mut before) = (Vec::new(), 0);
-        for (line, quantity, value) in lines(it, args.by_day) {
-            // An item keeps its value on days without a change, so daily totals are accumulated from the changes.
-            *of_currency.entry(line).or_default() += i128::from(value) - before;
-            before = if args.by_day { value.into() } else { 0 };
-            shown.push((line, amount(quantity, item.scale), value.into()));
-        }
+        let lines = stock::lines(it, args.by_day).into_iter();
+        let shown =
+            lines.map(|(line, quantity, value)| (line, amount(quantity, item.scale), i128::from(value))).collect();
         rows.extend(rows_of(context, item.code, it.currency_asset_id, shown).await?);
     }
-    for (currency, lines) in sums {
-        let mut sum = 0;
-        let shown = lines.into_iter().map(|(line, value)| {
-            sum = value + if args.by_day { sum } else { 0 };
-            (line, String::new(), sum)
-        });
+    for (currency, lines) in stock::totals(&response.values, args.by_day) {
+        let shown = lines.into_iter().map(|(line, value)| (line, String::new(), value));
         rows.extend(rows_of(context, "in all".to_owned(), currency, shown.collect()).await?);
     }
     let line = Column::Text(if args.by_day { "day" } else { "why" });
@@ -86,56 +70,33 @@ async fn rows_of(
     let row = |(line, quantity, value): (Line, String, i128)| {
         let value = amount(value, currency.scale);
         if context.is_for_spreadsheet() {
-            vec![name.clone(), line.words(), quantity, value, currency.code.clone()]
+            vec![name.clone(), label(line), quantity, value, currency.code.clone()]
         } else {
-            vec![std::mem::take(&mut name), line.words(), quantity, format!("{value} {}", currency.code)]
+            vec![std::mem::take(&mut name), label(line), quantity, format!("{value} {}", currency.code)]
         }
     };
     Ok(lines.into_iter().map(row).collect())
 }
 
-/// A row of the report. The variants are in display order.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Line {
-    Before,
-    Change(StockCause),
-    Day(i32),
-    After,
-}
-
-impl Line {
-    fn words(self) -> String {
-        let word = match self {
-            Self::Day(day) => return dates::format(day),
-            Self::Before => "before",
-            Self::After => "after",
-            Self::Change(cause) => match cause {
-                StockCause::Supplied => "supplied",
-                StockCause::Made => "made",
-                StockCause::Consumed => "consumed",
-                StockCause::Issued => "issued",
-                StockCause::Traded => "traded",
-                StockCause::Transferred => "transferred",
-                StockCause::Moved => "other plants",
-                StockCause::Scrapped => "scrapped",
-                StockCause::Counted => "counted",
-                StockCause::Adjusted => "adjusted",
-                StockCause::Disassembled => "disassembled",
-                StockCause::Unspecified => "other",
-            },
-        };
-        word.to_owned()
-    }
-}
-
-fn lines(it: &api::StockValue, by_day: bool) -> Vec<(Line, i64, i64)> {
-    let before = (Line::Before, it.opening_quantity, it.opening_value);
-    let mut lines: Vec<_> = Some(before).filter(|(_, quantity, _)| *quantity != 0).into_iter().collect();
-    if by_day {
-        lines.extend(it.days.iter().map(|day| (Line::Day(day.on_day), day.quantity, day.value)));
-        return lines;
-    }
-    lines.extend(it.changes.iter().map(|change| (Line::Change(change.cause()), change.quantity, change.value)));
-    lines.push((Line::After, it.closing_quantity, it.closing_value));
-    lines
+fn label(line: Line) -> String {
+    let word = match line {
+        Line::Day(day) => return dates::format(day),
+        Line::Before => "before",
+        Line::After => "after",
+        Line::Change(cause) => match cause {
+            StockCause::Supplied => "supplied",
+            StockCause::Made => "made",
+            StockCause::Consumed => "consumed",
+            StockCause::Issued => "issued",
+            StockCause::Traded => "traded",
+            StockCause::Transferred => "transferred",
+            StockCause::Moved => "other plants",
+            StockCause::Scrapped => "scrapped",
+            StockCause::Counted => "counted",
+            StockCause::Adjusted => "adjusted",
+            StockCause::Disassembled => "disassembled",
+            StockCause::Unspecified => "other",
+        },
+    };
+    word.to_owned()
 }

@@ -8,7 +8,7 @@ use super::values::positive;
 use super::{ConsistencyArgs, Context, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list, time};
-use crate::client::{api, id_to_bytes, id_to_hex};
+use crate::client::{amendments, api, id_to_bytes, id_to_hex};
 use crate::core::types::CommandId;
 
 #[derive(Debug, clap::Subcommand)]
@@ -169,20 +169,14 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 
 async fn reverse(context: &mut Context, id: CommandId, part: Option<&str>, key: Key) -> Result<(), CliError> {
     let found = get(context, id, None).await?;
-    let Some(original) = found.transfer.filter(|_| found.posted_amount > 0) else {
+    let Some(mut back) = amendments::reversal(&found) else {
         let reason = format!("nothing to reverse: the transfer is {}", words::transfer_state(found.state));
         return Err(CliError::Usage { option: "TRANSFER", reason });
     };
-    let scale = context.names.asset_by_id(original.asset_id).await?.scale;
-    let back = api::Transfer {
-        debit_account_id: original.credit_account_id,
-        credit_account_id: original.debit_account_id,
-        // Default to the posted amount, not the unreversed remainder, so that a retry sends an identical command.
-        amount: part.map_or(Ok(found.posted_amount), |text| positive("--amount", text, scale))?,
-        pending: false,
-        expires_at: 0,
-        ..original
-    };
+    let scale = context.names.asset_by_id(back.asset_id).await?.scale;
+    if let Some(text) = part {
+        back.amount = positive("--amount", text, scale)?;
+    }
     let reverse = api::ReverseTransfer { original_id: id_to_bytes(id), transfer: Some(back) };
     context.execute(key, api::command::Body::ReverseTransfer(reverse)).await
 }

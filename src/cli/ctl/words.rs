@@ -4,6 +4,7 @@ use clap::ValueEnum;
 
 use crate::cli::table::word;
 use crate::client::api;
+pub use crate::client::rejections::name as rejection;
 
 macro_rules! words {
     ($($(#[$doc:meta])* $name:ident { $($(#[$about:meta])* $variant:ident => $number:ident,)* })*) => {$(
@@ -219,12 +220,6 @@ pub fn work_order_state(order: &api::WorkOrder) -> String {
 pub fn plan_state(plan: &api::ProductionPlan) -> String {
     let state = word(plan.state().as_str_name(), "PLAN_STATE");
     if plan.firming_computed_at != 0 { format!("{state}, in part") } else { state }
-}
-
-/// Returns a rejection's API name without its prefix.
-pub fn rejection(number: i32) -> String {
-    api::Rejection::try_from(number)
-        .map_or_else(|_| number.to_string(), |reason| reason.as_str_name().trim_start_matches("REJECTION_").to_owned())
 }
 
 /// Returns "yes" or an empty string, for a column that is rarely true.

@@ -1,15 +1,16 @@
-//! Polls the cluster. Each node is queried directly, because only the node itself knows its status.
+//! Polls the node statuses, markets and backup alarm that the dashboard shows.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::collections::BTreeSet;
+use std::time::Duration;
 
 use futures::future::join_all;
 
-use super::picture::{Market, Picture, StatusSample, StatusSamples};
+use super::picture::{Market, Picture, StatusSamples};
 use crate::cli::CliError;
 use crate::cli::args::Connection;
 use crate::cli::table::word;
 use crate::client::names::{self, Names};
+use crate::client::polling::StatusPoller;
 use crate::client::{Client, ClientOptions, api};
 use crate::machine;
 
@@ -22,25 +23,19 @@ const MARKETS_MAX: usize = 100;
 /// Reads are stale, so that they also succeed while the cluster has no leader.
 const STALE: Option<api::Consistency> = Some(api::Consistency { level: Some(api::consistency::Level::Stale(true)) });
 
-/// Normalizes an endpoint for comparison.
-fn plain(endpoint: &str) -> String {
-    endpoint.trim().trim_start_matches("http://").trim_end_matches('/').to_owned()
-}
-
 /// Polls a cluster and keeps the previous responses for computing rates.
 pub struct Poller {
-    nodes: Nodes,
+    connection: Connection,
+    nodes: StatusPoller,
     market_poller: MarketPoller,
     before: StatusSamples,
 }
 
 impl Poller {
     pub fn new(connection: Connection, symbols: Vec<String>) -> Result<Self, CliError> {
-        let given: Vec<String> = connection.endpoints()?.iter().map(|endpoint| plain(endpoint)).collect();
-        let market_poller = MarketPoller::new(&connection, &given, symbols)?;
-        let learned = BTreeSet::new();
-        let nodes = Nodes { connection, given, learned, clients: BTreeMap::new(), began: Instant::now() };
-        Ok(Self { nodes, market_poller, before: StatusSamples::new() })
+        let nodes = StatusPoller::new(&connection.endpoints()?);
+        let market_poller = MarketPoller::new(&connection, nodes.given_endpoints(), symbols)?;
+        Ok(Self { connection, nodes, market_poller, before: StatusSamples::new() })
     }
 
     /// Returns an error if a requested market does not exist.
@@ -53,65 +48,16 @@ impl Poller {
 
     /// Polls the cluster once. A node that does not respond is marked in the result and is not an error.
     pub async fn poll(&mut self) -> Result<Picture, CliError> {
-        let (now, alarm) = tokio::join!(self.nodes.query_all(), self.market_poller.poll());
+        let (connection, options) = (&self.connection, ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT });
+        let statuses = self.nodes.poll(move |endpoint| connection.client_of(&[endpoint], options));
+        let (now, alarm) = tokio::join!(statuses, self.market_poller.poll());
         let now = now?;
         let mut picture = Picture::of(&now, &self.before, &alarm.unwrap_or_default());
         picture.time = machine::unix_ms() * 1_000_000;
         (picture.markets, picture.markets_more) = self.market_poller.markets.clone();
-        self.market_poller.add_members(&self.nodes, &now)?;
+        self.market_poller.add_members(connection, &self.nodes, &now)?;
         self.before = now;
         Ok(picture)
-    }
-}
-
-/// Polls each node's status through a separate client.
-struct Nodes {
-    connection: Connection,
-    /// The endpoints that the user specified, or the defaults for `dev`.
-    given: Vec<String>,
-    /// The advertised endpoints of members that did not respond at a given endpoint.
-    learned: BTreeSet<String>,
-    clients: BTreeMap<String, Client>,
-    began: Instant,
-}
-
-/// Returns each member's advertised client endpoint.
-fn members(samples: &StatusSamples) -> BTreeMap<u64, String> {
-    let members = samples.values().flat_map(|sample| &sample.status.members);
-    members.map(|member| (member.node_id, plain(&member.client_endpoint))).collect()
-}
-
-impl Nodes {
-    async fn query_all(&mut self) -> Result<StatusSamples, CliError> {
-        let endpoints: Vec<String> = self.given.iter().chain(&self.learned).cloned().collect();
-        let mut now = self.query(&endpoints).await?;
-        let members = members(&now);
-        let silent = members.iter().filter(|(id, _)| !now.contains_key(id)).map(|(_, endpoint)| endpoint.clone());
-        let new: Vec<String> = silent.filter(|endpoint| !endpoints.contains(endpoint)).collect();
-        if !new.is_empty() {
-            now.extend(self.query(&new).await?);
-            self.learned.extend(new);
-        }
-        if !members.is_empty() {
-            self.learned.retain(|endpoint| members.values().any(|member| member == endpoint));
-        }
-        Ok(now)
-    }
-
-    async fn query(&mut self, endpoints: &[String]) -> Result<StatusSamples, CliError> {
-        for endpoint in endpoints {
-            if !self.clients.contains_key(endpoint) {
-                let options = ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT };
-                let client = self.connection.client_of(&[endpoint], options)?;
-                self.clients.insert(endpoint.clone(), client);
-            }
-        }
-        let query = async |endpoint: &String| {
-            let sample = self.clients.get(endpoint)?.get_status(api::GetStatusRequest {}).await;
-            let status = sample.ok()?;
-            Some((status.node_id, StatusSample { at: self.began.elapsed(), status }))
-        };
-        Ok(join_all(endpoints.iter().map(query)).await.into_iter().flatten().collect())
     }
 }
 
@@ -136,13 +82,18 @@ impl MarketPoller {
     }
 
     /// Adds newly discovered members to the client, in case the node that the user specified fails.
-    fn add_members(&mut self, nodes: &Nodes, now: &StatusSamples) -> Result<(), CliError> {
-        let all: BTreeSet<String> = nodes.given.iter().cloned().chain(members(now).into_values()).collect();
+    fn add_members(
+        &mut self,
+        connection: &Connection,
+        nodes: &StatusPoller,
+        now: &StatusSamples,
+    ) -> Result<(), CliError> {
+        let all = nodes.all_endpoints(now);
         if !all.is_subset(&self.endpoints) {
             // Try the given endpoints first.
-            let all: Vec<String> = nodes.given.iter().cloned().chain(all).collect();
+            let all: Vec<String> = nodes.given_endpoints().iter().cloned().chain(all).collect();
             let (symbols, markets) = (std::mem::take(&mut self.symbols), std::mem::take(&mut self.markets));
-            *self = Self { markets, ..Self::new(&nodes.connection, &all, symbols)? };
+            *self = Self { markets, ..Self::new(connection, &all, symbols)? };
         }
         Ok(())
     }

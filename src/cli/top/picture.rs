@@ -5,17 +5,7 @@ use std::time::Duration;
 
 use crate::client::api;
 use crate::client::health::{self, Finding, Observation, Severity};
-
-/// A node's status response and the time at which it was received.
-#[derive(Debug, Clone, PartialEq)]
-pub struct StatusSample {
-    /// The time since an origin shared by all responses.
-    pub at: Duration,
-    pub status: api::GetStatusResponse,
-}
-
-/// The responses from one poll, by node id.
-pub type StatusSamples = BTreeMap<u64, StatusSample>;
+pub use crate::client::polling::{StatusSample, StatusSamples};
 
 /// A row of the node table.
 #[derive(Debug, Clone, PartialEq)]

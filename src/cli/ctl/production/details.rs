@@ -5,7 +5,7 @@ use super::super::{Context, Key, print};
 use super::settings::{number, settings, unknown};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list, table};
-use crate::client::api;
+use crate::client::{api, items};
 use crate::proto::convert::master_data;
 
 #[derive(Debug, clap::Args)]
@@ -55,12 +55,9 @@ pub async fn describe(context: &mut Context, args: Describe) -> Result<(), CliEr
     let currency = context.names.asset_by_id(item.currency_asset_id).await?;
     let is_given = |list, texts: &[String]| !texts.is_empty() || args.without.contains(&list);
 
-    let mut units = item.details.and_then(|details| details.units).unwrap_or_default();
-    let has_units = args.unit.is_some() || is_given(List::Conversions, &args.conversions);
-    units.stock_unit = args.unit.unwrap_or(units.stock_unit);
-    if is_given(List::Conversions, &args.conversions) {
-        units.conversions.clear();
-    }
+    let has_conversions = is_given(List::Conversions, &args.conversions);
+    let has_units = args.unit.is_some() || has_conversions;
+    let mut units = items::merge_units(item, args.unit, has_conversions);
     check("--unit", &units)?;
     for text in &args.conversions {
         const OPTION: &str = "--conversion";

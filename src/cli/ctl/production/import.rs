@@ -97,7 +97,7 @@ impl From<ImportError> for CliError {
         match error {
             ImportError::Client(error) => Self::Client(error),
             ImportError::InvalidOption { option, reason } => Self::Usage { option, reason },
-            ImportError::Rejected(reason) => rejection::error_from_message(reason),
+            ImportError::Rejected { rejection: code, message } => rejection::error(&message, code.into(), None),
             error => Self::Failed(Box::new(error)),
         }
     }

@@ -7,7 +7,8 @@ use super::super::{ConsistencyArgs, Context, Key, print};
 use super::{day, details};
 use crate::cli::CliError;
 use crate::cli::table::{Column, FINE_PLACES, amount, fine_amount, table};
-use crate::client::{api, derived_id, id_to_bytes};
+use crate::client::items::{self, FineCostError};
+use crate::client::{api, random_id};
 use api::lot_rule::Rule;
 
 #[derive(Debug, clap::Subcommand)]
@@ -122,12 +123,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 lot_tracked: define.lot_tracked,
                 phantom: define.phantom,
             };
-            let define_item = api::command::Body::DefineItem(item);
-            if fine_cost.is_none() {
-                return context.execute(define.key, define_item).await;
-            }
-            let describe = api::DescribeItem { asset_id: asset.asset_id, fine_cost, ..api::DescribeItem::default() };
-            define_with_fine_cost(context, define.key, define_item, describe).await
+            let Some(fine_cost) = fine_cost else {
+                return context.execute(define.key, api::command::Body::DefineItem(item)).await;
+            };
+            let id = define.key.id.unwrap_or_else(random_id);
+            let result = items::define_with_fine_cost(&context.client, id, item, fine_cost).await?;
+            context.report(&result, None).await
         }
         Verb::Describe(describe) => details::describe(context, describe).await,
         Verb::Get { asset, fresh } => {
@@ -165,27 +166,13 @@ fn cost(text: &str, scale: u32) -> Result<(u64, Option<u64>), CliError> {
     })
 }
 
-/// Defines an item and, if that succeeds, sets its high-precision cost with a second command.
-async fn define_with_fine_cost(
-    context: &mut Context,
-    key: Key,
-    define: api::command::Body,
-    describe: api::DescribeItem,
-) -> Result<(), CliError> {
-    let describe = api::command::Body::DescribeItem(Box::new(describe));
-    let since = crate::core::command::Body::DescribeItem(Box::default()).since();
-    if context.client.get_status(api::GetStatusRequest::default()).await?.feature_level < since {
-        let reason = format!("a cost with more decimal places than its currency requires feature level {since}");
-        return Err(CliError::Usage { option: "--cost", reason });
+impl From<FineCostError> for CliError {
+    fn from(error: FineCostError) -> Self {
+        match error {
+            FineCostError::Client(error) => Self::Client(error),
+            error => Self::Usage { option: "--cost", reason: error.to_string() },
+        }
     }
-    let id = key.id.unwrap_or_else(crate::client::random_id);
-    let command = |id, body| api::Command { id: id_to_bytes(id), linked: false, body: Some(body) };
-    let mut result = context.client.execute(command(id, define)).await?;
-    if result.rejection == 0 {
-        let second = context.client.execute(command(derived_id(&[b"fine cost", &id_to_bytes(id)]), describe)).await?;
-        result = if second.rejection == 0 { result } else { second };
-    }
-    context.report(&result, None).await
 }
 
 async fn print_costs(context: &mut Context, response: &api::RollUpCostResponse) -> Result<(), CliError> {

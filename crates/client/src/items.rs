@@ -1,0 +1,55 @@
+//! Changes to items that take several commands or depend on the item's current details.
+
+use counterfoil_core::types::CommandId;
+
+use crate::api::command::Body;
+use crate::{Client, ClientError, api, derived_id, id_to_bytes};
+
+/// The reason why [`define_with_fine_cost`] has no result.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum FineCostError {
+    /// A request failed.
+    #[error(transparent)]
+    Client(#[from] ClientError),
+    /// The cluster runs below this feature level. Nothing was changed.
+    #[error("a cost with more decimal places than its currency requires feature level {0}")]
+    FeatureLevel(u32),
+}
+
+/// Defines an item and, if that succeeds, sets its cost in millionths of the currency's smallest unit with a second
+/// command. Returns the result of the definition, unless the second command is rejected.
+///
+/// # Errors
+/// Returns an error if the cluster's feature level is too low or a request fails. It is safe to retry with the same `id`.
+pub async fn define_with_fine_cost(
+    client: &Client,
+    id: CommandId,
+    item: api::DefineItem,
+    fine_cost: u64,
+) -> Result<api::CommandResult, FineCostError> {
+    let since = counterfoil_core::command::Body::DescribeItem(Box::default()).since();
+    if client.get_status(api::GetStatusRequest::default()).await?.feature_level < since {
+        return Err(FineCostError::FeatureLevel(since));
+    }
+    let describe = api::DescribeItem { asset_id: item.asset_id, fine_cost: Some(fine_cost), ..Default::default() };
+    let command = |id, body| api::Command { id: id_to_bytes(id), linked: false, body: Some(body) };
+    let defined = client.execute(command(id, Body::DefineItem(item))).await?;
+    if defined.rejection != 0 {
+        return Ok(defined);
+    }
+    let describe_id = derived_id(&[b"fine cost", &id_to_bytes(id)]);
+    let described = client.execute(command(describe_id, Body::DescribeItem(Box::new(describe)))).await?;
+    Ok(if described.rejection == 0 { defined } else { described })
+}
+
+/// Returns an item's units with a new stock unit, if one is given, and optionally without its conversions.
+/// [`api::DescribeItem`] replaces the units as a whole, so a partial change must include the parts that remain.
+#[must_use]
+pub fn merge_units(item: api::Item, stock_unit: Option<String>, clear_conversions: bool) -> api::Units {
+    let mut units = item.details.and_then(|details| details.units).unwrap_or_default();
+    units.stock_unit = stock_unit.unwrap_or(units.stock_unit);
+    if clear_conversions {
+        units.conversions.clear();
+    }
+    units
+}

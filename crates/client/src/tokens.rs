@@ -1,0 +1,36 @@
+//! Generates access tokens. The ledger stores only the hash of a token's secret.
+
+use std::time::{Duration, UNIX_EPOCH};
+
+use counterfoil_machine as machine;
+use counterfoil_proto::convert::access::TOKEN_PREFIX;
+
+use crate::api::command::Body;
+use crate::{api, id_to_bytes, id_to_hex, random_id};
+
+/// A generated token and the command that registers it. `Debug` is not implemented, to keep the secret out of logs.
+pub struct NewToken {
+    /// The command that makes the token valid. Its id is also the token's id.
+    pub command: api::Command,
+    /// The token that a client presents. It contains the secret, and cannot be recovered from the ledger.
+    pub text: String,
+}
+
+impl NewToken {
+    /// Generates a token for `principal`. The token expires after `lifetime`, if one is given.
+    #[must_use]
+    pub fn generate(principal: String, lifetime: Option<Duration>) -> Self {
+        let now = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
+        let end = lifetime.map(|lifetime| now.saturating_add(lifetime));
+        // The secret consists of two random ids.
+        let secret = id_to_hex(&id_to_bytes(random_id())) + &id_to_hex(&id_to_bytes(random_id()));
+        let id = id_to_bytes(random_id());
+        let add = api::AddToken {
+            principal,
+            secret_hash: blake3::hash(secret.as_bytes()).as_bytes().to_vec().into(),
+            expires_at: end.map_or(0, |end| u64::try_from(end.as_nanos()).unwrap_or(u64::MAX)),
+        };
+        let text = format!("{TOKEN_PREFIX}{}_{secret}", id_to_hex(&id));
+        Self { command: api::Command { id, linked: false, body: Some(Body::AddToken(add)) }, text }
+    }
+}
