@@ -12,6 +12,7 @@ use super::args::Output;
 use super::table::{Column, table, time};
 use crate::machine;
 use crate::node::cluster_id_of;
+use crate::node::restore::check_single_cluster;
 use crate::store::backup::check::survey;
 use crate::store::backup::encryption::EncryptionKey;
 use crate::store::backup::objects::{Options, open_vault};
@@ -109,13 +110,7 @@ impl Target {
     pub(super) fn catalogue(&self, vault: &dyn Vault) -> Result<(Catalogue, Vec<BackupError>), CliError> {
         let cluster = self.of_cluster.as_deref().map(cluster_id_of);
         let (catalogue, problems) = read_catalogue(vault, cluster, &Catalogue::default()).map_err(failed)?;
-        let mut clusters: Vec<&str> = catalogue.backups.iter().map(|manifest| manifest.cluster.as_str()).collect();
-        clusters.sort_unstable();
-        clusters.dedup();
-        if clusters.len() > 1 {
-            let reason = format!("the target holds backups of {} clusters; specify one", clusters.len());
-            return Err(CliError::Usage { option: "--of-cluster", reason });
-        }
+        check_single_cluster(&catalogue)?;
         Ok((catalogue, problems))
     }
 }

@@ -73,6 +73,9 @@ impl From<RestoreError> for CliError {
     fn from(error: RestoreError) -> Self {
         match error {
             RestoreError::Setting { key, reason } => Self::Usage { option: key, reason },
+            several @ RestoreError::SeveralClusters(_) => {
+                Self::Usage { option: "--of-cluster", reason: several.to_string() }
+            }
             other => Self::Check(other.to_string()),
         }
     }
@@ -80,6 +83,7 @@ impl From<RestoreError> for CliError {
 
 pub fn run(args: &Args) -> Result<(), CliError> {
     let config = args.source.load()?;
+    Restore::check_config(&config)?;
     let vault = args.target.open()?;
     let (catalogue, problems) = args.target.catalogue(vault.as_ref())?;
     for problem in &problems {

@@ -1,6 +1,8 @@
 //! Creates the first node of a new cluster offline: from a backup ([`Restore`]), or from the data directory of a
 //! surviving node after a quorum was lost ([`Recovery`]).
 
+use std::collections::BTreeSet;
+
 use counterfoil_replication::backup::restore::found;
 use counterfoil_replication::membership::recover::Survivor;
 use counterfoil_replication::{Fault, Node};
@@ -28,6 +30,9 @@ pub enum RestoreError {
         /// Why its value is not suitable.
         reason: String,
     },
+    /// The catalogue contains backups of this many clusters.
+    #[error("the target holds backups of {0} clusters; specify one")]
+    SeveralClusters(usize),
     /// A manifest is unreadable, so the newest point is unknown.
     #[error(
         "{problem}; nothing was restored; the newest restorable point is {newest}: select it with --to-sequence or --backup"
@@ -98,13 +103,30 @@ impl RestoreReport {
     }
 }
 
+/// Checks that all backups in `catalogue` were made by the same cluster.
+///
+/// # Errors
+/// Returns [`RestoreError::SeveralClusters`] otherwise.
+pub fn check_single_cluster(catalogue: &Catalogue) -> Result<(), RestoreError> {
+    let clusters: BTreeSet<&str> = catalogue.backups.iter().map(|manifest| manifest.cluster.as_str()).collect();
+    if clusters.len() > 1 { Err(RestoreError::SeveralClusters(clusters.len())) } else { Ok(()) }
+}
+
 impl<'a> Restore<'a> {
+    /// Runs the checks of [`Self::new`] that do not require the backups. Call this before opening the backup target.
+    ///
+    /// # Errors
+    /// Returns an error if the node is not in `cluster.members`.
+    pub fn check_config(config: &Config) -> Result<(), RestoreError> {
+        own_addresses(config).map(drop)
+    }
+
     /// Prepares a restore to `goal` for the node that `config` describes. `problems` are the errors from reading the
     /// catalogue's manifests.
     ///
     /// # Errors
-    /// Returns an error if the node is not in `cluster.members`, if `cluster.name` is the name of the cluster that made the
-    /// backups, or if the goal is the newest point and a manifest is unreadable.
+    /// Returns an error if the node is not in `cluster.members`, if the backups were made by several clusters or by a
+    /// cluster named `cluster.name`, or if the goal is the newest point and a manifest is unreadable.
     pub fn new(
         config: &'a Config,
         vault: &'a dyn Vault,
@@ -113,6 +135,7 @@ impl<'a> Restore<'a> {
         goal: Goal,
     ) -> Result<Self, RestoreError> {
         let node = own_addresses(config)?;
+        check_single_cluster(&catalogue)?;
         // With the old name, the old nodes would accept this node as a member of their cluster.
         let cluster = cluster_id(config);
         if catalogue.backups.iter().any(|manifest| manifest.cluster() == Some(cluster)) {
