@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use counterfoil_checker::Verdict;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use crate::{ChaosError, Findings, Scenario};
 
@@ -96,8 +96,13 @@ pub struct Outcome {
     pub violations: Vec<String>,
     /// The coverage requirements that the run did not meet.
     pub void: Vec<String>,
-    /// The verdict: `ok` if the cluster passed, `void` if the run is inconclusive, and otherwise a failure.
-    pub verdict: String,
+    /// The verdict, serialized as `ok`, `void` or `failed`.
+    #[serde(serialize_with = "serialize_verdict")]
+    pub verdict: Verdict,
+}
+
+fn serialize_verdict<S: Serializer>(verdict: &Verdict, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(verdict)
 }
 
 impl Outcome {
@@ -140,7 +145,7 @@ impl Outcome {
             inflicted,
             violations,
             void: unmet_demands,
-            verdict: verdict.to_string(),
+            verdict,
         }
     }
 
@@ -149,13 +154,13 @@ impl Outcome {
     /// # Errors
     /// Returns [`ChaosError::Check`] if a guarantee was violated or the run had too little activity to be conclusive.
     pub fn judge(&self) -> Result<(), ChaosError> {
-        match self.verdict.as_str() {
-            "ok" => Ok(()),
-            "void" => Err(ChaosError::Check(format!(
+        match self.verdict {
+            Verdict::Ok => Ok(()),
+            Verdict::Void => Err(ChaosError::Check(format!(
                 "the run is inconclusive (too little activity): {}",
                 self.void.join("; ")
             ))),
-            _ => Err(ChaosError::Check("the cluster violated its consistency guarantees".to_owned())),
+            Verdict::Failed => Err(ChaosError::Check("the cluster violated its consistency guarantees".to_owned())),
         }
     }
 }
