@@ -111,6 +111,28 @@ impl Options {
     fn effective(&self) -> Self {
         Self { batch: if self.unary || self.workload.reads() { 1 } else { self.batch }, ..*self }
     }
+
+    /// Fails if an option is too small for a run, or if the Zipf exponent is out of range.
+    fn validate(&self) -> Result<(), BenchError> {
+        let uses_markets = self.workload.trades() || self.open_orders > 0;
+        let minimums: [(&'static str, u64, u64); 8] = [
+            ("--clients", self.clients.into(), 1),
+            ("--in-flight", self.in_flight.into(), 1),
+            ("--batch", self.batch.into(), 1),
+            ("--rate", self.rate.unwrap_or(1), 1),
+            ("--accounts", self.accounts, 2),
+            ("--markets", self.markets.into(), uses_markets.into()),
+            ("--plan-lines", self.plan_lines.unwrap_or(1).into(), 1),
+            ("--seconds", self.seconds, 1),
+        ];
+        if let Some((option, _, minimum)) = minimums.into_iter().find(|(_, value, minimum)| value < minimum) {
+            return Err(BenchError::Usage { option, reason: format!("must be at least {minimum}") });
+        }
+        if !(0.0..1.0).contains(&self.zipf) {
+            return Err(BenchError::Usage { option: "--zipf", reason: "must be at least 0 and below 1".to_owned() });
+        }
+        Ok(())
+    }
 }
 
 /// The phase that a run has entered.
@@ -202,16 +224,18 @@ pub enum BenchError {
 /// endpoint alone or, given `None`, for the whole cluster.
 ///
 /// # Errors
-/// Returns an error if the fixture data cannot be loaded or a request fails.
+/// Returns an error if an option is out of range, the fixture data cannot be loaded or a request fails.
 pub async fn run(
     options: &Options,
     client: &Client,
     connect: impl Fn(Option<&str>) -> Result<Client, BenchError> + Clone + Send + 'static,
     progress: &dyn Fn(Phase),
 ) -> Result<Report, BenchError> {
+    let options = &options.effective();
+    options.validate()?;
     // Each client has its own connections.
     machine::raise_open_files_limit();
-    measure(&options.effective(), client, connect, &[], progress).await
+    measure(options, client, connect, &[], progress).await
 }
 
 /// Starts three nodes in a temporary directory under `parent`, measures them, and stops them.
@@ -225,6 +249,7 @@ pub async fn run_spawned(
     progress: &dyn Fn(Phase),
 ) -> Result<Report, BenchError> {
     let options = &options.effective();
+    options.validate()?;
     check_overload(options)?;
     machine::raise_open_files_limit();
     let (mut spawned, client, layout) = TempCluster::start(parent, options.secure).await?;

@@ -1,8 +1,10 @@
 //! Runs a cluster as processes on this machine, and loads demo or fixture data into a cluster.
 //!
 //! `counterfoil dev`, `bench` and `chaos` share this crate. [`Layout`] writes the configuration files and certificates,
-//! [`Nodes`] starts and supervises one process per node, and [`wait_until_ready`] waits for a leader. Nodes run the
-//! current executable, which must therefore have the `serve` subcommand.
+//! [`Nodes`] starts and supervises one process per node, and [`wait_until_ready`] waits for a leader.
+//!
+//! Each node is started as `current_exe() serve` (see [`std::env::current_exe`]). A program that uses this crate must
+//! therefore implement the `serve` subcommand of `counterfoil`.
 
 pub mod demo;
 mod error;
