@@ -25,12 +25,32 @@ fn wrong(reason: String) -> ImportError {
 pub struct ColumnMapping(pub(crate) ColumnChoices);
 
 impl ColumnMapping {
-    /// Parses a mapping such as `part=Article,quantity=Pieces`.
+    /// Parses a mapping such as `part=Article,quantity=Pieces`. A heading may contain commas, because only a known
+    /// field name starts a new pair.
     ///
     /// # Errors
     /// Returns [`ImportError::InvalidOption`] if the first field is unknown or a field is assigned twice.
     pub fn parse(text: &str) -> Result<Self, ImportError> {
-        parse(text).map(Self).map_err(wrong)
+        let mut chosen: ColumnChoices = Vec::new();
+        for part in text.split(',') {
+            let known = part.split_once('=').and_then(|(name, column)| {
+                let field = NAMED.iter().find(|(known, _)| *known == name.trim())?;
+                Some((field.1, column.trim().to_owned()))
+            });
+            let is_second = known.as_ref().is_some_and(|(field, _)| chosen.iter().any(|(other, _)| other == field));
+            match (known, chosen.last_mut()) {
+                _ if is_second => return Err(wrong(format!("{part:?} assigns a second column to the same field"))),
+                (Some(known), _) => chosen.push(known),
+                (None, Some((_, column))) => *column = format!("{column},{part}"),
+                (None, None) => {
+                    let known = NAMED.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
+                    return Err(wrong(format!(
+                        "{part:?} is not FIELD=COLUMN, such as part=Article. The fields are {known}"
+                    )));
+                }
+            }
+        }
+        Ok(Self(chosen))
     }
 
     /// Loads the mapping that was saved under `name` in the TOML file at `path`.
@@ -38,7 +58,17 @@ impl ColumnMapping {
     /// # Errors
     /// Returns an error if the file is unreadable or invalid, or has no such mapping.
     pub fn load(path: &Path, name: &str) -> Result<Self, ImportError> {
-        load(path, name).map(Self)
+        let saved = read(path)?;
+        let Some(columns) = saved.get(name) else {
+            let known = saved.keys().cloned().collect::<Vec<_>>().join(", ");
+            let reason = format!(
+                "{} has no mapping {name:?}; it has: {known}. Specify a new one as in part=Article",
+                path.display()
+            );
+            return Err(wrong(reason));
+        };
+        let text = columns.iter().map(|(field, column)| format!("{field}={column}")).collect::<Vec<_>>().join(",");
+        Self::parse(&text)
     }
 
     /// Saves the mapping under `name` in the TOML file at `path`, and keeps the file's other mappings.
@@ -46,30 +76,16 @@ impl ColumnMapping {
     /// # Errors
     /// Returns an error if the file is invalid or cannot be read or written.
     pub fn save(&self, path: &Path, name: &str) -> Result<(), ImportError> {
-        save(path, name, &self.0)
-    }
-}
-
-/// Parses `field=heading` pairs. A heading may contain commas, because only a known field name starts a new pair.
-fn parse(text: &str) -> Result<ColumnChoices, String> {
-    let mut chosen: ColumnChoices = Vec::new();
-    for part in text.split(',') {
-        let known = part.split_once('=').and_then(|(name, column)| {
-            let field = NAMED.iter().find(|(known, _)| *known == name.trim())?;
-            Some((field.1, column.trim().to_owned()))
-        });
-        let is_second = known.as_ref().is_some_and(|(field, _)| chosen.iter().any(|(other, _)| other == field));
-        match (known, chosen.last_mut()) {
-            _ if is_second => return Err(format!("{part:?} assigns a second column to the same field")),
-            (Some(known), _) => chosen.push(known),
-            (None, Some((_, column))) => *column = format!("{column},{part}"),
-            (None, None) => {
-                let known = NAMED.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
-                return Err(format!("{part:?} is not FIELD=COLUMN, such as part=Article. The fields are {known}"));
-            }
+        let mut saved = read(path)?;
+        let column = |(field, column): &(_, String)| (super::headings::named(*field).to_owned(), column.clone());
+        saved.insert(name.to_owned(), self.0.iter().map(column).collect());
+        let text = toml::to_string(&saved).map_err(|error| wrong(error.to_string()))?;
+        let file = |source| ImportError::Io { path: path.to_owned(), source };
+        if let Some(directory) = path.parent() {
+            std::fs::create_dir_all(directory).map_err(file)?;
         }
+        std::fs::write(path, text).map_err(file)
     }
-    Ok(chosen)
 }
 
 fn read(path: &Path) -> Result<SavedMappings, ImportError> {
@@ -80,32 +96,6 @@ fn read(path: &Path) -> Result<SavedMappings, ImportError> {
     }
 }
 
-fn load(path: &Path, name: &str) -> Result<ColumnChoices, ImportError> {
-    let saved = read(path)?;
-    let Some(columns) = saved.get(name) else {
-        let known = saved.keys().cloned().collect::<Vec<_>>().join(", ");
-        let reason = format!(
-            "{} has no mapping {name:?}; it has: {known}. Specify a new one as in part=Article",
-            path.display()
-        );
-        return Err(wrong(reason));
-    };
-    let text = columns.iter().map(|(field, column)| format!("{field}={column}")).collect::<Vec<_>>().join(",");
-    parse(&text).map_err(wrong)
-}
-
-fn save(path: &Path, name: &str, chosen: &ColumnChoices) -> Result<(), ImportError> {
-    let mut saved = read(path)?;
-    let column = |(field, column): &(_, String)| (super::headings::named(*field).to_owned(), column.clone());
-    saved.insert(name.to_owned(), chosen.iter().map(column).collect());
-    let text = toml::to_string(&saved).map_err(|error| wrong(error.to_string()))?;
-    let file = |source| ImportError::Io { path: path.to_owned(), source };
-    if let Some(directory) = path.parent() {
-        std::fs::create_dir_all(directory).map_err(file)?;
-    }
-    std::fs::write(path, text).map_err(file)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -113,20 +103,20 @@ mod tests {
 
     #[test]
     fn mappings_are_parsed_saved_and_loaded() {
-        let chosen = parse("part=Article, A-Z,quantity=Pieces").expect("columns");
-        assert_eq!(chosen, [(Field::Name, "Article, A-Z".to_owned()), (Field::Quantity, "Pieces".to_owned())]);
+        let chosen = ColumnMapping::parse("part=Article, A-Z,quantity=Pieces").expect("columns");
+        assert_eq!(chosen.0, [(Field::Name, "Article, A-Z".to_owned()), (Field::Quantity, "Pieces".to_owned())]);
         let directory = tempfile::tempdir().expect("a temporary directory");
         let path = directory.path().join("new/columns.toml");
-        save(&path, "workshop", &chosen).expect("written");
-        save(&path, "office", &parse("part=Name").expect("a column")).expect("written");
-        assert_eq!(load(&path, "workshop").expect("remembered"), chosen);
-        let unknown = load(&path, "shop").expect_err("the mapping was not saved").to_string();
+        chosen.save(&path, "workshop").expect("written");
+        ColumnMapping::parse("part=Name").expect("a column").save(&path, "office").expect("written");
+        assert_eq!(ColumnMapping::load(&path, "workshop").expect("remembered"), chosen);
+        let unknown = ColumnMapping::load(&path, "shop").expect_err("the mapping was not saved").to_string();
         assert!(unknown.contains("it has: office, workshop"), "{unknown}");
     }
 
     #[test]
     fn invalid_mappings_are_errors() {
-        assert!(parse("Article=part").is_err_and(|error| error.contains("The fields are")));
-        assert!(parse("part=A,part=B").is_err());
+        assert!(ColumnMapping::parse("Article=part").is_err_and(|error| error.to_string().contains("The fields are")));
+        assert!(ColumnMapping::parse("part=A,part=B").is_err());
     }
 }
