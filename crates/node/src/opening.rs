@@ -147,8 +147,8 @@ fn open_store(
         let broken = match opening.open(&mut folder, &history) {
             Ok((log, log_writer, engine, persister)) => {
                 let repair = Repair::new(disk, dir, history);
-                // If peers have the blocks, the corruption is not tolerated: a read of them stops the node, and the
-                // next startup retries the repair.
+                // After a failed block repair, the corruption is not tolerated, because peers may still have the
+                // blocks: reading a corrupt block stops the node, and the next startup retries the repair.
                 let corrupt_history = !opening.fail_on_corruption && block_repair != BlockRepair::Failed;
                 let store = Store { folder, log, log_writer, engine, persister, repair, corrupt_history };
                 return Ok(OpenOutcome::Ready(Box::new(store)));
@@ -250,7 +250,8 @@ impl Opening<'_> {
         };
         let whole = log.as_ref().map(|(log, _)| log);
         let known = others(&self.disk, &self.dir().join("snapshots"), whole, self.config.node.id)?;
-        // A node that is waiting to be added knows no members yet. A node that became the only voter knows that it did.
+        // A joining node with no stored membership is still waiting to be added, so other voters exist. If it had
+        // become the only voter, it would have stored that membership.
         let waits = known.is_none() && self.config.cluster.join;
         let others = known.unwrap_or_else(|| self.configured_others());
         if !others.values().any(|(_, votes)| *votes) && !waits {

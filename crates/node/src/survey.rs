@@ -1,8 +1,8 @@
 //! The console's view of the whole cluster: polls the other members' status, and persists the leadership history.
 //!
-//! A node's own status only lists the leaders since it started. But the node that was killed is the one that operators
-//! investigate, and an upgrade restarts every node, so the history is kept in a file. Only a console page depends on
-//! that file, so read and write errors are not fatal.
+//! A node's own status lists only the leaders since it started. The history is kept in a file so that it survives
+//! restarts: operators usually investigate the node that crashed, and an upgrade restarts every node. Only a console
+//! page depends on that file, so read and write errors are not fatal.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -90,7 +90,8 @@ pub struct ReplicationConfig {
     pub snapshot_bytes: u64,
     /// Number of entries kept in the log before the snapshot, so that a briefly absent follower needs no snapshot.
     pub keep_entries: u64,
-    /// Whether the log is retained for backups. If so, only [`Replica::purge_log_loop`](crate::Replica::tend_log) purges it.
+    /// Whether the log is retained for backups. If so, only [`Replica::purge_log_loop`](crate::Replica::purge_log_loop)
+    /// purges it.
     pub hold_log: bool,
     /// Maximum number of entries in one message.
     pub append_entries_max: u64,

@@ -81,7 +81,7 @@ impl FaultCell {
         });
     }
 
-    /// Reports an error from reading the event history. [Tolerated](Self::bear_damaged_history) corruption is not a
+    /// Reports an error from reading the event history. [Tolerated](Self::tolerate_corrupt_history) corruption is not a
     /// fault.
     pub fn report_read_error(&self, error: StoreError) {
         if !(error.is_corruption() && self.bears_damage.load(Ordering::Relaxed)) {

@@ -14,7 +14,7 @@ use counterfoil_core::codec::{Decode, Encode, newtype, record};
 use counterfoil_machine as machine;
 
 newtype! {
-    /// A cluster id, chosen at random when the cluster is formed.
+    /// A cluster id. A node derives it from the cluster's configured name.
     pub struct ClusterId(u128);
 }
 newtype! {

@@ -19,7 +19,7 @@ pub struct EngineOptions {
     pub log_purged: Option<Position>,
     /// The interval between state writes.
     pub sync_interval: Duration,
-    /// The minimum time between the starts of two state writes, as a multiple of the first write's duration. The
+    /// The minimum time between the starts of two state writes, as a multiple of the earlier write's duration. The
     /// resulting pause is at most one minute. Widespread changes are then written in bulk, not page by page for every
     /// command.
     pub sync_pause: u32,

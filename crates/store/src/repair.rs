@@ -177,9 +177,8 @@ pub struct Damage {
 
 /// Reads the repair history, which is empty if the directory has never been repaired.
 ///
-/// # Errors
-/// Returns [`StoreError::Corrupt`], [`StoreError::NewerFormat`] or an I/O error. It is then unknown whether the node
-/// may vote.
+/// # Errors Returns [`StoreError::Corrupt`], [`StoreError::NewerFormat`] or an I/O error. After an error, it is unknown
+/// whether the node may vote.
 pub fn read(disk: &Disk, dir: &Path) -> Result<RepairHistory, StoreError> {
     let path = dir.join(FILE_NAME);
     match disk.read_file(&path)? {

@@ -100,7 +100,7 @@ impl StateWriter {
     /// Runs the engine's jobs until the engine is closed or dropped.
     pub fn run(mut self) {
         let ending = ExitGuard(Arc::clone(&self.link));
-        // The error is reported through the link.
+        // The error is reported through the worker queue.
         let _ = self.work(true);
         // Close the database before signalling the exit, after which the directory may be reopened.
         drop(self);

@@ -115,7 +115,7 @@ impl<J> WorkerQueue<J> {
         let mut state = self.lock();
         loop {
             self.check_locked(&state)?;
-            // Release the lock, because `enough` may call back into the link.
+            // Release the lock, because `enough` may call back into this queue.
             drop(state);
             if enough() {
                 return Ok(());

@@ -39,7 +39,8 @@ impl TlsConfig {
         self.keys().iter().any(|(_, path)| !path.as_os_str().is_empty())
     }
 
-    /// Checks that all files are set and that the CAs differ. Otherwise the node would accept unknown peers.
+    /// If TLS is enabled, checks that all files are set and that the node CA and client CA files differ. With one CA
+    /// for both, a client would be accepted as a node.
     pub(super) fn check(&self) -> Result<(), ConfigError> {
         if !self.is_on() {
             return Ok(());

@@ -9,7 +9,8 @@ use crate::types::NodeId;
 use counterfoil_proto::raft::v1 as pb;
 
 impl Replica {
-    /// Returns the backup failures of the other nodes that respond. Nodes of the first release report none.
+    /// Returns the backup failures of the other nodes that respond. Nodes that run Counterfoil's first release report
+    /// none.
     pub(super) async fn peer_backup_failures(&self) -> Vec<(NodeId, Failure)> {
         let status = self.status();
         let others = status.members.iter().filter(|(id, _)| **id != status.node);

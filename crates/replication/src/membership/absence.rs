@@ -47,7 +47,7 @@ pub struct MissingNode {
     pub why: Absence,
 }
 
-/// The nodes that are missing, as this one sees it.
+/// The nodes that are missing, as seen by this node.
 #[derive(Debug, Default)]
 pub(crate) struct MissingNodes(Mutex<BTreeMap<NodeId, MissingNode>>);
 

@@ -94,7 +94,7 @@ impl Replica {
                 Ok(Contact {
                     initialized: response.initialized,
                     disk: wire::parse_disk(&response.disk)?,
-                    // The first release does not report its level.
+                    // A node that runs Counterfoil's first release does not report its feature level.
                     level: response.feature_level.max(LEVEL_FIRST),
                 })
             });

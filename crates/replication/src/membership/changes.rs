@@ -24,7 +24,7 @@ use counterfoil_core::Ledger;
 /// Maximum lag behind the leader's log, in entries, at which a learner can become a voter.
 pub const PROMOTION_LAG_MAX: u64 = 1_000;
 
-/// Interval between checks for an incomplete membership.
+/// Interval between checks for missing disk ids and for unfinished joint consensus changes.
 const MAINTENANCE_INTERVAL: Duration = Duration::from_millis(250);
 
 type Change = ChangeMembers<NodeId, Node>;
@@ -235,8 +235,8 @@ impl Replica {
         self.change(&view, ChangeMembers::SetNodes([(id, node)].into())).await
     }
 
-    /// On the leader, keeps the membership complete until the node shuts down: records the disk id of each member, and
-    /// finishes interrupted joint consensus changes.
+    /// On the leader, records the disk id of each member and finishes interrupted joint consensus changes. Runs until
+    /// the node shuts down.
     ///
     /// # Errors
     /// Never fails. The task ends with the node.

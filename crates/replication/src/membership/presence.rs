@@ -1,9 +1,9 @@
 //! Detects members that are unreachable, and configured nodes that are not members.
 //!
-//! Every other node logs a missing node once, and again when it returns. The status lists the nodes that are currently
-//! missing. A cluster forms as soon as enough of its members are running, so a node that is absent from another node's
-//! configuration can wait indefinitely to be added. Only that node, and nodes whose configuration lists it, can report
-//! this.
+//! Each node logs once when a peer goes missing, and again when the peer returns. The status lists the nodes that are
+//! currently missing. A cluster forms as soon as enough of its members are running, so a node that is absent from
+//! another node's configuration can wait indefinitely to be added. Only that node, and nodes whose configuration lists
+//! it, can report this.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -55,7 +55,7 @@ pub struct LocalSnapshot {
 }
 
 impl LocalSnapshot {
-    /// Returns the description that a sender announces.
+    /// Returns the snapshot metadata that the sender announces to the receiver.
     #[must_use]
     pub fn incoming(&self) -> Incoming {
         Incoming { position: self.meta.position, sequence: self.meta.checkpoint.sequence, bytes: self.meta.bytes }

@@ -22,7 +22,8 @@ use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::Disk;
 use counterfoil_store::journal::{CorruptBlock, JournalReader, mend};
 
-/// How long to try fetching the records before falling back to a full repair.
+/// How long to try fetching the records. After a timeout, the caller keeps an intact log and state, and the repair is
+/// retried at the next start.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Pause between rounds of requests.

@@ -249,7 +249,7 @@ impl Repair {
         }
     }
 
-    /// Returns the response that denies a vote which this node must not grant.
+    /// Returns the response with which a node under repair denies a vote request.
     pub(crate) fn refusal(raft: &Raft) -> VoteResponse<TypeConfig> {
         VoteResponse { vote: raft.metrics().borrow_watched().vote, vote_granted: false, last_log_id: None }
     }

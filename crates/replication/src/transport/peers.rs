@@ -29,7 +29,7 @@ use counterfoil_store::log::Log;
 pub(crate) type Client = RaftServiceClient<Channel>;
 
 /// The metadata key of a status that refuses the caller's identity. See
-/// [`IdentityError`](crate::membership::roster::Stranger).
+/// [`IdentityError`](crate::membership::roster::IdentityError).
 pub(crate) const IDENTITY_ERROR_METADATA: &str = "counterfoil-stranger";
 
 /// One of the three connections to a peer.

@@ -49,7 +49,7 @@ struct Merge {
 /// A merge input that has entries left.
 #[derive(Debug, Clone, Copy)]
 struct MergeInput {
-    /// The [prefix](super::key::Entry::beginning) of the input's next entry, which decides most comparisons without
+    /// The [prefix](super::key::Entry::prefix) of the input's next entry, which decides most comparisons without
     /// accessing the input.
     prefix: u128,
     input: usize,

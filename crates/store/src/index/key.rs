@@ -54,8 +54,8 @@ pub enum HistoryKey {
     Lot(AssetId, LotDigest),
     /// The events that created this plant's work orders; their sequences are the work orders' ids.
     WorkOrdersOf(PlantId),
-    /// The audit trail: changes to permissions and reference data, denied requests, and audit entries that nodes added
-    /// about callers.
+    /// The audit trail: changes to permissions and reference data, denied requests, cluster operations (such as
+    /// backups), and reads of the audit trail.
     AuditTrail,
     /// The reversals of this transfer, which record the remaining reversible amount.
     ReversalsOf(CommandId),
@@ -432,8 +432,8 @@ pub fn sequence_of(entry: &[u8], key: &KeyBytes) -> Option<Sequence> {
     Some(Sequence(u64::from_be_bytes(rest.try_into().ok()?)))
 }
 
-/// Returns whether an event caused by principal `by` belongs in the audit trail. Reference data changes without a
-/// principal, from before callers were identified, do not.
+/// Returns whether an event caused by principal `by` belongs in the audit trail. A change to reference data is included
+/// only if it has a principal. Changes from before callers were identified have none.
 fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
     match body {
         EventBody::RoleSet(_)

@@ -8,7 +8,7 @@
 //! passes the state's sequence, and everything after it is truncated, whether intact or torn. Recovery therefore never
 //! guesses about torn tails. Either the required records are intact, or opening fails.
 //!
-//! `block` defines a block's bytes, `packed` their on-disk form, and `files` the file formats. `places` tracks block
+//! `block` defines a block's bytes, `packed` their on-disk form, and `files` the file formats. `locations` tracks block
 //! locations, and `contents` stores them for full segments. `shared` holds the in-memory state. `output` writes,
 //! `reader` reads, `scan` iterates over the files, `recovery` opens the journal, `repair` fixes corrupt blocks, and
 //! `verify` checks everything.

@@ -202,7 +202,7 @@ impl Snapshots {
         for (_, old) in self.files()?.into_iter().skip(RETAINED_SNAPSHOTS) {
             self.shared.disk.remove_file(&old)?;
         }
-        // Corrupt snapshots were kept for salvage only until an intact one existed again.
+        // An intact snapshot now exists, so delete the corrupt ones that were kept for salvage.
         for name in self.shared.disk.list(&self.shared.directory)?.iter().filter(|name| name.ends_with(CORRUPT_SUFFIX))
         {
             self.shared.disk.remove_file(&self.shared.directory.join(name))?;
