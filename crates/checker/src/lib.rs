@@ -42,8 +42,8 @@ use replay::Replay;
 use counterfoil_core::types::{LogIndex, Sequence};
 use counterfoil_proto::v1 as api;
 
-/// Returns the previous feature level if this record raised the level. The first such value is the journal's initial
-/// level.
+/// Returns the previous feature level if this record raised the level. For the first such record in a journal, that is
+/// the level at which the journal started.
 #[must_use]
 pub fn raised_from(record: &api::Record) -> Option<u32> {
     record.events.iter().find_map(|event| match &event.body {

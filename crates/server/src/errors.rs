@@ -1,6 +1,6 @@
 //! Request errors and their mapping to gRPC statuses.
 //!
-//! A [`ApiError`] applies to a whole request. The ledger's rejection of a command is a result with a code and never
+//! An [`ApiError`] applies to a whole request. The ledger's rejection of a command is a result with a code and never
 //! appears here. After a validation error, no part of the request was executed. After a retryable error (UNAVAILABLE,
 //! DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, ABORTED, INTERNAL), some or all of the commands may have been applied: a
 //! request can span proposals, and a proposal can commit without this node learning of it. A retry with the same ids
@@ -258,7 +258,7 @@ fn shortened(mut message: String) -> String {
     message
 }
 
-/// Converts a transport error to a [`ApiError`]. tonic reports undecodable bytes as `INTERNAL` and an oversized
+/// Converts a transport error to an [`ApiError`]. tonic reports undecodable bytes as `INTERNAL` and an oversized
 /// message as `OUT_OF_RANGE`.
 #[must_use]
 pub fn of_transport(status: &Status) -> Option<ApiError> {

@@ -219,7 +219,7 @@ pub fn mark<T>(request: &mut Request<T>) {
     request.metadata_mut().insert(FORWARDED_METADATA, tonic::metadata::MetadataValue::from_static("1"));
 }
 
-/// Converts a transport error to a [`ApiError`]. The leader's own errors carry details and are returned unchanged.
+/// Converts a transport error to an [`ApiError`]. The leader's own errors carry details and are returned unchanged.
 #[must_use]
 pub fn explain(status: Status) -> Status {
     match status.details().is_empty() {

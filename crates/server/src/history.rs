@@ -132,9 +132,9 @@ impl HistoryReader {
     }
 }
 
-/// The number of records that a reader caches. Adjacent events often share a record; reading the orders that one
-/// command ended alternates between that command's record and the orders' own; and a balance's postings are found
-/// backwards even when they are listed in ascending order.
+/// The number of records that a reader caches. Records are read repeatedly for three reasons. Adjacent events often
+/// share a record. Reading the orders that one command ended alternates between that command's record and each order's
+/// own record. A balance's postings are found backwards, even when they are listed in ascending order.
 const CACHED_RECORDS_MAX: usize = POSTINGS_APART as usize + 4;
 
 /// The maximum total number of events in the cached small records.

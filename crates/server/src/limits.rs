@@ -202,7 +202,7 @@ pub const REQUIREMENT_ROWS_MAX: usize = 50_000;
 /// clients.
 pub const ITEM_PAGE_BYTES: usize = 1 << 20;
 
-/// The number of days at which a page of stock values ends.
+/// The number of daily values, summed over all items, after which a page of stock values ends.
 pub const VALUE_DAYS_MAX: usize = 50_000;
 /// Requirements: the maximum number of planned orders in one response.
 pub const REQUIREMENT_ORDERS_MAX: usize = 100_000;

@@ -75,7 +75,8 @@ impl PrincipalEntry {
         self.has(right.role, has, find)
     }
 
-    /// Returns whether the principal has the role over any plant.
+    /// Returns whether the principal has `role` over at least one plant, directly or through a group. `find` looks up
+    /// groups.
     pub fn has_role_in_any_plant<'a>(&'a self, role: Role, find: impl Fn(PrincipalId) -> Option<&'a Self>) -> bool {
         let plants = |role| (role, Over::Plant(PlantId(0)))..=(role, Over::Plant(PlantId(u32::MAX)));
         let has = |entry: &Self, role| {

@@ -143,7 +143,7 @@ const fn trades(market: MarketId) -> Option<Right> {
 }
 
 /// Returns the permission to receive goods from an account. A receipt debits that account, which could hold anyone's
-/// goods or money, so a planner also needs the role over the supplier's account.
+/// goods or money, so the caller needs the planner role over the supplier's account as well as over the plant.
 const fn supplier(account: AccountId) -> Option<Right> {
     over(Role::Planner, Over::Account(account))
 }

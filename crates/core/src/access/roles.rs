@@ -15,7 +15,7 @@ const ROLES_MAX: usize = 1 << 12;
 /// The maximum number of principals.
 const PRINCIPALS_MAX: u32 = 1 << 20;
 
-/// The permission that is needed to restore access for other principals.
+/// The administrator permission. While access control is enabled, at least one active principal must keep it.
 const ADMIN_PERMISSION: Right = Right { role: Role::Administrator, over: Over::Everything };
 
 impl Ledger {

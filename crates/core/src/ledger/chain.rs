@@ -224,8 +224,8 @@ fn all_fresh(origins: &[Origin], history: &impl History) -> bool {
 }
 
 impl Ledger {
-    /// Returns the outcome for a command whose id is already used, or `None` if the id is new. An unauthorized caller
-    /// (`is_authorized` is false) gets `IdReused` instead of the original result.
+    /// Returns the outcome for a command whose id is already used, or `None` if no earlier command used the id. An
+    /// unauthorized caller (`is_authorized` is false) gets `IdReused` instead of the original result.
     #[inline]
     pub(super) fn prior_outcome(origin: &Origin, is_authorized: bool, history: &impl History) -> Option<Outcome> {
         let used = history.find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUndetected))?;

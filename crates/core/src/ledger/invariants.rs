@@ -120,7 +120,8 @@ impl Ledger {
         );
         let needed = reservation(order, market);
         ensure!(Some(order.reserved) == needed, Order, slot, "reserves {}, requires {needed:?}", order.reserved);
-        // The remainder of a buy can be covered by a rounded-up unit that it has already paid.
+        // In a fractional market, a partly filled buy can reserve nothing: its earlier fills were rounded up, and that
+        // overpayment may cover the open quantity.
         let may_hold_nothing = market.fractions && order.side == Side::Buy && order.filled > Quantity(0);
         ensure!(order.reserved > Amount(0) || may_hold_nothing, Order, slot, "order has no reservation");
         let by_ids = [self.orders.slot(order.id), self.orders.slot_by_client_id(order.account, order.client_order_id)];

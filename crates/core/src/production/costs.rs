@@ -177,7 +177,8 @@ mod tests {
             .iter()
             .map(|cost| (cost.item, cost.level, cost.materials.0, cost.operations.0, cost.total.0))
             .collect();
-        // A cart needs four wheels, two axles, and one hour and one minute of work. Only its other version uses glue.
+        // Materials: 4 wheels at 250 + 2 axles at 400 = 1,800. Operations: 60 s setup + 3,600 s run at 1,800 per hour =
+        // 1,830. This BOM version has no glue.
         let cart = 1_800 + 1_830;
         let boxed = 2 * cart + 250;
         assert_eq!(costs[0], (BOX, 0, boxed, 0, boxed));

@@ -89,7 +89,8 @@ impl UnitCost {
         Self { millionths: item.fine_cost(), scale }
     }
 
-    /// Returns the value of a quantity, rounded down. An overflow saturates to a value that still exceeds 63 bits.
+    /// Returns the value of a quantity, rounded down. On overflow the result saturates. It then still exceeds 63 bits,
+    /// so a later conversion to an amount detects the overflow.
     #[must_use]
     pub fn worth(self, quantity: i128) -> Valuation {
         let per = 10_i128.pow(self.scale.into()) * i128::from(Item::FINE_COST_UNIT);

@@ -61,7 +61,7 @@ fn clear(bids: &Levels, asks: &Levels, last: Option<Price>, has_limit: bool) -> 
     let mut best = candidates(bids, asks);
     let quantity = best.iter().map(|it| it.quantity).max().filter(|most| *most > Quantity(0))?;
     best.retain(|it| it.quantity == quantity);
-    // A market order's worst price is only a protection, not a valuation.
+    // A market order's worst price only protects its owner. It does not indicate a fair price.
     if has_limit || last.is_none() {
         let least = best.iter().map(|it| it.surplus.abs()).min()?;
         best.retain(|it| it.surplus.abs() == least);

@@ -8,7 +8,8 @@ use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::types::{Quantity, SelfTradePrevention};
 
-/// The number of lots that a trade can split: one on each side, and one shared by the maker and the fee account.
+/// The number of inventory lots that a trade can split: one on each side, and one shared by the maker and the fee
+/// account.
 const SPLIT_LOTS_PER_TRADE: u32 = 3;
 
 impl Ledger {

@@ -25,7 +25,7 @@ struct Leg {
 
 impl Ledger {
     /// Executes and settles a trade at a price that both orders accept. A fully filled maker leaves the book. Returns
-    /// the number of lots that the settlement moved, plus one if the trade was a purchase receipt.
+    /// the number of inventory lots that the settlement moved, plus one if the trade was a purchase receipt.
     pub(super) fn trade(
         &mut self,
         market: Slot,

@@ -127,9 +127,11 @@ impl Decode for LotRule {
 numbered! {
     /// The state of a production plan. Closed plans are removed from the state.
     pub enum PlanState {
-        /// The plan's demand affects only calculations that explicitly include the plan.
+        /// The plan's demand counts only in calculations that name this plan as their draft, not in other plans'
+        /// calculations.
         Draft = 1,
-        /// Orders were created for the plan. Its demand is part of every calculation for its plant.
+        /// Orders were created for the plan. Its demand counts in every calculation for its plant, including other
+        /// plans' calculations.
         Firmed = 2,
     }
 }

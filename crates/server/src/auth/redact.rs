@@ -171,7 +171,8 @@ fn reads(caller: &Caller, account: u64) -> bool {
     caller.reads(AccountId(account))
 }
 
-/// Returns whether `principal` is the caller, or has the trader role on `account`.
+/// Returns whether `principal` is the caller or has the trader role over `account`. Always `false` for an anonymous
+/// principal.
 fn is_of(caller: &Caller, principal: u32, account: u64) -> bool {
     let principal = PrincipalId(principal);
     let right = Right { role: Role::Trader, over: Over::Account(AccountId(account)) };

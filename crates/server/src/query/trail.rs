@@ -24,8 +24,8 @@ pub struct PostingChain {
 }
 
 impl PostingChain {
-    /// Returns whether the balance alone determines where iteration from `from` starts, or that it is empty, with no
-    /// seek.
+    /// Returns whether iteration from `from` needs no index seek, because the balance's own record shows where the
+    /// iteration starts or that it is empty.
     #[must_use]
     pub fn is_known(balance: &Balance, from: Sequence, backward: bool) -> bool {
         let is_behind = if backward { balance.last_posting <= from } else { balance.last_posting < from };

@@ -214,7 +214,7 @@ impl Cost {
     /// Rounds up to [`PLACES`] binary places. The result is not in lowest terms.
     fn rounded(self) -> Option<Self> {
         let (whole, rest) = (self.numerator / self.denominator, self.numerator % self.denominator);
-        // A longer denominator loses its low bits, which can only increase the fraction.
+        // Drop the denominator's low bits if it is longer than `PLACES` bits. This can only increase the fraction.
         let surplus = (u128::BITS - self.denominator.leading_zeros()).saturating_sub(PLACES);
         let denominator = self.denominator >> surplus;
         let rest = rest.div_ceil(1 << surplus).min(denominator);

@@ -99,7 +99,7 @@ pub(super) struct Node {
     pub id: AssetId,
     pub lot: LotRule,
     pub safety_stock: u64,
-    /// Zero where lots are fixed.
+    /// The stock level that an order fills up to. Zero if the item has no maximum or has a fixed lot size.
     pub maximum: u64,
     pub phantom: bool,
     /// The lead time of a purchase, or the minimum lead time of a made item, in working days.

@@ -174,9 +174,9 @@ pub(super) struct Section {
     pub rows: Range<u32>,
     pub lots: Range<u32>,
     pub orders: Range<u32>,
-    /// The total of all requirements, which is where the last row ends.
+    /// The total of all requirements, which is the end of the last [`Row`] on the quantity axis.
     pub needed: u64,
-    /// The total of all supplies, which is where the last lot ends. At least `needed`.
+    /// The total of all supplies, which is the end of the last [`Lot`] on the quantity axis. At least `needed`.
     pub supplied: u64,
 }
 

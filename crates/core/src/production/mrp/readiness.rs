@@ -70,7 +70,8 @@ fn settle_item(item: usize, calendar: &Calendar, plan: &mut Plan, materials: &mu
 
 /// Returns each requirement with the day on which its last pegged supply is available.
 fn each_ready<'a>(rows: &'a [Row], needed: u64, lots: &'a [Lot]) -> impl Iterator<Item = (&'a Row, Day)> {
-    // The number of lots that start at or before the current row. The last of them overlaps the row.
+    // The number of supplies (`lots`) that start at or before the current requirement (`row`) on the quantity axis. The
+    // last of these supplies overlaps the requirement.
     let mut begun = 0;
     rows.iter().enumerate().map(move |(index, row)| {
         while lots.get(begun).is_some_and(|lot| lot.start <= row.start) {

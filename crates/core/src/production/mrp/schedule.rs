@@ -157,7 +157,8 @@ impl Plan {
         let mut open: Vec<(Job, bool)> = jobs.by_due_day().into_iter().rev().map(|job| (job, false)).collect();
         while let Some((job, is_next)) = open.pop() {
             if is_next {
-                // In a cycle of work orders, the one scheduled first assumes that the others are on time.
+                // If work orders depend on each other in a cycle, the first to be scheduled assumes that the others are
+                // on time.
                 let there = |supply: Supply| match jobs.maker(&supply).and_then(|maker| *met.get(&maker)?) {
                     Some(place) => orders[place].ready,
                     None => jobs.bought_by(&supply),

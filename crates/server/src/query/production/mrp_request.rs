@@ -79,7 +79,8 @@ pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
     let version = |wire: &pb::ChosenVersion| Ok((asset(wire.product_id, "product_id")?, BomVersion(wire.version)));
     let parts: Vec<_> = wire.parts.iter().map(part).collect::<Checked<_>>()?;
     let is_scheduled = parts.contains(&pb::RequirementsPart::Load) || parts.contains(&pb::RequirementsPart::Schedule);
-    // The load needs one more bound, because its last bucket is closed while the other last buckets are open-ended.
+    // Work centre load needs one more bucket boundary: its last bucket has an end, whereas the last bucket of an item's
+    // time-phased record includes all later days.
     let bounds =
         Buckets::regular(planning_date, days as u32, count as u32 + u32::from(is_scheduled)).ok_or_else(no_days)?;
     let question = RequirementsQuery {

@@ -13,7 +13,7 @@ use counterfoil_core::types::{AccountId, AssetId, Code, Day};
 use counterfoil_proto::convert::{lots, request};
 use counterfoil_proto::v1 as pb;
 
-/// The role and the plant of each plant account, by account id.
+/// The purpose (stock, production, scrap or adjustment) and the plant of each plant account, by account id.
 type AccountRoles = BTreeMap<u64, (pb::LotPlace, u32)>;
 
 impl Queries {
@@ -65,12 +65,13 @@ impl Queries {
     }
 }
 
-/// Returns the role of each plant account. An account that several plants use is assigned to the first.
+/// Returns the purpose of each plant account. An account that several plants use is assigned to the first plant.
 fn account_roles(ledger: &Ledger) -> AccountRoles {
     let mut account_roles = AccountRoles::new();
     for plant in ledger.plants() {
         let locations = plant.locations.iter().map(|location| (*location, pb::LotPlace::Stock));
-        // One account may have all three roles. Production wins, because most units pass through for that purpose.
+        // One issuer may be the production, scrap and adjustment account at once. It is then reported as production,
+        // because most units pass through it for that purpose.
         let issuers = [
             (plant.production, pb::LotPlace::Production),
             (plant.scrap, pb::LotPlace::Scrap),
