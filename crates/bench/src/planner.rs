@@ -96,7 +96,7 @@ async fn define(client: &Client) -> Result<(), BenchError> {
         location_ids: vec![SHELF],
     };
     let mut bodies = vec![account(SHELF, false), account(WORKS, true), Body::DefinePlant(plant)];
-    let mut random = Rng::new(1);
+    let mut random = Rng::xorshift(1);
     bodies.extend((0..ITEMS).map(|number| {
         Body::CreateAsset(api::CreateAsset {
             asset_id: id_of(number),
@@ -122,7 +122,7 @@ async fn plan(client: &Client, number: u32, lines: u32, total: u32) -> Result<()
     let name = |part: &str| format!("plan {number} of {total} {part}");
     let create = api::CreatePlan { plant_id: PLANT, name: format!("BENCH-{number}") };
     let plan_id = send(client, &[(name("create"), Body::CreatePlan(create))]).await?;
-    let mut random = Rng::new(u64::from(number) + 2);
+    let mut random = Rng::xorshift(u64::from(number) + 2);
     let mut computed_at = plan_id;
     for first in (0..lines).step_by(COMMAND_LINES as usize) {
         let of_command = first..lines.min(first + COMMAND_LINES);

@@ -186,7 +186,7 @@ async fn drill(
         client: &client,
         recorder: &recorder,
         live: &**live,
-        random: options.seed.map_or_else(|| Rng::new(counterfoil_client::random_id().0 as u64), Rng::new),
+        random: options.seed.map_or_else(|| Rng::new(counterfoil_client::random_id().0 as u64), Rng::xorshift),
         pace: options.pace,
         began: Instant::now(),
         inflicted: Vec::new(),

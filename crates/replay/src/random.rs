@@ -63,7 +63,7 @@ impl<'a> RandomOrders<'a> {
     /// Creates the generator, or returns `None` if `stage` has no seed.
     #[must_use]
     pub fn of(day: &'a Day, stage: &'a Stage) -> Option<Self> {
-        let random = Rng::new(stage.seed?.into());
+        let random = Rng::xorshift(stage.seed?.into());
         let quotes = day.rows.iter().filter_map(Quote::of);
         let tick = quotes.flat_map(|quote| [quote.bid, quote.ask]).fold(0, common_divisor).max(1);
         Some(Self { day, stage, random, tick, orders: VecDeque::new() })

@@ -1,28 +1,54 @@
 //! A seeded pseudorandom number generator for tests, the simulation and load generators.
 //!
-//! The algorithm is SplitMix64 (Steele, Lea and Flood, "Fast splittable pseudorandom number generators", 2014). A seed
-//! produces the same sequence on every platform and in every release, which `rand` does not promise for its small
+//! A seed produces the same sequence on every platform and in every release, which `rand` does not promise for its small
 //! generators. Do not use it for secrets.
 
-/// A SplitMix64 generator.
+const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
+
+/// A generator.
 #[derive(Debug, Clone)]
-pub struct Rng(u64);
+pub struct Rng(State);
+
+#[derive(Debug, Clone)]
+enum State {
+    SplitMix(u64),
+    Xorshift(u64),
+}
 
 impl Rng {
-    /// Creates the generator for `seed`. Every seed is valid, including zero.
+    /// Creates a SplitMix64 generator (Steele, Lea and Flood, "Fast splittable pseudorandom number generators", 2014).
     #[must_use]
     pub const fn new(seed: u64) -> Self {
-        Self(seed)
+        Self(State::SplitMix(seed))
+    }
+
+    /// Creates an xorshift64* generator (Vigna, "An experimental exploration of Marsaglia's xorshift generators").
+    ///
+    /// `bench`, `chaos` and `replay` were released with this sequence. They must keep it, because their command ids follow
+    /// from the seed, and the ledger rejects a different command under a used id.
+    #[must_use]
+    pub const fn xorshift(seed: u64) -> Self {
+        // A state of zero would produce only zeros.
+        Self(State::Xorshift(if seed == 0 { GOLDEN_RATIO } else { seed }))
     }
 
     /// Returns the next 64 bits.
     #[allow(clippy::should_implement_trait)]
     pub fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        z ^ (z >> 31)
+        match &mut self.0 {
+            State::SplitMix(state) => {
+                *state = state.wrapping_add(GOLDEN_RATIO);
+                let z = (*state ^ (*state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+                let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+                z ^ (z >> 31)
+            }
+            State::Xorshift(state) => {
+                *state ^= *state >> 12;
+                *state ^= *state << 25;
+                *state ^= *state >> 27;
+                state.wrapping_mul(0x2545_f491_4f6c_dd1d)
+            }
+        }
     }
 
     /// Returns a number in `0..bound`. Panics if `bound` is zero.
@@ -60,5 +86,10 @@ mod tests {
     fn seed_zero_produces_the_splitmix64_reference_sequence() {
         let mut rng = Rng::new(0);
         assert_eq!([rng.next(), rng.next()], [0xe220_a839_7b1d_cdaf, 0x6e78_9e6a_a1b9_65f4]);
+    }
+
+    #[test]
+    fn xorshift_produces_the_released_sequence() {
+        assert_eq!(Rng::xorshift(1).next(), 5_180_492_295_206_395_165);
     }
 }

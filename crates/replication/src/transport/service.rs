@@ -106,7 +106,7 @@ impl Service {
         match removed.map_or_else(|| self.peers.roster().check_disk(source, source_disk), Err) {
             Ok(()) => Ok(source),
             Err(identity_error) => {
-                tracing::warn!(%identity_error, "refused a request from a peer");
+                tracing::warn!(stranger = %identity_error, "refused a request from a peer");
                 let mut status = Status::failed_precondition(identity_error.to_string());
                 status.metadata_mut().insert(IDENTITY_ERROR_METADATA, MetadataValue::from_static("1"));
                 Err(status)
