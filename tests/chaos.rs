@@ -37,6 +37,7 @@ fn no_kind_of_fault_loses_data() {
 }
 
 #[test]
+#[ignore = "slow: .ci/nightly runs it"]
 fn another_node_takes_over_from_a_paused_or_partitioned_leader() {
     for scenario in ["pause", "one-way"] {
         let report = drill(&["--scenario", scenario, "--seconds", "1", "--hold-ms", "5000", "--rate", "400"]);
@@ -48,6 +49,7 @@ fn another_node_takes_over_from_a_paused_or_partitioned_leader() {
 }
 
 #[test]
+#[ignore = "slow: .ci/nightly runs it"]
 fn stock_and_work_orders_are_conserved_across_leader_kills() {
     let faults = ["--scenario", "kill-leader", "--kills", "3", "--calm-ms", "1500", "--rate", "200"];
     drill(&[&["--workload", "inventory"], &faults[..]].concat());
@@ -92,6 +94,7 @@ fn unsupported_options_are_explained() {
 
 /// The kill command does nothing, so the absence of data loss proves nothing.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn run_whose_fault_has_no_effect_is_inconclusive() {
     let cluster = Cluster::start(3, "").await;
     let endpoints = cluster.endpoints().join(",");

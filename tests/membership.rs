@@ -101,6 +101,7 @@ impl Cluster {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn cluster_grows_to_five_nodes_and_shrinks_to_three_under_load() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
@@ -173,6 +174,7 @@ async fn dead_node_is_replaced_and_a_change_that_loses_quorum_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn a_node_moves_to_another_address() {
     let (mut cluster, _) = cluster_of(3, "").await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
@@ -207,6 +209,7 @@ async fn a_node_moves_to_another_address() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn recover_builds_a_new_cluster_from_one_data_directory() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
@@ -331,6 +334,7 @@ fn flip_bits(dir: &Path) {
 
 /// A node that has lost its vote cannot be repaired. It reports this and is replaced by a new node.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn node_with_corrupt_log_and_vote_names_the_file_and_is_replaced() {
     let (mut cluster, _) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);

@@ -195,6 +195,7 @@ async fn a_node_that_missed_purged_log_catches_up_by_snapshot_under_load() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn deleted_or_corrupt_state_store_is_rebuilt() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
@@ -280,6 +281,7 @@ fn set_clock(dir: &Path, off_by: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn clock_jumps_lose_nothing_and_record_times_never_decrease() {
     let Some(library) = faketime() else {
         crate::support::tools::skip_without("libfaketime");

@@ -92,6 +92,7 @@ type Corruption = (&'static str, &'static [&'static str], fn(&Path));
 
 /// The runbook "Disk corruption" in docs/operations/cluster.md.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn node_with_corrupt_files_is_repaired_from_its_peers_under_load() {
     let corruptions: [Corruption; 6] = [
         ("bit flips in the log", &["log"], flip_bits),

@@ -12,7 +12,7 @@ use counterfoil_rng::Rng;
 
 /// The environment variable that overrides the number of cases per decoder.
 const CASES: &str = "COUNTERFOIL_FUZZ_CASES";
-const CASES_DEFAULT: u64 = 2_000;
+const CASES_DEFAULT: u64 = 500;
 
 /// The maximum length of a fully random input.
 const RANDOM_BYTES_MAX: u64 = 600;

@@ -42,6 +42,7 @@ async fn killed_worker_leaves_no_partial_backup_and_loses_no_complete_one() {
 
 /// Flips a bit in an old journal block on the backup worker. The node stops, fetches the block from a peer and resumes.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn corruption_found_by_a_backup_is_repaired() {
     let dir = tempfile::tempdir().unwrap();
     let (mut cluster, channels) = cluster_of(3, &settings(dir.path())).await;
@@ -135,6 +136,7 @@ async fn killed_restore_resumes_with_the_same_result() {
 
 /// Kills the node while it removes expired backups. All listed backups must be valid, and the newest must remain.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn node_killed_during_retention_loses_no_valid_backup() {
     let dir = tempfile::tempdir().unwrap();
     let (mut cluster, channels) = cluster_of(1, &(settings(dir.path()) + "keep_full = 1\nkeep_days = 0\n")).await;

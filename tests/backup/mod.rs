@@ -146,6 +146,7 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
 
 /// The runbook for a lost site: only the backups remain, and a new three-node cluster is built from them.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn lost_site_is_restored_as_a_new_cluster_of_any_size() {
     let dir = tempfile::tempdir().unwrap();
     let (mut cluster, _) = cluster_of(3, &settings(dir.path())).await;

@@ -15,6 +15,7 @@ const SELL: [&str; 11] =
     ["order", "place", "--account", "1002", "--market", "AAPL/USD", "--side", "sell", "--quantity", "4", "--limit"];
 
 #[test]
+#[ignore = "slow: .ci/nightly runs it"]
 fn dev_cluster_survives_a_leader_kill_and_a_restart() {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let port = free_ports();

@@ -1,8 +1,8 @@
 //! The data directories and backups that a release wrote open with the same digest, events and query results.
 
+use std::fs::File;
 use std::path::Path;
 use std::process::{Child, Stdio};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use counterfoil::core::rules::LEVEL_NEWEST;
@@ -13,6 +13,8 @@ use super::{LEVEL_1, LEVEL_2, counterfoil, json_values, outputs, read, unpack};
 /// The state digests when the clusters were stopped.
 const LEVEL_1_DIGEST: &str = "bacb95579da870a8495eca1286008143";
 const LEVEL_2_DIGEST: &str = "b1e6cbeb4c9cae0a4d9751d026787223";
+/// The digest after event 383, where the last backup ends.
+const LEVEL_2_BACKUP_DIGEST: &str = "d02bc2018a014a822c7acfcd3a32a575";
 
 /// The addresses in the stored membership of both clusters.
 const ENDPOINTS: &str = "127.0.0.1:25101,127.0.0.1:25102,127.0.0.1:25103";
@@ -31,13 +33,14 @@ fn run(directory: &Path, endpoints: &str, arguments: &str) -> Result<Vec<Value>,
 struct Cluster<'a> {
     directory: &'a Path,
     nodes: [Child; 3],
-    _ports: MutexGuard<'static, ()>,
+    /// Locked while the cluster runs, because all released clusters use the same ports.
+    _ports: File,
 }
 
 impl<'a> Cluster<'a> {
     fn start(directory: &'a Path) -> Self {
-        static PORTS: Mutex<()> = Mutex::new(());
-        let _ports = PORTS.lock().unwrap_or_else(PoisonError::into_inner);
+        let _ports = File::open(super::root().join("README.md")).expect("a file to lock");
+        _ports.lock().expect("the lock");
         let nodes = [1, 2, 3].map(|id| {
             let config = format!("data/node-{id}.toml");
             let text = std::fs::read_to_string(directory.join(&config)).expect("a configuration");
@@ -162,5 +165,5 @@ fn level_1_backups_restore() {
 /// A restore replays the log, so this also checks that the rules of level 2 still give the released results.
 #[test]
 fn level_2_backups_restore() {
-    assert_restores(LEVEL_2, LEVEL_2_DIGEST);
+    assert_restores(LEVEL_2, LEVEL_2_BACKUP_DIGEST);
 }

@@ -42,6 +42,7 @@ fn samples(seconds: u64) -> StatusSamples {
             members: (1..=3).map(member).collect(),
             version: "0.1.0".to_owned(),
             commit: "0123456789ab".to_owned(),
+            feature_level: 3,
             feature_level_known: 3,
             figures: Some(api::Figures { copies_in_sync: 3, copies_wanted: 3, ..api::Figures::default() }),
             load: Some(load),

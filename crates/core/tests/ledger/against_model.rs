@@ -14,9 +14,8 @@ use counterfoil_testkit::bench::Bench;
 use counterfoil_testkit::coverage::{Coverage, interesting, interesting_in_production};
 use counterfoil_testkit::fold::Fold;
 use counterfoil_testkit::generate::Generator;
-use counterfoil_testkit::scale::scaled;
 
-/// The number of sequences in a full run, and of proposals in each. A failure names a seed and a step.
+/// The number of sequences, and of proposals in each. A failure names a seed and a step.
 const SEQUENCES: u64 = 4_000;
 const STEPS: usize = 120;
 
@@ -143,15 +142,15 @@ fn core_matches_reference_model() {
         return;
     }
     let mut total = Coverage::default();
-    for seed in 0..scaled(SEQUENCES) {
+    for seed in 0..SEQUENCES {
         let result = std::panic::catch_unwind(|| run(seed));
         total.add(&result.unwrap_or_else(|_| panic!("to reproduce, set MODEL_SEED={seed}")));
     }
-    total.demand(scaled(500), interesting().iter().map(String::as_str));
-    total.demand(scaled(200), interesting_in_production().iter().map(String::as_str));
+    total.demand(500, interesting().iter().map(String::as_str));
+    total.demand(200, interesting_in_production().iter().map(String::as_str));
     // Rare: requires a purchase, a linked order and a trade of that order.
-    total.demand(scaled(50), ["PurchaseReceived by a trade"]);
+    total.demand(50, ["PurchaseReceived by a trade"]);
     // Also rare: a delivery against a firmed plan, and a write-off of reserved stock.
-    total.demand(scaled(100), ["DemandDelivered", "ReservationLost"]);
-    total.demand(scaled(20), ["OrderCancelled GoodsGone"]);
+    total.demand(100, ["DemandDelivered", "ReservationLost"]);
+    total.demand(20, ["OrderCancelled GoodsGone"]);
 }

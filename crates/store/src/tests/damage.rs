@@ -44,6 +44,7 @@ fn seldom() -> EngineOptions {
 /// Corrupts copies of the directory at `positions` offsets spread over the files of one kind. The whole log is
 /// available, so every case must recover to the correct state; an error would mean a node that can never start.
 fn damage(kind: &str, positions: u64) {
+    let positions = counterfoil_testkit::scale::scaled(positions).max(6);
     let (dir, facts) = directory();
     let all = files(&dir.path().join(kind));
     assert!(!all.is_empty());

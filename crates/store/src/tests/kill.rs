@@ -12,7 +12,7 @@ const DIRECTORY: &str = "COUNTERFOIL_KILL_TEST_FOLDER";
 
 /// The environment variable that overrides the number of kills.
 const KILLS: &str = "COUNTERFOIL_KILLS";
-const KILLS_DEFAULT: u64 = 30;
+const KILLS_DEFAULT: u64 = 10;
 
 /// The line that the child prints after opening its directory.
 const OPEN: &str = "the directory is open";

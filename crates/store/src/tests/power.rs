@@ -10,7 +10,7 @@ use crate::testing::{SimDisk, Split};
 use counterfoil_rng::Rng;
 
 const WORKLOAD: Workload = Workload(91);
-const CUTS: u64 = 60;
+const CUTS_FULL: u64 = 60;
 
 /// The maximum number of entries applied before the power failure, if the disk has not failed earlier.
 const ENTRIES_MAX: u64 = 300;
@@ -50,7 +50,8 @@ fn a_power_failure_loses_no_snapshot_and_corrupts_nothing() {
     let disk = Disk::new(Arc::new(split));
     let mut snapshot = 0;
     let mut lives = 0;
-    for cut in 0..CUTS {
+    let cuts = counterfoil_testkit::scale::scaled(CUTS_FULL).max(12);
+    for cut in 0..cuts {
         sim.fail_after(random.below(150), io::ErrorKind::Other);
         let end = live(dir.path(), &disk, &mut snapshot, &mut random);
         assert!(matches!(end, Ok(()) | Err(StoreError::Io { .. } | StoreError::Closed)), "cut {cut}: {end:?}");
@@ -70,7 +71,7 @@ fn a_power_failure_loses_no_snapshot_and_corrupts_nothing() {
         drop(engine);
         persister.join().expect("no panic").expect("no error");
     }
-    assert!(lives > CUTS / 2 && snapshot > 0, "too little was written: {lives}, {snapshot}");
+    assert!(lives > cuts / 2 && snapshot > 0, "too little was written: {lives}, {snapshot}");
     let mut running = Running::open_with(dir.path(), EngineOptions { disk, ..options() }).expect("opens");
     let last = running.engine.applied().position.map_or(0, |position| position.index.0) + 200;
     running.apply_to(WORKLOAD, last).expect("applied");

@@ -141,7 +141,7 @@ impl Model {
 #[test]
 fn nothing_acknowledged_is_lost_in_a_power_failure() {
     let mut completed = 0;
-    for seed in 0..600 {
+    for seed in 0..counterfoil_testkit::scale::scaled(600) {
         let mut random = Rng::new(seed ^ 0xfeed);
         completed += u64::from(!power_cut_run(seed, random.below(120)));
     }

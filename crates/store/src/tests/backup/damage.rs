@@ -18,10 +18,10 @@ enum Corruption<'a> {
 
 /// Returns bit flips and truncations at many positions of an object of this length, plus deletion and swaps.
 fn corruptions(len: usize, others: &[String]) -> Vec<Corruption<'_>> {
-    const POSITIONS: usize = 50;
-    let place = |round: usize| round * (len - 1) / (POSITIONS - 1);
-    let bits = (0..POSITIONS).map(|round| Corruption::Bit(place(round), (round % 8) as u8));
-    let cuts = (0..POSITIONS).step_by(5).map(|round| Corruption::Cut(place(round)));
+    let positions = counterfoil_testkit::scale::scaled(50).max(6) as usize;
+    let place = |round: usize| round * (len - 1) / (positions - 1);
+    let bits = (0..positions).map(|round| Corruption::Bit(place(round), (round % 8) as u8));
+    let cuts = (0..positions).step_by(5).map(|round| Corruption::Cut(place(round)));
     let swapped = others.iter().map(|other| Corruption::Swapped(other));
     bits.chain(cuts).chain([Corruption::Missing]).chain(swapped).collect()
 }

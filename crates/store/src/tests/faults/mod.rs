@@ -21,7 +21,7 @@ use disk::{Faulty, InjectedFault};
 use node::{DurableProgress, RunConfig, TestDir, Writes, digests, live, restart_node};
 
 const POSITIONS: &str = "COUNTERFOIL_FAULT_POSITIONS";
-const POSITIONS_DEFAULT: u64 = 8;
+const POSITIONS_DEFAULT: u64 = 3;
 
 /// The number of power failures per position. Each keeps a different part of the unsynced data.
 const OUTCOMES: u64 = 10;
